@@ -3,7 +3,6 @@
  */
 export const STEP_ADVICE = {
   readDates: "a `parse` step reads other formats",
-  replaceNul: "replace the null character with a `set` step",
   dropFields: "nest fields in an object, or drop them with `remove`",
   renameField: "rename the field",
   changeField: "change the field with `rename` or `remove`",

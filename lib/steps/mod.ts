@@ -10,6 +10,8 @@
  */
 export * from "./step.ts";
 export type {
+  Copy,
+  FoundTable,
   MirrorAccess,
   MirroredTable,
   MirrorSource,

@@ -13,6 +13,11 @@ export function toSnakeCase(name: string): string {
   return words?.join("_") ?? name;
 }
 
+/** The same for `First Name`, `first_name` and `firstname`. */
+export function lettersOf(name: string): string {
+  return toSnakeCase(name).replaceAll("_", "");
+}
+
 /** The one of `names` that differs from `name` at most in its letter case; otherwise `name`. */
 export function inAnyCase(names: readonly string[], name: string): string {
   const [found, other] = names.filter((it) => it.toLowerCase() === name.toLowerCase());

@@ -8,6 +8,7 @@ type Table = Record<Counts, number> & {
   readonly problem: string;
   readonly differences: { readonly key: string; readonly kind: string }[];
   readonly ignored_columns: string[];
+  readonly differing_columns: string[];
 };
 
 type Counts = "rows" | "differing" | "repaired" | "unsettled";
@@ -38,8 +39,11 @@ export function describeResult(table: Table): string {
     : differing === 1
     ? "1 row differs"
     : `${differing} rows differ`;
+  const columns = table.differing_columns.length > 0
+    ? ` in ${table.differing_columns.join(", ")}`
+    : "";
   return [
-    differing > 0 ? rows : problem === "" && "equal",
+    differing > 0 ? rows + columns : problem === "" && "equal",
     problem !== "" && `cannot be compared: ${problem}`,
     repaired > 0 && (repaired === differing ? "repaired" : `${repaired} repaired`),
     unsettled > 0 && `${unsettled} changed too often to be compared`,

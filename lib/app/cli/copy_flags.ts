@@ -46,6 +46,12 @@ export const COPY_FLAGS = {
     help: "Word in a file that means null, such as NA; can be repeated",
   },
   "snake-case": { name: "snake-case", help: "Write the names in a file as order_id" },
+  convert: {
+    name: "convert",
+    value: "TABLE.COLUMN=CONVERSION",
+    isRepeatable: true,
+    help: "Conversion for PostgreSQL, such as jobs.duration=microseconds; can be repeated",
+  },
   read: {
     name: "read",
     value: "OPTION=VALUE",

@@ -10,6 +10,7 @@ import {
   sqlCapabilities,
   tableOptions,
 } from "../../steps/database/sql/options.ts";
+import { CONVERT_OPTION } from "./convert/declarations.ts";
 import { NAME_RULES } from "./write/table.ts";
 
 const OPTIONS = z.strictObject({
@@ -17,6 +18,7 @@ const OPTIONS = z.strictObject({
     error: "must be a URL such as postgres://user@host:5432/database",
   }).meta({ description: "Connection URL; with a password it must be a reference" }),
   ...tableOptions("Name of the table, or `schema.table`; can contain `${…}`"),
+  convert: CONVERT_OPTION,
   triggers: z.boolean().default(false).meta({
     since: 4,
     description:

@@ -1,5 +1,6 @@
 /** The rows of a table, for comparing it with another. */
 import type { DatabaseSync } from "node:sqlite";
+import { bytesText, floatText } from "../../model/values/mod.ts";
 import { valuesOf } from "../../steps/database/mirror/keys.ts";
 import type {
   Key,
@@ -49,13 +50,6 @@ export class SqliteRows implements RowReader {
       });
     });
   }
-
-  digestsOf(view: View, rows: readonly string[]): Promise<readonly string[]> {
-    return this.read((database) => {
-      const columns = columnsOf(database, view, view.columns.map(({ name }) => name));
-      return rows.map((row) => digestOf(convert(row, columns) ?? []));
-    });
-  }
 }
 
 function select(
@@ -71,9 +65,7 @@ function select(
   return (parameters) =>
     statement.all(...parameters).map((row) => {
       const values = Object.values(row) as Value[];
-      const json = values.slice(0, key.length)
-        .map((it) => typeof it === "string" ? JSON.stringify(it) : String(it));
-      return { key: `[${json.join()}]`, digest: digestOf(values.slice(key.length)) };
+      return { key: listOf(values.slice(0, key.length)), digest: listOf(values.slice(key.length)) };
     });
 }
 
@@ -100,6 +92,12 @@ function toStored(json: string): Value {
   return /^-?\d+$/.test(json) ? BigInt(json) : JSON.parse(json);
 }
 
-function digestOf(values: readonly Value[]): string {
-  return JSON.stringify(values.map((value) => value === null ? null : String(value)));
+/** The digest of a row is always its values, since SQLite is no source of a mirror. */
+function listOf(values: readonly Value[]): string {
+  const json = values.map((value) => {
+    if (value instanceof Uint8Array) return bytesText(value, "hex");
+    if (typeof value === "number") return floatText(value, 64);
+    return typeof value === "string" ? JSON.stringify(value) : String(value);
+  });
+  return `[${json.join()}]`;
 }

@@ -1,8 +1,10 @@
 /** Finds the tables that the sinks of a pipeline keep for a table of its source. */
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import type { Shape } from "../../model/record/mod.ts";
+import { type Field, NO_SHAPE, type Shape } from "../../model/record/mod.ts";
 import { type OpenStep, openStep } from "./open_step.ts";
 import {
+  type Copy,
+  type FoundTable,
   fromStageConfig,
   type HostContext,
   type MirroredTable,
@@ -41,6 +43,26 @@ export function replicaOptionsOf(stage: Stage): ReplicaOptions | undefined {
 
 function withReplica<T>(sink: OpenStep, task: (replica: Replica) => Promise<T>): Promise<T> {
   return sink.use((it) => it.withReplica(task));
+}
+
+function foundIn(
+  target: TargetTable,
+  sourceFields: readonly Field[],
+  { table, exists, fields, computed }: Copy,
+): FoundTable {
+  const own = Array.from(target.names, ([name, sent]) => ({ name, sent, ...fields.get(sent) }));
+  const found: FoundTable = {
+    ...target,
+    table,
+    exists,
+    computed,
+    sourceTypes: new Map(sourceFields.map(({ name, type }) => [name, type])),
+    names: new Map(own.map(({ name, sent, column }) => [name, column?.name ?? sent])),
+    columns: new Map(own.flatMap(({ name, column }) => column ? [[name, column]] : [])),
+    conversions: new Map(own.flatMap((it) => it.conversion ? [[it.name, it.conversion]] : [])),
+    find: () => Promise.resolve(found),
+  };
+  return found;
 }
 
 export class PipelineTargetTables implements TargetTables {
@@ -99,13 +121,20 @@ export class PipelineTargetTables implements TargetTables {
     const exists = () => read((it) => it.columns(own.target)).then((it) => it.size > 0, () => true);
     const sharedWith = shares.find((it) => it.shares === true)?.pipelineId ??
       (unknown && await exists() ? unknown.pipelineId : undefined);
-    return {
+    const copy: TargetTable = {
       ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
       conversions: new Map(),
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,
+      find: async () => {
+        const fields = await table.readFields();
+        const sent = (await this.#trace(stage, { ...table.shape, fields })).shape ?? NO_SHAPE;
+        const found = await withReplica(step, (it) => it.describe(metadata, sent, this.signal));
+        return foundIn(copy, fields, found);
+      },
     };
+    return copy;
   }
 
   /** A mirror with `create` records its tables in the database, if its role may. */

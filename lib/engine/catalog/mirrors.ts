@@ -35,7 +35,9 @@ export type MirrorsOptions = {
   /** The replicated state, as this node has it. */
   readonly state: () => {
     readonly pipelines: {
-      get(id: string): { readonly spec: PipelineSpec } | undefined;
+      get(
+        id: string,
+      ): { readonly spec: PipelineSpec; readonly createdRevision?: number | undefined } | undefined;
       values(): Iterable<{ readonly spec: PipelineSpec }>;
     };
     readonly offsets: { get(sourceId: string): ReadonlyMap<number, Committed> | undefined };
@@ -137,7 +139,14 @@ export class Mirrors implements MirrorAccess {
       const contextOf = (stage: Stage) => this.#contextOf(spec, stage);
       const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
       const offset = () => this.options.state().offsets.get(sourceId)?.get(0)?.offset;
-      return task({ spec, mirrorSource, copies, contextOf, offset, catchUp });
+      const found: TargetTables = {
+        of: async (table) =>
+          await Promise.all(
+            (await copies.of(table)).map((it) => typeof it === "string" ? it : it.find()),
+          ),
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      };
+      return task({ spec, mirrorSource, copies: found, contextOf, offset, catchUp });
     }).catch(throwForClient);
   }
 
@@ -150,6 +159,11 @@ export class Mirrors implements MirrorAccess {
       hasLog: logs.includes(true),
       hasPlainFiles: logs.includes(false),
     };
+  }
+
+  isInherited(pipelineId: string): boolean {
+    const pipeline = this.options.state().pipelines.get(pipelineId);
+    return pipeline !== undefined && pipeline.createdRevision === undefined;
   }
 
   openCopies(pipelineId: string, signal: AbortSignal): TargetTables {

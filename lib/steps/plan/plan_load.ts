@@ -1,7 +1,7 @@
 /** Makes the plan of a job from the facts. It reads and writes nothing. */
 import type { Message } from "../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../base/config/mod.ts";
-import { inAnyCase, toSnakeCase } from "../names.ts";
+import { inAnyCase, lettersOf, toSnakeCase } from "../names.ts";
 import { chooseTable } from "./choose_table.ts";
 import { findColumn, nameColumns } from "./column_names.ts";
 import type {
@@ -164,10 +164,6 @@ function findMismatch(
     text: `${problem}; ${rename}, add them to the table, or choose another table`,
     options: [isOfFiles ? ["columns"] : ["query"]],
   };
-}
-
-function lettersOf(name: string): string {
-  return toSnakeCase(name).replaceAll("_", "");
 }
 
 /** A file without even a header is more likely a failed download than an empty table. */

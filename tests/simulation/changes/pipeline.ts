@@ -1,7 +1,7 @@
 // What lies behind a source: a queue, a sink that applies changes, and the committed position.
 
 import { Buffer } from "node:buffer";
-import type { MirrorAccess } from "../../../lib/steps/database/mirror/ports.ts";
+import type { MirrorAccess, TargetTable } from "../../../lib/steps/database/mirror/ports.ts";
 import type { Progress, Push, ResumePoint, SourceRecord } from "../../../lib/steps/step.ts";
 import type { Row, SimulatedDatabase } from "./database.ts";
 import { readerOf } from "./log.ts";
@@ -52,24 +52,41 @@ export class SimulatedPipeline {
 
   readonly mirrors: MirrorAccess = {
     sinksOf: () => ({ hasReplica: true, hasLog: false, hasPlainFiles: false }),
+    isInherited: () => false,
     isReplayed: () => false,
     request: () => Promise.resolve(),
     withMirrorSource: () => Promise.reject(new Error("only a SQL sink asks for it")),
     openCopies: () => ({
-      of: ({ name }) =>
-        Promise.resolve([{
-          stageId: "sink",
-          table: name,
-          creates: true,
-          names: new Map([["id", "id"], ["value", "value"]]),
-          isDirect: true,
-          obstacle: undefined,
-          sharedWith: undefined,
-          read: (task) => task(readerOf((oid) => Promise.resolve(this.copies.get(oid)))),
-        }]),
+      of: ({ name }) => Promise.resolve([this.#copyOf(name)]),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     }),
   };
+
+  #copyOf(table: string): TargetTable {
+    const reader = readerOf((oid) => Promise.resolve(this.copies.get(oid)));
+    const copy: TargetTable = {
+      stageId: "sink",
+      table,
+      creates: true,
+      names: new Map([["id", "id"], ["value", "value"]]),
+      conversions: new Map(),
+      isDirect: true,
+      obstacle: undefined,
+      sharedWith: undefined,
+      read: (task) => task(reader),
+      async find() {
+        const types = await reader.columns(table);
+        const plain = { type: undefined, hasOtherZone: false, conversion: undefined };
+        const columns = new Map(
+          types.entries().map((
+            [name, typeName],
+          ) => [name, { ...plain, name, typeName, problem: undefined }]),
+        );
+        return { ...copy, exists: types.size > 0, columns, computed: [], sourceTypes: new Map() };
+      },
+    };
+    return copy;
+  }
 
   /** Delivers one item, or commits. */
   step(): void {

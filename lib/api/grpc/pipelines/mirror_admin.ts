@@ -38,6 +38,7 @@ export function toVerifiedTable(verdict: TableVerdict): VerifiedTable {
   return {
     ...{ table, stage_id: stageId, rows, differing, repaired, unsettled, problem },
     differences: verdict.differences,
+    differing_columns: verdict.differingColumns,
     ignored_columns: [...verdict.ignoredColumns],
   };
 }

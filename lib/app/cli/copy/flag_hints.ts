@@ -22,6 +22,7 @@ const OWN_FLAGS = {
   sink: new Map<string, readonly [flag: string, value?: string]>([
     ["key", ["--key", "COLUMNS"]],
     ["table", ["--into", "NAME"]],
+    ["convert", ["--convert", "TABLE.COLUMN=CONVERSION"]],
   ]),
 } as const;
 
@@ -32,10 +33,6 @@ const COPY_ADVICE: Readonly<Record<StepAdvice, readonly [database: string, files
   readDates: [
     "convert other formats with --query",
     "--read dateFormat=PATTERN reads other formats",
-  ],
-  replaceNul: [
-    "replace the null character with --query",
-    "remove the null character from the file",
   ],
   dropFields: ["choose fewer with --query", "split the input"],
   renameField: ["rename it with --query", "rename it in the file"],

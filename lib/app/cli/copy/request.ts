@@ -19,8 +19,13 @@ export type CopyRequest = {
 };
 
 /** Flags for a source that is a database, and for one that is files. */
-export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query"];
+export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query", "convert"];
 export const FILE_FLAGS: readonly FlagName[] = ["sheet", "type", "null", "snake-case"];
+
+const EXAMPLES: Partial<Record<FlagName, string>> = {
+  type: "zip=string",
+  convert: "jobs.duration=microseconds",
+};
 
 /** Throws UsageError. */
 export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): CopyRequest {
@@ -41,6 +46,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   }
   // The name of a column can have the sign, and that of a type cannot.
   const types = all("type").map((text) => splitAt("type", text, text.lastIndexOf("=")));
+  const conversions = all("convert").map((text) => splitAt("convert", text, text.lastIndexOf("=")));
   const optionsOf = (flag: "read" | "write"): Options =>
     Object.fromEntries(
       all(flag).map((text) => splitAt(flag, text, text.indexOf("=")))
@@ -59,7 +65,10 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
       snakeCase: flagValues.has("snake-case") || undefined,
       ...optionsOf("read"),
     },
-    write: optionsOf("write"),
+    write: {
+      convert: conversions.length > 0 ? Object.fromEntries(conversions) : undefined,
+      ...optionsOf("write"),
+    },
   };
 }
 
@@ -77,7 +86,7 @@ function refuseSeveral(given: Invocation["flagValues"], names: readonly FlagName
 
 function splitAt(flag: FlagName, text: string, at: number): [name: string, value: string] {
   if (at > 0 && at < text.length - 1) return [text.slice(0, at), text.slice(at + 1)];
-  const example = flag === "type" ? "zip=string" : "delimiter=tab";
+  const example = EXAMPLES[flag] ?? "delimiter=tab";
   throw new UsageError(`--${flag}: must be NAME=VALUE, such as ${example}`);
 }
 

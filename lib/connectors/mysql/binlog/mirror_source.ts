@@ -13,6 +13,7 @@ import { MysqlRows } from "../read/row_reader.ts";
 import type { ZeroDates } from "../columns/zero_dates.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { readCatalog, type Table } from "./catalog.ts";
+import { formatOf } from "./logged_tables.ts";
 import { type Names, REQUESTS_TABLE } from "./names.ts";
 import { POSITION_FORMAT } from "./position.ts";
 import { serverHash } from "./resume.ts";
@@ -41,7 +42,9 @@ export class MysqlMirrorSource implements MirrorSource {
     this.#tables = catalog.tables;
     this.skipped = catalog.skipped;
     this.whyHidden = explainHidden(catalog);
-    return catalog.tables.map(toMirrored);
+    return catalog.tables.map((it) =>
+      toMirrored(it, () => formatOf(it.columns, it.key, undefined))
+    );
   }
 
   /** The table stays empty. */

@@ -1,6 +1,5 @@
 /** The rows of a table, for comparing it with another. */
 import { createHash } from "node:crypto";
-import { isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { valuesOf } from "../../../steps/database/mirror/keys.ts";
 import type {
   Key,
@@ -9,7 +8,7 @@ import type {
   RowReader,
   View,
 } from "../../../steps/database/mirror/ports.ts";
-import { parseDecimal } from "../../../model/values/mod.ts";
+import { canonicalJson } from "../../../steps/database/mirror/value_forms.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { Database } from "../connection/database.ts";
@@ -136,11 +135,6 @@ export class MysqlRows implements RowReader {
     ).catch(rethrow);
   }
 
-  async digestsOf(view: View, rows: readonly string[]): Promise<readonly string[]> {
-    const { compared } = await this.#resolve(view);
-    return rows.map((row) => digestOf(valuesOf(row), compared));
-  }
-
   async #resolve(view: View): Promise<Record<"key" | "compared", readonly MysqlColumn[]>> {
     const columns = await this.#columnsOf(view.table);
     const find = (name: string) => {
@@ -238,21 +232,9 @@ function literalsOf(texts: readonly (string | null)[], columns: readonly MysqlCo
 function digestOf(values: readonly string[], columns: readonly MysqlColumn[]): string {
   const digest = JSON.stringify(columns.map((column, i) => {
     const json = values[i] ?? "null";
-    return column.family === "json" ? canonical(json) : textsOf([json], [column]) ?? json;
+    return column.family === "json" ? canonicalJson(json) : textsOf([json], [column]) ?? json;
   }));
   return digest.length > DIGEST_CHARS
     ? createHash("sha256").update(digest).digest("base64")
     : digest;
-}
-
-/** The same for JSON with another order of fields, or another notation of a string or number. */
-function canonical(json: string): string {
-  const text = json.trim();
-  if (text[0] === '"') return isJson(text) ? JSON.stringify(JSON.parse(text)) : text;
-  if (text[0] === "[") return `[${itemsOf(text)?.map((it) => canonical(it.text))}]`;
-  if (text[0] !== "{") return JSON.stringify(parseDecimal(text) ?? text);
-  const fields = new Map(
-    membersOf(text)?.map((it) => [it.key, canonical(it.text.slice(it.valueAt))]),
-  );
-  return `{${Array.from(fields, ([name, value]) => `${JSON.stringify(name)}:${value}`).sort()}}`;
 }

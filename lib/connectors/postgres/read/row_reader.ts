@@ -114,31 +114,28 @@ export class PostgresRows implements RowReader {
     });
   }
 
-  /** Empty for a row that its columns cannot hold. */
-  async digestsOf(view: View, rows: readonly string[]): Promise<readonly string[]> {
-    if (rows.length === 0) return [];
-    const { columns } = await this.#factsOf(view.table);
-    const values = view.columns.map(({ name }, i) => {
-      const { type = "text" } = columns.find((it) => it.name === name) ?? {};
-      const value = /^jsonb?$/.test(type) ? `(given.row->${i})` : `(given.row->>${i})`;
-      // A cast would cut a string off.
-      return `${value}::${type.replace(/^character varying\(\d+\)$/, "text")} as ${
-        quoteName(name)
-      }`;
-    });
+  async parse(
+    table: string,
+    column: string,
+    values: readonly string[],
+  ): Promise<readonly string[]> {
+    const { columns } = await this.#factsOf(table);
+    const { plainType = "text" } = columns.find(({ name }) => name === column) ?? {};
+    // A type without a zone would ignore an offset.
+    const type = plainType.replace(/^timestamp without time zone$/, "timestamptz::timestamp");
     try {
-      const found = await this.#run<{ digest: string }>(
-        `select ${digestOf(view)} as digest
-         from json_array_elements($1) with ordinality given (row, at), lateral (select ${values}) t
-         order by given.at`,
-        [`[${rows.join()}]`],
+      const found = await this.#run<{ json: string | null }>(
+        `select to_json(value::${type})::text as json
+         from json_array_elements_text($1) with ordinality given (value, at) order by at`,
+        [`[${values.join()}]`],
       );
-      return found.map(({ digest }) => digest);
+      return found.map(({ json }) => json ?? "null");
     } catch (error) {
-      if (!/^2[23]/.test(sqlState(error) ?? "")) throw unavailable(error);
-      if (rows.length === 1) return [""];
-      const first = await this.digestsOf(view, rows.slice(0, rows.length >> 1));
-      return [...first, ...await this.digestsOf(view, rows.slice(rows.length >> 1))];
+      if (!/^(2[23]|42601)/.test(sqlState(error) ?? "")) throw unavailable(error);
+      if (values.length === 1) return values;
+      const half = values.length >> 1;
+      const first = await this.parse(table, column, values.slice(0, half));
+      return [...first, ...await this.parse(table, column, values.slice(half))];
     }
   }
 
@@ -190,20 +187,30 @@ function keyColumns({ key }: View): string {
   return key.map(columnOf).join(", ");
 }
 
-function keyOf({ key }: View): string {
-  return jsonListOf(key);
+function keyOf({ key, conversions }: View): string {
+  return jsonListOf(
+    key.map((name) => conversions?.get(name)?.toSource(columnOf(name)) ?? columnOf(name)),
+  );
 }
 
-function jsonListOf(names: readonly string[]): string {
-  return `array_to_json(array[${names.map((it) => `to_json(${columnOf(it)})`)}]::json[])::text`;
+function jsonListOf(values: readonly string[]): string {
+  return `array_to_json(array[${values.map((it) => `to_json(${it})`)}]::json[])::text`;
 }
 
 /** `json` is the expression of a key. */
-function valuesOf({ key }: View, { columns }: Facts, json: string): string {
+function valuesOf({ key, conversions }: View, { columns }: Facts, json: string): string {
   return key.map((name, i) => {
     const type = columns.find((column) => column.name === name)?.plainType ?? "text";
-    return `(${json}->>${i})::${type}`;
+    const text = `(${json}->>${i})`;
+    return `${conversions?.get(name)?.toTarget(text) ?? text}::${type}`;
   }).join(", ");
+}
+
+/** An expression for the value of a column in the terms of the source. */
+function readBack({ conversions }: View, name: string): string {
+  const conversion = conversions?.get(name);
+  const isKept = conversion === undefined || conversion.compares === "bytes";
+  return isKept ? columnOf(name) : conversion.toSource(columnOf(name));
 }
 
 function textOf({ columns }: View): string {
@@ -219,7 +226,7 @@ function textOf({ columns }: View): string {
 }
 
 function digestOf(view: View): string {
-  if (view.givesValues) return jsonListOf(view.columns.map(({ name }) => name));
+  if (view.givesValues) return jsonListOf(view.columns.map(({ name }) => readBack(view, name)));
   return view.columns.length === 0
     ? "''"
     : `encode(sha256(convert_to(${textOf(view)}, 'UTF8')), 'base64')`;

@@ -13,6 +13,7 @@ import { readCatalog } from "./catalog.ts";
 import { compare } from "./marks.ts";
 import type { Names } from "./names.ts";
 import { decodePosition, parseLsn } from "./position.ts";
+import { loadFormat } from "./published_tables.ts";
 import { readServer } from "./slot.ts";
 import { checkVisible, type Table } from "./tables.ts";
 import { emit } from "./visibility.ts";
@@ -50,7 +51,9 @@ export class PostgresMirrorSource implements MirrorSource {
     const catalog = await readCatalog(this.query, this.names, this.selection, needs);
     this.#tables = catalog.tables;
     this.skipped = catalog.skipped;
-    return this.#tables.map(toMirrored);
+    return this.#tables.map((it) =>
+      toMirrored(it, () => loadFormat(this.query, it.columns, it.key, undefined))
+    );
   }
 
   async request(request: ReadRequest): Promise<void> {

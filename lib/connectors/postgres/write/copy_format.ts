@@ -159,7 +159,7 @@ export function planColumn(
     ofString: cell && converterFor(column, cell),
     ofOther: cell && converterFor(column, { ...cell, check }),
     pattern: IN_UTC.get(column.baseType) ?? (column.needsUtc ? WITH_OFFSET : undefined),
-    takesJson: /^jsonb?$/.test(column.baseType),
+    takesJson: /^jsonb?$/.test(column.baseType) && !cell?.isJsonText,
     column,
   };
 }

@@ -27,7 +27,7 @@ import {
 } from "../connection/errors.ts";
 import { canEncode } from "./copy_format.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
-import { remedyFor } from "./remedies.ts";
+import { remedyFor, remedyForError } from "./remedies.ts";
 import { ReplacedTables } from "./replaced_tables.ts";
 import { advanceSequences } from "./sequences.ts";
 import { PostgresRows } from "../read/row_reader.ts";
@@ -49,6 +49,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
     json: "jsonb",
   },
   valuesOf,
+  hasSchemas: true,
   rounds,
   convertsValues: true,
   statementOf,
@@ -59,6 +60,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   lacksPartition,
   isMisfit,
   remedyFor,
+  remedyForError,
   costOfTable: "costs statements of its own per batch",
   progress: {
     textType: "text",

@@ -1,15 +1,24 @@
-/** What to do about the values of MySQL that PostgreSQL cannot hold. */
-import { STEP_ADVICE } from "../../../steps/advice.ts";
+/** What to do about a row that PostgreSQL refuses, above all for the values of MySQL that it cannot hold. */
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { RefusedValue } from "../../../steps/database/sql/dialect.ts";
-import type { PostgresColumn } from "./table.ts";
+import type { Table } from "../../../steps/database/sql/table_shape.ts";
+import { messageOf, sqlState } from "../connection/errors.ts";
+import type { PostgresColumn, PostgresTable } from "./table.ts";
+
+export function remedyForError(error: unknown, table: Table<PostgresColumn>): string | undefined {
+  if (sqlState(error) !== "42501" || !/row-level security/.test(messageOf(error))) return undefined;
+  const { role } = table as PostgresTable;
+  return `its policies apply to the mirror; run \`alter role ${role} bypassrls\`, or connect as a role that has it`;
+}
 
 export function remedyFor(refused: RefusedValue<PostgresColumn>): string | undefined {
   const { table, column, json, hasKey, run } = refused;
   const name = quoteName(column.name);
   const retype = (type: string, value: string) =>
     run(`alter table ${quoteTable(table)} alter ${name} type ${type} using ${value}`);
-  if (json.includes("\\u0000")) return STEP_ADVICE.replaceNul;
+  if (json.includes("\\u0000")) {
+    return `add ${table}.${column.name} to the sink's convert, with strip_nul`;
+  }
   if (column.baseType === "time") return retype("interval", `${name}::interval`);
   if (!/^(date|timestamp|timestamptz)$/.test(column.baseType)) return undefined;
   // The rows that have arrived get the notation of the source, so that `verify` finds them equal.

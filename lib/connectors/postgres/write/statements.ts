@@ -133,7 +133,7 @@ function planPart(
         check: isEmpty ? undefined : checkOf({ columns, rows }, part.length),
       };
     });
-  const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row);
+  const columnsOf = (row: Row) => withLiterals(shape.columnsOf(row), row, cells.of(row, shape));
   if (op === "truncate") {
     // Readers with an older snapshot would see a truncated table as empty.
     const isRefilled = rows[0].isChange && rows[0].record.transaction === undefined;

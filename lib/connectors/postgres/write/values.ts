@@ -65,7 +65,9 @@ function planFor(columns: readonly PostgresColumn[], cells: RowCells<PostgresCol
   return { cells, names, isRenamed, steps: stepsFor(false), usualSteps: stepsFor(true) };
 }
 
-export function converterFor(column: PostgresColumn, { field, check }: Cell): Convert | undefined {
+export function converterFor(column: PostgresColumn, cell: Cell): Convert | undefined {
+  const { field, check } = cell;
+  if (cell.isJsonText) return check;
   if (column.isLiteral) return () => JSON.stringify(field?.literal);
   if (column.isGenerated) return undefined;
   const ofItem = column.moneySample
@@ -77,18 +79,18 @@ export function converterFor(column: PostgresColumn, { field, check }: Cell): Co
 
 const AS_LITERAL = new WeakMap<PostgresColumn, PostgresColumn>();
 
-/** Marks the columns for which the row has a literal of their kind of type. */
+/** Marks the columns for which the row has a literal of their kind of type, or the text of a JSON value. */
 export function withLiterals(
   columns: readonly PostgresColumn[],
   { literals }: Row,
+  cells: RowCells<PostgresColumn>,
 ): readonly PostgresColumn[] {
-  return literals === undefined ? columns : columns.map((column) => {
-    const { type, native } = literals.get(column.name) ?? {};
+  return columns.map((column) => {
+    const { name = column.name, isJsonText } = cells.get(column) ?? {};
+    const { type, native } = literals?.get(name) ?? {};
     // JSON has the same notation in every database.
     const isOwn = native?.dialect === "postgres" || type?.kind === "json";
-    if (type === undefined || !isOwn || !isLike(column, type)) {
-      return column;
-    }
+    if (!isJsonText && (type === undefined || !isOwn || !isLike(column, type))) return column;
     if (!AS_LITERAL.has(column)) AS_LITERAL.set(column, { ...column, isLiteral: true });
     return AS_LITERAL.get(column) as PostgresColumn;
   });

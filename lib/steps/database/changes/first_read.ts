@@ -97,9 +97,7 @@ export function findMissing<T extends LoggedTable>(
     for (const table of tables.catalog.tables) {
       const copies = (await copiesOf(table)).filter((it) => typeof it !== "string");
       const exist = await Promise.all(
-        copies.map(async (copy) =>
-          !copy.creates || (await copy.read((reader) => reader.columns(copy.table))).size > 0
-        ),
+        copies.map(async (copy) => !copy.creates || (await copy.find()).exists),
       );
       if (copies.length > 0 && !exist.includes(true)) missing.add(table.oid);
     }

@@ -152,13 +152,17 @@ export abstract class MirroredTables<
     return format;
   }
 
+  toMirrored(table: T): MirroredTable {
+    return toMirrored(table, () => this.formatOf(table));
+  }
+
   /** Lends the tables of the sinks to `task`. A string says why one is not known. */
   async withCopies<R>(
     task: (copiesOf: (table: T) => Promise<readonly (TargetTable | string)[]>) => Promise<R>,
   ): Promise<R> {
     const { context: { mirrors, pipelineId }, signal } = this.run;
     await using copies: TargetTables | undefined = mirrors?.openCopies(pipelineId, signal);
-    return await task(async (table) => await copies?.of(toMirrored(table)) ?? []);
+    return await task(async (table) => await copies?.of(this.toMirrored(table)) ?? []);
   }
 
   /** Whether a copy has rows of other tables too, which must not be deleted. */
@@ -261,11 +265,20 @@ export abstract class MirroredTables<
   }
 }
 
-/** Its shape has only the names. */
-export function toMirrored(table: LoggedTable): MirroredTable {
+export function toMirrored(
+  table: LoggedTable,
+  loadFormat: () => Promise<RowFormat> | RowFormat,
+): MirroredTable {
   const { sqlName, schema, name, columns } = table;
   const fields = columns.map(({ name, id, isNullable }) => {
     return { name, id, isNullable, type: { kind: "json" } as const };
   });
-  return { sqlName, schema, name, shape: { fields, key: hasKey(table) ? table.key : [] } };
+  const shape = { fields, key: hasKey(table) ? table.key : [] };
+  return {
+    sqlName,
+    schema,
+    name,
+    shape,
+    readFields: async () => (await loadFormat()).shape.fields,
+  };
 }

@@ -14,7 +14,7 @@ import { endsWithInput, PermanentError } from "../../step.ts";
 import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
-import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
+import type { MirroredTables } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
 import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
@@ -135,9 +135,8 @@ export class Rereads<T extends LoggedTable> {
   async announce(table: T, added: readonly string[]): Promise<void> {
     const hasOne = await this.ports.tables.withCopies(async (copiesOf) => {
       for (const copy of (await copiesOf(table)).filter((it) => typeof it !== "string")) {
-        const columns = await copy.read((reader) => reader.columns(copy.table));
-        const names = new Set(columns.keys().map((name) => name.toLowerCase()));
-        if (added.some((it) => names.has((copy.names.get(it) ?? it).toLowerCase()))) return true;
+        const { columns } = await copy.find();
+        if (added.some((it) => columns.has(it))) return true;
       }
       return false;
     });
@@ -214,7 +213,7 @@ export class Rereads<T extends LoggedTable> {
     const isEmptied = this.ports.replacesRows && !isContinued;
     if (isEmptied) await checkReplaceable(tables, [table]);
     await tables.withCopies(async (copiesOf) => {
-      const [mirrored, all] = [toMirrored(table), await copiesOf(table)];
+      const [mirrored, all] = [tables.toMirrored(table), await copiesOf(table)];
       const copies = all.filter((it) => typeof it !== "string");
       // Another pipeline may have come since the catalog was read.
       const isShared = tables.isMerged(table) || copies.some((it) => it.sharedWith !== undefined);

@@ -1,8 +1,7 @@
 /** The option `targetRows`: the rows that the tables of a sink have before the mirror. */
 import { PermanentError, StepUnavailableError } from "../../step.ts";
-import { keyViewOf } from "../mirror/keys.ts";
 import type { TargetTable } from "../mirror/ports.ts";
-import { type MirroredTables, toMirrored } from "./mirrored_tables.ts";
+import type { MirroredTables } from "./mirrored_tables.ts";
 import type { TargetRows } from "./options.ts";
 import { hasKey, type LoggedTable, type Run } from "./ports.ts";
 import { listNames } from "./selection.ts";
@@ -65,7 +64,7 @@ export async function warnOfTargetRows<T extends LoggedTable>(
   await tables.withCopies(async (copiesOf) => {
     for (const table of tables.catalog.tables) {
       for (const copy of await copiesOf(table)) {
-        if (typeof copy === "string" || keyViewOf(toMirrored(table), copy) === undefined) continue;
+        if (typeof copy === "string" || !table.key.every((it) => copy.names.has(it))) continue;
         if (!await hasRows(table, copy)) continue;
         filled.push(copy);
         const result = hasKey(table)
@@ -112,12 +111,13 @@ function needsReplica(targetRows: TargetRows): PermanentError {
 }
 
 /** Throws if that cannot be found out, as under row level security. */
-function hasRows(table: LoggedTable, copy: TargetTable): Promise<boolean> {
-  return copy.read(async (reader) => {
+async function hasRows(table: LoggedTable, target: TargetTable): Promise<boolean> {
+  const copy = await target.find();
+  return copy.exists && await copy.read(async (reader) => {
     const columns = await reader.columns(copy.table);
     const [first] = columns.keys();
     if (first === undefined) return false;
-    const { key = [] } = keyViewOf(toMirrored(table), copy) ?? {};
+    const key = table.key.flatMap((name) => copy.names.get(name) ?? []);
     const hasOwnKey = key.length > 0 && key.every((name) => columns.has(name));
     const view = { table: copy.table, key: hasOwnKey ? key : [first], columns: [] };
     try {

@@ -1,5 +1,5 @@
 import { itemsOf, JsonObject, quoteString } from "../../../model/record/mod.ts";
-import type { Key, MirroredTable, TargetTable, View } from "./ports.ts";
+import type { ColumnConversion, FoundTable, Key, MirroredTable, View } from "./ports.ts";
 
 /** As JSON. */
 export function valuesOf(list: string): string[] {
@@ -20,12 +20,17 @@ export function fromRecordKey(names: readonly string[], recordKey: string): Key 
 }
 
 /** The keys of a copy; undefined if a transform changes them. */
-export function keyViewOf(
-  { shape }: MirroredTable,
-  { table, names }: TargetTable,
-): View | undefined {
-  const key = shape.key.flatMap((name) => names.get(name) ?? []);
-  return key.length === shape.key.length ? { table, key, columns: [] } : undefined;
+export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | undefined {
+  const key = shape.key.flatMap((name) => copy.names.get(name) ?? []);
+  if (key.length < shape.key.length) return undefined;
+  return { table: copy.table, key, columns: [], conversions: conversionsOf(copy) };
+}
+
+/** For a view of the copy. */
+export function conversionsOf({ columns }: FoundTable): ReadonlyMap<string, ColumnConversion> {
+  return new Map(
+    columns.values().flatMap(({ name, conversion }) => conversion ? [[name, conversion]] : []),
+  );
 }
 
 /** For messages. */

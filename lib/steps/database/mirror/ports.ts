@@ -1,5 +1,5 @@
 /** What a mirror needs of its source, its sinks and the node. */
-import type { Shape, StepRecord } from "../../../model/record/mod.ts";
+import type { Field, FieldType, Shape, StepRecord } from "../../../model/record/mod.ts";
 
 /** The values of a key as a JSON list, such as `[7,"eu"]`. */
 export type Key = string;
@@ -14,8 +14,10 @@ export type View = {
   readonly key: readonly string[];
   /** `isConverted`: the other table has another type, so the values are compared as JSON. */
   readonly columns: readonly { readonly name: string; readonly isConverted: boolean }[];
-  /** The digest of a row is the JSON list of its values, for `digestsOf`. */
+  /** The digest of a row is the JSON list of its values. */
   readonly givesValues?: boolean;
+  /** By column. Keys and values are then in the terms of the source. */
+  readonly conversions?: ReadonlyMap<string, ColumnConversion>;
 };
 
 export type RowDigest = {
@@ -39,8 +41,8 @@ export interface RowReader {
   checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
   /** Passes the digests of all rows, which need no key. */
   scan?(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void>;
-  /** The digests that rows with these values would have here. */
-  digestsOf?(view: View, values: readonly string[]): Promise<readonly string[]>;
+  /** Returns each value as the column's type writes it, without rounding. A value that it refuses stays. */
+  parse?(table: string, column: string, values: readonly string[]): Promise<readonly string[]>;
 }
 
 /** A sink that applies changes to tables. */
@@ -48,6 +50,8 @@ export interface Replica {
   readonly creates: boolean;
   /** The table for changes with this metadata; undefined if that depends on more. */
   locate(metadata: ReadonlyMap<string, string>): string | undefined;
+  /** Reads what the database has for changes with this metadata and shape. */
+  describe(metadata: ReadonlyMap<string, string>, shape: Shape, signal: AbortSignal): Promise<Copy>;
   reader(signal: AbortSignal): RowReader;
   /** For each sink of a mirror, the tables that it has filled in this database, by `conveyor_tables`. */
   tablesOf(sinks: readonly MirrorSink[], signal: AbortSignal): Promise<readonly string[][]>;
@@ -62,7 +66,9 @@ export type MirroredTable = {
   readonly sqlName: string;
   readonly schema: string;
   readonly name: string;
+  /** Its fields have only their names: the types cost a query. */
   readonly shape: Shape;
+  readonly readFields: () => Promise<readonly Field[]>;
 };
 
 /** Asks a source to read a table again, or only the rows with `keys`, which are as in its records. */
@@ -90,8 +96,39 @@ export interface MirrorSource {
 export type ColumnConversion = {
   /** The name in the option `convert`, such as `microseconds`. */
   readonly name: string;
+  /** The type of a new column. */
+  readonly type: string;
   readonly toTarget: (sql: string) => string;
   readonly toSource: (sql: string) => string;
+  /** Set if `toSource` does not restore every value. With `bytes`, it serves only for keys. */
+  readonly compares?: "json" | "bytes" | "without nul" | undefined;
+};
+
+export type CopyColumn = {
+  readonly name: string;
+  /** As `RowReader.columns` has it. */
+  readonly typeName: string;
+  /** Undefined if the type has no counterpart. */
+  readonly type: FieldType | undefined;
+  /** A time without a zone is not taken for UTC. */
+  readonly hasOtherZone: boolean;
+  /** The conversion that its values have had. */
+  readonly conversion: ColumnConversion | undefined;
+  /** Why its values need not mean what those of the source do. */
+  readonly problem: string | undefined;
+};
+
+/** The table of a sink as its database has it. Names can have another letter case than those of the source. */
+export type Copy = {
+  readonly table: string;
+  readonly exists: boolean;
+  /** By field: its column if there is one, and the conversion that this has or is to get. */
+  readonly fields: ReadonlyMap<string, {
+    readonly column: CopyColumn | undefined;
+    readonly conversion: ColumnConversion | undefined;
+  }>;
+  /** The generated columns that no field is meant for. */
+  readonly computed: readonly CopyColumn[];
 };
 
 /** The table of one sink for one table of the source. */
@@ -110,6 +147,16 @@ export type TargetTable = {
   /** Another pipeline that writes to the table. */
   readonly sharedWith: string | undefined;
   readonly read: <T>(task: (reader: RowReader) => Promise<T>) => Promise<T>;
+  /** Asks the sink's database for the names that a reader needs. */
+  readonly find: () => Promise<FoundTable>;
+};
+
+/** A target table with the names that its database has. */
+export type FoundTable = TargetTable & Pick<Copy, "exists" | "computed"> & {
+  /** The columns that exist, by the names in the source. */
+  readonly columns: ReadonlyMap<string, CopyColumn>;
+  /** The types of the source's fields. */
+  readonly sourceTypes: ReadonlyMap<string, FieldType>;
 };
 
 /** The sinks of a pipeline that apply changes. */
@@ -131,6 +178,8 @@ export type ChangeSinks = {
 /** What a node lends the steps of a mirror. */
 export interface MirrorAccess {
   sinksOf(pipelineId: string): ChangeSinks;
+  /** Whether 0.5.0 or an earlier release has stored the pipeline, which then must go on running. */
+  isInherited(pipelineId: string): boolean;
   openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;

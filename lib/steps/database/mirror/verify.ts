@@ -2,21 +2,21 @@
  * Compares a table with one of its copies while changes flow. Rows that look different are suspects: one
  * differs only if it did not change in the source while the mirror caught up.
  */
-import { hash } from "node:crypto";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { rereadCommand, toRecordKey } from "./keys.ts";
+import { ComparedTable, type Obstacle, pairUp } from "./compared_table.ts";
+import { toRecordKey } from "./keys.ts";
 import type {
   Key,
   KeyRange,
   MirroredTable,
   MirrorSource,
   RowDigest,
-  RowReader,
   TargetTable,
   View,
 } from "./ports.ts";
 import { sendRequests } from "./requests.ts";
 import { sweep } from "./sweep.ts";
+import { compareWhole } from "./whole_table.ts";
 
 export type Difference = { readonly key: string; readonly kind: "changed" | "missing" | "extra" };
 
@@ -57,68 +57,37 @@ export function newVerdict(problem = ""): Verdict {
 
 export class Verification {
   readonly verdict: Verdict = newVerdict();
-  #own!: View;
-  #other!: View;
+  #compared!: ComparedTable;
   #suspects = new Set<Key>();
 
   constructor(private readonly comparison: Comparison) {}
 
   async run(): Promise<void> {
-    const { table, catchUp } = this.comparison;
-    let problem = await this.#prepare();
-    // The sink may be about to follow a migration.
-    if (problem?.isOfSchema) problem = await catchUp().then(() => this.#prepare());
-    if (problem !== undefined) return void (this.verdict.problem = problem.text);
-    if (table.shape.key.length === 0) return await this.#compareWhole();
+    const { table: { shape }, catchUp } = this.comparison;
+    let compared = await this.#pairUp();
+    if ("problem" in compared && compared.isOfSchema) {
+      compared = await catchUp().then(() => this.#pairUp());
+    }
+    if (!(compared instanceof ComparedTable)) return void (this.verdict.problem = compared.problem);
+    this.#compared = compared;
+    this.verdict.ignoredColumns = shape.fields.map(({ name }) => name)
+      .filter((name) => !compared.copy.names.has(name));
+    if (shape.key.length === 0) return await this.#compareWhole();
     await (this.#own.givesValues ? this.#compareValues() : this.#compareRanges());
     await this.#settle();
   }
 
-  async #prepare(): Promise<{ readonly text: string; readonly isOfSchema?: true } | undefined> {
-    const { mirrorSource: { reader }, table: { sqlName, shape }, copy } = this.comparison;
-    const key = shape.key.flatMap((name) => copy.names.get(name) ?? []);
-    if (copy.obstacle !== undefined) return { text: copy.obstacle };
-    if (key.length < shape.key.length) return { text: "a transform changes the key" };
-    const types = await reader.columns(sqlName);
-    const { columns, dialect, scans } = await copy.read(async (it) => {
-      return {
-        columns: await it.columns(copy.table),
-        dialect: it.dialect,
-        scans: it.scan !== undefined,
-      };
-    });
-    const reread = `run ${rereadCommand(this.comparison.pipelineId, sqlName)}`;
-    if (columns.size === 0) {
-      const remedy = copy.creates ? reread : `create it, then ${reread}`;
-      return { text: `the sink has no table ${copy.table}; ${remedy}`, isOfSchema: true };
-    }
-    const givesValues = dialect !== reader.dialect;
-    const fold = (name: string) => givesValues ? name.toLowerCase() : name;
-    const otherTypes = new Map([...columns].map(([name, type]) => [fold(name), type]));
-    const pairs = [...copy.names].map(([name, other]) => {
-      return {
-        name,
-        other,
-        isConverted: givesValues || types.get(name) !== otherTypes.get(fold(other)),
-      };
-    });
-    const absent = pairs.find(({ other }) => !otherTypes.has(fold(other)))?.other;
-    if (absent !== undefined) {
-      return {
-        text: `table ${copy.table} of the sink has no column "${absent}"; add it, then ${reread}`,
-        isOfSchema: true,
-      };
-    }
-    if (givesValues && key.length === 0 && !scans) return { text: "it has no key" };
-    this.verdict.ignoredColumns = shape.fields.map(({ name }) => name)
-      .filter((name) => !copy.names.has(name));
-    this.#own = { table: sqlName, key: shape.key, columns: pairs, givesValues };
-    this.#other = {
-      table: copy.table,
-      key,
-      columns: pairs.map((it) => ({ ...it, name: it.other })),
-    };
-    return undefined;
+  get #own(): View {
+    return this.#compared.own;
+  }
+
+  get #other(): View {
+    return this.#compared.other;
+  }
+
+  async #pairUp(): Promise<ComparedTable | Obstacle> {
+    const { pipelineId, mirrorSource, table, copy } = this.comparison;
+    return await pairUp(pipelineId, mirrorSource.reader, table, await copy.find());
   }
 
   async #compareRanges(): Promise<void> {
@@ -158,16 +127,16 @@ export class Verification {
   }
 
   async #compareValues(): Promise<void> {
-    const { mirrorSource: { reader }, table, copy } = this.comparison;
+    const { mirrorSource: { reader }, table } = this.comparison;
     let after: Key | undefined;
     for (;;) {
       const rows = await reader.list(this.#own, { after }, VALUE_ROWS);
       this.verdict.rows += rows.length;
-      await this.#lookUp(await this.#asInCopy(rows) as RowDigest[]);
+      await this.#lookUp(rows);
       if (rows.length < VALUE_ROWS) break;
       after = rows.at(-1)?.key;
     }
-    await sweep(table, copy, reader, {
+    await sweep(table, this.#compared.copy, reader, {
       onGone: (keys) => this.#suspect(keys),
       onPage: (keys, found) => this.#findTwins(keys, found),
     });
@@ -193,7 +162,15 @@ export class Verification {
   async #lookUp(rows: readonly RowDigest[]): Promise<void> {
     const keys = rows.map(({ key }) => key);
     const found = await this.comparison.copy.read((it) => it.find(this.#other, keys));
-    await this.#suspect(keys.filter((_, i) => found[i]?.digest !== rows[i]?.digest));
+    const { isPlain } = this.#compared;
+    const unlike = rows.flatMap((row, i) =>
+      isPlain && row.digest === found[i]?.digest ? [] : { row, other: found[i] }
+    );
+    const digests = await this.#compared.digestsOfSource(unlike.map(({ row }) => row.digest));
+    await this.#suspect(
+      unlike.filter(({ other }, i) => this.#withDigest(other)?.digest !== digests[i])
+        .map(({ row }) => row.key),
+    );
   }
 
   async #suspect(keys: readonly Key[]): Promise<void> {
@@ -210,9 +187,25 @@ export class Verification {
     verdict.differing += found.length;
     verdict.unsettled += unsettled;
     verdict.differences.push(...found.slice(0, STEP_LIMITS.shownKeys - verdict.differences.length));
+    await this.#noteColumns([...different].flatMap(([key, kind]) => kind === "changed" ? key : []));
     if (!repairs || found.length === 0) return;
     await sendRequests(mirrorSource, [{ schema, name, keys: found.map(({ key }) => key) }]);
     verdict.repaired += found.length - (await this.#confirm([...different.keys()])).different.size;
+  }
+
+  async #noteColumns(changed: readonly Key[]): Promise<void> {
+    const { mirrorSource: { reader }, copy } = this.comparison;
+    const keys = changed.slice(0, STEP_LIMITS.shownKeys);
+    if (keys.length === 0) return;
+    const own = await reader.find({ ...this.#own, givesValues: true }, keys);
+    const others = await copy.read((it) => it.find({ ...this.#other, givesValues: true }, keys));
+    const rows = own.flatMap((row, i) =>
+      row && others[i] ? [[row.digest, others[i].digest] as const] : []
+    );
+    const { differingColumns: known } = this.verdict;
+    known.push(
+      ...(await this.#compared.findDifferingColumns(rows)).filter((it) => !known.includes(it)),
+    );
   }
 
   async #confirm(
@@ -226,7 +219,8 @@ export class Verification {
     for (let round = 0; round < ROUNDS && keys.length > 0; round++) {
       const before = await this.#findOwn(keys);
       await catchUp();
-      const others = await copy.read((it) => it.find(this.#other, keys));
+      const others = (await copy.read((it) => it.find(this.#other, keys)))
+        .map((row) => this.#withDigest(row));
       const after = await this.#findOwn(keys);
       keys = keys.filter((key, i) => {
         const [own, other] = [after[i], others[i]];
@@ -245,79 +239,32 @@ export class Verification {
     const rows: (RowDigest | undefined)[] = [];
     const step = this.#own.givesValues ? VALUE_ROWS : RANGE_ROWS;
     for (let from = 0; from < keys.length; from += step) {
-      const some = keys.slice(from, from + step);
-      rows.push(
-        ...await this.#asInCopy(await this.comparison.mirrorSource.reader.find(this.#own, some)),
-      );
+      const found = await this.comparison.mirrorSource.reader
+        .find(this.#own, keys.slice(from, from + step));
+      const digests = await this.#compared.digestsOfSource(found.map((it) => it?.digest ?? "[]"));
+      rows.push(...found.map((row, i) => row && { ...row, digest: digests[i] as string }));
     }
     return rows;
   }
 
-  async #asInCopy(
-    rows: readonly (RowDigest | undefined)[],
-  ): Promise<readonly (RowDigest | undefined)[]> {
-    if (!this.#own.givesValues) return rows;
-    const values = rows.map((row) => row?.digest ?? "[]");
-    const digests = await this.comparison.copy.read(async (it) =>
-      await it.digestsOf?.(this.#other, values)
-    );
-    return rows.map((row, i) => row && { ...row, digest: digests?.[i] ?? "" });
+  /** For a row of the copy. */
+  #withDigest(row: RowDigest | undefined): RowDigest | undefined {
+    return row && { ...row, digest: this.#compared.digestOfCopy(row.digest) };
   }
 
   async #compareWhole(): Promise<void> {
-    const { mirrorSource, table: { schema, name }, repairs } = this.comparison;
-    const result = await this.#confirmWhole();
-    if (result === "unsettled") this.verdict.problem = "it has no key, and changes all the time";
-    if (result !== "different") return;
+    const { mirrorSource, table: { schema, name }, repairs, catchUp } = this.comparison;
+    const compare = async () => {
+      const { outcome, rows } = await compareWhole(mirrorSource.reader, this.#compared, catchUp);
+      this.verdict.rows = rows;
+      return outcome;
+    };
+    const outcome = await compare();
+    if (outcome === "unsettled") this.verdict.problem = "it has no key, and changes all the time";
+    if (outcome !== "different") return;
     this.verdict.differing = 1;
     if (!repairs) return;
     await mirrorSource.request({ schema, name });
-    if (await this.#confirmWhole() === "equal") this.verdict.repaired = 1;
+    if (await compare() === "equal") this.verdict.repaired = 1;
   }
-
-  async #confirmWhole(): Promise<"equal" | "different" | "unsettled"> {
-    const { mirrorSource: { reader }, copy, catchUp } = this.comparison;
-    const { givesValues } = this.#own;
-    const inCopy = (values: readonly string[]) =>
-      copy.read(async (it) => await it.digestsOf?.(this.#other, values) ?? []);
-    const ofOwn = async () => {
-      const checksum = givesValues
-        ? await sumOf(reader, this.#own, inCopy)
-        : await reader.checksum?.(this.#own, {});
-      this.verdict.rows = checksum?.count ?? 0;
-      return JSON.stringify(checksum);
-    };
-    const ofOther = () =>
-      copy.read(async (it) =>
-        JSON.stringify(
-          await (givesValues ? sumOf(it, this.#other) : it.checksum?.(this.#other, {})),
-        )
-      );
-    let [before, last] = [await ofOwn(), await ofOther()];
-    if (before === last) return "equal";
-    for (let round = 0; round < ROUNDS; round++) {
-      await catchUp();
-      const [other, after] = [await ofOther(), await ofOwn()];
-      if (other === before || other === after) return "equal";
-      if (before === after && other === last) return "different";
-      [before, last] = [after, other];
-    }
-    return "unsettled";
-  }
-}
-
-/** A checksum of all rows, in any order. */
-async function sumOf(
-  reader: RowReader,
-  view: View,
-  convert: (digests: readonly string[]) => Promise<readonly string[]> = (it) => Promise.resolve(it),
-): Promise<{ readonly count: number; readonly sum: string }> {
-  let [count, sum] = [0, 0n];
-  await reader.scan?.(view, async (digests) => {
-    for (const digest of await convert(digests)) {
-      sum += hash("sha256", digest, "buffer").readBigUInt64LE();
-    }
-    count += digests.length;
-  });
-  return { count, sum: String(sum) };
 }

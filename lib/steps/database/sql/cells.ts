@@ -4,6 +4,7 @@ import { type Field, isJson, type JsonObject } from "../../../model/record/mod.t
 import { type Fit, fitOf, isCode, textOf, widen } from "../../../model/values/mod.ts";
 import { STEP_ADVICE } from "../../advice.ts";
 import { ChangedValues, lossOf, shortValue } from "../../changed_values.ts";
+import { routeOf, type Treatment } from "./conversions.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
 import { invalidValue, isSame, type Row } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
@@ -44,9 +45,19 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (isLike) return last.cells;
     const fields = new Map(row.shape?.fields.map((it) => [it.name, it]));
     const cells = new Map<C, Cell>();
+    const { conversions } = this.dialect;
+    const { schema, table: source, target } = routeOf(row.record.metadata, row.table);
     for (const [column, name] of table.fieldsOf(row)) {
       const field = fields.get(name);
-      cells.set(column, { name, field, ...this.#checkOf({ row, table, column, name, field }) });
+      const place = { row, table, column, name, field };
+      const treatment = conversions
+        ?.treat({ schema, table: source, target, name, field }, column, table.isCreated(column));
+      cells.set(
+        column,
+        treatment?.kind === "converted"
+          ? this.#convertedCell(place, treatment)
+          : { name, field, ...this.#checkOf(place) },
+      );
     }
     this.#last.set(table, { row, cells });
     return cells;
@@ -54,6 +65,22 @@ export class CheckedCells<C extends Column> implements Cells<C> {
 
   noteSkipped(table: string, count: number): void {
     if (count > 0) this.skipped.set(table, (this.skipped.get(table) ?? 0) + count);
+  }
+
+  #convertedCell(
+    place: Place<C>,
+    { convert, givesJsonText }: Extract<Treatment, { kind: "converted" }>,
+  ): Cell {
+    const { name } = place;
+    const check = (json: string): string => {
+      if (json === "null") return json;
+      const result = convert(json, name);
+      if (givesJsonText && result !== json && !isJson(textOf(json) ?? "")) {
+        this.#note(place, json, "kept as JSON strings", "they are not valid JSON");
+      }
+      return result;
+    };
+    return { name, field: undefined, check, isForOddStrings: false, isJsonText: givesJsonText };
   }
 
   #checkOf(place: Place<C>): Pick<Cell, "check" | "isForOddStrings"> {

@@ -7,6 +7,7 @@ import { PermanentError, type StepUnavailableError } from "../../step.ts";
 import type { WriteError } from "../../write_records.ts";
 import type { Bulk, TableCells } from "./bulk.ts";
 import type { ValueType } from "./column_types.ts";
+import type { Conversions } from "./conversions.ts";
 import type { ReplaceProof } from "./replace_proof.ts";
 import type { NameRules, Row } from "./rows.ts";
 import type { Column, ColumnRules, Table, TableShape } from "./table_shape.ts";
@@ -68,6 +69,8 @@ export type Cell = {
   readonly check: ((json: string) => string) | undefined;
   /** Unless `hasOddString`, the row needs no check of this value, which saves the search for it. */
   readonly isForOddStrings: boolean;
+  /** `check` returns a string with the text of a JSON value, for a JSON column. */
+  readonly isJsonText?: boolean;
 };
 
 export type RowCells<C> = ReadonlyMap<C, Cell>;
@@ -95,6 +98,9 @@ export type Dialect<C extends Column> = ColumnRules & {
   /** For fields whose type is guessed from a value. */
   readonly guessedTypes: Readonly<Record<ValueType, string>>;
   readonly valuesOf: (column: C) => ColumnValues;
+  readonly conversions?: Conversions<C>;
+  /** Whether a database has several schemas of tables. */
+  readonly hasSchemas?: boolean;
   /** Whether the column would change values of the field without an error. */
   readonly rounds: (column: C, field: Field) => boolean;
   /** Whether a column that gets another type writes its values as that type does. */
@@ -117,6 +123,8 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly isMisfit: (error: unknown) => boolean;
   /** What to do about a value of another database that no such column holds. */
   readonly remedyFor?: (misfit: RefusedValue<C>) => string | undefined;
+  /** What to do about an error that no value of the row has caused. */
+  readonly remedyForError?: (error: unknown, table: Table<C>) => string | undefined;
   /** What each table beyond the limit of open ones costs, to follow "and each". */
   readonly costOfTable: string;
   /** Parts of the statements on `conveyor_progress`. `tableOptions` and `forUpdate` begin with a space, or are empty. */
@@ -194,7 +202,7 @@ export interface Session<C extends Column> {
   findValue(table: string, column: string): Promise<string | null | undefined>;
   /** The table must exist. Returns undefined if its rules are not certain, as for a view. */
   readRules(name: string): Promise<TableRules | undefined>;
-  /** Returns the tables whose names differ from this one only in their letter case, if that makes them others. */
+  /** Returns the tables whose names differ from this one at most in their letter case, if that makes them others. */
   findSpellings?(name: string): Promise<readonly string[]>;
   /** Keeps other sinks from altering the table until the transaction ends. */
   lock(name: string): Promise<void>;

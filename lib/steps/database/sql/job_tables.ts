@@ -20,6 +20,7 @@ import {
   type TablePlan,
 } from "../../step.ts";
 import type { Bulk } from "./bulk.ts";
+import { type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
 import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
@@ -35,6 +36,8 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly replacement: Replacement<C> | undefined;
   /** The tables that the plan has found under another name than the options give, by that name. */
   readonly otherNames: Map<string, string> = new Map();
+  /** Whether a plan has chosen the tables of the source, and has checked their columns. */
+  isPlanned = false;
   repeatedKeys: NonNullable<JobOutput["repeatedKeys"]> = { count: 0 };
   readonly #keys: RepeatedKeys | undefined;
   /** Counts the rows that are written. */
@@ -42,7 +45,7 @@ export class JobTables<C extends Column> implements JobOutput {
   /** Normalized names of the tables that were checked or emptied. */
   readonly #claimed = new Set<string>();
   /** The tables to create also without rows. */
-  readonly #declared = new Map<string, Shape>();
+  readonly #declared = new Map<string, { readonly shape: Shape; readonly route: Route }>();
   readonly #replayed = new Set<string>();
   readonly #written = new Set<string>();
   readonly #turn = new Semaphore(1);
@@ -76,6 +79,7 @@ export class JobTables<C extends Column> implements JobOutput {
   }
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
+    this.isPlanned ||= tables.some(({ input }) => input !== undefined);
     for (const { requestedName, name } of tables) {
       if (name !== requestedName) this.otherNames.set(requestedName, name);
     }
@@ -85,7 +89,8 @@ export class JobTables<C extends Column> implements JobOutput {
     for (const table of tables) {
       for (const column of table.columns) await this.#retype(table.name, column, signal);
       const shape = shapeOfPlan(table);
-      if (this.options.create && shape !== undefined) this.#declared.set(table.name, shape);
+      const route = routeOf(table.input?.metadata ?? new Map(), table.name);
+      if (this.options.create && shape) this.#declared.set(table.name, { shape, route });
     }
   }
 
@@ -189,9 +194,9 @@ export class JobTables<C extends Column> implements JobOutput {
     const count = await this.#keys?.count() ?? 0;
     const example = this.#keys?.example;
     this.repeatedKeys = { count, example: example && shortValue(example) };
-    for (const [name, shape] of this.#declared) {
+    for (const [name, { shape, route }] of this.#declared) {
       if (this.#written.has(name)) continue;
-      await this.#run(signal, (session) => this.#create(session, name, shape));
+      await this.#run(signal, (session) => this.#create(session, route, shape));
     }
     await this.replacement?.check?.().catch((error: unknown) => {
       throw this.dialect.toTableError(error);
@@ -216,7 +221,13 @@ export class JobTables<C extends Column> implements JobOutput {
     const read = async (session: Session<C>): Promise<LoadPlan> => {
       const reader = new TargetReader(dialect, options, session);
       const rules = await reader.readRules();
-      return planLoad(input, await reader.readTargets(input.tables, rules), rules);
+      const plan = planLoad(input, await reader.readTargets(input.tables, rules), rules);
+      const { refusals, warnings } = reader.checkConversions(plan.tables);
+      return {
+        ...plan,
+        refusals: [...plan.refusals, ...refusals],
+        warnings: [...plan.warnings, ...warnings],
+      };
     };
     // Another source of the pipeline has started to replace, and holds the locks.
     const isHeld = this.replacement && this.#claimed.size > 0 && !dialect.commitsAlterations;
@@ -287,7 +298,8 @@ export class JobTables<C extends Column> implements JobOutput {
     });
   }
 
-  async #create(session: Session<C>, name: string, shape: Shape): Promise<void> {
+  async #create(session: Session<C>, route: Route, shape: Shape): Promise<void> {
+    const name = route.target;
     const { key: given, createKey } = this.options;
     const { fields } = shape;
     const names = fields.map(({ name }) => name);
@@ -300,7 +312,10 @@ export class JobTables<C extends Column> implements JobOutput {
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length > 0) return;
     const types = await session.typesOf(fields.map(narrowed));
-    const columns = fields.map(({ name }, i) => ({ name, type: types[i] as string }));
+    const columns = sourceColumnsOf(route, shape).map((it, i) => ({
+      name: it.name,
+      type: this.dialect.conversions?.forNewColumn(it)?.type ?? types[i] as string,
+    }));
     await session.alter(name, table, { kind: "create", columns, key }, false);
   }
 }

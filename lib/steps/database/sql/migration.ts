@@ -1,8 +1,8 @@
 /** What a table of a sink needs in order to follow the table of its source. */
 import * as z from "zod";
-import { cachedByShape, type Field, type Shape } from "../../../model/record/mod.ts";
+import { cachedByShape, type Field, mapFields, type Shape } from "../../../model/record/mod.ts";
 import type { Alteration, Dialect, Note } from "./dialect.ts";
-import type { Column, Table } from "./table_shape.ts";
+import type { Column, Table, TableShape } from "./table_shape.ts";
 
 const DEFINITION = z.object({
   v: z.literal(1),
@@ -78,6 +78,36 @@ export function unsettled(
     retyped.some(({ name }) => name === old.name) ? { ...old, type: "" } : old
   );
   return JSON.stringify({ ...before, fields } satisfies Definition);
+}
+
+/** Gives the fields of both definitions the names of their columns, which can have another letter case. */
+export function inTableCase<C extends Column>(
+  shape: Shape,
+  before: Definition | undefined,
+  table: TableShape<C>,
+): Pick<Migration<C>, "shape" | "before"> {
+  const spellerOf = (fields: readonly Field[]) => {
+    const columns = table.columnsFor({ ...shape, fields });
+    return (name: string): string => columns.get(name)?.name ?? name;
+  };
+  const spellOld = spellerOf(
+    before?.fields.map(({ name }) => ({ name, type: { kind: "json" }, isNullable: true })) ?? [],
+  );
+  const spell = spellerOf(shape.fields);
+  // The source has renamed such a field only in its case, and the column follows.
+  const isRenamed = ({ id, name }: Field): boolean =>
+    before?.fields.some((it) =>
+      id !== undefined && it.id === id && it.name !== name && it.name === spell(name)
+    ) ??
+      false;
+  return {
+    shape: mapFields(shape, (it) => isRenamed(it) ? it : { ...it, name: spell(it.name) }),
+    before: before && {
+      ...before,
+      key: before.key.map(spellOld),
+      fields: before.fields.map((it) => ({ ...it, name: spellOld(it.name) })),
+    },
+  };
 }
 
 export type Migration<C extends Column> = {

@@ -6,6 +6,7 @@ import { shortValue } from "../../changed_values.ts";
 import { PermanentError, type StepContext } from "../../step.ts";
 import { WriteError } from "../../write_records.ts";
 import { fitOfColumn } from "./cells.ts";
+import { routeOf } from "./conversions.ts";
 import type { ColumnValues, Dialect } from "./dialect.ts";
 import { asRead } from "./migration.ts";
 import type { Row } from "./rows.ts";
@@ -27,6 +28,8 @@ export type Cell<C> = {
   readonly json: string;
   readonly values: ColumnValues;
 };
+
+const ZERO_DATE = /^"(0000|\d+-00|\d+-\d+-00)/;
 
 /** The source's database has accepted the row, so the sink's table is at fault. */
 class RefusedChange extends PermanentError {
@@ -74,7 +77,8 @@ export function explainRefusal<C extends Column>(
       key: `refused ${row.table}`,
       text:
         `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +
-        `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\``,
+        `that \`dead list ${pipelineId}\` shows, then run \`verify ${pipelineId} --repair\`; if the ` +
+        "table had rows before the mirror, give the source `targetRows: replace`, and run `reread`",
     });
   }
   if (!row.isChange && isOfTable(refused, dialect)) {
@@ -82,8 +86,16 @@ export function explainRefusal<C extends Column>(
     return new WriteError(error.message, mode.job === undefined ? "target" : "unknown");
   }
   if (hasField) return error;
+  if (cell.values.dateOrder !== undefined && ZERO_DATE.test(cell.json) && isOfMysql(row)) {
+    const text = `${problem}; to read zero dates as null, give the source \`zeroDates: null\``;
+    return new WriteError({ text, options: [["zeroDates", "null"]] }, "record");
+  }
   const remedy = cell.values.dateOrder === undefined ? "" : `; ${STEP_ADVICE.readDates}`;
   return new WriteError(`${problem}${remedy}`, "record");
+}
+
+function isOfMysql({ shape }: Row): boolean {
+  return shape?.fields.some(({ native }) => native?.dialect === "mysql") ?? false;
 }
 
 /** Whether the table lacks a partition for the row, or demands a column with which the sink has written no row. */
@@ -103,15 +115,24 @@ function isOfTable<C extends Column>(
 }
 
 function remedyOf<C extends Column>(
-  { row, table, stored }: Refused<C>,
+  { row, table, stored, thrown }: Refused<C>,
   cell: Cell<C> | undefined,
   dialect: Dialect<C>,
 ): string {
   const general = "give it the types and constraints of the source's table";
   if (table === undefined || row.shape === undefined) return general;
+  const ofError = dialect.remedyForError?.(thrown, table.table);
+  if (ofError !== undefined) return ofError;
+  const isConverted = (name: string, column: C): boolean => {
+    const field = row.shape?.fields.find((it) => it.name === name);
+    const source = { ...routeOf(row.record.metadata, row.table), name, field };
+    return dialect.conversions?.treat(source, column, table.isCreated(column)).kind === "converted";
+  };
+  if (cell && isConverted(cell.name, cell.column)) return "change the conversion of that column";
   const statements = asRead(row.shape).fields.flatMap(({ name, native }) => {
     const column = table.find(name);
     if (!column || native?.dialect !== dialect.name || column.type === native.name) return [];
+    if (isConverted(name, column)) return [];
     return dialect.statementOf(row.table, table.table, { kind: "retype", name, type: native.name });
   });
   if (statements.length > 0) return `run \`${statements.join("; ")}\``;

@@ -1,9 +1,7 @@
 /** The sink for every SQL database. */
-import { EvaluationError } from "../../../model/expressions/mod.ts";
-import { LayoutMatcher, RecordError, type RecordList } from "../../../model/record/mod.ts";
+import { LayoutMatcher, type RecordList } from "../../../model/record/mod.ts";
 import { inSlices } from "../../in_slices.ts";
 import type { Replica } from "../mirror/ports.ts";
-import { renderForMetadata } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
 import {
   DONE,
@@ -23,17 +21,9 @@ import type { Connection, Dialect, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch } from "./refusal_search.ts";
 import { findRefusal } from "./refusals.ts";
-import {
-  maxRowsOf,
-  type Row,
-  type Rows,
-  tablesOf,
-  targetsOf,
-  toRows,
-  valueRuleOf,
-} from "./rows.ts";
+import { SqlReplica } from "./replica.ts";
+import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
-import { ownerOf } from "./tables.ts";
 import { SqlTarget } from "./target.ts";
 import { withResults, writeTransactions } from "./transactions.ts";
 import { rehearse, runTrial, takesValues } from "./trials.ts";
@@ -65,7 +55,7 @@ export class SqlSink<C extends Column> implements Step {
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { dialect, context } = this;
-    const { connection, job, progress, source } = this.#target;
+    const { connection, job, names, progress, source } = this.#target;
     return connection.inTurn(async () => {
       if (context.mode.job?.isReplay && !this.options.deletes) {
         await job?.planReplay(Array.from(records, (it) => it.metadata), signal);
@@ -76,8 +66,13 @@ export class SqlSink<C extends Column> implements Step {
       }
       await progress?.prepare(connection, signal);
       if (await this.#writeBulk(records, signal)) return records.indexes.map(() => DONE);
-      const work = toRows(records, options, dialect.names, context, this.#matchers);
-      const found = await inSlices(context, work);
+      const read = () =>
+        inSlices(
+          context,
+          toRows(records, this.#plannedOptions, dialect.names, context, this.#matchers),
+        );
+      let found = await read();
+      if (await names.learn(found, signal)) found = await read();
       await job?.admit(tablesOf(found), signal);
       if (options.deletes) await source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
@@ -111,19 +106,7 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T> {
-    return task({
-      creates: this.options.create,
-      locate: (metadata) => this.#locate(metadata),
-      reader: (signal) => this.#target.connection.reader(signal),
-      tablesOf: (sinks, signal) =>
-        this.#target.connection.transaction(signal, async (session) => {
-          const tables: string[][] = [];
-          for (const sink of sinks) {
-            tables.push((await session.readNotes(ownerOf(sink))).map(({ name }) => name));
-          }
-          return tables;
-        }),
-    });
+    return task(new SqlReplica(this.dialect, this.#target.connection, this.options));
   }
 
   probe(signal: AbortSignal): Promise<void> {
@@ -136,8 +119,8 @@ export class SqlSink<C extends Column> implements Step {
 
   get #plannedOptions(): SqlOptions {
     const { options } = this;
-    const names = this.#target.job?.otherNames;
-    return names?.size ? { ...options, table: options.table.withOtherNames(names) } : options;
+    const names = this.#target.names.others;
+    return names.size > 0 ? { ...options, table: options.table.withOtherNames(names) } : options;
   }
 
   async #countKeys({ rows }: Rows, results: readonly (StepResult | undefined)[]): Promise<void> {
@@ -244,15 +227,5 @@ export class SqlSink<C extends Column> implements Step {
     });
     if (!this.options.replace) return;
     for (const { table } of rows) this.#target.job?.proof.noteWritten(table, 1);
-  }
-
-  #locate(metadata: ReadonlyMap<string, string>): string | undefined {
-    const { table } = this.options;
-    try {
-      return renderForMetadata(table, metadata, valueRuleOf(table, this.dialect.names));
-    } catch (error) {
-      if (error instanceof EvaluationError || error instanceof RecordError) return undefined;
-      throw error;
-    }
   }
 }

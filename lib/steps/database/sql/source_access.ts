@@ -87,6 +87,16 @@ export class SourceAccess {
     return tables?.some((it) => it.sqlName === sqlName) ?? false;
   }
 
+  /** Returns a table of the row's source whose name differs from that of its own only in letter case. */
+  async findTwin({ record }: Row, signal: AbortSignal): Promise<string | undefined> {
+    const { schema, table: own = "" } = record.change;
+    const tables = await this.context.mirrors
+      ?.withMirrorSource(record.sourceId, signal, (it) => it.tables());
+    return tables?.find((it) =>
+      it.schema === schema && it.name !== own && it.name.toLowerCase() === own.toLowerCase()
+    )?.sqlName;
+  }
+
   async request(
     rows: readonly Row[],
     isForTable: (row: Row) => boolean,

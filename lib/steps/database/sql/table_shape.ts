@@ -1,3 +1,4 @@
+import type { Shape } from "../../../model/record/mod.ts";
 import { STEP_ADVICE } from "../../advice.ts";
 import { inAnyCase } from "../../names.ts";
 import { TargetError, WriteError } from "../../write_records.ts";
@@ -48,7 +49,7 @@ export class TableShape<C extends Column> {
   /** With those that were renamed or dropped since. */
   readonly #seenNames: ReadonlySet<string>;
   #lastFields:
-    | { names: readonly string[]; isExact: boolean; fields: ReadonlyMap<C, string> }
+    | { names: readonly string[]; isMirrored: boolean; fields: ReadonlyMap<C, string> }
     | undefined;
 
   constructor(
@@ -86,20 +87,43 @@ export class TableShape<C extends Column> {
 
   /** The name of the field for each column that the record has one for, in the order of the table. */
   fieldsOf({ names, shape }: Row): ReadonlyMap<C, string> {
-    // A mirror has the names of its source, where two can differ only in case.
-    const isExact = shape?.table !== undefined && this.options.create;
+    const isMirrored = shape?.table !== undefined && this.options.create;
     const last = this.#lastFields;
-    if (last?.isExact === isExact && isSame(last.names, names)) return last.fields;
-    const found = new Map(names.map((name) => [this.#findExact(name), name]));
-    for (const name of isExact || !found.has(undefined) ? [] : names) {
-      const column = this.find(name);
-      if (!found.has(column)) found.set(column, name);
-    }
+    if (last?.isMirrored === isMirrored && isSame(last.names, names)) return last.fields;
+    const found = this.#match(names, shape);
     const fields = new Map(
       this.columns.filter((it) => found.has(it)).map((it) => [it, found.get(it) as string]),
     );
-    this.#lastFields = { names, isExact, fields };
+    this.#lastFields = { names, isMirrored, fields };
     return fields;
+  }
+
+  /** The column for each field of the shape that has one. */
+  columnsFor(shape: Shape): ReadonlyMap<string, C> {
+    const found = this.#match(shape.fields.map(({ name }) => name), shape);
+    return new Map(found.entries().map(([column, name]) => [name, column]));
+  }
+
+  #match(names: readonly string[], shape: Shape | undefined): ReadonlyMap<C, string> {
+    const found = new Map<C, string>();
+    const others = names.filter((name) => {
+      const column = this.#findExact(name);
+      if (column !== undefined) found.set(column, name);
+      return column === undefined;
+    });
+    // A mirror creates the columns of its source, where two names can differ only in case.
+    const isMirrored = shape?.table !== undefined && this.options.create;
+    const isTwin = (name: string): boolean =>
+      shape?.fields.some((it) =>
+        it.name !== name && it.name.toLowerCase() === name.toLowerCase()
+      ) ??
+        false;
+    for (const name of others) {
+      const column = this.find(name);
+      if (column === undefined || found.has(column)) continue;
+      if (!isMirrored || !(this.isCreated(column) || isTwin(name))) found.set(column, name);
+    }
+    return found;
   }
 
   /** Throws TargetError if the table lacks one. */

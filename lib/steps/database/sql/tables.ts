@@ -1,18 +1,20 @@
 /** The tables of a sink: what it knows of them, and how they get the columns that rows need. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field, Shape } from "../../../model/record/mod.ts";
-import { inAnyCase } from "../../names.ts";
+import { inAnyCase, lettersOf } from "../../names.ts";
 import { isPartOfSourceName } from "../../options/job_target.ts";
 import { OpenTargets } from "../../options/open_targets.ts";
-import { PermanentError, type StepContext, type StepStatus } from "../../step.ts";
-import type { MirrorSink } from "../mirror/ports.ts";
+import { PermanentError, type SinkContext, type StepStatus } from "../../step.ts";
+import type { MirrorAccess, MirrorSink } from "../mirror/ports.ts";
 import { keyForNewTable } from "./changes.ts";
+import { findObjections, type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
 import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
   definitionOf,
   findReusedColumns,
   hasEarlierName,
+  inTableCase,
   leftBehind,
   parseDefinition,
   planMigration,
@@ -47,7 +49,7 @@ export class Tables<C extends Column> {
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
-    private readonly context: Pick<StepContext, "pipelineId" | "status">,
+    private readonly context: Pick<SinkContext<"replica">, "pipelineId" | "status" | "mirrors">,
   ) {
     const isMirror = (options.deletes || options.createKey) &&
       options.table.expressions.every(isPartOfSourceName);
@@ -83,8 +85,8 @@ export class Tables<C extends Column> {
     const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
     const preparations = names.map((name) => {
       const known = prepared.get(name) ?? this.known.get(name).value;
-      const { dialect, options, context: { pipelineId, status } } = this;
-      const target = { dialect, options, pipelineId, status, session, name, isInSource };
+      const { dialect, options, context: { pipelineId, status, mirrors } } = this;
+      const target = { dialect, options, pipelineId, status, mirrors, session, name, isInSource };
       return new Preparation(target, groups.get(name) as [Row], known);
     });
     await Promise.all(preparations.map((it) => it.read()));
@@ -109,6 +111,7 @@ type Target<C extends Column> = {
   readonly options: SqlOptions;
   readonly pipelineId: string;
   readonly status: StepStatus;
+  readonly mirrors: MirrorAccess | undefined;
   readonly session: Session<C>;
   readonly name: string;
   readonly isInSource: IsInSource;
@@ -159,7 +162,29 @@ class Preparation<C extends Column> {
       await this.#addMissing();
     }
     await widening?.apply(session, name, () => this.read("altered").then(() => this.#table));
+    if (this.#table !== this.known?.shape || !isCurrent) this.#checkMeanings();
     return { shape: this.#table, definition: definition ?? this.known?.definition, hasLostRows };
+  }
+
+  get #route(): Route {
+    return routeOf(this.rows[0].record.metadata, this.target.name);
+  }
+
+  #checkMeanings(): void {
+    const { dialect: { conversions }, pipelineId, status, mirrors } = this.target;
+    if (this.#shape === undefined) return;
+    const { refusals, warnings } = findObjections(
+      conversions,
+      this.#route,
+      this.#shape,
+      this.#table,
+    );
+    if (refusals.length > 0 && !mirrors?.isInherited(pipelineId)) {
+      throw new PermanentError(refusals.map(({ text }) => text).join("; also "));
+    }
+    for (const message of [...refusals, ...warnings]) {
+      status.report({ kind: "warning", key: message.text, ...message });
+    }
   }
 
   /** Returns whether the table has lost its rows. */
@@ -185,9 +210,10 @@ class Preparation<C extends Column> {
     if (this.#table.columns.length > 0) {
       this.#checkKey(shape);
       const before = parseDefinition(note?.definition ?? this.known?.definition);
-      const types = await session.typesOf(shape.fields);
+      const types = this.#withConversions(shape, await session.typesOf(shape.fields));
       const { table } = this.#table;
-      const migration = { dialect, table, shape, types, before, options };
+      const spelled = inTableCase(shape, before, this.#table);
+      const migration = { dialect, table, types, options, ...spelled };
       const plan = planMigration(migration);
       const meanwhile = dialect.commitsAlterations && before && unsettled(before, shape, plan);
       if (meanwhile && note !== undefined) {
@@ -219,6 +245,22 @@ class Preparation<C extends Column> {
       await session.writeNote(owner, { name, definition }, note?.name ?? name);
     }
     return hasLostRows;
+  }
+
+  /** `types`: for the fields without a conversion. A converted column keeps its own. */
+  #withConversions(shape: Shape, types: readonly string[]): string[] {
+    const { conversions } = this.target.dialect;
+    const columns = this.#table.columnsFor(shape);
+    return sourceColumnsOf(this.#route, shape).map((source, i) => {
+      const column = columns.get(source.name);
+      const isCreated = column !== undefined && this.#table.isCreated(column);
+      const { kind } = column && conversions?.treat(source, column, isCreated) || {};
+      if (kind === "converted" && !isCreated) return column?.type as string;
+      const conversion = column === undefined || kind === "converted"
+        ? conversions?.forNewColumn(source)
+        : undefined;
+      return conversion?.type ?? types[i] as string;
+    });
   }
 
   #warnOfReuse(column: string): void {
@@ -290,7 +332,9 @@ class Preparation<C extends Column> {
     const typed = [...names].flatMap((name) => fields.get(name) ?? []);
     const types = await session.typesOf(typed.map(narrowed));
     const columns = Array.from(names, (name): NewColumn => {
-      const type = types[typed.findIndex((it) => it.name === name)];
+      const source = { ...this.#route, name, field: fields.get(name) };
+      const type = dialect.conversions?.forNewColumn(source)?.type ??
+        types[typed.findIndex((it) => it.name === name)];
       return { name, type: type ?? dialect.guessedTypes[needed.get(name) ?? "string"] };
     });
     if (columns.length === 0) return;
@@ -307,6 +351,22 @@ class Preparation<C extends Column> {
     if (needed.size > 0 || isComplete) await this.#alter([{ kind: "create", columns, key }]);
   }
 
+  /** The column that the application reads would stay null beside the new one. */
+  #refuseTwins(added: readonly NewColumn[]): void {
+    const filled = new Set(this.#table.columnsFor(this.#shape as Shape).values());
+    const unused = this.#table.columns.filter((it) =>
+      !filled.has(it) && !this.#table.isCreated(it)
+    );
+    for (const { name } of added) {
+      const twin = unused.find((it) => lettersOf(it.name) === lettersOf(name));
+      if (twin === undefined) continue;
+      throw new PermanentError(
+        `table ${this.target.name} has the column "${twin.name}", but the source has "${name}"; ` +
+          "give it that name with a `rename` step, or add the column to the table",
+      );
+    }
+  }
+
   async #alter(alterations: readonly Alteration[], follows = false): Promise<void> {
     const { session, dialect, options, name } = this.target;
     const source = this.#shape?.table;
@@ -320,6 +380,7 @@ class Preparation<C extends Column> {
       );
     }
     for (const alteration of alterations) {
+      if (alteration.kind === "add" && source !== undefined) this.#refuseTwins(alteration.columns);
       await session.alter(name, this.#table.table, alteration, source?.isComplete === true);
       await this.read(follows ? "followed" : "altered");
     }

@@ -9,6 +9,7 @@ import type { SqlOptions } from "./options.ts";
 import { explainRefusal } from "./refusals.ts";
 import type { Row } from "./rows.ts";
 import { SourceAccess } from "./source_access.ts";
+import { TableNames } from "./table_names.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { type IsInSource, type Known, Tables } from "./tables.ts";
 import { NarrowColumn, Widening } from "./widening.ts";
@@ -22,6 +23,7 @@ export class SqlTarget<C extends Column> {
   readonly source: SourceAccess;
   readonly job: JobTables<C> | undefined;
   readonly connection: Connection<C>;
+  readonly names: TableNames<C>;
   /** All writes go through it. */
   readonly writer: Pick<Connection<C>, "transaction">;
   readonly #impossibleWidenings = new Set<string>();
@@ -38,6 +40,7 @@ export class SqlTarget<C extends Column> {
     this.writer = this.job?.replacement ?? this.connection;
     this.tables = keep("tables", () => new Tables(dialect, options, context));
     this.source = keep("source access", () => new SourceAccess(context));
+    this.names = new TableNames(this);
     // A replica only reads.
     if (!options.exactlyOnce || memory === undefined) return;
     this.progress = keep("progress", () => new Progress(dialect, options, context, memory));

@@ -1,4 +1,5 @@
 /** Reads what the plan of a job needs to know of its tables. It writes nothing. */
+import type { Message } from "../../../base/mod.ts";
 import type { FieldType } from "../../../model/record/mod.ts";
 import { inAnyCase } from "../../names.ts";
 import { targetHasData, targetsOfTables } from "../../options/job_target.ts";
@@ -10,15 +11,21 @@ import type {
   TargetFacts,
 } from "../../plan/facts.ts";
 import { familyOf } from "../../plan/families.ts";
+import { shapeOfPlan, type TablePlan } from "../../plan/plan.ts";
 import { refusalOf } from "../../plan/plan_files.ts";
+import { findObjections, routeOf, type SourceColumn, sourceColumnsOf } from "./conversions.ts";
 import type { Dialect, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { valueRuleOf } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
+import { findInSourceSchema } from "./table_spellings.ts";
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d|$)|\d\d:\d\d:\d\d(\.\d+)?$)/;
 
 export class TargetReader<C extends Column> {
+  /** The tables that were read, by name. */
+  readonly #shapes = new Map<string, TableShape<C>>();
+
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
@@ -72,9 +79,38 @@ export class TargetReader<C extends Column> {
           if (table !== undefined) tables.push(table);
         }
       }
-      facts.push({ input, name, otherName, tables });
+      const refusal = tables.length === 0 && input !== undefined
+        ? await findInSourceSchema(this.dialect, this.session, routeOf(input.metadata, name))
+        : undefined;
+      facts.push({ input, name, otherName, tables, refusal });
     }
     return facts;
+  }
+
+  /** Call after `readTargets`. Finds the columns whose values would change their meaning. */
+  checkConversions(
+    tables: readonly TablePlan[],
+  ): { readonly refusals: Message[]; readonly warnings: Message[] } {
+    const { conversions } = this.dialect;
+    const refusals: Message[] = [];
+    const warnings: Message[] = [];
+    const sources: SourceColumn[] = [];
+    for (const plan of tables) {
+      const shape = shapeOfPlan(plan);
+      if (shape === undefined || plan.input === undefined) continue;
+      const route = routeOf(plan.input.metadata, plan.name);
+      sources.push(...sourceColumnsOf(route, shape));
+      const table = this.#shapes.get(plan.name);
+      const found = table && findObjections(conversions, route, shape, table);
+      refusals.push(...found?.refusals ?? []);
+      warnings.push(...found?.warnings ?? []);
+    }
+    // A transform can add fields that the shape lacks.
+    const isComplete = sources.length > 0 && tables.every((it) => !it.input?.isTransformed);
+    for (const key of isComplete ? conversions?.findUnused(sources) ?? [] : []) {
+      warnings.push({ text: `convert has ${key}, but the input has no such table.column or type` });
+    }
+    return { refusals, warnings };
   }
 
   #targetsOf(inputs: readonly InputTable[]): Map<string, InputTable | undefined> {
@@ -104,6 +140,7 @@ export class TargetReader<C extends Column> {
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length === 0) return undefined;
     const shape = new TableShape(dialect, { ...options, table: name }, table);
+    this.#shapes.set(name, shape);
     const fields = [...input?.surveys?.keys() ?? []];
     const columns: ExistingColumn[] = [];
     for (const column of table.columns) {

@@ -37,6 +37,10 @@ export interface VerifiedTable {
    * Columns that transforms change.
    */
   "ignored_columns"?: (string)[];
+  /**
+   * Columns in which values differ, as far as the first differences show.
+   */
+  "differing_columns"?: (string)[];
 }
 
 /**
@@ -70,4 +74,8 @@ export interface VerifiedTable__Output {
    * Columns that transforms change.
    */
   "ignored_columns": (string)[];
+  /**
+   * Columns in which values differ, as far as the first differences show.
+   */
+  "differing_columns": (string)[];
 }

@@ -14,6 +14,7 @@ export const verification = z.object({
       key: z.string().describe("As JSON"),
       kind: z.string().describe("`changed`, or for the sink `missing` or `extra`"),
     })).describe("The first 100"),
+    differing_columns: z.array(z.string()).describe("Columns in which values differ"),
     ignored_columns: z.array(z.string()).describe("Columns that transforms change"),
   })),
 });

@@ -1,0 +1,58 @@
+/** The option `convert`, and the columns that its keys select. */
+import * as z from "zod";
+import type { SourceColumn } from "../../../steps/database/sql/conversions.ts";
+
+const NAMES = [
+  "seconds",
+  "milliseconds",
+  "microseconds",
+  "epoch_seconds",
+  "epoch_milliseconds",
+  "epoch_microseconds",
+  "uuid",
+  "uuid_swapped",
+  "utf8",
+  "hex",
+  "bytes",
+  "boolean",
+  "json",
+  "json_string",
+  "strip_nul",
+  "none",
+] as const;
+
+export type ConversionName = typeof NAMES[number];
+
+export const CONVERT_OPTION: z.ZodDefault<z.ZodType<Record<string, ConversionName>>> = z.record(
+  z.string().min(1),
+  z.enum(NAMES),
+  { error: "must be a map, such as { jobs.duration: microseconds }" },
+).default({}).meta({
+  since: 6,
+  description:
+    "[Conversions](../types.md#conversions) by `table.column`, which can have `*`, or by a type of the source",
+});
+
+export type Declaration = {
+  readonly key: string;
+  readonly name: ConversionName;
+  /** A pattern or a type also selects columns that the conversion does not fit, and skips those. */
+  readonly isExact: boolean;
+  readonly selects: (column: SourceColumn) => boolean;
+};
+
+/** Returns the declarations in the order of their precedence: names, patterns, types. */
+export function parseDeclarations(option: Readonly<Record<string, ConversionName>>): Declaration[] {
+  const rankOf = (key: string): number => !key.includes(".") ? 2 : key.includes("*") ? 1 : 0;
+  return Object.entries(option).toSorted(([a], [b]) => rankOf(a) - rankOf(b))
+    .map(([key, name]) => ({ key, name, isExact: rankOf(key) === 0, selects: selectorOf(key) }));
+}
+
+function selectorOf(key: string): Declaration["selects"] {
+  if (!key.includes(".")) {
+    return ({ field }) => field?.native?.name.toLowerCase() === key.toLowerCase();
+  }
+  const pattern = new RegExp(`^${key.split(/\*+/).map(RegExp.escape).join(".*")}$`, "is");
+  return ({ schema, table, target, name }) =>
+    [table, `${schema}.${table}`, target].some((it) => pattern.test(`${it}.${name}`));
+}

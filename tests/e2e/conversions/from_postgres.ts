@@ -1,0 +1,72 @@
+// Own tables between two PostgreSQL databases, where `verify` usually compares checksums.
+
+import assert from "node:assert/strict";
+import { runProgram } from "../../support/nodes.ts";
+import type { Cases } from "../mirror/cases.ts";
+import { assertEqual, plant, waitFor } from "./cases.ts";
+
+const BILLING = "create schema billing; create table billing.invoices (id int primary key)";
+
+export const POSTGRES_CASES: Cases = {
+  async "converted and generated columns are read back"(m) {
+    await m.from(`create table t (id int primary key, took bigint, title bytea, data text,
+        twice int generated always as (id * 2) stored);
+      insert into t values (1, 90, 'Main_Page', '{"a": 1}'), (2, 0, '', 'null'), (3, 1, 'x', 'no JSON')`);
+    await m.to(`create table t (id int primary key, took interval, title text, data jsonb,
+      twice int generated always as (id + id) stored)`);
+    await m.apply({}, { create: false, convert: { "t.took": "seconds", bytea: "utf8" } });
+    await waitFor(m, "select took::text, title, jsonb_typeof(data) from t order by id", [
+      "00:01:30,Main_Page,object",
+      "00:00:00,,null",
+      "00:00:01,x,string",
+    ]);
+    await m.says(/kept as JSON strings in column "data"/);
+    await assertEqual(m);
+    await plant(m, "title", "'\\x4d61696e5f50616765'");
+    await plant(m, "data", `to_jsonb('{"a": 1}'::text)`);
+    await m.to("alter table t drop twice, add twice int generated always as (id * id) stored");
+    const { tables: [{ differing, differing_columns }] } = await m.post("verify");
+    assert.deepEqual([differing, differing_columns], [2, ["twice"]]);
+  },
+
+  async "a generated column differs also where checksums are compared"(m) {
+    await m.from(`create table t (id int primary key, g int generated always as (id * 2) stored);
+      insert into t values (2), (3)`);
+    await m.to("create table t (id int primary key, g int generated always as (id * id) stored)");
+    await m.apply();
+    await waitFor(m, "select count(*) from t", ["2"]);
+    const { tables: [{ differences, differing_columns }] } = await m.post("verify");
+    assert.deepEqual([differences, differing_columns], [[{ key: '{"id":3}', kind: "changed" }], [
+      "g",
+    ]]);
+  },
+
+  async "a table that waits in the source's schema gets no twin in public"(m) {
+    await m.from(`${BILLING}; insert into billing.invoices values (1)`);
+    await m.to(BILLING);
+    const urls = ["from", "to"].map((end) => m.mirrors.urlOf(`${m.name}_${end}`));
+    const { code, stderr } = await runProgram(["copy", ...urls]);
+    assert.equal(code, 1);
+    assert.match(
+      stderr,
+      /table billing\.invoices would stay empty[^]*--into '\$\{record\.metadata\.schema\}/,
+    );
+    await m.apply({ tables: undefined });
+    await m.says(/table billing\.invoices would stay empty; name the schema too/);
+    await m.apply({ tables: undefined }, {
+      table: "${record.metadata.schema}.${record.metadata.table}",
+    });
+    await m.equal("table billing.invoices");
+    assert.deepEqual(await m.to("select to_regclass('public.invoices')"), [""]);
+  },
+
+  async "policies that apply to the mirror name their remedy"(m) {
+    await m.from("create table t (id int primary key); insert into t values (1)");
+    await m.to(`create role ${m.name} login; create table t (id int primary key);
+      alter table t owner to ${m.name}, enable row level security, force row level security`);
+    const url = m.mirrors.urlOf(`${m.name}_to`).replace(/\/\/[^@:]*/, `//${m.name}`);
+    await m.apply({}, { url, create: false });
+    await m.to(await m.says(/run `(alter role \w+ bypassrls)`/));
+    await m.equal();
+  },
+};
