@@ -15,6 +15,11 @@ export function parseBytes(text: string): Uint8Array | undefined {
   }
 }
 
+/** Whether the JSON is a string such as `\x00ff`. */
+export function isHexText(json: string): boolean {
+  return json.length % 2 === 1 && /^"\\\\x[\da-f]*"$/.test(json);
+}
+
 export function bytesText(bytes: Uint8Array, encoding: "base64" | "hex" = "base64"): string {
   return encoding === "hex" ? `"\\\\x${bytes.toHex()}"` : `"${bytes.toBase64()}"`;
 }

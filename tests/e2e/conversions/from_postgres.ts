@@ -60,6 +60,19 @@ export const POSTGRES_CASES: Cases = {
     assert.deepEqual(await m.to("select to_regclass('public.invoices')"), [""]);
   },
 
+  async "emptying a table does not cascade to another"(m) {
+    const schema = `create table t (id int primary key);
+      create table u (id int primary key, t int references t on delete cascade)`;
+    await m.from(`${schema}; insert into t values (1); insert into u values (1, 1)`);
+    await m.to(`create role ${m.name} login; ${schema}; grant all on t, u to ${m.name}`);
+    const url = m.mirrors.urlOf(`${m.name}_to`).replace(/\/\/[^@:]*/, `//${m.name}`);
+    await m.apply({ tables: ["t", "u"], targetRows: "replace" }, { url, create: false });
+    await m.equal("table u");
+    await m.post("reread", { table: "t" });
+    await m.says(/would change rows of table u through a foreign key; run `grant set on parameter/);
+    assert.deepEqual(await m.to("table u"), ["1,1"]);
+  },
+
   async "policies that apply to the mirror name their remedy"(m) {
     await m.from("create table t (id int primary key); insert into t values (1)");
     await m.to(`create role ${m.name} login; create table t (id int primary key);

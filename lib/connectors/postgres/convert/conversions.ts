@@ -10,7 +10,15 @@ import type {
 } from "../../../steps/database/sql/conversions.ts";
 import { invalidValue } from "../../../steps/database/sql/rows.ts";
 import { type ConversionName, type Declaration, parseDeclarations } from "./declarations.ts";
-import { type Family, familyOf, JSON_OR_STRING, type Kind, KINDS, TIME_DIGITS } from "./kinds.ts";
+import {
+  BYTES_OR_HEX,
+  type Family,
+  familyOf,
+  JSON_OR_STRING,
+  type Kind,
+  KINDS,
+  TIME_DIGITS,
+} from "./kinds.ts";
 
 /** The facts of a column of the sink that matter here. */
 export type TypedColumn = {
@@ -119,10 +127,7 @@ function treatUndeclared(source: SourceColumn, column: TypedColumn): Treatment {
   const from = familyOf(type);
   if (from === "string" && native !== undefined) {
     if (fits(JSON_OR_STRING.into, column)) return converted("json", JSON_OR_STRING, column);
-    // The sink for SQLite stores bytes as text in the notation of PostgreSQL.
-    if (fits(KINDS.bytes.into, column) && native.dialect !== "sqlite") {
-      return converted("bytes", KINDS.bytes, column);
-    }
+    if (fits(BYTES_OR_HEX.into, column)) return converted("bytes", BYTES_OR_HEX, column);
   }
   const doubt = DOUBTS.find((it) => it.from === from && fits(it.into, column));
   // A file has a `tsvector` as its text.

@@ -7,6 +7,7 @@ import { type FieldType, isJson, quoteString } from "../../../model/record/mod.t
 import {
   bytesText,
   clockText,
+  isHexText,
   parseBytes,
   parseUuid,
   textOf,
@@ -226,4 +227,11 @@ export const KINDS: Readonly<Record<Exclude<ConversionName, "none">, Kind>> = {
     toSource: (sql) => sql,
     compares: "without nul",
   },
+};
+
+/** For text that no declaration calls bytes. A sink without binary columns stores them as `\x00ff`. */
+export const BYTES_OR_HEX: Kind = {
+  ...KINDS.bytes,
+  convert: (json, digits) => isHexText(json) ? json : KINDS.bytes.convert(json, digits),
+  compares: "bytes or hex",
 };

@@ -209,7 +209,7 @@ function valuesOf({ key, conversions }: View, { columns }: Facts, json: string):
 /** An expression for the value of a column in the terms of the source. */
 function readBack({ conversions }: View, name: string): string {
   const conversion = conversions?.get(name);
-  const isKept = conversion === undefined || conversion.compares === "bytes";
+  const isKept = conversion === undefined || conversion.compares?.startsWith("bytes");
   return isKept ? columnOf(name) : conversion.toSource(columnOf(name));
 }
 

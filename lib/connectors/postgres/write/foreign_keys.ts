@@ -1,5 +1,7 @@
-/** The foreign keys from and to the tables that a job replaces. `sqlNames`: those tables. */
+/** The foreign keys from and to the tables that a job or a mirror replaces. `sqlNames`: those tables. */
+import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import { lacksParent, referredTo } from "../../../steps/database/sql/replace_proof.ts";
+import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { hasRows, hidesRows } from "./hidden_rows.ts";
 import { IS_ENFORCED, WITH_REPLACED } from "./replaced_sets.ts";
@@ -64,6 +66,23 @@ export async function refuseReferrers(
     if (await hasRows(query, referrer)) throw referredTo(table, referrer);
   }
   return referrers;
+}
+
+const CASCADING = `
+  select distinct conrelid::regclass::text as referrer, quote_ident(current_user) as role from pg_constraint
+  where confrelid = to_regclass($1) and conrelid <> confrelid and confdeltype in ('c', 'n', 'd')`;
+
+/** For a mirror whose foreign keys fire. Throws if emptying the table would change rows that are not read again. */
+export async function refuseCascades(query: Query, table: string): Promise<void> {
+  const referrers = await query<{ referrer: string; role: string }>(CASCADING, [quoteTable(table)]);
+  for (const { referrer, role } of referrers) {
+    if (!await hasRows(query, referrer)) continue;
+    throw new PermanentError(
+      `table ${table} is emptied before it is read, which would change rows of table ${referrer} ` +
+        `through a foreign key; run \`grant set on parameter session_replication_role to ${role}\`, ` +
+        "then disable and enable the pipeline",
+    );
+  }
 }
 
 /** Whether `checkForeignKeys` would see all rows that it needs. */

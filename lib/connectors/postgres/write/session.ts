@@ -21,6 +21,7 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
+import { refuseCascades } from "./foreign_keys.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -171,6 +172,10 @@ export class PostgresSession implements Session<PostgresColumn> {
   async write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
     const { options: { deletes } } = this.parts;
     this.#warnOfZone(tables, rows);
+    const emptied = rows.filter((it) => it.op === "truncate" && this.#isRefill(it));
+    for (const { table } of emptied) {
+      if (tables.get(table)?.columns[0]?.hasTriggers) await refuseCascades(this.query, table);
+    }
     // The changes of a log go to rows that exist.
     const loads = rows[0]?.isChange && rows[0].record.transaction ? undefined : this.parts.loads;
     if (loads !== undefined) await loads.inspect(this.query, tables, rows);
@@ -317,6 +322,11 @@ export class PostgresSession implements Session<PostgresColumn> {
         column.serverZone,
       );
     }
+  }
+
+  /** A truncate that no transaction of the source has made precedes the rows of its table. */
+  #isRefill(row: Row): boolean {
+    return this.#mayMute(row) && row.record.transaction === undefined;
   }
 
   #mayMute(row: Row | undefined): boolean {

@@ -100,8 +100,8 @@ export type ColumnConversion = {
   readonly type: string;
   readonly toTarget: (sql: string) => string;
   readonly toSource: (sql: string) => string;
-  /** Set if `toSource` does not restore every value. With `bytes`, it serves only for keys. */
-  readonly compares?: "json" | "bytes" | "without nul" | undefined;
+  /** Set if `toSource` does not restore every value. For bytes, it serves only for keys. */
+  readonly compares?: "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
 };
 
 export type CopyColumn = {

@@ -7,6 +7,7 @@ import { type FieldType, isJson, itemsOf, membersOf } from "../../../model/recor
 import {
   clockText,
   isCode,
+  isHexText,
   nearestFloat,
   parseDecimal,
   splitDateTime,
@@ -31,6 +32,11 @@ const TRUTHS: ReadonlyMap<string, string> = new Map([["true", "1"], ["false", "0
 const NUMBERS: readonly FieldType["kind"][] = ["integer", "decimal", "float"];
 const NESTED: readonly FieldType["kind"][] = ["json", "list", "object"];
 
+const BYTES_OR_HEX: ValueRule = {
+  ...both(text),
+  ofSource: (json) => isHexText(json) ? text(json) : bytesOfText(json),
+};
+
 export const SAME_TYPE: ValueRule = both(String);
 
 /** `source`: undefined for a column that the source computes. */
@@ -41,6 +47,8 @@ export function ruleFor(source: FieldType | undefined, column: CopyColumn): Valu
       return both(jsonInText);
     case "bytes":
       return { ...both(text), ofSource: bytesOfText };
+    case "bytes or hex":
+      return BYTES_OR_HEX;
     case "without nul":
       return { ...both(text), ofSource: (json) => text(json).replaceAll("\0", "") };
     case undefined:
@@ -74,10 +82,7 @@ function ruleForText({ type, typeName }: CopyColumn): ValueRule {
     case "json":
       return { ...both(canonicalJson), ofSource: jsonInText };
     case "bytes":
-      return {
-        ...both(text),
-        ofSource: (json) => /^"\\\\x([\da-f]{2})*"$/.test(json) ? text(json) : bytesOfText(json),
-      };
+      return BYTES_OR_HEX;
     case "uuid":
       return both(uuid);
     default:

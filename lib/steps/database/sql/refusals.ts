@@ -29,8 +29,6 @@ export type Cell<C> = {
   readonly values: ColumnValues;
 };
 
-const ZERO_DATE = /^"(0000|\d+-00|\d+-\d+-00)/;
-
 /** The source's database has accepted the row, so the sink's table is at fault. */
 class RefusedChange extends PermanentError {
   constructor(message: string, readonly refusal: Refusal) {
@@ -86,7 +84,7 @@ export function explainRefusal<C extends Column>(
     return new WriteError(error.message, mode.job === undefined ? "target" : "unknown");
   }
   if (hasField) return error;
-  if (cell.values.dateOrder !== undefined && ZERO_DATE.test(cell.json) && isOfMysql(row)) {
+  if (isZeroDate(row, cell)) {
     const text = `${problem}; to read zero dates as null, give the source \`zeroDates: null\``;
     return new WriteError({ text, options: [["zeroDates", "null"]] }, "record");
   }
@@ -94,8 +92,10 @@ export function explainRefusal<C extends Column>(
   return new WriteError(`${problem}${remedy}`, "record");
 }
 
-function isOfMysql({ shape }: Row): boolean {
-  return shape?.fields.some(({ native }) => native?.dialect === "mysql") ?? false;
+/** Only MySQL gives such a value the type of a date. */
+function isZeroDate<C>({ shape }: Row, { name, json }: Cell<C>): boolean {
+  const kind = shape?.fields.find((it) => it.name === name && it.native)?.type.kind;
+  return (kind === "date" || kind === "timestamp") && /^"(0000|\d+-00|\d+-\d+-00)/.test(json);
 }
 
 /** Whether the table lacks a partition for the row, or demands a column with which the sink has written no row. */

@@ -2,16 +2,22 @@
 import { isPartOfSourceName } from "../../options/job_target.ts";
 import { PermanentError } from "../../step.ts";
 import { routeOf } from "./conversions.ts";
-import type { Session } from "./dialect.ts";
+import type { Connection, Dialect, Session } from "./dialect.ts";
+import type { JobTables } from "./job_tables.ts";
+import type { SqlOptions } from "./options.ts";
 import { type Row, type Rows, tablesOf } from "./rows.ts";
-import type { Column } from "./table_shape.ts";
+import type { SourceAccess } from "./source_access.ts";
+import type { Column, TableShape } from "./table_shape.ts";
 import { findInSourceSchema, findTable } from "./table_spellings.ts";
-import type { SqlTarget } from "./target.ts";
 
-type Target<C extends Column> = Pick<
-  SqlTarget<C>,
-  "dialect" | "options" | "connection" | "job" | "source" | "knownShape"
->;
+type Target<C extends Column> = {
+  readonly dialect: Dialect<C>;
+  readonly options: SqlOptions;
+  readonly connection: Connection<C>;
+  readonly job: JobTables<C> | undefined;
+  readonly source: SourceAccess;
+  knownShape(name: string): TableShape<C> | undefined;
+};
 
 export class TableNames<C extends Column> {
   /** The real names, by those that the option gives. The plan of a job adds its own. */
