@@ -48,7 +48,7 @@ export const COPY_FLAGS = {
   "snake-case": { name: "snake-case", help: "Write the names in a file as order_id" },
   convert: {
     name: "convert",
-    value: "TABLE.COLUMN=CONVERSION",
+    value: "COLUMN=NAME",
     isRepeatable: true,
     help: "Conversion for PostgreSQL, such as jobs.duration=microseconds; can be repeated",
   },

@@ -4,7 +4,7 @@ import { quoteText } from "../../../steps/database/cutover/plan/sql.ts";
 import { type Destination, StatementError } from "../../../steps/database/cutover/ports.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
-import { ownerOf } from "../../../steps/database/sql/tables.ts";
+import { ownerOf } from "../../../steps/database/sql/preparation.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { attempt } from "../write/alterations.ts";
 import { connect, type Connection, destroy } from "../connection/connect.ts";

@@ -6,10 +6,10 @@ import type { Copy, CopyColumn, MirrorSink, Replica, RowReader } from "../mirror
 import { type Route, routeOf, sourceColumnsOf, type Treatment } from "./conversions.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
+import { ownerOf } from "./preparation.ts";
 import { valueRuleOf } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
 import { findTable } from "./table_spellings.ts";
-import { ownerOf } from "./tables.ts";
 
 export class SqlReplica<C extends Column> implements Replica {
   constructor(

@@ -6,12 +6,13 @@ import type { Connection, Dialect, Session } from "./dialect.ts";
 import { Progress } from "./exactly_once/progress.ts";
 import { type JobTables, openJob } from "./job_tables.ts";
 import type { SqlOptions } from "./options.ts";
+import type { IsInSource, Known } from "./preparation.ts";
 import { explainRefusal } from "./refusals.ts";
 import type { Row } from "./rows.ts";
 import { SourceAccess } from "./source_access.ts";
 import { TableNames } from "./table_names.ts";
 import type { Column, TableShape } from "./table_shape.ts";
-import { type IsInSource, type Known, Tables } from "./tables.ts";
+import { Tables } from "./tables.ts";
 import { NarrowColumn, Widening } from "./widening.ts";
 
 /** Ends a transaction that is not to be committed. */

@@ -6,7 +6,7 @@ import { findCell } from "./refusals.ts";
 import type { Row } from "./rows.ts";
 import type { Refusal } from "./source_access.ts";
 import type { Column } from "./table_shape.ts";
-import type { Known } from "./tables.ts";
+import type { Known } from "./preparation.ts";
 import { RollBack, type SqlTarget } from "./target.ts";
 import { splitByDefinition } from "./transactions.ts";
 import { NarrowColumn } from "./widening.ts";
