@@ -1,4 +1,5 @@
 /** What is compared of a table and its copy, and the digests by which their rows are equal. */
+import type { FieldType } from "../../../model/record/mod.ts";
 import { inAnyCase } from "../../names.ts";
 import { conversionsOf, rereadCommand, valuesOf } from "./keys.ts";
 import type { CopyColumn, FoundTable, MirroredTable, RowReader, View } from "./ports.ts";
@@ -7,9 +8,10 @@ import { ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
 /** `isOfSchema`: the sink may be about to follow a migration. */
 export type Obstacle = { readonly problem: string; readonly isOfSchema?: true };
 
-/** `name`: in the source. */
+/** `name` and `type`: in the source. */
 type Pair = {
   readonly name: string;
+  readonly type: FieldType | undefined;
   readonly column: CopyColumn;
   readonly isSameType: boolean;
   readonly rule: ValueRule;
@@ -49,7 +51,6 @@ export async function pairUp(
     [...types.keys()],
     (name, { typeName }) => dialect === reader.dialect && types.get(name) === typeName,
   );
-  // A checksum cannot tell a converted value from one that was stored as it came.
   const needsValues = dialect !== reader.dialect || pairs.some(isConverted);
   if (needsValues && shape.key.length === 0 && !scans) return { problem: "it has no key" };
   return new ComparedTable(table, copy, pairs, needsValues);
@@ -72,12 +73,15 @@ function pairsOf(
   return columns.map(([name, column]) => {
     const isSameType = column.conversion === undefined && hasSameType(name, column);
     const type = copy.sourceTypes.get(name);
-    return { name, column, isSameType, rule: isSameType ? SAME_TYPE : ruleFor(type, column) };
+    return { name, type, column, isSameType, rule: isSameType ? SAME_TYPE : ruleFor(type, column) };
   });
 }
 
-function isConverted({ column, rule }: Pair): boolean {
-  return column.conversion !== undefined || rule.ofSource !== rule.ofCopy;
+/** A checksum compares texts, which does for an enum as `text`, or a composite value as JSON. */
+function isConverted({ column, isSameType, type }: Pair): boolean {
+  const isRetyped = type !== undefined && column.type !== undefined &&
+    type.kind !== column.type.kind && type.kind !== "object" && type.kind !== "list";
+  return column.conversion !== undefined || (!isSameType && isRetyped);
 }
 
 export class ComparedTable {

@@ -78,7 +78,7 @@ function ruleForText({ type, typeName }: CopyColumn): ValueRule {
     case "integer":
     case "decimal":
     case "float":
-      return { ...both(number), ofSource: (json) => isCode(json) ? text(json) : number(json) };
+      return both((json) => isCode(json) ? text(json) : number(json));
     case "json":
       return { ...both(canonicalJson), ofSource: jsonInText };
     case "bytes":
