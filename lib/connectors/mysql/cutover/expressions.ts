@@ -7,7 +7,7 @@ import { inside, namesIn, splitList, type Token, wordOf } from "./tokens.ts";
 export type Scope = {
   /** By name. */
   readonly columns: ReadonlyMap<string, MysqlType>;
-  /** Of the column that gets the value. */
+  /** The type of the column that gets the value. */
   readonly result?: MysqlType;
 };
 

@@ -32,7 +32,7 @@ const WRITERS = `select trx_mysql_thread_id, db from information_schema.innodb_t
 const XA_DENIED = 1401;
 const PREPARED = "an XA transaction is prepared, and `xa recover` lists it";
 
-/** It changes the settings of its connections, so `database` must be its own. */
+/** The origin changes the settings of its connections, so `database` must be its own. */
 export class MysqlOrigin implements Origin {
   constructor(
     private readonly database: Database,
@@ -208,7 +208,7 @@ async function describeHidden(client: Client, schema: string): Promise<LeftOut[]
   }));
 }
 
-/** Of MariaDB. The values in its cache are skipped. */
+/** Reads a sequence of MariaDB. The values in its cache are skipped. */
 async function readSequence({ rows }: Client, schema: string, name: string): Promise<Sequence> {
   const [row = []] = await rows(
     `select next_not_cached_value, minimum_value, maximum_value, start_value,

@@ -72,7 +72,7 @@ export function namesIn(tokens: readonly Token[]): string[] {
   );
 }
 
-/** For messages. */
+/** Writes tokens for a message. */
 export function textOf(tokens: readonly Token[]): string {
   return tokens.map((it, i) => {
     if (it.kind === "group") {

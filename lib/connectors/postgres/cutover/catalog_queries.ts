@@ -4,7 +4,7 @@ export const FIRST_USER_OID = 16_384;
 
 export const IS_USER_SCHEMA = "nspname !~ '^(pg_|information_schema$)'";
 
-/** As `SchemaObject.id`. A part of an extension is that extension, and an array type its item type. */
+/** An expression for `SchemaObject.id`. A part of an extension is that extension, and an array type its item type. */
 function idOf(catalog: string, oid: string): string {
   return `(select coalesce(
       (select 'extension ' || extname from pg_depend member join pg_extension e on e.oid = member.refobjid
@@ -27,7 +27,7 @@ export function is(catalog: string, oid: string): string {
   return `d.classid = '${catalog}'::regclass and d.objid = ${oid}`;
 }
 
-/** As `Sql`. */
+/** An expression for a `Sql`. */
 function sqlOf(text: string, table: string, objects: string): string {
   return `json_build_object('text', ${text}, 'needs', ${needsOf(objects)}, 'columns', array(
     select distinct used.attname from pg_depend d

@@ -122,7 +122,7 @@ class PostgresDestination implements Destination {
     });
   }
 
-  /** It does not wait: a concurrent build of an index would wait for it in turn. */
+  /** The lock is not waited for: a concurrent build of an index would wait for it in turn. */
   async tryLock(): Promise<boolean> {
     return (await this.run(
       "select where pg_try_advisory_lock(hashtext('conveyor cutover'))",

@@ -25,7 +25,7 @@ const DOMAIN =
 const DOMAIN_PARTS = `(${is("pg_type", "t.oid")}) or (d.classid = 'pg_constraint'::regclass
   and d.objid in (select oid from pg_constraint where contypid = t.oid))`;
 
-/** As `SchemaObject.body`, `query` and `state`, for the object `o`. */
+/** Expressions for `SchemaObject.body`, `query` and `state` of the object `o`. */
 const BODY = `case catalog
   when 'pg_proc'::regclass then (select md5(concat_ws(' ', prosrc, prosecdef, provolatile, proisstrict, proconfig,
     pg_get_function_result(oid))) from pg_proc where oid = o.oid)

@@ -25,7 +25,7 @@ function isSameZone(a: Zone, b: Zone): boolean {
   return a.offsetsS.join() === b.offsetsS.join();
 }
 
-/** For a source of another dialect. */
+/** Names what the types and names of another dialect lose in the copy. */
 export function compareColumnTraits(draft: Draft, pair: Pair): void {
   const { source, target } = draft.input;
   const { from, to, label } = pair;

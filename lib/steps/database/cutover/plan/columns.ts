@@ -115,7 +115,7 @@ export function planDefaults(draft: Draft, pair: Pair): void {
   );
 }
 
-/** As in the source, an update that changes nothing, or sets the column itself, keeps its value. */
+/** An update that changes nothing, or sets the column itself, keeps its value, as in the source. */
 export function planUpdateTimes(draft: Draft, pair: Pair): void {
   const name = fitName(`${pair.to.name}_on_update`);
   const assignments = pair.from.columns.flatMap(({ name, onUpdate }) => {

@@ -21,7 +21,7 @@ export type PlanStep = {
   readonly statements: readonly string[];
   /** Removes what a failure leaves behind. */
   readonly undo?: string | undefined;
-  /** It reads no rows, so it can be tried early and rolled back. */
+  /** The step reads no rows, so it can be tried early and rolled back. */
   readonly isInstant?: boolean;
   /** Selects the rows that make it fail. */
   readonly violations?: string | undefined;

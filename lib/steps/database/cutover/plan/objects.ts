@@ -40,7 +40,7 @@ function needsOf({ columns, indexes, constraints }: Table): string[] {
   ].flatMap((sql) => sql?.needs ?? []);
 }
 
-/** For an enum that has grown in the source since the target got it. */
+/** Adds the labels that an enum has gained in the source since the target got it. */
 function planLabels(
   draft: Draft,
   wanted: SchemaObject | undefined,

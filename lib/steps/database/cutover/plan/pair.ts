@@ -23,7 +23,7 @@ export type Mapping = {
 export type Pair = Pick<Mapping, "changed" | "conversions"> & {
   readonly from: Table;
   readonly to: Table;
-  /** As in `Mapping`. Generated columns are added, and those that lack their type are removed. */
+  /** The names of `Mapping`, with generated columns, and without those that lack their type. */
   readonly names: Map<string, string>;
   /** The names in the target of the columns that the mirror fills. */
   readonly filled: ReadonlySet<string>;

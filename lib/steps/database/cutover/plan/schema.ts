@@ -8,7 +8,7 @@ export type Sql = {
   readonly columns: readonly string[];
   /** The ids of the objects that it uses. */
   readonly needs: readonly string[];
-  /** It comes from another dialect, so the target can refuse it, or be stricter. */
+  /** The text comes from another dialect, so the target can refuse it, or be stricter. */
   readonly isTranslated?: boolean;
 };
 
@@ -29,7 +29,7 @@ export type Column = {
   readonly generated?: Sql | undefined;
   /** The value that it gets when another column is updated. */
   readonly onUpdate?: string | undefined;
-  /** Of a target: a sink has created it. */
+  /** A sink has created this column of a target. */
   readonly isCreated?: boolean;
 };
 
@@ -49,7 +49,7 @@ export type Index = {
 export type Constraint = {
   readonly kind: "check" | "other";
   readonly name: string;
-  /** Of a check, its condition. */
+  /** The condition of a check, or else the whole definition. */
   readonly body: Sql;
   readonly isValidated: boolean;
   /** Such as ` no inherit`. */
@@ -107,14 +107,14 @@ export type Table = TableName & {
 };
 
 export type Sequence = {
-  /** As it stands in `nextval('…'::regclass)`. */
+  /** The name in `nextval('…'::regclass)`. */
   readonly id: string;
   readonly schema: string;
   readonly name: string;
   readonly owner?: { readonly table: string; readonly column: string } | undefined;
   readonly identity?: "always" | "by default" | undefined;
   readonly type?: string | undefined;
-  /** As in `create sequence`, without the type. */
+  /** The options of `create sequence`, without the type. */
   readonly options: string;
   readonly increment: bigint;
   readonly cycles: boolean;
@@ -136,7 +136,7 @@ export type SchemaObject = {
   readonly definition?: Sql | undefined;
   /** The labels of an enum, in their order. */
   readonly labels?: readonly string[] | undefined;
-  /** It comes with the server or with another object, so its lack is not named. */
+  /** The object comes with the server or with another object, so its lack is not named. */
   readonly isImplied?: boolean;
   /** Why a cut-over does not create it, or what to do. */
   readonly reason?: string | undefined;
@@ -151,7 +151,7 @@ export type SchemaObject = {
 };
 
 export type MaterializedView = {
-  /** As in `SchemaObject`. */
+  /** The id of its `SchemaObject`. */
   readonly id: string;
   readonly isPopulated: boolean;
   readonly mayRefresh: boolean;

@@ -141,7 +141,7 @@ function planAlways(draft: Draft, { identity }: Sequence, { pair, column }: Owne
   ]);
 }
 
-/** For an identity of the source that is a plain sequence in the target. */
+/** An identity of the source that is a plain sequence in the target needs a default. */
 function planDefault(draft: Draft, { id, identity }: Sequence, { pair, column }: Owner): void {
   if (identity === undefined || column.default !== undefined) return;
   const next = `nextval(${quoteText(draft.sequences.get(id) ?? "")})`;
