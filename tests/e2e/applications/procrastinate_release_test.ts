@@ -56,7 +56,8 @@ Deno.test("Procrastinate does after a move all that it does on a new PostgreSQL"
     "grant set on parameter session_replication_role to conveyor",
   );
   const actions = await actOnNewDatabase(target);
-  const [from, to] = [urlOf(source, "shop", "shop"), urlOf(target, "shop", "shop")];
+  const from = urlOf(source, "shop", "shop");
+  const to = urlOf(target, "shop", "shop");
   await queue.manage(from, "install");
   const schema = await dumpSchema(from);
   await using writer = queue.startWriter(from);

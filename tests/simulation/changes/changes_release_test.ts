@@ -10,6 +10,10 @@ async function sweep(count: number): Promise<void> {
 
 Deno.test("the reader of changes keeps a mirror equal in 2,000 seeds", () => sweep(2_000));
 
+Deno.test("a mirror that replaces the rows of its copies stays equal in 500 seeds", async () => {
+  for (let seed = 1; seed <= 500; seed++) await simulateChanges(seed, "replace");
+});
+
 const BUGS: Record<string, readonly [object, string, () => unknown]> = {
   "changes are repeated on a table without a key": [Rereads.prototype, "covers", () => false],
   "a migration is ignored": [Rereads.prototype, "schedule", () => {}],

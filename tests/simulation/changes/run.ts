@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { seededRng } from "../../../lib/base/mod.ts";
 import { readChanges } from "../../../lib/steps/database/changes/change_reader.ts";
+import type { TargetRows } from "../../../lib/steps/database/changes/options.ts";
 import { testContext } from "../../../lib/steps/fixtures_test.ts";
 import { StageNotices } from "../../../lib/steps/stage_notices.ts";
 import { VirtualTime } from "../../support/virtual_time.ts";
@@ -26,7 +27,7 @@ class Mirror {
   #isRunning = false;
   #bug: unknown;
 
-  constructor(readonly seed: number) {
+  constructor(readonly seed: number, private readonly targetRows: TargetRows | undefined) {
     this.database = new SimulatedDatabase(this.time, seededRng(seed));
     this.pipeline = new SimulatedPipeline(this.database);
   }
@@ -88,17 +89,19 @@ class Mirror {
     };
     const open = openLog.bind(undefined, database, this.seed % 2 === 0);
     this.#isRunning = true;
-    readChanges<Table, Position>(open, OPTIONS, run).catch((error: Error) => {
-      if (signal.aborted) return;
-      this.#isRunning = false;
-      if (error.message !== "the connection was lost") this.#bug = error;
-    });
+    readChanges<Table, Position>(open, { ...OPTIONS, targetRows: this.targetRows }, run).catch(
+      (error: Error) => {
+        if (signal.aborted) return;
+        this.#isRunning = false;
+        if (error.message !== "the connection was lost") this.#bug = error;
+      },
+    );
   }
 }
 
 /** Throws unless the copies equal their tables after each round of faults. */
-export async function simulateChanges(seed: number): Promise<void> {
-  const mirror = new Mirror(seed);
+export async function simulateChanges(seed: number, targetRows?: TargetRows): Promise<void> {
+  const mirror = new Mirror(seed, targetRows);
   const { database, pipeline } = mirror;
   for (let i = 0; i < 3; i++) database.create();
   for (let round = 0; round < ROUNDS; round++) {
