@@ -2,6 +2,7 @@
 
 import { join } from "@std/path";
 import pg from "pg";
+import { PROGRAM, type Program } from "../../../scripts/program.ts";
 import { needs, toolPath } from "../needs/mod.ts";
 import { type CommandResult, runProgram, TestNode, withTempDir } from "../nodes.ts";
 import { until } from "../until.ts";
@@ -44,9 +45,9 @@ export class TestMirrors {
 
   constructor(readonly server: TestPostgres, readonly folder: string) {}
 
-  async startNode(): Promise<void> {
+  async startNode(program: Program = PROGRAM, dataDir = "data"): Promise<void> {
     const env = { CONVEYOR_STEPS__PATHS: this.folder };
-    this.node = await TestNode.start({ dataDir: join(this.folder, "data"), env });
+    this.node = await TestNode.start({ dataDir: join(this.folder, dataDir), env, program });
     this.http = String((await this.node.process.event("serving")).http);
   }
 
