@@ -159,7 +159,8 @@ async function mappingsOf(
   }
   const targets = new Set<string>();
   for (const table of tables) {
-    const copy = (await copies.of(table))[at] ?? "";
+    const target = (await copies.of(table))[at] ?? "";
+    const copy = typeof target === "string" ? target : await target.find();
     const obstacle = typeof copy === "string" ? copy : copy.obstacle ??
       (targets.has(copy.table) ? `other tables write to table ${copy.table} too` : undefined);
     if (typeof copy === "string" || obstacle !== undefined) {

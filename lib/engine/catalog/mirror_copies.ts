@@ -123,7 +123,6 @@ export class PipelineTargetTables implements TargetTables {
       (unknown && await exists() ? unknown.pipelineId : undefined);
     const copy: TargetTable = {
       ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
-      conversions: new Map(),
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,

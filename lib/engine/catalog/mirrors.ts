@@ -139,14 +139,7 @@ export class Mirrors implements MirrorAccess {
       const contextOf = (stage: Stage) => this.#contextOf(spec, stage);
       const sourceId = sourceOfChanges(spec)?.selector.serviceName ?? "";
       const offset = () => this.options.state().offsets.get(sourceId)?.get(0)?.offset;
-      const found: TargetTables = {
-        of: async (table) =>
-          await Promise.all(
-            (await copies.of(table)).map((it) => typeof it === "string" ? it : it.find()),
-          ),
-        [Symbol.asyncDispose]: () => Promise.resolve(),
-      };
-      return task({ spec, mirrorSource, copies: found, contextOf, offset, catchUp });
+      return task({ spec, mirrorSource, copies, contextOf, offset, catchUp });
     }).catch(throwForClient);
   }
 

@@ -35,7 +35,7 @@ export const SHORT_CASES: Cases = {
     assert.deepEqual(await m.to(INDEXES), ["t_pkey,true"]);
     await m.to("update t set v = 'x' where id = 1");
     assert.deepEqual((await m.post("cutover")).problems, [
-      `table public.t differs in the row {"id":1}; run \`verify ${m.name} --repair\``,
+      `table public.t differs in the row {"id":1}, in column v; run \`verify ${m.name} --repair\``,
     ]);
     assert.equal((await m.post("verify", { repair: true })).equal, true);
     assert.deepEqual((await m.post("cutover")).problems, []);

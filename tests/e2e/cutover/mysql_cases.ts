@@ -146,4 +146,26 @@ export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<vo
       [INDEXES, "by_token by_wait t_pkey"],
     ]);
   },
+
+  async "a conversion that is declared after the first read converts the column"(m) {
+    await m.from(
+      `create table t (id int primary key, live tinyint(1) not null default 1, wait bigint);
+      insert into t values (1, 0, 90000000)`,
+    );
+    await m.apply();
+    assert.match(await cutover(m, "--prepare"), /convert: { "tinyint\(1\)": boolean }/);
+    await m.apply({}, { convert: { "tinyint(1)": "boolean", "t.wait": "microseconds" } });
+    await m.from("insert into t values (2, 1, 1)");
+    await m.says(/"live" of table t was created without the conversion boolean/);
+    assert.match(await cutover(m, "--prepare", "--strict"), /then run "cutover \w+ --strict"/);
+    await m.from("insert into t values (3, 1, 2)");
+    await cutover(m, "--strict");
+    await expectInTarget(m, [
+      ["insert into t (id) values (4) returning live", "true"],
+      [
+        "select live, wait::text from t where id < 4 order by id",
+        "false,00:01:30 true,00:00:00.000001 true,00:00:00.000002",
+      ],
+    ]);
+  },
 };

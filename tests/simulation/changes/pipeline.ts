@@ -69,7 +69,6 @@ export class SimulatedPipeline {
       table,
       creates: true,
       names: new Map([["id", "id"], ["value", "value"]]),
-      conversions: new Map(),
       isDirect: true,
       obstacle: undefined,
       sharedWith: undefined,
@@ -82,7 +81,14 @@ export class SimulatedPipeline {
             [name, typeName],
           ) => [name, { ...plain, name, typeName, problem: undefined }]),
         );
-        return { ...copy, exists: types.size > 0, columns, computed: [], sourceTypes: new Map() };
+        return {
+          ...copy,
+          exists: types.size > 0,
+          columns,
+          computed: [],
+          conversions: new Map(),
+          sourceTypes: new Map(),
+        };
       },
     };
     return copy;

@@ -8,12 +8,18 @@ type Line = { readonly topic: string; readonly text: string };
 const FULL_TOPIC_LINES = 3;
 const CUT_TOPIC_LINES = 2;
 
-export function formatPrepared(id: string, result: Cutover): string {
+export function formatPrepared(
+  id: string,
+  { strict, accept }: { readonly strict: boolean; readonly accept: readonly string[] },
+  result: Cutover,
+): string {
+  const flags = [...strict ? ["--strict"] : [], ...accept.map((it) => `--accept ${quote(it)}`)];
+  const command = ["cutover", id, ...flags].join(" ");
   const count = result.missing.filter((it) => !it.accepted).length;
   const create = count === 0 ? "" : "create what is missing, ";
   return paragraphs([
     ...findingsOf(result),
-    [`pipeline ${id} is prepared; ${create}stop the application, then run "cutover ${id}"`],
+    [`pipeline ${id} is prepared; ${create}stop the application, then run "${command}"`],
   ]);
 }
 

@@ -39,8 +39,8 @@ export async function pairUp(
       `table ${copy.table} of the sink has no column "${absent}"; add it, then ${reread}`;
     return { problem, isOfSchema: true };
   }
-  const [refused] = copy.columns.values().flatMap(({ problem }) => problem ?? []);
-  if (refused !== undefined) return { problem: refused, isOfSchema: true };
+  const refusals = [...copy.columns.values()].flatMap(({ problem }) => problem ?? []);
+  if (refusals.length > 0) return { problem: refusals.join("; also ") };
   const types = await reader.columns(sqlName);
   const { dialect, scans } = await copy.read((it) =>
     Promise.resolve({ dialect: it.dialect, scans: it.scan !== undefined })

@@ -138,8 +138,6 @@ export type TargetTable = {
   readonly creates: boolean;
   /** Names in the sink by those in the source, for the fields that no transform changes. */
   readonly names: ReadonlyMap<string, string>;
-  /** The conversions of the sink, by the names of the columns in the source. */
-  readonly conversions: ReadonlyMap<string, ColumnConversion>;
   /** Whether the sink gets the records of the source as they are. */
   readonly isDirect: boolean;
   /** Why its rows need not equal those of the source. */
@@ -155,6 +153,8 @@ export type TargetTable = {
 export type FoundTable = TargetTable & Pick<Copy, "exists" | "computed"> & {
   /** The columns that exist, by the names in the source. */
   readonly columns: ReadonlyMap<string, CopyColumn>;
+  /** The conversions that columns have or are to get, by the names in the source. */
+  readonly conversions: ReadonlyMap<string, ColumnConversion>;
   /** The types of the source's fields. */
   readonly sourceTypes: ReadonlyMap<string, FieldType>;
 };

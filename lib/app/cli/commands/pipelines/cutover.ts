@@ -42,7 +42,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   printResult(io, invocation, { pipeline_id, ...result }, () => {
     if (isPlan) return formatPlan(result);
     if (!result.ok) return formatRefusal(result);
-    return (isPrepare ? formatPrepared : formatFinished)(pipeline_id, result);
+    if (!isPrepare) return formatFinished(pipeline_id, result);
+    return formatPrepared(pipeline_id, request, result);
   });
   return result.ok ? EXIT.ok : EXIT.failure;
 }

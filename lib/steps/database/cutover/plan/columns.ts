@@ -1,6 +1,6 @@
 /** Types, lengths, `not null`, defaults and `on update` times. */
 import type { Draft } from "./draft.ts";
-import { columnOf, type Pair } from "./pair.ts";
+import { columnOf, type Conversion, type Pair } from "./pair.ts";
 import type { Column } from "./schema.ts";
 import { fitName, isSameSql, qualify, quoteName, quoteText } from "./sql.ts";
 
@@ -19,7 +19,8 @@ export function planTypes(draft: Draft, pair: Pair): void {
     const own = columnOf(pair, column.name);
     if (own === undefined) continue;
     if (column.isNotNull && !own.isNotNull) required.push(own);
-    if (!pair.conversions.has(column.name)) retypes.push(...retypeOf(draft, pair, column, own));
+    const conversion = pair.conversions.get(column.name);
+    retypes.push(...conversion ? convertLate(own, conversion) : retypeOf(draft, pair, column, own));
   }
   const changes = [
     ...retypes,
@@ -40,6 +41,13 @@ export function planTypes(draft: Draft, pair: Pair): void {
       }`,
     ...retypes.length > 0 ? [`analyze ${pair.sqlName}`] : [],
   ]);
+}
+
+/** For a column that the sink has created before its conversion was declared. */
+function convertLate(own: Column, { type, toTarget }: Conversion): string[] {
+  if (!own.isCreated || own.type?.text === type) return [];
+  const name = quoteName(own.name);
+  return [`alter ${name} type ${type} using ${toTarget(name)}`];
 }
 
 function retypeOf(draft: Draft, pair: Pair, column: Column, own: Column): string[] {

@@ -83,6 +83,7 @@ Deno.test("a converted column keeps its default and indexes, and expressions see
     ],
   });
   const conversion = {
+    type: "interval",
     toTarget: (it: string) => `up${it}`,
     toSource: (it: string) => `down(${it})`,
   };

@@ -4,6 +4,8 @@ import { qualify } from "./sql.ts";
 
 /** The functions take and return expressions in the SQL of the target. */
 export type Conversion = {
+  /** The type of a column that the sink creates. */
+  readonly type: string;
   readonly toTarget: (sql: string) => string;
   readonly toSource: (sql: string) => string;
 };
@@ -38,6 +40,7 @@ export type Pair = Pick<Mapping, "changed" | "conversions"> & {
 
 /** The sink fills a `boolean` from the numbers of another dialect without being told to. */
 const NUMBER_AS_BOOLEAN: Conversion = {
+  type: "boolean",
   toTarget: (sql) => `(${sql} <> 0)`,
   toSource: (sql) => `${sql}::integer`,
 };
