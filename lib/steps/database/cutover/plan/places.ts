@@ -10,7 +10,7 @@ export function comparePlaces(draft: Draft): void {
   const { source, target } = draft.input;
   const pairs = [...draft.pairs.values()];
   for (const { id } of source.otherTables) {
-    const reason = "the pipeline does not mirror it, so the target has none of its rows";
+    const reason = "the pipeline does not mirror its rows";
     draft.leftOut.push({ topic: "tables", name: `table ${id}`, reason });
   }
   // A database of another dialect is one schema of the target, whatever its name.
