@@ -50,31 +50,41 @@ export class Move implements AsyncDisposable {
     return new Move(await TestNode.start({ dataDir: join(folder, "data"), env: urls }), folder);
   }
 
-  /** `command` has no quoted arguments. */
-  async run(command: string): Promise<string> {
-    return outputOf(command, await this.attempt(command));
-  }
-
-  attempt(command: string): Promise<CommandResult> {
-    return runProgram([...command.split(" "), "--server", this.node.address]);
+  /** `command` is split at its spaces, and `more` is not. */
+  async run(command: string, ...more: string[]): Promise<string> {
+    const args = [...command.split(" "), ...more];
+    return outputOf(args.join(" "), await runProgram([...args, "--server", this.node.address]));
   }
 
   async apply(spec: object): Promise<void> {
     const file = join(this.folder, "move.yaml");
     const head = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "move" } };
     await Deno.writeTextFile(file, JSON.stringify({ ...head, spec }));
-    await this.run(`apply -f ${file}`);
+    await this.run("apply -f", file);
   }
 
   /** Waits until `describe` shows no table that is being read, and no record that waits. */
-  async waitForFirstRead(): Promise<void> {
+  waitForFirstRead(): Promise<void> {
+    return this.#waitFor(
+      "the end of the first read",
+      (text) =>
+        /[1-9]\d* delivered.* 0 waiting/.test(text) && !/is being read|wait to be read/.test(text),
+    );
+  }
+
+  waitForBlock(reason: RegExp): Promise<void> {
+    return this.#waitFor(`${reason}`, (text) => /BLOCKED STAGE/.test(text) && reason.test(text));
+  }
+
+  async #waitFor(what: string, holds: (description: string) => boolean): Promise<void> {
+    const args = ["describe", "pipeline", "move", "--server", this.node.address];
     let state = "";
-    await until("the end of the first read", async () => {
-      state = (await this.attempt("describe pipeline move")).stdout;
-      const isReading = /is being read|wait to be read/.test(state);
-      return (/[1-9]\d* delivered.* 0 waiting/.test(state) && !isReading) || undefined;
+    const result = await until(what, async () => {
+      const described = await runProgram(args);
+      state = described.stdout;
+      return holds(state) ? described : undefined;
     }, { everyMs: 500, state: () => state });
-    await this.run("describe pipeline move");
+    outputOf("describe pipeline move", result);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -10,7 +10,7 @@ import type { TestPostgres } from "../../support/postgres/start.ts";
 import { Application } from "./application.ts";
 import { administer, Move, outputOf, startTarget, urlOf } from "./guide.ts";
 
-const SOURCES = [...FLAVORS, "SQLite"] as const;
+const SOURCES = ["SQLite", ...FLAVORS] as const;
 /** Its tables and columns differ by database, and `update_index` fills it again. */
 const SEARCH_INDEX = "wagtailsearch_*";
 
@@ -20,6 +20,15 @@ async function createTarget(server: TestPostgres, name: string): Promise<string>
   return urlOf(server, "shop", name);
 }
 
+function mirrorWith(targetRows: string, more: object = {}): object {
+  const sink = { url: { env: "TO" }, table: "${record.metadata.table}", deletes: true, ...more };
+  return {
+    source: { mysql_changes: { url: { env: "FROM" }, exclude: [SEARCH_INDEX], targetRows } },
+    sink: { postgres: sink },
+  };
+}
+
+/** Starts with the manifest of the guide, and adds what `describe` asks for. */
 async function moveFromMysql(site: Application, flavor: Flavor, to: string): Promise<void> {
   await using source = await TestMysql.start(flavor);
   await source.run(`create database shop character set utf8mb4; create user conveyor;
@@ -35,25 +44,20 @@ async function moveFromMysql(site: Application, flavor: Flavor, to: string): Pro
     FROM: source.urlOf("shop", "conveyor"),
     TO: to,
   });
-  await move.apply({
-    source: {
-      mysql_changes: { url: { env: "FROM" }, exclude: [SEARCH_INDEX], targetRows: "replace" },
-    },
-    sink: {
-      postgres: {
-        url: { env: "TO" },
-        table: "${record.metadata.table}",
-        deletes: true,
-        convert: { "app_task.duration": "microseconds" },
-      },
-    },
-  });
+  await move.apply(mirrorWith("refuse"));
+  await move.waitForBlock(
+    /rows from before the mirror in tables .*auth_group.*targetRows: replace/,
+  );
+  await move.apply(mirrorWith("replace"));
+  await move.waitForBlock(/duration.*microseconds/);
+  await move.apply(mirrorWith("replace", { convert: { "app_task.duration": "microseconds" } }));
   await move.waitForFirstRead();
   await writer.advance();
-  await move.run("cutover move --prepare");
+  const accepted = ["--accept", `table shop.${SEARCH_INDEX}`];
+  await move.run("cutover move --prepare --strict", ...accepted);
   await writer.advance();
   await writer.stop();
-  await move.run("cutover move --strict");
+  await move.run("cutover move --strict", ...accepted);
   await move.run("delete pipeline move");
   await site.assertSameRows(from, to);
 }
