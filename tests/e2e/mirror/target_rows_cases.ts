@@ -133,6 +133,24 @@ export const POSTGRES_TARGET_ROWS_CASES: Cases = {
     assert.deepEqual(await m.from(SLOTS), []);
   },
 
+  async "replace blocks rather than cascade if the role cannot turn foreign keys off"(m) {
+    const tables = `create table t (id int primary key);
+      create table u (id int primary key, t_id int references t on delete cascade)`;
+    await m.from(`${tables}; insert into t values (1); insert into u values (1, 1)`);
+    await m.to(`${tables}; create role ${m.name} login; grant all on t, u to ${m.name}`);
+    const url = m.mirrors.urlOf(`${m.name}_to`).replace("postgres@", `${m.name}@`);
+    await m.apply({ ...ALL, targetRows: "replace" }, { ...OWN, url });
+    await m.equal(U_ROWS);
+    await waitForEndOfRead(m);
+    await m.post("reread", { table: "t" });
+    const grant = await m.says(/would change rows of table u through a foreign key; run `(.+?)`/);
+    assert.deepEqual(await m.to(U_ROWS), ["1,1"]);
+    await m.to(`${grant}; insert into t values (9)`);
+    await m.whileStopped(() => Promise.resolve());
+    await m.equal(T_ROWS);
+    assert.deepEqual(await m.to(U_ROWS), ["1,1"]);
+  },
+
   async "refuse and replace need a sink with deletes"(m) {
     await seed(m);
     for (const targetRows of ["refuse", "replace"]) {
