@@ -13,7 +13,7 @@ export function toSnakeCase(name: string): string {
   return words?.join("_") ?? name;
 }
 
-/** The same for `First Name`, `first_name` and `firstname`. */
+/** Returns one text for `First Name`, `first_name` and `firstname`. */
 export function lettersOf(name: string): string {
   return toSnakeCase(name).replaceAll("_", "");
 }

@@ -12,7 +12,7 @@ export const POSTGRES_18 = toolPath("postgres-18/bin");
 
 export type Urls = { readonly FROM: string; readonly TO: string };
 
-/** Its zone is neither UTC nor that of an application. */
+/** The zone of the server is neither UTC nor that of an application. */
 export async function startTarget(): Promise<TestPostgres> {
   await needs("postgres-18");
   const settings = ["timezone = 'America/Los_Angeles'"];

@@ -21,7 +21,7 @@ async function runScript(script: string, cwd: string, urls: Urls): Promise<strin
   return outputOf(script, await runCommand(["sh", "-ec", script], { cwd, env }));
 }
 
-/** Without the lines that name the version of the server, or a random key. */
+/** Returns the dump without the lines that name the version of the server, or a random key. */
 async function dumpSchema(url: string): Promise<string[]> {
   const { code, stdout, stderr } = await runCommand([
     `${POSTGRES_18}/pg_dump`,

@@ -11,7 +11,7 @@ import { Application } from "./application.ts";
 import { administer, Move, outputOf, startTarget, urlOf } from "./guide.ts";
 
 const SOURCES = ["SQLite", ...FLAVORS] as const;
-/** Its tables and columns differ by database, and `update_index` fills it again. */
+/** The tables and columns of the search index differ by database, and `update_index` fills it again. */
 const SEARCH_INDEX = "wagtailsearch_*";
 
 /** Copies a database on which the migrations have run, since they take long. */

@@ -40,7 +40,7 @@ async function createSection1(m: MysqlMirror): Promise<void> {
 
 const SECTION_1 = "select took::text, title, data->>'a' from t order by id";
 
-export const SHORT_CASES: Record<string, Case> = {
+export const CASES: Record<string, Case> = {
   async "a value keeps its meaning, or its column is refused"(m) {
     await createSection1(m);
     await m.apply();
@@ -56,9 +56,7 @@ export const SHORT_CASES: Record<string, Case> = {
     await plant(m, "data", `to_jsonb('{"a": 1}'::text)`);
     assert.deepEqual(await m.to(SECTION_1), ["00:01:30,Main_Page,1", ",,"]);
   },
-};
 
-export const CASES: Record<string, Case> = {
   async "copy refuses such columns before it writes, and takes --convert"(m) {
     await createSection1(m);
     const urls = [m.server.urlOf(`${m.name}_from`), m.mirrors.urlOf(`${m.name}_to`)];

@@ -2,14 +2,14 @@ import { MysqlMirror } from "../../support/mysql/mirror.ts";
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { testMirrors, withMirrors } from "../../support/postgres/mirror.ts";
 import { runCases } from "../mirror/cases.ts";
-import { CASES, SHORT_CASES } from "./cases.ts";
+import { CASES } from "./cases.ts";
 import { POSTGRES_CASES } from "./from_postgres.ts";
 
 testWithMysql(
   "values keep their meaning in the user's tables",
   (t, server) =>
     withMirrors("installed", async (mirrors) => {
-      for (const [i, [name, body]] of Object.entries({ ...SHORT_CASES, ...CASES }).entries()) {
+      for (const [i, [name, body]] of Object.entries(CASES).entries()) {
         await t.step(name, async () => {
           await using m = await MysqlMirror.create(mirrors, server, `own${i}`, "mysql", "postgres");
           await body(m);

@@ -7,7 +7,8 @@ import { assertEqual, plant, waitFor } from "./cases.ts";
 
 const BILLING = "create schema billing; create table billing.invoices (id int primary key)";
 
-export const POSTGRES_CASES: Cases = {
+/** The cases that run in CI. */
+export const SHORT_CONVERSION_CASES: Cases = {
   async "converted and generated columns are read back"(m) {
     await m.from(`create table t (id int primary key, took bigint, title bytea, data text,
         twice int generated always as (id * 2) stored);
@@ -28,7 +29,9 @@ export const POSTGRES_CASES: Cases = {
     const { tables: [{ differing, differing_columns }] } = await m.post("verify");
     assert.deepEqual([differing, differing_columns], [2, ["twice"]]);
   },
+};
 
+export const POSTGRES_CASES: Cases = {
   async "a generated column differs also where checksums are compared"(m) {
     await m.from(`create table t (id int primary key, g int generated always as (id * 2) stored);
       insert into t values (2), (3)`);

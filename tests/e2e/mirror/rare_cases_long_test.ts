@@ -3,6 +3,7 @@ import { join } from "@std/path";
 import { read } from "../../support/jobs.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { until } from "../../support/until.ts";
+import { SHORT_CONVERSION_CASES } from "../conversions/from_postgres.ts";
 import { SHORT_CASES } from "../cutover/cases.ts";
 import { type Cases, runCases, T, waitForEndOfRead } from "./cases.ts";
 import { JOB_CASES } from "./job_cases.ts";
@@ -126,6 +127,7 @@ testMirrors(
     runCases(t, mirrors, {
       ...CASES,
       ...SHORT_CASES,
+      ...SHORT_CONVERSION_CASES,
       ...TRANSACTION_CASES,
       ...JOB_CASES,
       ...SINK_CASES,

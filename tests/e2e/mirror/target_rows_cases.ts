@@ -60,7 +60,7 @@ export const SHORT_TARGET_ROWS_CASES: Cases = {
   },
 };
 
-/** For each source. */
+/** The cases that run for each source. */
 export const TARGET_ROWS_CASES: Cases = {
   ...SHORT_TARGET_ROWS_CASES,
 
@@ -200,7 +200,7 @@ export const POSTGRES_TARGET_ROWS_CASES: Cases = {
   },
 };
 
-/** It crashes the node, so no other case may run beside it. */
+/** The case crashes the node, so no other case may run beside it. */
 export async function testCrashInFirstRead(m: TestMirror, targetRows: string): Promise<void> {
   {
     await using _ = await startLongRead(m, targetRows);

@@ -144,6 +144,15 @@ ${APPLICATIONS}END
 bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
     ),
   },
+  "python-checks": {
+    description: "ruff and mypy",
+    debian: ["python3-venv"],
+    ...downloaded(
+      "python-checks",
+      `python3 -m venv .
+bin/pip install --quiet --only-binary=:all: ruff==0.17.8 mypy==2.5.0`,
+    ),
+  },
   "python-grpc": {
     description: "Python with gRPC",
     debian: ["python3-venv"],

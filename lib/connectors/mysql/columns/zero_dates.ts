@@ -17,7 +17,7 @@ export const WHOLE_ZERO_DATES_OPTION = ZERO_DATES_OPTION.meta({
     "For a job: with `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
 });
 
-/** For `whyJobOnly`. */
+/** Implements the trait `whyJobOnly`. */
 export function whyNoZeroDates(
   { zeroDates = "keep" }: { zeroDates?: unknown },
 ): string | undefined {

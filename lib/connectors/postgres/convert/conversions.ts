@@ -28,6 +28,7 @@ export type TypedColumn = {
   readonly modifier: number;
   readonly isArray: boolean;
   readonly isGenerated: boolean;
+  readonly isPrimaryKey: boolean;
 };
 
 /** A pair of types whose values PostgreSQL accepts, but can misread. */
@@ -103,6 +104,8 @@ export class PostgresConversions implements Conversions<TypedColumn> {
       if (!selects(source)) continue;
       if (name === "none") return PLAIN;
       const kind = KINDS[name];
+      // The source would not find such a key again, and its row would count as deleted.
+      if (column.isPrimaryKey && name === "strip_nul") continue;
       if (takes(kind, source) && fits(kind.into, column)) return converted(name, kind, column);
       if (takes(kind, source) && isCreated) return pending(describe(name, kind), source, column);
       if (!isExact) continue;

@@ -20,6 +20,7 @@ function treat(option: Option, from: keyof typeof TYPES, baseType: string, more 
     modifier: -1,
     isArray: false,
     isGenerated: false,
+    isPrimaryKey: false,
   };
   return new PostgresConversions(option)
     .treat(source, { ...column, ...more }, "isCreated" in more);
@@ -50,6 +51,10 @@ Deno.test("a name comes before a pattern and a type, which skip what they do not
     "microseconds",
   );
   assert.equal(nameOf(treat(general, "bigint", "int8")), "plain");
+  assert.equal(
+    nameOf(treat({ "*.*": "strip_nul" }, "text", "text", { isPrimaryKey: true })),
+    "plain",
+  );
   assert.equal(nameOf(treat({ "t.c": "seconds" }, "bigint", "int8")), "refused");
   assert.equal(nameOf(treat(general, "bigint", "int8", { isCreated: true })), "pending");
 });

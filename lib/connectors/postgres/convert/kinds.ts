@@ -143,7 +143,7 @@ const JSON_TEXT: Kind = {
   compares: "json",
 };
 
-/** For text that no declaration calls JSON. As with a cell of CSV, other text becomes a string. */
+/** The conversion of undeclared text for a JSON column. Text that is no JSON becomes a string. */
 export const JSON_OR_STRING: Kind = {
   ...JSON_TEXT,
   convert: (json, digits) => JSON_TEXT.convert(json, digits) ?? quoteString(json),
@@ -229,7 +229,7 @@ export const KINDS: Readonly<Record<Exclude<ConversionName, "none">, Kind>> = {
   },
 };
 
-/** For text that no declaration calls bytes. A sink without binary columns stores them as `\x00ff`. */
+/** The conversion of undeclared text for a `bytea`. A sink without binary columns has stored bytes as `\x00ff`. */
 export const BYTES_OR_HEX: Kind = {
   ...KINDS.bytes,
   convert: (json, digits) => isHexText(json) ? json : KINDS.bytes.convert(json, digits),

@@ -105,7 +105,7 @@ const CONSTRAINT_PARTS = `(${is("pg_constraint", "k.oid")}) or (contype <> 'f' a
 const CONSTRAINT_TEXT =
   "case contype when 'c' then pg_get_expr(conbin, conrelid) else pg_get_constraintdef(k.oid) end";
 
-/** Those that a cut-over can create. */
+/** The objects that a cut-over can create. */
 export const CONSTRAINTS = `
   select conrelid as "table", conname as name, contype as type, convalidated as "isValidated",
     ${sqlOf(CONSTRAINT_TEXT, "conrelid", CONSTRAINT_PARTS)} as body, connoinherit as "isNoInherit",

@@ -48,7 +48,7 @@ const STATE = `case catalog
   when 'pg_event_trigger'::regclass then (
     select ${stateOf("evtenabled")} from pg_event_trigger where oid = o.oid) end`;
 
-/** Without the parts of extensions and of other objects. */
+/** The query skips the parts of extensions and of other objects. */
 export const OBJECTS = `
   with objects (catalog, oid, topic) as (
     select tableoid, oid, case relkind when 'f' then 'tables' else 'views' end from pg_class where relkind in ('v', 'm', 'f')
@@ -139,7 +139,7 @@ export const PROPERTIES = `
       and not ${isInExtension("classoid", "objoid")})
   select * from found order by id`;
 
-/** Without the tables `$1` and their partitions. */
+/** The query skips the tables `$1` and their partitions. */
 export const OTHER_TABLES = `
   select c.oid::regclass::text as id, nspname as schema, relname as name
   from pg_class c join pg_namespace n on n.oid = relnamespace

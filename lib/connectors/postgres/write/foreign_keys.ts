@@ -72,7 +72,7 @@ const CASCADING = `
   select distinct conrelid::regclass::text as referrer, quote_ident(current_user) as role from pg_constraint
   where confrelid = to_regclass($1) and conrelid <> confrelid and confdeltype in ('c', 'n', 'd')`;
 
-/** For a mirror whose foreign keys fire. Throws if emptying the table would change rows that are not read again. */
+/** Throws if a mirror whose foreign keys fire would change other tables by emptying this one. */
 export async function refuseCascades(query: Query, table: string): Promise<void> {
   const referrers = await query<{ referrer: string; role: string }>(CASCADING, [quoteTable(table)]);
   for (const { referrer, role } of referrers) {

@@ -30,7 +30,7 @@ export function describeDeadLetters(
   ].filter(Boolean).join("; ");
 }
 
-/** Undefined if the table is equal. */
+/** Returns undefined if the table is equal. */
 export function describeUnequal(
   { pipelineId, pipeline }: Move,
   plan: Plan,
@@ -52,7 +52,7 @@ export function describeUnequal(
     `${describeRows(comparison)}; run \`verify ${pipelineId} --repair\`${seeded}`;
 }
 
-/** Undefined unless generated columns are the cause. Other columns that differ would change their values too. */
+/** Returns undefined unless generated columns are the cause. Other columns that differ would change their values too. */
 export function describeComputed({ computed }: Plan, comparison: Comparison): string | undefined {
   const { table, differing, differingColumns } = comparison;
   const own = computed.filter((it) => it.table === table && differingColumns.includes(it.column));

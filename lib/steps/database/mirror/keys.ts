@@ -26,7 +26,7 @@ export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | un
   return { table: copy.table, key, columns: [], conversions: conversionsOf(copy) };
 }
 
-/** For a view of the copy. */
+/** Returns the conversions by the names in the copy, as a view needs them. */
 export function conversionsOf({ columns }: FoundTable): ReadonlyMap<string, ColumnConversion> {
   return new Map(
     columns.values().flatMap(({ name, conversion }) => conversion ? [[name, conversion]] : []),

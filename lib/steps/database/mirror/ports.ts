@@ -16,7 +16,7 @@ export type View = {
   readonly columns: readonly { readonly name: string; readonly isConverted: boolean }[];
   /** The digest of a row is the JSON list of its values. */
   readonly givesValues?: boolean;
-  /** By column. Keys and values are then in the terms of the source. */
+  /** The conversions by column. A reader returns these keys and values in the terms of the source. */
   readonly conversions?: ReadonlyMap<string, ColumnConversion>;
 };
 
@@ -66,7 +66,7 @@ export type MirroredTable = {
   readonly sqlName: string;
   readonly schema: string;
   readonly name: string;
-  /** Its fields have only their names: the types cost a query. */
+  /** The shape has only the names of the fields, since their types cost a query. */
   readonly shape: Shape;
   readonly readFields: () => Promise<readonly Field[]>;
 };
@@ -100,15 +100,15 @@ export type ColumnConversion = {
   readonly type: string;
   readonly toTarget: (sql: string) => string;
   readonly toSource: (sql: string) => string;
-  /** Set if `toSource` does not restore every value. For bytes, it serves only for keys. */
+  /** How values are compared if `toSource` does not restore them. Bytes use `toSource` only in a key. */
   readonly compares?: "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
 };
 
 export type CopyColumn = {
   readonly name: string;
-  /** As `RowReader.columns` has it. */
+  /** The type as `RowReader.columns` names it. */
   readonly typeName: string;
-  /** Undefined if the type has no counterpart. */
+  /** The type of its values; undefined if no `FieldType` describes them. */
   readonly type: FieldType | undefined;
   /** A time without a zone is not taken for UTC. */
   readonly hasOtherZone: boolean;
@@ -122,7 +122,7 @@ export type CopyColumn = {
 export type Copy = {
   readonly table: string;
   readonly exists: boolean;
-  /** By field: its column if there is one, and the conversion that this has or is to get. */
+  /** The column of each field, if there is one, and the conversion that the column has or is to get. */
   readonly fields: ReadonlyMap<string, {
     readonly column: CopyColumn | undefined;
     readonly conversion: ColumnConversion | undefined;

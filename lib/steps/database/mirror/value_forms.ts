@@ -167,7 +167,7 @@ function jsonOrText(json: string): string {
   return TRUTHS.has(form) ? number(form) : form;
 }
 
-/** The same for JSON with another order of fields, or another notation of a string or number. */
+/** Returns one text for JSON with another order of fields, or another notation of a string or number. */
 export function canonicalJson(json: string): string {
   const value = json.trim();
   if (value[0] === '"') return isJson(value) ? JSON.stringify(JSON.parse(value)) : value;

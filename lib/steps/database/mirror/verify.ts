@@ -247,7 +247,7 @@ export class Verification {
     return rows;
   }
 
-  /** For a row of the copy. */
+  /** Gives a row of the copy the digest that an equal row of the source has. */
   #withDigest(row: RowDigest | undefined): RowDigest | undefined {
     return row && { ...row, digest: this.#compared.digestOfCopy(row.digest) };
   }

@@ -5,7 +5,7 @@ import type { RowReader, View } from "./ports.ts";
 
 export type WholeResult = {
   readonly outcome: "equal" | "different" | "unsettled";
-  /** In the source. */
+  /** The number of rows in the source. */
   readonly rows: number;
 };
 

@@ -25,16 +25,16 @@ import { narrowed, type Widening } from "./widening.ts";
 
 export type Known<C extends Column> = {
   readonly shape: TableShape<C>;
-  /** Of the source's table that it was last migrated to. */
+  /** The definition of the source's table that this one was last migrated to. */
   readonly definition: string | undefined;
-  /** It has just been created again without its rows, or a column lacks the values of its field. */
+  /** The table has just been created again without its rows, or a column lacks the values of its field. */
   readonly hasLostRows?: boolean;
 };
 
 /** Whether the source of the row has a table with this name now. */
 export type IsInSource = (row: Row, sqlName: string) => Promise<boolean>;
 
-/** Of the notes in `conveyor_tables`. */
+/** Returns the owner of the notes in `conveyor_tables`. */
 export function ownerOf({ pipelineId, table }: MirrorSink): string {
   return `${pipelineId} ${table}`;
 }
@@ -239,7 +239,7 @@ export class Preparation<C extends Column> {
     );
   }
 
-  /** For a mirror, the error has the statement. */
+  /** A mirror's error has the statement that would add what is missing. */
   async #refuseMissing(): Promise<void> {
     const shape = this.#shape;
     const table = this.#table;

@@ -30,7 +30,7 @@ export async function findTable<C extends Column>(
   return value?.name;
 }
 
-/** For a table that does not exist: a refusal if an empty one waits for its rows in the schema of the source. */
+/** Returns a refusal to create the table if an empty one waits for its rows in the schema of the source. */
 export async function findInSourceSchema<C extends Column>(
   { hasSchemas }: Dialect<C>,
   session: Session<C>,

@@ -12,10 +12,11 @@ from django.db import IntegrityError, connection, migrations, models, transactio
 from django.db.migrations.executor import MigrationExecutor
 from django.db.models import F, Sum
 from django.test import Client
-from harness import expect
 from wagtail.documents.models import Document
 from wagtail.images.models import Image
 from wagtail.models import Page
+
+from harness import expect
 
 
 def editor() -> Client:

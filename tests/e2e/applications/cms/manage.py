@@ -5,6 +5,7 @@ import sys
 
 import django
 from django.core.management import call_command, execute_from_command_line
+
 from harness import run_actions, write_until_stopped
 
 

@@ -4,10 +4,11 @@ from collections.abc import Callable
 from decimal import Decimal
 
 import psycopg
-from harness import expect
 from procrastinate.exceptions import AlreadyEnqueued
 from psycopg import errors
 from tasks import URL, add_invoice, app, fail_once, run, send, work
+
+from harness import expect
 
 AMOUNTS = "select amount from billing.invoices order by id"
 

@@ -6,8 +6,9 @@ from pathlib import Path
 
 import psycopg
 from actions import ACTIONS
-from harness import run_actions, write_until_stopped
 from tasks import URL, add_invoice, app, run, send, work
+
+from harness import run_actions, write_until_stopped
 
 
 def install() -> None:

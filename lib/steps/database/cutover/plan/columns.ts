@@ -43,7 +43,7 @@ export function planTypes(draft: Draft, pair: Pair): void {
   ]);
 }
 
-/** For a column that the sink has created before its conversion was declared. */
+/** Converts a column that the sink has created before its conversion was declared. */
 function convertLate(own: Column, { type, toTarget }: Conversion): string[] {
   if (!own.isCreated || own.type?.text === type) return [];
   const name = quoteName(own.name);

@@ -130,7 +130,7 @@ export type SchemaObject = {
   readonly id: string;
   readonly topic: LeftOutTopic;
   readonly schema?: string | undefined;
-  /** Its bare name, by which an object of another dialect is found. */
+  /** The bare name of the object, by which an object of another dialect is found. */
   readonly name?: string | undefined;
   /** The statement that creates it, if a cut-over does that. */
   readonly definition?: Sql | undefined;
@@ -163,7 +163,7 @@ export type IdRange = readonly [first: number, last: number];
 
 export type Zone = {
   readonly name: string;
-  /** Its name in the target, if that is known. */
+  /** The name of the object in the target, if that is known. */
   readonly setting: string | undefined;
   /** East of UTC, now and in half a year. */
   readonly offsetsS: readonly number[];
@@ -179,7 +179,7 @@ export type Schema = {
   readonly materializedViews: readonly MaterializedView[];
   /** A source lacks those of owners, and of the mirror's role. */
   readonly grants: readonly Grant[];
-  /** In ascending order. */
+  /** The ids are in ascending order. */
   readonly largeObjects: readonly IdRange[];
   /** How the database sorts strings by default. */
   readonly collation: string | undefined;
