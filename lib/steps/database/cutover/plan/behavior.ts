@@ -45,7 +45,7 @@ export function compareColumnTraits(draft: Draft, pair: Pair): void {
     ({ trait }, own) => trait === "flag" && own.isCreated && own.type?.text === "smallint",
     (names) =>
       `has smallint for tinyint(1) in ${names}, which refuses true and false; ` +
-      'for booleans, give the sink `convert: { "tinyint(1)": boolean }` before it creates the table',
+      'for booleans, give the sink `convert: { "tinyint(1)": boolean }`',
   );
   report(
     "JSON columns",
