@@ -16,6 +16,8 @@ export type SourceTable = {
   readonly select: string;
   readonly columns: readonly SourceColumn[];
   readonly key: readonly string[];
+  /** The counter of `autoincrement`. */
+  readonly lastId?: bigint | undefined;
 };
 
 const SYNTAX = {
@@ -78,7 +80,18 @@ function describeTable(database: DatabaseSync, name: TableName): SourceTable {
   const columns = columnsOf(database, name.name).filter((it) => shown.includes(it.name));
   const key = database.prepare("select name from pragma_table_info(?) where pk > 0 order by pk")
     .all(name.name).map((it) => String(it.name));
-  return { name, select: from, columns, key };
+  return { name, select: from, columns, key, lastId: readLastId(database, name.name) };
+}
+
+function readLastId(database: DatabaseSync, table: string): bigint | undefined {
+  const hasCounters = database.prepare(
+    "select 1 from sqlite_schema where name = 'sqlite_sequence'",
+  );
+  if (hasCounters.get() === undefined) return undefined;
+  const row = database
+    .prepare("select cast(cast(seq as integer) as text) as id from sqlite_sequence where name = ?")
+    .get(table);
+  return typeof row?.id === "string" ? BigInt(row.id) : undefined;
 }
 
 function describeQuery(database: DatabaseSync, query: string): SourceTable {

@@ -164,6 +164,7 @@ function toWholeTable(
     columns.map(({ type }, i) => toText(row[i] ?? null, type));
   return {
     name: table.name,
+    lastId: table.lastId,
     format: new RowFormat(columns, [], { fields, key }, columns.map(({ toJson }) => toJson), {
       inexactOf,
     }),

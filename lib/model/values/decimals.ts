@@ -35,6 +35,11 @@ export function isCode(json: string): boolean {
   return json[0] === '"' && CODE.test(json) && parseDecimal(json.slice(1, -1)) !== undefined;
 }
 
+/** Whether the JSON is a string with a number other than 0, which as a duration would need a unit. */
+export function isBareCount(json: string): boolean {
+  return json[0] === '"' && Boolean(parseDecimal(json.slice(1, -1).trim())?.digits);
+}
+
 export function isSameNumber(a: string, b: string): boolean {
   if (a === b) return true;
   const first = parseDecimal(a);

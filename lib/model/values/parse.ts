@@ -16,6 +16,12 @@ export function parserOf<Type extends ScalarType>(type: Type, notation: Notation
   return createParser(type, notation) as Parser<Type>;
 }
 
+/** Returns the JSON without the null characters of its strings. */
+export function withoutNul(json: string): string {
+  if (!json.includes("\\u0000")) return json;
+  return json.replaceAll(/\\(?:u0000|.)/gs, (escape) => escape === "\\u0000" ? "" : escape);
+}
+
 /** The content of a string, or any other JSON. Undefined for half of a surrogate pair, which has no UTF-8. */
 export function textOf(json: string): string | undefined {
   if (json.charCodeAt(0) !== QUOTE) return json;

@@ -147,6 +147,31 @@ export const CASES: Record<string, Case> = {
     await waitFor(m, "table t", []);
   },
 
+  async "the remedy for a null character in JSON works"(m) {
+    await m.from(`create table t (id int primary key, doc json);
+      insert into t values (1, '{"a": "x\\\\u0000y", "b": "\\\\\\\\u0000"}'), (2, 'null')`);
+    await m.apply();
+    await m.says(/add t\.doc to the sink's convert, with strip_nul/);
+    await m.apply({}, { convert: { "t.doc": "strip_nul" } });
+    const select = "select doc->>'a', doc->>'b', jsonb_typeof(doc) from t order by id";
+    await waitFor(m, select, ["xy,\\u0000,object", ",,null"]);
+    await assertEqual(m);
+  },
+
+  async "digits in text need their unit too, and a misspelled column is named"(m) {
+    await m.from(
+      `create table t (id int primary key, took varchar(20)); insert into t values (1, '90000000')`,
+    );
+    await m.to("create table t (id int primary key, took interval)");
+    await m.apply({}, { convert: { "t.tok": "microseconds" } });
+    await m.says(/convert has t\.tok, but that table has no such column/);
+    await m.says(/read as seconds in column "took"/);
+    assert.equal((await m.post("verify")).equal, false);
+    await m.apply({}, { convert: { "t.took": "microseconds" } });
+    assert.equal((await m.post("verify", { repair: true })).equal, true);
+    assert.deepEqual(await m.to("select took::text from t"), ["00:01:30"]);
+  },
+
   async "a UUID as text keeps its row through verify --repair and reread"(m) {
     await m.from(
       `create table t (id varchar(36) primary key, ip char(39), live tinyint(1), at datetime(6));

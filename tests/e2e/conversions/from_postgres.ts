@@ -1,6 +1,8 @@
 // Own tables between two PostgreSQL databases, where `verify` usually compares checksums.
 
 import assert from "node:assert/strict";
+import { DatabaseSync } from "node:sqlite";
+import { join } from "@std/path";
 import { runProgram } from "../../support/nodes.ts";
 import type { Cases } from "../mirror/cases.ts";
 import { assertEqual, plant, waitFor } from "./cases.ts";
@@ -61,6 +63,44 @@ export const POSTGRES_CASES: Cases = {
     });
     await m.equal("table billing.invoices");
     assert.deepEqual(await m.to("select to_regclass('public.invoices')"), [""]);
+  },
+
+  async "a copy from SQLite keeps its counters, and refuses columns without a type too"(m) {
+    const path = join(m.mirrors.folder, `${m.name}.db`);
+    const database = new DatabaseSync(path);
+    database.exec(`create table t (id integer primary key autoincrement, doc text);
+      create table emptied (id integer primary key autoincrement); create table loose (took, mixed);
+      insert into t values (1, '{"a": 1}'), (50, '2'); delete from t where id = 50;
+      insert into emptied values (7); delete from emptied;
+      insert into loose values (90000000, 'a'), (0, cast('b' as blob))`);
+    database.close();
+    await m.to(`create table t (id serial primary key, doc jsonb); create table emptied (id serial);
+      create table loose (took interval, mixed text)`);
+    const copy = ["copy", path, m.mirrors.urlOf(`${m.name}_to`), "--replace"];
+    const { code, stderr } = await runProgram(copy);
+    assert.equal(code, 1);
+    assert.match(stderr, /a number has no unit[^]*bytes can be text or not/);
+    const flags = ["--convert", "loose.took=microseconds", "--convert", "loose.mixed=utf8"];
+    assert.equal((await runProgram([...copy, ...flags])).code, 0);
+    assert.deepEqual(await m.to("select took::text, mixed from loose order by 2"), [
+      "00:01:30,a",
+      "00:00:00,b",
+    ]);
+    assert.deepEqual(
+      await m.to("select doc->>'a', nextval('t_id_seq'), nextval('emptied_id_seq') from t"),
+      ["1,51,8"],
+    );
+  },
+
+  async "local times reach a timestamptz in the zone of the URL"(m) {
+    await m.from(
+      "create table t (id int primary key, at timestamp); insert into t values (1, '2024-07-01 21:00')",
+    );
+    await m.to("create table t (id int primary key, at timestamptz)");
+    await m.apply({}, { url: `${m.mirrors.urlOf(`${m.name}_to`)}?TimeZone=Asia/Tokyo` });
+    await waitFor(m, "select at = '2024-07-01 12:00Z' from t", ["true"]);
+    await assertEqual(m);
+    await plant(m, "at", "'2024-07-01 21:00Z'");
   },
 
   async "emptying a table does not cascade to another"(m) {

@@ -63,6 +63,21 @@ export const CATALOG_CASES: Cases = {
     ]);
   },
 
+  async "the grants and the settings of roles in the database are missing until they are set"(m) {
+    const statements = (end: string) =>
+      `grant create on database ${m.name}_${end} to ${m.name};
+      alter role ${m.name} in database ${m.name}_${end} set search_path = app`;
+    await m.from(`${T}; create role ${m.name}; ${statements("from")}`);
+    await copySchema(m);
+    await m.apply({}, WITH_SCHEMA);
+    assert.deepEqual(await missingOf(m), [
+      `privileges of role ${m.name}`,
+      `setting search_path of role ${m.name} in the database`,
+    ]);
+    await m.to(statements("to"));
+    assert.deepEqual(await missingOf(m), []);
+  },
+
   async "what the target lacks of a dump is missing, and another body is a difference"(m) {
     await m.from(`${schemaFor(m.name)}; select lo_create(70001), lo_create(70002);
       alter database ${m.name}_from set app.secret = 'hidden';

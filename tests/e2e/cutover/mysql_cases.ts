@@ -34,6 +34,21 @@ export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<vo
     ]]);
   },
 
+  async "sequences without an owner are advanced or named, and an enum gets no default"(m) {
+    await m.from(`create table t (id int auto_increment primary key, state enum('a', 'b') not null);
+      insert into t values (1, 'a'), (2, 'b')`);
+    await m.to(`create sequence t_id_seq; create sequence shared_seq;
+      create table t (id int primary key, state text not null)`);
+    await m.apply({}, { create: false });
+    await refused(m, /counter of public\.shared_seq: the source has no counter/, "--strict");
+    await m.to("select setval('shared_seq', 9)");
+    await cutover(m, "--strict");
+    await expectInTarget(m, [
+      ["insert into t values (nextval('t_id_seq'), 'a') returning id", "3"],
+      ["insert into t (id) values (9)", /not-null/],
+    ]);
+  },
+
   async "a translated schema names what behaves differently"(m) {
     await m.from(
       `create table Posts (ID int primary key, live tinyint(1), hidden int invisible, data json,

@@ -89,6 +89,7 @@ export function toColumn(name: string, tokens: readonly Token[], reading: Readin
     isNotNull,
     generated,
     default: isZero ? undefined : defaultOf(name, start === 0 ? implicit : value, type, reading),
+    hasImplicitDefault: start === 0,
     onUpdate: after(tokens, "on", "update") > 0 ? nowFor(type) : undefined,
   };
 }

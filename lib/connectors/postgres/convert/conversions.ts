@@ -15,6 +15,7 @@ import {
   type Family,
   familyOf,
   JSON_OR_STRING,
+  JSON_WITHOUT_NUL,
   type Kind,
   KINDS,
   TIME_DIGITS,
@@ -58,6 +59,13 @@ const DOUBTS: readonly Doubt[] = [
   },
   {
     from: "number",
+    into: /^time(tz)?$/,
+    reason: "a number has no unit",
+    remedy:
+      "make the column an `interval` with a conversion, or declare none if 123456 is 12:34:56",
+  },
+  {
+    from: "number",
     into: /^varbit$/,
     reason: "its decimal digits would be read as bits",
     remedy: "give the column an integer type",
@@ -91,11 +99,11 @@ export class PostgresConversions implements Conversions<TypedColumn> {
   }
 
   forNewColumn(source: SourceColumn): ColumnConversion | undefined {
-    const { name = "none" } =
-      this.#declarations.find((it) =>
-        it.selects(source) && (it.name === "none" || takes(KINDS[it.name], source))
-      ) ?? {};
-    return name === "none" ? undefined : describe(name, KINDS[name]);
+    const { name = "none" } = this.#declarations.find((it) =>
+      it.selects(source) &&
+      (it.name === "none" || takes(kindOf(it.name, source), source, it.isExact))
+    ) ?? {};
+    return name === "none" ? undefined : describe(name, kindOf(name, source));
   }
 
   treat(source: SourceColumn, column: TypedColumn, isCreated: boolean): Treatment {
@@ -103,11 +111,15 @@ export class PostgresConversions implements Conversions<TypedColumn> {
     for (const { key, name, isExact, selects } of this.#declarations) {
       if (!selects(source)) continue;
       if (name === "none") return PLAIN;
-      const kind = KINDS[name];
+      const kind = kindOf(name, source);
       // The source would not find such a key again, and its row would count as deleted.
       if (column.isPrimaryKey && name === "strip_nul") continue;
-      if (takes(kind, source) && fits(kind.into, column)) return converted(name, kind, column);
-      if (takes(kind, source) && isCreated) return pending(describe(name, kind), source, column);
+      if (takes(kind, source, isExact) && fits(kind.into, column)) {
+        return converted(name, kind, column);
+      }
+      if (takes(kind, source, isExact) && isCreated) {
+        return pending(describe(name, kind), source, column);
+      }
       if (!isExact) continue;
       const text = `convert has ${key}: ${name}, which makes ${kind.type} of ${
         kind.from === "bytes" ? kind.from : `a ${kind.from}`
@@ -115,6 +127,13 @@ export class PostgresConversions implements Conversions<TypedColumn> {
       return { kind: "refused", message: { text }, isCertain: true };
     }
     return treatUndeclared(source, column);
+  }
+
+  findMisspelled(sources: readonly SourceColumn[]): string[] {
+    const unused = this.#declarations.filter((it) => it.isExact && !sources.some(it.selects));
+    const isOfTable = ({ key, selects }: Declaration): boolean =>
+      sources.some((it) => selects({ ...it, name: key.slice(key.lastIndexOf(".") + 1) }));
+    return unused.filter(isOfTable).map(({ key }) => key);
   }
 
   findUnused(sources: readonly SourceColumn[]): string[] {
@@ -128,29 +147,39 @@ function treatUndeclared(source: SourceColumn, column: TypedColumn): Treatment {
     return PLAIN;
   }
   const from = familyOf(type);
-  if (from === "string" && native !== undefined) {
+  if (from === "string" && source.isStored) {
     if (fits(JSON_OR_STRING.into, column)) return converted("json", JSON_OR_STRING, column);
     if (fits(BYTES_OR_HEX.into, column)) return converted("bytes", BYTES_OR_HEX, column);
   }
   const doubt = DOUBTS.find((it) => it.from === from && fits(it.into, column));
   // A file has a `tsvector` as its text.
-  if (doubt === undefined || (from === "string" && native === undefined)) return PLAIN;
+  if (doubt === undefined || (from === "string" && !source.isStored)) return PLAIN;
   const key = `${source.table}.${source.name}`;
   const remedy = doubt.remedy ?? `add ${key} to the sink's convert, with ${doubt.choices}`;
   const message: Message = {
     text: `${describePair(source, column)}, and ${doubt.reason}; ${remedy}`,
     options: doubt.choices === undefined ? [] : [["convert", `${key}=CONVERSION`]],
   };
-  return { kind: "refused", message, isCertain: native !== undefined };
+  return { kind: "refused", message, isCertain: source.isStored };
+}
+
+function kindOf(name: keyof typeof KINDS, { field }: SourceColumn): Kind {
+  return name === "strip_nul" && field?.type.kind === "json" ? JSON_WITHOUT_NUL : KINDS[name];
 }
 
 function isSame(nativeName: string, { type, baseType }: TypedColumn): boolean {
   return nativeName === type || nativeName === baseType;
 }
 
-function takes({ from }: Kind, { field }: SourceColumn): boolean {
+function takes(
+  { from }: Kind,
+  { field, isStored }: SourceColumn,
+  isDeclaredByName: boolean,
+): boolean {
   // Only a database is certain about its types: a file can have numbers and UUIDs as strings.
-  return field?.native === undefined || familyOf(field.type) === from;
+  if (field === undefined || !isStored) return true;
+  const family = familyOf(field.type);
+  return family === from || (family === "string" && from === "number" && isDeclaredByName);
 }
 
 function fits(into: RegExp, { baseType, isArray }: TypedColumn): boolean {

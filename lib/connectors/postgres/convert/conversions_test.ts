@@ -12,7 +12,7 @@ type Option = ConstructorParameters<typeof PostgresConversions>[0];
 function treat(option: Option, from: keyof typeof TYPES, baseType: string, more = {}) {
   const native = { dialect: "other", name: from };
   const field = { name: "c", type: TYPES[from], isNullable: true, native };
-  const source = { schema: "s", table: "t", target: "t", name: "c", field };
+  const source = { schema: "s", table: "t", target: "t", name: "c", field, isStored: true };
   const column = {
     name: "c",
     type: baseType,

@@ -14,6 +14,7 @@ import {
   timePrinter,
   unscaledOf,
   uuidText,
+  withoutNul,
 } from "../../../model/values/mod.ts";
 import type { ColumnConversion } from "../../../steps/database/mirror/ports.ts";
 import type { ConversionName } from "./declarations.ts";
@@ -77,6 +78,7 @@ function duration(unit: string, scale: number): Kind {
     },
     toTarget: (sql) => `((${sql})::float8 * interval '1 ${unit}')`,
     toSource: (sql) => countOf(sql, scale),
+    compares: "number",
   };
 }
 
@@ -95,6 +97,7 @@ function epoch(unit: string, scale: number): Kind {
     },
     toTarget: (sql) => `(timestamptz 'epoch' + ${toTarget(sql)})`,
     toSource: (sql) => countOf(`${sql}::timestamptz`, scale),
+    compares: "number",
   };
 }
 
@@ -201,10 +204,13 @@ export const KINDS: Readonly<Record<Exclude<ConversionName, "none">, Kind>> = {
     into: /^bool$/,
     type: "boolean",
     wants: "0 or 1",
-    convert: (json) =>
-      /^(1|true)$/.test(json) ? "true" : /^(0|false)$/.test(json) ? "false" : undefined,
+    convert(json) {
+      const text = textOf(json) ?? "";
+      return /^(1|true)$/.test(text) ? "true" : /^(0|false)$/.test(text) ? "false" : undefined;
+    },
     toTarget: (sql) => `(${sql})::text::boolean`,
     toSource: (sql) => `${sql}::int`,
+    compares: "number",
   },
   json: JSON_TEXT,
   json_string: {
@@ -218,11 +224,8 @@ export const KINDS: Readonly<Record<Exclude<ConversionName, "none">, Kind>> = {
     from: "string",
     into: /^text$/,
     type: "text",
-    wants: "valid Unicode",
-    convert(json) {
-      const text = json.includes("\\u0000") ? textOf(json) : undefined;
-      return text === undefined ? json : quoteString(text.replaceAll("\0", ""));
-    },
+    wants: "valid JSON",
+    convert: withoutNul,
     toTarget: (sql) => sql,
     toSource: (sql) => sql,
     compares: "without nul",
@@ -235,3 +238,6 @@ export const BYTES_OR_HEX: Kind = {
   convert: (json, digits) => isHexText(json) ? json : KINDS.bytes.convert(json, digits),
   compares: "bytes or hex",
 };
+
+/** The conversion `strip_nul` for the strings within a JSON value. */
+export const JSON_WITHOUT_NUL: Kind = { ...KINDS.strip_nul, ...JSON_KIND, from: "other" };

@@ -29,6 +29,8 @@ const DOMAIN_PARTS = `(${is("pg_type", "t.oid")}) or (d.classid = 'pg_constraint
 const BODY = `case catalog
   when 'pg_proc'::regclass then (select md5(concat_ws(' ', prosrc, prosecdef, provolatile, proisstrict, proconfig,
     pg_get_function_result(oid))) from pg_proc where oid = o.oid)
+  when 'pg_class'::regclass then (select md5(string_agg(attname || ' ' || format_type(atttypid, null), ',' order by attnum))
+    from pg_attribute where attrelid = o.oid and attnum > 0 and not attisdropped)
   when 'pg_trigger'::regclass then ${digestOf("pg_get_triggerdef(o.oid)")}
   when 'pg_policy'::regclass then (select ${
   digestOf(
@@ -127,11 +129,12 @@ export const PROPERTIES = `
     union all select format('check %I of domain %s', conname, contypid::regtype), 'constraints', null, null,
       'it is not valid', convalidated, null
     from pg_constraint where contypid >= ${FIRST_USER_OID} and contype = 'c'
-    union all select format('setting %s of the database', name), 'settings', md5(substr(setting, length(name) + 2)), null,
-      'set it with \`alter database\`', false, null
+    union all select format('setting %s of %sthe database', name, 'role ' || nullif(setrole, 0)::regrole || ' in '),
+      'settings', md5(substr(setting, length(name) + 2)), null,
+      case setrole when 0 then 'set it with \`alter database\`' else 'set it with \`alter role … in database\`' end, false, null
     from pg_db_role_setting join pg_database d on d.oid = setdatabase, unnest(setconfig) setting,
       lower(split_part(setting, '=', 1)) name
-    where datname = current_database() and setrole = 0 and name <> 'timezone'
+    where datname = current_database() and (setrole <> 0 or name <> 'timezone')
     union all select (select format('comment on %s %s', type, identity) from pg_identify_object(classoid, objoid, objsubid)),
       'comments', md5(description), null, null, false, null
     from pg_description where objoid >= ${FIRST_USER_OID}
@@ -171,11 +174,14 @@ export const GRANTS = `
     union all select c.tableoid, c.oid, relowner, attacl, format(' (%I)', attname)
     from pg_attribute join pg_class c on c.oid = attrelid where attacl is not null and not attisdropped
     union all select tableoid, oid, proowner, coalesce(proacl, acldefault('f', proowner)), '' from pg_proc
-    union all select tableoid, oid, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '' from pg_namespace),
+    union all select tableoid, oid, nspowner, coalesce(nspacl, acldefault('n', nspowner)), '' from pg_namespace
+    union all select tableoid, oid, datdba, coalesce(datacl, acldefault('d', datdba)), '' from pg_database
+    where datname = current_database()),
   own as materialized (select * from objects
     where (oid >= ${FIRST_USER_OID} or (catalog = 'pg_namespace'::regclass and oid = to_regnamespace('public')))
       and not ${isInExtension("catalog", "objects.oid")})
-  select (select type || ' ' || identity from pg_identify_object(catalog, oid, 0)) as object,
+  select case catalog when 'pg_database'::regclass then 'the database'
+      else (select type || ' ' || identity from pg_identify_object(catalog, oid, 0)) end as object,
     case grantee when 0 then 'public' else grantee::regrole::text end as role,
     array_agg(lower(privilege_type) || suffix order by privilege_type, suffix) as privileges
   from own, aclexplode(acl)

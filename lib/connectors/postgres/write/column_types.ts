@@ -80,6 +80,7 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
     rounds: item?.kind !== "integer" && baseType !== "bpchar",
     hasEmptyString,
     hasBounds: isArray,
+    readsSeconds: baseType === "interval",
     dateOrder: !hasDate ? undefined : column.isDayFirst ? "day first" : "month first",
   };
 }

@@ -4,6 +4,7 @@ import type { Bulk } from "../../../steps/database/sql/bulk.ts";
 import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import {
   type Connection,
+  type Counter,
   type Dialect,
   PROGRESS_TABLE,
   type Replacement,
@@ -137,10 +138,10 @@ export class PostgresConnection implements Connection<PostgresColumn> {
     });
   }
 
-  async finishLoad(table: string): Promise<void> {
+  async finishLoad(table: string, counter: Counter | undefined): Promise<void> {
     if (!this.options.sequences) return;
     const { signal } = new AbortController();
-    const advance = (query: Query) => advanceSequences(query, table);
+    const advance = (query: Query) => advanceSequences(query, table, counter);
     await this.#database.transaction(signal, advance, { limitMs: POSTGRES_LIMITS.readMs }).catch(
       (error) => {
         const { message } = unavailable(error);

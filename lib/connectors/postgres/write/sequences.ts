@@ -1,4 +1,5 @@
 import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { Counter } from "../../../steps/database/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 
 /** The rising sequences of identity columns and of defaults. */
@@ -12,12 +13,19 @@ const SEQUENCES = `
     and atttypid in ('int2'::regtype, 'int4'::regtype, 'int8'::regtype)`;
 
 /** So that the next ordinary insert gets a free id. No sequence goes back. */
-export async function advanceSequences(query: Query, table: string): Promise<void> {
+export async function advanceSequences(
+  query: Query,
+  table: string,
+  counter: Counter | undefined,
+): Promise<void> {
   type Found = { readonly column: string; readonly sequence: string };
   for (const { column, sequence } of await query<Found>(SEQUENCES, [quoteTable(table)])) {
+    const lastId = counter?.field.toLowerCase() === column.toLowerCase() ? counter.lastId : "null";
     await query(
       `select setval($1, highest) from ${sequence},
-        (select max(${quoteName(column)}) as highest from ${quoteTable(table)}) ids
+        (select greatest(max(${quoteName(column)}), ${lastId}) as highest from ${
+        quoteTable(table)
+      }) ids
         where highest > last_value or (highest = last_value and not is_called)`,
       [sequence],
     );

@@ -48,8 +48,12 @@ export function describeUnequal(
   }
   const isOwn = plan.copies.some((it) => it.id === table && it.isOwn);
   const seeded = isOwn ? `; ${replaceRows(rereadOf(pipelineId, table))}` : "";
+  const changed = isOwn && comparison.differingColumns.length > 0
+    ? "; if they differ again, the column cannot hold the value, such as more digits or a local time " +
+      "that its zone skips: widen it, or correct the source"
+    : "";
   return describeComputed(plan, comparison) ??
-    `${describeRows(comparison)}; run \`verify ${pipelineId} --repair\`${seeded}`;
+    `${describeRows(comparison)}; run \`verify ${pipelineId} --repair\`${changed}${seeded}`;
 }
 
 /** Returns undefined unless generated columns are the cause. Other columns that differ would change their values too. */

@@ -1,5 +1,6 @@
 /** What is compared of a table and its copy, and the digests by which their rows are equal. */
 import type { FieldType } from "../../../model/record/mod.ts";
+import { isBareCount } from "../../../model/values/mod.ts";
 import { inAnyCase } from "../../names.ts";
 import { conversionsOf, rereadCommand, valuesOf } from "./keys.ts";
 import type { CopyColumn, FoundTable, MirroredTable, RowReader, View } from "./ports.ts";
@@ -81,7 +82,7 @@ function pairsOf(
 function isConverted({ column, isSameType, type }: Pair): boolean {
   const isRetyped = type !== undefined && column.type !== undefined &&
     type.kind !== column.type.kind && type.kind !== "object" && type.kind !== "list";
-  return column.conversion !== undefined || (!isSameType && isRetyped);
+  return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
 }
 
 export class ComparedTable {
@@ -137,7 +138,11 @@ export class ComparedTable {
       const parsed = await this.copy.read(async (it) =>
         await it.parse?.(this.copy.table, column.name, texts)
       );
-      parsed?.forEach((json, i) => (values[i] as string[])[at] = json);
+      for (const [i, json] of parsed?.entries() ?? []) {
+        // The parser would guess the unit, as it has for the sink.
+        const isGuess = column.typeName.startsWith("interval") && isBareCount(texts[i] as string);
+        if (!isGuess) (values[i] as string[])[at] = json;
+      }
     }
     return values.map((it) => this.#formsOf(it, "ofSource"));
   }

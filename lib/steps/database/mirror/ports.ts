@@ -101,7 +101,7 @@ export type ColumnConversion = {
   readonly toTarget: (sql: string) => string;
   readonly toSource: (sql: string) => string;
   /** How values are compared if `toSource` does not restore them. Bytes use `toSource` only in a key. */
-  readonly compares?: "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
+  readonly compares?: "number" | "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
 };
 
 export type CopyColumn = {

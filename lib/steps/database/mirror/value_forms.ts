@@ -14,6 +14,7 @@ import {
   splitTime,
   textOf,
   toUtc,
+  withoutNul,
 } from "../../../model/values/mod.ts";
 import type { CopyColumn } from "./ports.ts";
 
@@ -50,7 +51,9 @@ export function ruleFor(source: FieldType | undefined, column: CopyColumn): Valu
     case "bytes or hex":
       return BYTES_OR_HEX;
     case "without nul":
-      return { ...both(text), ofSource: (json) => text(json).replaceAll("\0", "") };
+      return { ...both(formOf(source)), ofSource: (json) => formOf(source)(withoutNul(json)) };
+    case "number":
+      return both(source?.kind === "float" ? formOf(source) : number);
     case undefined:
       break;
   }

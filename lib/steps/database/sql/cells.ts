@@ -1,10 +1,10 @@
 /** The value that a row has for each column. No database changes one without a warning. */
 import type { Message } from "../../../base/mod.ts";
 import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
-import { type Fit, fitOf, isCode, textOf, widen } from "../../../model/values/mod.ts";
+import { type Fit, fitOf, isBareCount, isCode, textOf, widen } from "../../../model/values/mod.ts";
 import { STEP_ADVICE } from "../../advice.ts";
 import { ChangedValues, lossOf, shortValue } from "../../changed_values.ts";
-import { routeOf, type Treatment } from "./conversions.ts";
+import { routeOf, sourceColumnOf, type Treatment } from "./conversions.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "./dialect.ts";
 import { invalidValue, isSame, type Row } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
@@ -46,12 +46,12 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const fields = new Map(row.shape?.fields.map((it) => [it.name, it]));
     const cells = new Map<C, Cell>();
     const { conversions } = this.dialect;
-    const { schema, table: source, target } = routeOf(row.record.metadata, row.table);
+    const route = routeOf(row.record.metadata, row.table);
     for (const [column, name] of table.fieldsOf(row)) {
       const field = fields.get(name);
       const place = { row, table, column, name, field };
       const treatment = conversions
-        ?.treat({ schema, table: source, target, name, field }, column, table.isCreated(column));
+        ?.treat(sourceColumnOf(route, row.shape, name, field), column, table.isCreated(column));
       cells.set(
         column,
         treatment?.kind === "converted"
@@ -71,7 +71,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     place: Place<C>,
     { convert, givesJsonText }: Extract<Treatment, { kind: "converted" }>,
   ): Cell {
-    const { name } = place;
+    const { name, field } = place;
     const check = (json: string): string => {
       if (json === "null") return json;
       const result = convert(json, name);
@@ -80,7 +80,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       }
       return result;
     };
-    return { name, field: undefined, check, isForOddStrings: false, isJsonText: givesJsonText };
+    return { name, field, check, isForOddStrings: false, isJsonText: givesJsonText };
   }
 
   #checkOf(place: Place<C>): Pick<Cell, "check" | "isForOddStrings"> {
@@ -93,6 +93,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       this.#checkDate(place, values),
       this.#checkJson(place, values),
       this.#checkBytes(place, values),
+      this.#checkUnit(place, values),
       this.#checkZero(place, values),
       this.#checkDigits(place, values),
       this.#checkFit(place, values),
@@ -196,6 +197,16 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     return (json) => {
       if (!isLikeBase64(json)) return;
       this.#note(place, json, "stored as the bytes of their text", remedy, "advises_step");
+    };
+  }
+
+  #checkUnit(place: Place<C>, { readsSeconds }: ColumnValues): Check | undefined {
+    if (!readsSeconds || place.field?.type.kind !== "string" || !place.field.native) {
+      return undefined;
+    }
+    return (json) => {
+      if (!isBareCount(json)) return;
+      this.#note(place, json, "read as seconds", "name their unit in the sink's convert");
     };
   }
 

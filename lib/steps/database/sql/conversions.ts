@@ -1,14 +1,19 @@
 /** Conversions of the values of a column, for a database that has them. */
 import type { Message } from "../../../base/mod.ts";
-import type { Field, Shape } from "../../../model/record/mod.ts";
+import { cachedByShape, type Field, type Shape } from "../../../model/record/mod.ts";
 import type { ColumnConversion } from "../mirror/ports.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
 /** The table that rows come from, and the sink's table for them. */
 export type Route = { readonly schema: string; readonly table: string; readonly target: string };
 
-/** `field`: undefined if its type is not known. */
-export type SourceColumn = Route & { readonly name: string; readonly field: Field | undefined };
+export type SourceColumn = Route & {
+  readonly name: string;
+  /** The field, if its type is known. */
+  readonly field: Field | undefined;
+  /** The values are those of a database. A file can have any notation. */
+  readonly isStored: boolean;
+};
 
 export type Treatment =
   | { readonly kind: "plain" }
@@ -29,6 +34,8 @@ export interface Conversions<C> {
   /** `isCreated`: by the sink. */
   treat(source: SourceColumn, column: C, isCreated: boolean): Treatment;
   forNewColumn(source: SourceColumn): ColumnConversion | undefined;
+  /** Returns the keys of the option that name the table of these columns, but none of them. */
+  findMisspelled(sources: readonly SourceColumn[]): string[];
   /** Returns the keys of the option that select none of these columns. */
   findUnused(sources: readonly SourceColumn[]): string[];
 }
@@ -37,9 +44,23 @@ export function routeOf(metadata: ReadonlyMap<string, string>, target: string): 
   return { schema: metadata.get("schema") ?? "", table: metadata.get("table") ?? target, target };
 }
 
-export function sourceColumnsOf(route: Route, { fields }: Shape): SourceColumn[] {
-  return fields.map((field) => ({ ...route, name: field.name, field }));
+export function sourceColumnsOf(route: Route, shape: Shape): SourceColumn[] {
+  return shape.fields.map((field) => sourceColumnOf(route, shape, field.name, field));
 }
+
+export function sourceColumnOf(
+  { schema, table, target }: Route,
+  shape: Shape | undefined,
+  name: string,
+  field: Field | undefined,
+): SourceColumn {
+  // SQLite has no native type for a column with mixed values.
+  const isStored = shape !== undefined && field !== undefined && !field.isDerived &&
+    (schema !== "" || hasNativeTypes(shape));
+  return { schema, table, target, name, field, isStored };
+}
+
+const hasNativeTypes = cachedByShape(({ fields }) => fields.some((it) => it.native !== undefined));
 
 /** Returns what the columns of the table cannot do with the fields of the shape. */
 export function findObjections<C extends Column>(

@@ -52,6 +52,8 @@ export type ColumnValues = {
   readonly rounds: boolean;
   /** Otherwise an empty cell of CSV is null. */
   readonly hasEmptyString: boolean;
+  /** The column takes a number without a unit for seconds. */
+  readonly readsSeconds?: boolean;
   /** It stores -0.0 as 0. */
   readonly lacksNegativeZero?: boolean;
   /** It stores the bounds of an array that has them in its `literal`. */
@@ -157,7 +159,7 @@ export interface Connection<C extends Column> {
   reader(signal: AbortSignal): RowReader;
   probe(signal: AbortSignal): Promise<void>;
   /** A job has committed its last row of this table. */
-  finishLoad?(table: string): Promise<void>;
+  finishLoad?(table: string, counter: Counter | undefined): Promise<void>;
   /** Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. */
   replace(proof: ReplaceProof): Replacement<C>;
   close(): Promise<void>;
@@ -177,6 +179,9 @@ export interface Replacement<C extends Column> extends Pick<Connection<C>, "tran
   /** Takes back what is not committed. */
   close(): Promise<void>;
 }
+
+/** The highest id that a source has given out for the field. */
+export type Counter = { readonly field: string; readonly lastId: bigint };
 
 export type NoteFilter = { readonly name: string; readonly text: string };
 

@@ -21,7 +21,7 @@ import {
 } from "../../step.ts";
 import type { Bulk } from "./bulk.ts";
 import { type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
-import type { Connection, Dialect, Replacement, Session } from "./dialect.ts";
+import type { Connection, Counter, Dialect, Replacement, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
 import { ReplaceProof } from "./replace_proof.ts";
@@ -48,6 +48,7 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly #declared = new Map<string, { readonly shape: Shape; readonly route: Route }>();
   readonly #replayed = new Set<string>();
   readonly #written = new Set<string>();
+  readonly #counters = new Map<string, Counter>();
   readonly #turn = new Semaphore(1);
 
   /** `connection` is its own. */
@@ -88,6 +89,10 @@ export class JobTables<C extends Column> implements JobOutput {
     await this.#claim(fixed === undefined ? names : [this.otherNames.get(fixed) ?? fixed], signal);
     for (const table of tables) {
       for (const column of table.columns) await this.#retype(table.name, column, signal);
+      const { lastId, shape: { key: [field] = [] } = {} } = table.input ?? {};
+      if (lastId !== undefined && field !== undefined) {
+        this.#counters.set(table.name, { field, lastId });
+      }
       const shape = shapeOfPlan(table);
       const route = routeOf(table.input?.metadata ?? new Map(), table.name);
       if (this.options.create && shape) this.#declared.set(table.name, { shape, route });
@@ -207,7 +212,9 @@ export class JobTables<C extends Column> implements JobOutput {
     await this.replacement?.commit().catch((error: unknown) => {
       throw this.dialect.toTableError(error);
     });
-    for (const name of this.#written) await this.connection.finishLoad?.(name);
+    for (const name of this.#written.union(this.#counters)) {
+      await this.connection.finishLoad?.(name, this.#counters.get(name));
+    }
   }
 
   async close(): Promise<void> {

@@ -5,7 +5,13 @@ import { isPartOfSourceName } from "../../options/job_target.ts";
 import { PermanentError, type StepStatus } from "../../step.ts";
 import type { MirrorAccess, MirrorSink } from "../mirror/ports.ts";
 import { keyForNewTable } from "./changes.ts";
-import { findObjections, type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
+import {
+  findObjections,
+  type Route,
+  routeOf,
+  sourceColumnOf,
+  sourceColumnsOf,
+} from "./conversions.ts";
 import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
@@ -114,6 +120,13 @@ export class Preparation<C extends Column> {
     );
     if (refusals.length > 0 && !mirrors?.isInherited(pipelineId)) {
       throw new PermanentError(refusals.map(({ text }) => text).join("; also "));
+    }
+    // A job has named them with its plan, and a transform can add a field that the shape lacks.
+    const sources = this.rows[0].isChange ? sourceColumnsOf(this.#route, this.#shape) : [];
+    const { names } = this.rows[0];
+    for (const key of conversions?.findMisspelled(sources) ?? []) {
+      if (names.some((name) => key.endsWith(`.${name}`))) continue;
+      warnings.push({ text: `convert has ${key}, but that table has no such column` });
     }
     for (const message of [...refusals, ...warnings]) {
       status.report({ kind: "warning", key: message.text, ...message });
@@ -268,7 +281,7 @@ export class Preparation<C extends Column> {
     const typed = [...names].flatMap((name) => fields.get(name) ?? []);
     const types = await session.typesOf(typed.map(narrowed));
     const columns = Array.from(names, (name): NewColumn => {
-      const source = { ...this.#route, name, field: fields.get(name) };
+      const source = sourceColumnOf(this.#route, shape, name, fields.get(name));
       const type = dialect.conversions?.forNewColumn(source)?.type ??
         types[typed.findIndex((it) => it.name === name)];
       return { name, type: type ?? dialect.guessedTypes[needed.get(name) ?? "string"] };

@@ -6,7 +6,7 @@ import { shortValue } from "../../changed_values.ts";
 import { PermanentError, type StepContext } from "../../step.ts";
 import { WriteError } from "../../write_records.ts";
 import { fitOfColumn } from "./cells.ts";
-import { routeOf } from "./conversions.ts";
+import { routeOf, sourceColumnOf } from "./conversions.ts";
 import type { ColumnValues, Dialect } from "./dialect.ts";
 import { asRead } from "./migration.ts";
 import type { Row } from "./rows.ts";
@@ -125,7 +125,7 @@ function remedyOf<C extends Column>(
   if (ofError !== undefined) return ofError;
   const isConverted = (name: string, column: C): boolean => {
     const field = row.shape?.fields.find((it) => it.name === name);
-    const source = { ...routeOf(row.record.metadata, row.table), name, field };
+    const source = sourceColumnOf(routeOf(row.record.metadata, row.table), row.shape, name, field);
     return dialect.conversions?.treat(source, column, table.isCreated(column)).kind === "converted";
   };
   if (cell && isConverted(cell.name, cell.column)) return "change the conversion of that column";

@@ -14,6 +14,8 @@ export type WholeTable = {
   /** Undefined for a query. */
   readonly name: TableName | undefined;
   readonly format: RowFormat;
+  /** See `InputTable.lastId`. */
+  readonly lastId?: bigint | undefined;
   /** Called once. */
   scan(): AsyncIterable<ScannedRows>;
 };
@@ -36,7 +38,11 @@ export async function readWhole(
   const tables = await database.open(cleanUp).catch((error: unknown) => {
     throw signal.aborted ? error : database.toError(error);
   });
-  const declared = tables.map((it) => ({ metadata: metadataOf(it), shape: it.format.shape }));
+  const declared = tables.map((it) => ({
+    metadata: metadataOf(it),
+    shape: it.format.shape,
+    lastId: it.lastId,
+  }));
   await context.mode.job?.declare?.(context.pipelineId, context.stageId, { tables: declared });
   await context.mode.job?.waitForStart?.();
   let sequence = baseNumber("records", context.clock.wall());

@@ -100,6 +100,7 @@ export function planDefaults(draft: Draft, pair: Pair): void {
   const changes = pair.from.columns.flatMap((column) => {
     const own = columnOf(pair, column.name);
     if (column.default === undefined || own === undefined || own.default !== undefined) return [];
+    if (column.hasImplicitDefault && !own.isCreated) return [];
     const isIdentity = draft.input.target.sequences.some(({ identity, owner }) =>
       identity !== undefined && owner?.table === pair.to.id && owner.column === own.name
     );

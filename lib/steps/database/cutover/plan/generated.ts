@@ -40,7 +40,9 @@ function addColumn(
   const part = { topic: "expressions", what: `expression of column ${name}` } as const;
   const nested = generated.columns.find((it) => done.has(it));
   const obstacle = own !== undefined && (!own.isCreated || isInKey(pair, own.name))
-    ? "the column is part of the key, or the mirror has not created it"
+    ? own.isCreated
+      ? "the column is part of the key"
+      : "your column is an ordinary one; make it a generated column"
     : nested !== undefined
     ? `it uses the generated column ${nested}`
     // A wildcard accepts what is missing anyway, and must not remove a column that works.

@@ -26,6 +26,8 @@ export type Column = {
   readonly collation?: Sql | undefined;
   readonly isNotNull: boolean;
   readonly default?: Sql | undefined;
+  /** No definition names the default, so the application's own column does not need it. */
+  readonly hasImplicitDefault?: boolean;
   readonly generated?: Sql | undefined;
   /** The value that it gets when another column is updated. */
   readonly onUpdate?: string | undefined;

@@ -44,6 +44,23 @@ export function planSequences(draft: Draft): void {
     }
   }
   for (const pair of draft.pairs.values()) planOwnCounters(draft, pair);
+  if (draft.input.source.isForeign) findUnsetCounters(draft);
+}
+
+/** The application's migrations have made such a sequence, and nothing tells which ids it must avoid. */
+function findUnsetCounters(draft: Draft): void {
+  const counted = new Set(draft.sequences.values());
+  const schemas = new Set(draft.pairs.values().map(({ to }) => to.schema));
+  for (const sequence of draft.input.target.sequences) {
+    const { id, owner, schema, counter } = sequence;
+    const isUnused = typeof counter !== "string" && !counter.isUsed;
+    if (
+      owner !== undefined || !isUnused || !schemas.has(schema) || counted.has(qualify(sequence))
+    ) continue;
+    const reason =
+      "the source has no counter for it; if it makes the ids of copied rows, run `setval`";
+    draft.leftOut.push({ topic: "sequences", name: `counter of ${id}`, reason });
+  }
 }
 
 /** A sequence that only the target has would return the values of copied rows. */
@@ -85,14 +102,18 @@ function isBehind(present: Sequence, wanted: Sequence): boolean {
 function find(draft: Draft, sequence: Sequence, owner: Owner | undefined): Found | undefined {
   const { sequences } = draft.input.target;
   const schema = schemaOf(draft, sequence, owner);
+  // Some frameworks create `table_id_seq` without an owner, and call it themselves.
+  const isOfOwnTable = draft.input.source.isForeign && owner?.pair.isOwn === true;
   const present = owner &&
       sequences.find((it) =>
         (it.owner?.table === owner.pair.to.id && it.owner.column === owner.column.name) ||
         owner.column.default?.text.includes(`'${it.id.replaceAll("'", "''")}'::regclass`)
       ) ||
     sequences.find((it) =>
-      sequence.identity === undefined && it.owner === undefined && it.schema === schema &&
-      it.name === sequence.name
+      it.owner === undefined && it.schema === schema &&
+      (isOfOwnTable
+        ? it.name.toLowerCase() === sequence.name.toLowerCase()
+        : sequence.identity === undefined && it.name === sequence.name)
     );
   if (present === undefined) return undefined;
   draft.sequences.set(sequence.id, qualify(present));
