@@ -165,11 +165,12 @@ export const CASES: Record<string, Case> = {
     await m.to("create table t (id int primary key, took interval)");
     await m.apply({}, { convert: { "t.tok": "microseconds" } });
     await m.says(/convert has t\.tok, but that table has no such column/);
-    await m.says(/read as seconds in column "took"/);
-    assert.equal((await m.post("verify")).equal, false);
+    await m.says(/field "took": "90000000" has no unit/);
+    assert.deepEqual(await m.to("table t"), []);
     await m.apply({}, { convert: { "t.took": "microseconds" } });
-    assert.equal((await m.post("verify", { repair: true })).equal, true);
-    assert.deepEqual(await m.to("select took::text from t"), ["00:01:30"]);
+    await waitFor(m, "select took::text from t", ["00:01:30"]);
+    await assertEqual(m);
+    await plant(m, "took", "'25000 hours'");
   },
 
   async "a UUID as text keeps its row through verify --repair and reread"(m) {

@@ -32,10 +32,12 @@ export class CheckedCells<C extends Column> implements Cells<C> {
   readonly skipped: Map<string, number> = new Map();
   readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
 
+  /** `isInherited`: an earlier release has stored the pipeline, so a new refusal must not stop it. */
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly creates: boolean,
     private readonly widening: Widening<C>,
+    private readonly isInherited: boolean,
   ) {}
 
   of(row: Row, table: TableShape<C>): RowCells<C> {
@@ -206,7 +208,9 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     }
     return (json) => {
       if (!isBareCount(json)) return;
-      this.#note(place, json, "read as seconds", "name their unit in the sink's convert");
+      const remedy = "name the unit in the sink's convert";
+      if (!this.isInherited) throw invalidValue(place.name, json, `has no unit; ${remedy}`);
+      this.#note(place, json, "read as seconds", remedy);
     };
   }
 

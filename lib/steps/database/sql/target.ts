@@ -33,7 +33,7 @@ export class SqlTarget<C extends Column> {
     readonly dialect: Dialect<C>,
     connect: () => Connection<C>,
     readonly options: SqlOptions,
-    readonly context: SinkContext<"exactlyOnce">,
+    readonly context: SinkContext<"exactlyOnce" | "replica">,
   ) {
     const { keep, memory } = context;
     this.job = keep("job tables", () => openJob(dialect, connect, options, context));
@@ -57,7 +57,8 @@ export class SqlTarget<C extends Column> {
   }
 
   newCells(widening: Widening<C> = this.newWidening()): CheckedCells<C> {
-    return new CheckedCells(this.dialect, this.options.create, widening);
+    const isInherited = this.context.mirrors?.isInherited(this.context.pipelineId) === true;
+    return new CheckedCells(this.dialect, this.options.create, widening, isInherited);
   }
 
   /** See `Tables.prepare`. */
