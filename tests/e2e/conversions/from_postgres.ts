@@ -92,6 +92,22 @@ export const POSTGRES_CASES: Cases = {
     );
   },
 
+  async "a key that cannot be read back keeps its row, and verify names a remedy"(m) {
+    await m.from("create table t (id text primary key); insert into t values ('abc')");
+    await m.to("create table t (id jsonb primary key)");
+    await m.apply();
+    const select = "select id::text from t";
+    await waitFor(m, select, ['"abc"']);
+    const { tables: [{ problem }] } = await m.post("verify", { repair: true });
+    assert.deepEqual(await m.to(select), ['"abc"']);
+    assert.match(problem, /key column "id" cannot be read back.*json_string/);
+    await m.post("reread", { table: "t" });
+    await m.says(/can remain in the sink/);
+    assert.deepEqual(await m.to(select), ['"abc"']);
+    await m.apply({}, { convert: { "t.id": "json_string" } });
+    await assertEqual(m);
+  },
+
   async "local times reach a timestamptz in the zone of the URL"(m) {
     await m.from(
       "create table t (id int primary key, at timestamp); insert into t values (1, '2024-07-01 21:00')",

@@ -2,7 +2,7 @@
 import type { FieldType } from "../../../model/record/mod.ts";
 import { isBareCount } from "../../../model/values/mod.ts";
 import { inAnyCase } from "../../names.ts";
-import { conversionsOf, rereadCommand, valuesOf } from "./keys.ts";
+import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
 import type { CopyColumn, FoundTable, MirroredTable, RowReader, View } from "./ports.ts";
 import { ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
 
@@ -42,6 +42,11 @@ export async function pairUp(
   }
   const refusals = [...copy.columns.values()].flatMap(({ problem }) => problem ?? []);
   if (refusals.length > 0) return { problem: refusals.join("; also ") };
+  const oneWay = findOneWayKey(shape.key, copy);
+  if (oneWay !== undefined) {
+    const remedy = "give it the source's type, or declare json_string or bytes for it in convert";
+    return { problem: `the key column "${oneWay.name}" cannot be read back; ${remedy}` };
+  }
   const types = await reader.columns(sqlName);
   const { dialect, scans } = await copy.read((it) =>
     Promise.resolve({ dialect: it.dialect, scans: it.scan !== undefined })

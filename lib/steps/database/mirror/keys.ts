@@ -1,5 +1,12 @@
 import { itemsOf, JsonObject, quoteString } from "../../../model/record/mod.ts";
-import type { ColumnConversion, FoundTable, Key, MirroredTable, View } from "./ports.ts";
+import type {
+  ColumnConversion,
+  CopyColumn,
+  FoundTable,
+  Key,
+  MirroredTable,
+  View,
+} from "./ports.ts";
 
 /** As JSON. */
 export function valuesOf(list: string): string[] {
@@ -19,11 +26,22 @@ export function fromRecordKey(names: readonly string[], recordKey: string): Key 
   return fits ? `[${values.join()}]` : undefined;
 }
 
-/** The keys of a copy; undefined if a transform changes them. */
+/** The keys of a copy; undefined if a transform changes them, or if they cannot be read back. */
 export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | undefined {
   const key = shape.key.flatMap((name) => copy.names.get(name) ?? []);
-  if (key.length < shape.key.length) return undefined;
+  if (key.length < shape.key.length || findOneWayKey(shape.key, copy)) return undefined;
   return { table: copy.table, key, columns: [], conversions: conversionsOf(copy) };
+}
+
+/** Returns a column of the key whose conversion is not reversible. The source would not find its rows. */
+export function findOneWayKey(
+  key: readonly string[],
+  { columns }: FoundTable,
+): CopyColumn | undefined {
+  return key.map((name) => columns.get(name)).find((column) => {
+    const compares = column?.conversion?.compares;
+    return compares === "json" || compares === "bytes or hex" || compares === "without nul";
+  });
 }
 
 /** Returns the conversions by the names in the copy, as a view needs them. */
