@@ -1,4 +1,4 @@
-/** The spellings of the names of columns. */
+/** The spellings of names, and patterns for them. */
 
 /** `Order ID` and `orderID` become `order_id`. Letters of any script stay; so does a name without any. */
 export function toSnakeCase(name: string): string {
@@ -22,4 +22,17 @@ export function lettersOf(name: string): string {
 export function inAnyCase(names: readonly string[], name: string): string {
   const [found, other] = names.filter((it) => it.toLowerCase() === name.toLowerCase());
   return found === undefined || other !== undefined ? name : found;
+}
+
+/** In the pattern, `*` matches any characters. A regular expression could take exponential time. */
+export function matchesPattern(pattern: string, text: string): boolean {
+  const [first = "", ...others] = pattern.split("*");
+  const last = others.pop();
+  if (last === undefined) return text === first;
+  let at = text.startsWith(first) ? first.length : Infinity;
+  for (const part of others) {
+    const found = text.indexOf(part, at);
+    at = found < at ? Infinity : found + part.length;
+  }
+  return at <= text.length - last.length && text.endsWith(last);
 }

@@ -1,6 +1,7 @@
 /** The option `convert`, and the columns that its keys select. */
 import * as z from "zod";
 import type { SourceColumn } from "../../../steps/database/sql/conversions.ts";
+import { matchesPattern } from "../../../steps/names.ts";
 
 const NAMES = [
   "seconds",
@@ -52,7 +53,8 @@ function selectorOf(key: string): Declaration["selects"] {
   if (!key.includes(".")) {
     return ({ field }) => field?.native?.name.toLowerCase() === key.toLowerCase();
   }
-  const pattern = new RegExp(`^${key.split(/\*+/).map(RegExp.escape).join(".*")}$`, "is");
+  const pattern = key.toLowerCase();
   return ({ schema, table, target, name }) =>
-    [table, `${schema}.${table}`, target].some((it) => pattern.test(`${it}.${name}`));
+    [table, `${schema}.${table}`, target]
+      .some((it) => matchesPattern(pattern, `${it}.${name}`.toLowerCase()));
 }

@@ -9,7 +9,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../mirror/ports.ts";
-import { canSweep, hasRows, sweep } from "../mirror/sweep.ts";
+import { canSweep, sweep } from "../mirror/sweep.ts";
 import { endsWithInput, PermanentError } from "../../step.ts";
 import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
@@ -19,7 +19,7 @@ import type { ChangeBatcher } from "./change_batcher.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
 import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
 import { listNames } from "./selection.ts";
-import { checkReplaceable } from "./target_rows.ts";
+import { checkReplaceable, hasRows } from "./target_rows.ts";
 
 export type RereadPorts<T extends LoggedTable> = {
   readonly database: LoggedDatabase<T>;
@@ -222,7 +222,10 @@ export class Rereads<T extends LoggedTable> {
         (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
       const replaces = isEmptied || tables.truncatesFirst || isReplaced ||
         (!hasKey(table) && !isShared);
-      if (replaces && !isEmptied && await hasRows(copies)) this.#warnOfDeletion(table, "all rows");
+      for (const copy of replaces && !isEmptied ? copies : []) {
+        // The sink reports its own errors.
+        if (await hasRows(table, copy).catch(() => false)) this.#warnOfDeletion(table, "all rows");
+      }
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
       progress.show("rows that are gone are deleted");

@@ -1,6 +1,7 @@
 /** The options `tables` and `exclude` of a source. */
 import { crc32 } from "node:zlib";
 import * as z from "zod";
+import { matchesPattern } from "../../names.ts";
 import type { ConfiguredStep, Feature, Finding } from "../../step.ts";
 
 export type Selection = {
@@ -106,23 +107,11 @@ function matcherOf(
   isNear: (table: TableName) => boolean,
 ): (table: TableName) => boolean {
   const fold = (text: string): string => ignoresCase ? text.toLowerCase() : text;
-  const parts = fold(pattern).split("*");
+  const folded = fold(pattern);
   return (table) =>
     pattern.includes(".")
-      ? fits(parts, fold(`${table.schema}.${table.name}`))
-      : isNear(table) && fits(parts, fold(table.name));
-}
-
-/** Whether `text` is `parts` with anything between them. */
-function fits([first = "", ...others]: readonly string[], text: string): boolean {
-  const last = others.pop();
-  if (last === undefined) return text === first;
-  let at = text.startsWith(first) ? first.length : Infinity;
-  for (const part of others) {
-    const found = text.indexOf(part, at);
-    at = found < at ? Infinity : found + part.length;
-  }
-  return at <= text.length - last.length && text.endsWith(last);
+      ? matchesPattern(folded, fold(`${table.schema}.${table.name}`))
+      : isNear(table) && matchesPattern(folded, fold(table.name));
 }
 
 /** The order in which a sink with the same foreign keys accepts their rows. */

@@ -111,7 +111,7 @@ function needsReplica(targetRows: TargetRows): PermanentError {
 }
 
 /** Throws if that cannot be found out, as under row level security. */
-async function hasRows(table: LoggedTable, target: TargetTable): Promise<boolean> {
+export async function hasRows(table: LoggedTable, target: TargetTable): Promise<boolean> {
   const copy = await target.find();
   return copy.exists && await copy.read(async (reader) => {
     const columns = await reader.columns(copy.table);

@@ -76,18 +76,3 @@ async function findInSource(
   }
   return found;
 }
-
-/** False if that cannot be found out: not every column can be sorted. */
-export async function hasRows(copies: readonly TargetTable[]): Promise<boolean> {
-  const found = await Promise.all(
-    copies.map((copy) =>
-      copy.find().then(({ table, read }) =>
-        read(async (reader) => {
-          const key = [...(await reader.columns(table)).keys()].slice(0, 1);
-          return key.length > 0 ? await reader.list({ table, key, columns: [] }, {}, 1) : [];
-        })
-      ).catch(() => [])
-    ),
-  );
-  return found.some((rows) => rows.length > 0);
-}

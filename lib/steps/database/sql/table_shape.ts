@@ -46,6 +46,7 @@ export class TableShape<C extends Column> {
   readonly key: readonly string[];
   /** By normalized name. */
   readonly #positions: ReadonlyMap<string, number>;
+  readonly #createdNames: ReadonlySet<string>;
   /** With those that were renamed or dropped since. */
   readonly #seenNames: ReadonlySet<string>;
   #lastFields:
@@ -66,6 +67,7 @@ export class TableShape<C extends Column> {
       : options.key.map((name) => this.find(name)?.name ?? name);
     const earlier = previous !== undefined && columns.length > 0 ? previous.#seenNames : [];
     const created = createdFields.map(dialect.normalize);
+    this.#createdNames = new Set(created);
     this.#seenNames = new Set([...earlier, ...created, ...this.#positions.keys()]);
   }
 
@@ -81,8 +83,7 @@ export class TableShape<C extends Column> {
 
   /** Whether `create` has made it. */
   isCreated({ name }: C): boolean {
-    const { normalize } = this.dialect;
-    return this.table.createdFields.some((it) => normalize(it) === normalize(name));
+    return this.#createdNames.has(this.dialect.normalize(name));
   }
 
   /** The name of the field for each column that the record has one for, in the order of the table. */

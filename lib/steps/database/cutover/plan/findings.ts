@@ -1,4 +1,5 @@
 /** What a plan reports: objects that the target does not get, and differences in behavior. */
+import { matchesPattern } from "../../../names.ts";
 
 /** The lack of any of these can break an application. The worst come first. */
 const MISSING_TOPICS = [
@@ -73,19 +74,8 @@ export function sortByWeight<It extends LeftOut | Difference>(findings: readonly
 /** `accepted`: names, in which `*` stands for any characters. */
 export function findMissing(leftOut: readonly LeftOut[], accepted: readonly string[]): Missing[] {
   return leftOut.filter(({ topic }) => MISSING_TOPICS.some((it) => it === topic))
-    .map((it) => ({ ...it, isAccepted: accepted.some((pattern) => matches(pattern, it.name)) }));
-}
-
-/** A regular expression could take exponential time for the pattern of a client. */
-function matches(pattern: string, name: string): boolean {
-  const [first = "", ...rest] = pattern.split("*");
-  const last = rest.pop();
-  if (last === undefined) return pattern === name;
-  let at = first.length;
-  for (const part of rest) {
-    const found = name.indexOf(part, at);
-    if (found < 0) return false;
-    at = found + part.length;
-  }
-  return name.startsWith(first) && name.slice(at).endsWith(last);
+    .map((it) => ({
+      ...it,
+      isAccepted: accepted.some((pattern) => matchesPattern(pattern, it.name)),
+    }));
 }
