@@ -9,7 +9,7 @@ import { waitFor } from "./cases.ts";
 const SELECT = "select took::text, title, jsonb_typeof(data) from t order by id";
 
 testMirrors(
-  "a mirror of 0.5.0 that changes values goes on running, and can be corrected",
+  "a mirror of 0.5.0 that changes values keeps running, and can be corrected",
   "installed",
   async (_, mirrors) => {
     await mirrors.node.crash();

@@ -28,7 +28,7 @@ const pipelineId = z.object({ id: z.string() });
 const cutoverInput = pipelineId.extend({
   strict: z.boolean().optional().describe("Anything missing that is not accepted is a problem"),
   accept: z.array(z.string()).optional()
-    .describe("The names of what may be missing; `*` stands for any characters"),
+    .describe("Missing objects to accept, by name; `*` matches any characters"),
 });
 const changed = z.object({ pipeline_id: z.string() });
 

@@ -97,7 +97,7 @@ function collapse(lines: readonly Line[]): string[] {
   });
 }
 
-/** Quotes a name for a POSIX shell. A wildcard stands for each character that a terminal would not show. */
+/** Quotes a name for a POSIX shell. A wildcard replaces each control character. */
 function quote(name: string): string {
   return `'${name.replaceAll(/[\p{Cc}\u2028\u2029]/gu, "*").replaceAll("'", `'\\''`)}'`;
 }

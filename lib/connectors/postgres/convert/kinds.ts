@@ -24,7 +24,7 @@ export type Family = "number" | "string" | "bytes" | "other";
 
 export type Kind = Omit<ColumnConversion, "name"> & {
   readonly from: Family;
-  /** Matches the names in `pg_type` of the columns that take its values; `text` stands for all strings. */
+  /** Matches the names in `pg_type` of the columns that take its values; `text` covers all string types. */
   readonly into: RegExp;
   /** What a value must be, to follow "is not". */
   readonly wants: string;

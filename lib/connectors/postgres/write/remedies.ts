@@ -17,7 +17,7 @@ export function remedyFor(refused: RefusedValue<PostgresColumn>): string | undef
   const retype = (type: string, value: string) =>
     run(`alter table ${quoteTable(table)} alter ${name} type ${type} using ${value}`);
   if (json.includes("\\u0000")) {
-    if (column.isPrimaryKey) return "give the key no null character";
+    if (column.isPrimaryKey) return "remove the null character from the key";
     return `add ${table}.${column.name} to the sink's convert, with strip_nul`;
   }
   if (column.baseType === "time") return retype("interval", `${name}::interval`);

@@ -41,7 +41,7 @@ export type Move = Applier & {
   readonly clock: Clock;
   /** Anything missing that is not accepted is a problem. */
   readonly isStrict: boolean;
-  /** The names and patterns of what may be missing. */
+  /** The names and patterns of the missing objects that are accepted. */
   readonly accepted: readonly string[];
   /** Reports a failure that does not stop the cut-over. */
   readonly note: (text: string) => void;

@@ -178,7 +178,7 @@ export type ChangeSinks = {
 /** What a node lends the steps of a mirror. */
 export interface MirrorAccess {
   sinksOf(pipelineId: string): ChangeSinks;
-  /** Whether 0.5.0 or an earlier release has stored the pipeline, which then must go on running. */
+  /** Whether 0.5.0 or an earlier release stored the pipeline. A new refusal must not block it. */
   isInherited(pipelineId: string): boolean;
   openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
   /** Whether the record is a change that later ones may have passed. */

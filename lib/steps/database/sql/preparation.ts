@@ -121,7 +121,7 @@ export class Preparation<C extends Column> {
     if (refusals.length > 0 && !mirrors?.isInherited(pipelineId)) {
       throw new PermanentError(refusals.map(({ text }) => text).join("; also "));
     }
-    // A job has named them with its plan, and a transform can add a field that the shape lacks.
+    // The plan of a job reports unused keys. A transform can add a field that the shape lacks.
     const sources = this.rows[0].isChange ? sourceColumnsOf(this.#route, this.#shape) : [];
     const { names } = this.rows[0];
     for (const key of conversions?.findMisspelled(sources) ?? []) {

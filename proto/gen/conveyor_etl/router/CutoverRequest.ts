@@ -8,7 +8,7 @@ export interface CutoverRequest {
    */
   "strict"?: boolean;
   /**
-   * The names of what may be missing. * stands for any characters.
+   * Missing objects to accept, by name. * matches any characters.
    */
   "accept"?: (string)[];
 }
@@ -21,7 +21,7 @@ export interface CutoverRequest__Output {
    */
   "strict": boolean;
   /**
-   * The names of what may be missing. * stands for any characters.
+   * Missing objects to accept, by name. * matches any characters.
    */
   "accept": (string)[];
 }

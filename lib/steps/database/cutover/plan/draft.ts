@@ -78,7 +78,7 @@ export type Plan = {
 
 export type PlanInput = {
   readonly pipelineId: string;
-  /** The names and patterns of what may be missing. */
+  /** The names and patterns of the missing objects that are accepted. */
   readonly accepted: readonly string[];
   readonly source: SourceSchema;
   readonly target: TargetSchema;

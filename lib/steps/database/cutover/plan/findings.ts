@@ -71,7 +71,7 @@ export function sortByWeight<It extends LeftOut | Difference>(findings: readonly
   return findings.toSorted((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic));
 }
 
-/** `accepted`: names, in which `*` stands for any characters. */
+/** `accepted`: names, in which `*` matches any characters. */
 export function findMissing(leftOut: readonly LeftOut[], accepted: readonly string[]): Missing[] {
   return leftOut.filter(({ topic }) => MISSING_TOPICS.some((it) => it === topic))
     .map((it) => ({

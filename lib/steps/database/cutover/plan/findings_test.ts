@@ -119,7 +119,7 @@ Deno.test("a generated column is tried as such, and only its exact name leaves i
   assert.deepEqual([steps, missing.map((it) => it.isAccepted)], [[], [true]]);
 });
 
-Deno.test("an own key does not stand for a unique expression on its column", () => {
+Deno.test("an own key does not replace a unique expression on its column", () => {
   const unique = { isUnique: true, key: undefined };
   const stepsFor = (text: string) =>
     planOf({

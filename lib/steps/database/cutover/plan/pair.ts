@@ -31,14 +31,14 @@ export type Pair = Pick<Mapping, "changed" | "conversions"> & {
   readonly filled: ReadonlySet<string>;
   /** The user has created the copy, not the sink. */
   readonly isOwn: boolean;
-  /** The names of the copy's constraints that stand for something of the source. */
+  /** The names of the copy's constraints that match an object of the source. */
   readonly matched: Set<string>;
   /** The name of the copy in statements, and in messages. */
   readonly sqlName: string;
   readonly label: string;
 };
 
-/** The sink fills a `boolean` from the numbers of another dialect without being told to. */
+/** The sink fills a `boolean` from the numbers of another dialect without a declared conversion. */
 const NUMBER_AS_BOOLEAN: Conversion = {
   type: "boolean",
   toTarget: (sql) => `(${sql} <> 0)`,

@@ -58,7 +58,7 @@ export type Constraint = {
   readonly suffix?: string;
   /** The columns of a deferrable key. */
   readonly key?: readonly string[] | undefined;
-  /** The check stands for a type of another dialect, such as `unsigned`. */
+  /** The check enforces a type of another dialect, such as `unsigned`. */
   readonly isOfType?: boolean;
 };
 
