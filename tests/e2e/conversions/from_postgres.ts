@@ -101,6 +101,10 @@ export const POSTGRES_CASES: Cases = {
     const { tables: [{ problem }] } = await m.post("verify", { repair: true });
     assert.deepEqual(await m.to(select), ['"abc"']);
     assert.match(problem, /key column "id" cannot be read back.*json_string/);
+    await m.from(`insert into t values ('gone'), ('{"a": 1}')`);
+    await waitFor(m, "select count(*) from t", ["3"]);
+    await m.from("delete from t where id <> 'abc'");
+    await waitFor(m, select, ['"abc"']);
     await m.post("reread", { table: "t" });
     await m.says(/can remain in the sink/);
     assert.deepEqual(await m.to(select), ['"abc"']);

@@ -145,7 +145,9 @@ function planPart(
   if (op === "delete") {
     const parts = key.length > 0 ? [rows] : rows.map((row) => [row] as const);
     return parts.flatMap((rows) => {
-      const columns = key.length > 0 ? shape.keyColumns() : columnsOf(rows[0]);
+      const columns = key.length > 0
+        ? withLiterals(shape.keyColumns(), rows[0], cells.of(rows[0], shape))
+        : columnsOf(rows[0]);
       const hasValue = (name: string) =>
         valueIn(
           rows[0].object,
