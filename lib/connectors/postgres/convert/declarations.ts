@@ -1,7 +1,6 @@
 /** The option `convert`, and the columns that its keys select. */
 import * as z from "zod";
-import type { SourceColumn } from "../../../steps/database/sql/conversions.ts";
-import { matchesPattern } from "../../../steps/names.ts";
+import { isNamedBy, type SourceColumn } from "../../../steps/database/sql/conversions.ts";
 
 const NAMES = [
   "seconds",
@@ -53,8 +52,5 @@ function selectorOf(key: string): Declaration["selects"] {
   if (!key.includes(".")) {
     return ({ field }) => field?.native?.name.toLowerCase() === key.toLowerCase();
   }
-  const pattern = key.toLowerCase();
-  return ({ schema, table, target, name }) =>
-    [table, `${schema}.${table}`, target]
-      .some((it) => matchesPattern(pattern, `${it}.${name}`.toLowerCase()));
+  return (column) => isNamedBy(key, column);
 }

@@ -1,6 +1,7 @@
 /** Conversions of the values of a column, for a database that has them. */
 import type { Message } from "../../../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../../../model/record/mod.ts";
+import { matchesPattern } from "../../names.ts";
 import type { ColumnConversion } from "../mirror/ports.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
@@ -42,6 +43,12 @@ export interface Conversions<C> {
 
 export function routeOf(metadata: ReadonlyMap<string, string>, target: string): Route {
   return { schema: metadata.get("schema") ?? "", table: metadata.get("table") ?? target, target };
+}
+
+/** Whether `table.column` or `schema.table.column` names the column, in any letter case and with `*`. */
+export function isNamedBy(pattern: string, { schema, table, target, name }: SourceColumn): boolean {
+  return [table, `${schema}.${table}`, target]
+    .some((it) => matchesPattern(pattern.toLowerCase(), `${it}.${name}`.toLowerCase()));
 }
 
 export function sourceColumnsOf(route: Route, shape: Shape): SourceColumn[] {
