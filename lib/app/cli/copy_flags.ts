@@ -46,6 +46,12 @@ export const COPY_FLAGS = {
     help: "Word in a file that means null, such as NA; can be repeated",
   },
   "snake-case": { name: "snake-case", help: "Write the names in a file as order_id" },
+  flatten: { name: "flatten", help: "Make columns of the fields of nested objects in a file" },
+  "file-column": {
+    name: "file-column",
+    value: "NAME",
+    help: "Add a column with the path of the file",
+  },
   convert: {
     name: "convert",
     value: "COLUMN=NAME",

@@ -27,6 +27,8 @@ export const STEP_LIMITS = {
   nestedLists: 32,
   /** Objects within objects that `flatten` goes through. Each level reads its content again. */
   flattenDepth: 32,
+  /** Objects and lists within each other in a JSON document, outside the list of `items`. */
+  documentDepth: 200,
   /** UTF-16 units of the `regex` of `parse`. */
   linePatternLength: 4 * KIB,
   /** Its instructions times the characters of a text: at worst about 200 ms. */

@@ -62,7 +62,7 @@ export class FileReading {
   }
 
   static async start(given: ReadingOptions, file: OpenFile, base: bigint): Promise<FileReading> {
-    const options = { ...given, typing: await given.findTyping?.() };
+    const options = await withTyping(given);
     const state = await file.readState();
     return new FileReading(options, file, await openReader(file, options), base, state);
   }
@@ -73,7 +73,7 @@ export class FileReading {
     file: OpenFile,
     position: FilePosition | HeadPosition,
   ): Promise<FileReading | undefined> {
-    const options = { ...given, typing: await given.findTyping?.() };
+    const options = await withTyping(given);
     const state = await file.readState();
     const reader = "mark" in position
       ? await readerAtMark(options, file, state, position)
@@ -191,6 +191,10 @@ export class FileReading {
     });
     return this.#extend(read);
   }
+}
+
+async function withTyping(given: ReadingOptions): Promise<ReadingOptions> {
+  return { ...given, typing: await given.findTyping?.(), offersItems: true };
 }
 
 async function readerAtMark(

@@ -25,7 +25,9 @@ export async function readStandardInput(
   const base = baseNumber("bytes", clock.wall(), from);
   let reader: RecordReader | undefined;
   try {
-    if (hasTyping(options)) return await readTwice(input, options, context, base, push);
+    // A pause in the input would look like the end of a document.
+    const needsAll = hasTyping(options) || options.items !== undefined;
+    if (needsAll) return await readTwice(input, options, context, base, push);
     for (let size = 0;; await input.waitForMore(size)) {
       const { state } = input;
       size = input.size;

@@ -15,7 +15,7 @@ import { FolderNames } from "./folder_names.ts";
 import { wasRemoved } from "./gone_files.ts";
 import { PathReader } from "./path_reader.ts";
 import {
-  checkCsvOptions,
+  checkFileDialect,
   FILE_DIALECT,
   formatOptions,
   newerFormat,
@@ -70,7 +70,7 @@ export const FILE_SOURCE = source({
   shorthand: "path",
   options: OPTIONS,
   newerValues: newerFormat,
-  check: (written) => [...checkCsvOptions(written), ...checkTyping(written)],
+  check: (written) => [...checkFileDialect(written), ...checkTyping(written)],
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
   files: { isLocal: true, inputPath: (config) => config.get("path") },
   exactlyOnce: {

@@ -244,7 +244,11 @@ export class PrefixReader {
       const typing = this.#inputs?.typingOf(name);
       const notices = noticesFor(status, name);
       const options = { ...this.options, follow: false, name: object.key, typing, notices };
-      const reader = await openReader(file, options, from?.detected || undefined);
+      const reader = await openReader(
+        file,
+        { ...options, offersItems: true },
+        from?.detected || undefined,
+      );
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
       for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {

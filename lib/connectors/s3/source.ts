@@ -4,7 +4,7 @@ import { groupDigits } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
 import {
-  checkCsvOptions,
+  checkFileDialect,
   FILE_DIALECT,
   formatOptions,
   newerFormat,
@@ -102,7 +102,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   ) => [
     ...checkAccess(written),
     ...checkPrefix(written),
-    ...checkCsvOptions(written),
+    ...checkFileDialect(written),
     ...checkTyping(written),
   ],
   input: () => "rereadable",

@@ -7,7 +7,7 @@ import {
   type SourceDetails,
   type SourceRecords,
 } from "../../model/record/mod.ts";
-import { FileText, type PlainLines } from "./file_text.ts";
+import { FileText, isListFormat, LIST_ITEMS, type PlainLines } from "./file_text.ts";
 import type { FileOrigin, FileRecord, Mark, Records } from "./input.ts";
 import type { TableLabel } from "./typing/typing.ts";
 
@@ -116,11 +116,11 @@ export class FileRecords implements Records {
     const detailsAt = (index: number): SourceDetails => {
       const metadata = new Map(common).set("line", `${lines[index]}`);
       if (table !== undefined) metadata.set("table", table);
-      if (detected === "[") metadata.set("array_item", "true");
+      if (isListFormat(detected)) metadata.set("array_item", "true");
       const error = others.get(index)?.error;
-      return error === undefined
-        ? { metadata }
-        : { metadata, error: `${name}:${lines[index]}: ${error}` };
+      if (error === undefined) return { metadata };
+      const place = `${detected === LIST_ITEMS ? " item " : ""}${lines[index]}`;
+      return { metadata, error: `${name}:${place}: ${error}` };
     };
     return new SourceBatch({
       payloads: {

@@ -60,6 +60,14 @@ export type Incomplete = { readonly waitsFor: string };
 
 export const NO_LINE_END: Incomplete = { waitsFor: "the end of the line" };
 
+/** `detected` of a file that is read with `items`. Its lines count the items. */
+export const LIST_ITEMS = "items";
+
+/** Whether a format with this `detected` reads the items of a JSON list. */
+export function isListFormat(detected: string | undefined): boolean {
+  return detected === "[" || detected === LIST_ITEMS;
+}
+
 export type PlainLines = {
   /** Sticky; for one character per byte. A line in UTF-8 that it matches whole is a valid record. */
   readonly pattern: LinePattern;

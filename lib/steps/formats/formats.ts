@@ -4,7 +4,8 @@ import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv_format.ts";
 import { type DetectFormat, RAW_LINES, TEXT_LINES } from "./file_text.ts";
-import { jsonValues } from "./json_format.ts";
+import { withDocumentHints } from "./items/document_hints.ts";
+import { ITEM_LINES, jsonValues } from "./json_format.ts";
 import { CSV_OUTPUT, type FormatOutput, JSON_LINES_OUTPUT } from "./output.ts";
 import type { ReadableFile } from "./input.ts";
 import type { FormatOptions } from "./read_options.ts";
@@ -43,12 +44,14 @@ export const FORMAT_NAMES = [
   ...["parquet", "avro", "xlsx"],
 ] as const;
 
+export const JSON_FORMATS: readonly unknown[] = ["json", "jsonl", "ndjson"] satisfies FormatName[];
+
 export type FormatName = typeof FORMAT_NAMES[number];
 
 const JSON_LINES: Format = {
   ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i, since: 3 },
   record: "each value, also an array",
-  cut: ({ typing }) => withTyping(jsonValues("never"), typing),
+  cut: ({ items, typing }) => withTyping(items ? ITEM_LINES : jsonValues("never"), typing),
 };
 
 export const FORMATS: Readonly<Record<FormatName, Format>> = {
@@ -56,9 +59,12 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "text", extensions: [], since: 1 },
     record: "each value, on one line or indented; each item if the file is one array",
     // A log of arrays looks like a list of records while it has one line.
-    cut: ({ follow, name, typing }) => {
+    cut: (options) => {
+      const { follow, name, items, typing } = options;
+      if (items) return withTyping(ITEM_LINES, typing);
       const isLog = follow && extensionOf(name) !== "json";
-      return withTyping(jsonValues(isLog ? "several_lines" : "whole_file"), typing);
+      const values = jsonValues(isLog ? "several_lines" : "whole_file");
+      return withTyping(options.offersItems ? withDocumentHints(values, options) : values, typing);
     },
   },
   jsonl: { ...JSON_LINES, output: JSON_LINES_OUTPUT },

@@ -7,8 +7,10 @@ import {
   type DetectFormat,
   type FileText,
   type Incomplete,
+  LIST_ITEMS,
   NO_LINE_END,
   type PlainLines,
+  type RecordFormat,
 } from "./file_text.ts";
 import { JsonPattern } from "./json_pattern.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
@@ -31,6 +33,29 @@ export function jsonValues(rule: ArrayRule): DetectFormat {
       ? { start: first + 1, detected: "[", cut: cutItem }
       : { start: 0, detected: "", cut: cutLine, plain: { ...PLAIN, matcher: new LayoutMatcher() } };
   };
+}
+
+/** The lines that `items` makes of a document. Each is one item, and a dead letter unless it is JSON. */
+export const ITEM_LINES: DetectFormat = (): RecordFormat => ({
+  start: 0,
+  detected: LIST_ITEMS,
+  plain: { ...PLAIN, matcher: new LayoutMatcher() },
+  cut: cutItemLine,
+});
+
+function cutItemLine(text: FileText, start: number): Cut | Incomplete {
+  const end = text.lineEnd(start);
+  return end < 0 ? NO_LINE_END : cutAt(text, end, () => toPayload(text, start, end, true));
+}
+
+/** Whether the head of a file is one object that is all of the file, or the start of a longer one. */
+export function firstObjectIn(head: FileText): "whole" | "longer" | undefined {
+  const first = skip(/[ \t\r\n]*/y, head, 0);
+  if (head.chars[first] !== "{") return undefined;
+  const end = scanValue(head, first);
+  if (end === "incomplete") return head.ending === "more" ? "longer" : undefined;
+  const isAll = end !== "invalid" && skip(/[ \t\r\n]*/y, head, end) === head.chars.length;
+  return isAll && head.ending === "final" ? "whole" : undefined;
 }
 
 /** Undefined if that is not known yet. */
@@ -142,7 +167,7 @@ function scanValue({ bytes }: FileText, first: number): number | "invalid" | "in
 }
 
 /** The value as it is written. Throws RecordError if it is not JSON. */
-function toPayload(text: FileText, start: number, end: number): Uint8Array {
+function toPayload(text: FileText, start: number, end: number, isItem = false): Uint8Array {
   const isPlain = end > start && end - start <= MAX_MATCHED_CHARS &&
     skip(PLAIN.pattern, text, start) === end;
   if (isPlain && text.isUtf8(start, end)) return text.view(start, end);
@@ -150,7 +175,7 @@ function toPayload(text: FileText, start: number, end: number): Uint8Array {
   try {
     JSON.parse(json);
   } catch (error) {
-    if (!/^\s*(\{|\[\s*["[{])/.test(json)) {
+    if (!isItem && !/^\s*(\{|\[\s*["[{])/.test(json)) {
       throw new RecordError({
         text: "is not JSON; set format to csv, text or raw for other files",
         options: [["format", "csv"], ["format", "text"]],

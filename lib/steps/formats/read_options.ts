@@ -50,6 +50,10 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly skipRows?: number;
   /** Lines with a value at its end that are ignored. */
   readonly skipFooter?: number | undefined;
+  /** The path of the list in a JSON document whose items are the records. */
+  readonly items?: string | undefined;
+  /** Whether the step has that option, so that a message can name it. */
+  readonly offersItems?: boolean | undefined;
   /** Whether a header that is in doubt ends the read, as in the first pass of a job. Else it gets a warning. */
   readonly refusesDoubt?: boolean;
   /** Of a workbook. */

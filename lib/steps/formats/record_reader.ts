@@ -7,6 +7,7 @@ import {
   type FormatName,
   formatOf,
   FORMATS,
+  JSON_FORMATS,
 } from "./formats.ts";
 import { FileError } from "./file_text.ts";
 import type { ReadableFile, RecordReader } from "./input.ts";
@@ -49,6 +50,9 @@ export async function openReader(
   }
   if (options.skipFooter && name !== "xlsx" && FORMATS[name].kind === "blocks") {
     throw new FileError(`is ${name}, which has no footer; remove the option skipFooter`);
+  }
+  if (options.items && !JSON_FORMATS.includes(name)) {
+    throw new FileError(`is ${name}, not a JSON document; remove the option items`);
   }
   const format = FORMATS[name];
   if (format.kind === "blocks") {

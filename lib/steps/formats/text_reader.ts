@@ -6,6 +6,7 @@ import { advance, FileRecords } from "./file_records.ts";
 import { type DetectFormat, type Ending, FileText, type RecordFormat } from "./file_text.ts";
 import { findFooter } from "./footer.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
+import { streamItems } from "./items/item_stream.ts";
 import { SkippedRows } from "./skipped_rows.ts";
 import { openText, readFrom, type TextStream } from "./text_stream.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
@@ -15,7 +16,7 @@ const TAIL_BYTES = 8 * 1_024;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
-type TextOptions = Pick<FormatOptions, "notices" | "skipFooter"> & {
+type TextOptions = Pick<FormatOptions, "notices" | "skipFooter" | "items"> & {
   readonly detectFormat: DetectFormat;
   readonly encoding?: string | undefined;
   readonly skipRows: number;
@@ -53,7 +54,9 @@ export class TextReader implements RecordReader {
     options: TextOptions,
     detected?: string,
   ): Promise<TextReader> {
-    return new TextReader(file, options, await openText(file, options.encoding), detected);
+    const { encoding, items, signal } = options;
+    const text = await openText(file, encoding);
+    return new TextReader(file, options, items ? streamItems(text, items, signal) : text, detected);
   }
 
   get isPacked(): boolean {

@@ -1,9 +1,10 @@
 /** How a file is read, whatever its transport. */
 import * as z from "zod";
-import { FORMAT_NAMES, type FormatName, FORMATS } from "../formats/formats.ts";
+import { FORMAT_NAMES, type FormatName, FORMATS, JSON_FORMATS } from "../formats/formats.ts";
 import { MAX_HEADER_ROWS } from "../formats/header/find_header.ts";
 import type { Feature, Finding } from "../step.ts";
-import { encoding, integer } from "./schema.ts";
+import { checkPath, fieldPath, PAYLOAD } from "./field_paths.ts";
+import { encoding, field, integer } from "./schema.ts";
 
 const DELIMITER = `must be one character in quotes, such as ";", or "\\t" for a tab`;
 const QUOTE = `must be one punctuation mark, such as "'", or none`;
@@ -72,6 +73,7 @@ type DialectShape = {
   readonly padShortRows: z.ZodType<boolean | undefined>;
   readonly sheets: z.ZodType<string[] | undefined>;
   readonly excludeSheets: z.ZodType<string[] | undefined>;
+  readonly items: z.ZodType<string | undefined>;
 };
 
 /** The dialect options of the `file` and `s3` sources. A default would change the checksum of options in stored positions. */
@@ -111,6 +113,10 @@ export const FILE_DIALECT: DialectShape = {
     since: 6,
     description: "Names or patterns of sheets to leave out",
   }),
+  items: field().transform(fieldPath).optional().meta({
+    since: 6,
+    description: "Field of a JSON document with [the list of records](../formats.md#nested-json)",
+  }),
 };
 
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
@@ -124,6 +130,25 @@ export function newerFormat({ format }: Readonly<Record<string, unknown>>, known
   const name = FORMAT_NAMES.find((it) => it === format);
   const since = name === undefined ? 1 : FORMATS[name].since;
   return since > known ? [{ name: `format: ${name}`, since }] : [];
+}
+
+/** Checks the options of `FILE_DIALECT` and of the formats. */
+export function checkFileDialect(written: Readonly<Record<string, unknown>>): Finding[] {
+  return [...checkCsvOptions(written), ...checkItems(written)];
+}
+
+function checkItems(written: Readonly<Record<string, unknown>>): Finding[] {
+  const { items, format = "json" } = written;
+  if (items === undefined) return [];
+  const refuse = (message: string): Finding[] => [{ severity: "error", path: "items", message }];
+  if (typeof format === "string" && !JSON_FORMATS.includes(format)) {
+    return refuse(`needs JSON, not format: ${format}; remove one`);
+  }
+  // With `follow`, the `s3` source still reads whole objects.
+  const others = ["skipRows", "skipFooter", ..."path" in written ? ["follow"] : []];
+  const other = others.find((name) => written[name]);
+  if (other) return refuse(`needs a whole document, so it cannot be combined with ${other}`);
+  return items === PAYLOAD ? [] : checkPath("items", items);
 }
 
 export function checkCsvOptions(written: Readonly<Record<string, unknown>>): Finding[] {

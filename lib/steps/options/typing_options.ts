@@ -54,6 +54,17 @@ export const TYPING: Shape = {
     since: 5,
     description: "Whether each file or sheet is [a table of its own](../formats.md#several-tables)",
   }),
+  flatten: z.union([z.boolean(), z.string().min(1)], {
+    error: "must be true, or the separator between the names, such as __",
+  }).optional().meta({
+    since: 6,
+    description:
+      "Whether [nested objects become columns](../formats.md#nested-json); a string replaces the `_` in their names",
+  }),
+  fileColumn: z.string().min(1).optional().meta({
+    since: 6,
+    description: "Name of an added column that has the path of the file",
+  }),
 };
 
 export function checkTyping(written: Readonly<Record<string, unknown>>): Finding[] {
@@ -72,7 +83,7 @@ export function checkTyping(written: Readonly<Record<string, unknown>>): Finding
   }
   if (written.format === "raw") {
     const message = "needs columns, which format: raw does not have; remove one";
-    refuse(["detectTypes", "types", "nulls", "snakeCase"], message);
+    refuse(["detectTypes", "types", "nulls", "snakeCase", "flatten", "fileColumn"], message);
   }
   if (!written.detectTypes && written.types === undefined) {
     refuse(["dateOrder", "dateFormat", "decimalMark"], "needs detectTypes or types");

@@ -12,6 +12,7 @@ const OWN_FLAGS = {
     ["types", ["--type", "COLUMN=TYPE"]],
     ["nulls", ["--null", "WORD"]],
     ["snakeCase", ["--snake-case"]],
+    ["fileColumn", ["--file-column", "NAME"]],
     ["table", ["--table", "NAME"]],
     ["tables", ["--table", "PATTERN"]],
     ["exclude", ["--exclude", "PATTERN"]],

@@ -20,7 +20,14 @@ export type CopyRequest = {
 
 /** Flags for a source that is a database, and for one that is files. */
 export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query", "convert"];
-export const FILE_FLAGS: readonly FlagName[] = ["sheet", "type", "null", "snake-case"];
+export const FILE_FLAGS: readonly FlagName[] = [
+  "sheet",
+  "type",
+  "null",
+  "snake-case",
+  "flatten",
+  "file-column",
+];
 
 const EXAMPLES: Partial<Record<FlagName, string>> = {
   type: "zip=string",
@@ -35,7 +42,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   refuseSeveral(flagValues, ["dry-run", "print"]);
   refuseSeveral(flagValues, ["table", "query"]);
   refuseSeveral(flagValues, ["exclude", "query"]);
-  for (const name of ["into", "query"] as const) {
+  for (const name of ["into", "query", "file-column"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
   const key = all("key").flatMap((list) => list.split(",")).map((name) => name.trim());
@@ -63,6 +70,8 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
       types: types.length > 0 ? Object.fromEntries(types) : undefined,
       nulls: flagValues.get("null"),
       snakeCase: flagValues.has("snake-case") || undefined,
+      flatten: flagValues.has("flatten") || undefined,
+      fileColumn: all("file-column")[0],
       ...optionsOf("read"),
     },
     write: {

@@ -1,11 +1,14 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../../base/concurrency.ts";
 import { endsWithInput, type InputTable, PermanentError, type StepContext } from "../../step.ts";
-import { FileError } from "../file_text.ts";
+import { FileError, isListFormat } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
+import { addFileColumn } from "./file_column.ts";
+import { FlatColumns } from "./flat_columns.ts";
 import { tableNameOf } from "./names.ts";
+import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
 import { TableSurvey } from "./table_survey.ts";
 import { checkDeclared, TypedTable } from "./typed_table.ts";
 import type { Header, Typing } from "./typing.ts";
@@ -41,6 +44,8 @@ export class InputTables {
   readonly #fresh = new Set<string>();
   readonly #sharedSheets = new Set<string>();
   readonly #givenNotes = new Set<string>();
+  /** By the key of their table. */
+  readonly #flatColumns = new Map<string, FlatColumns>();
   readonly #emptyFiles = new Set<string>();
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
@@ -79,12 +84,24 @@ export class InputTables {
       return this.#tables.get(key)?.typed ??
         new TypedTable(key || undefined, undefined, this.options);
     };
-    return {
+    const typing: Typing = {
       needsRows: true,
       rows: (header) => tableOf(header).rows(header),
       objects: (shape) => tableOf().objects(shape),
       note: () => {},
     };
+    return this.#reshape(typing, file, "second");
+  }
+
+  /** Applies `flatten`, and then `fileColumn`. */
+  #reshape(typing: Typing, file: string, pass: Pass): Typing {
+    const { flatten, fileColumn } = this.options;
+    const extended = fileColumn ? addFileColumn(typing, fileColumn, file, pass) : typing;
+    if (!flatten) return extended;
+    const key = this.#keyOf(file, undefined);
+    const columns = this.#flatColumns.get(key) ?? new FlatColumns(flatten);
+    this.#flatColumns.set(key, columns);
+    return reshapeObjects(extended, columns.reshape, pass);
   }
 
   async #surveyAll(files: readonly InputFile[], signal: AbortSignal | undefined): Promise<void> {
@@ -105,6 +122,7 @@ export class InputTables {
     } catch (error) {
       // The next attempt must not know the columns of a file that is corrected by then.
       this.#tables.clear();
+      this.#flatColumns.clear();
       for (const name of this.#files.keys()) this.#fresh.add(name);
       if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
       throw error;
@@ -121,7 +139,7 @@ export class InputTables {
 
   async #surveyFile(file: InputFile, signal: AbortSignal | undefined): Promise<void> {
     const { name } = file;
-    const { detectTypes, types, snakeCase } = this.options;
+    const { detectTypes, types, snakeCase, flatten, fileColumn } = this.options;
     const needsRows = Boolean(detectTypes || types);
     let readsOn = needsRows;
     let isEmpty = needsRows;
@@ -133,7 +151,7 @@ export class InputTables {
       },
       objects: (shape) => {
         isEmpty &&= shape === undefined;
-        readsOn = shape === undefined && (needsRows || snakeCase === true);
+        readsOn = shape === undefined && Boolean(needsRows || snakeCase || flatten || fileColumn);
         const objects = this.#surveyOf(name, undefined).objects(shape);
         const convert = objects.convert && ((json: string) => {
           isEmpty = false;
@@ -150,7 +168,15 @@ export class InputTables {
     try {
       await file.use(async (content) => {
         const refusesDoubt = endsWithInput(this.context.mode);
-        const options = { ...this.options, name, typing, signal, refusesDoubt };
+        const reshaped = this.#reshape(typing, name, "first");
+        const options = {
+          ...this.options,
+          name,
+          typing: reshaped,
+          signal,
+          refusesDoubt,
+          offersItems: true,
+        };
         const reader = await openReader(content, options);
         if (reader.detected !== undefined && !readsOn) return;
         while ((await reader.read("final")).length > 0 && readsOn) {
@@ -158,7 +184,7 @@ export class InputTables {
           signal?.throwIfAborted();
         }
         // `[]` says that there are no records.
-        if (isEmpty && reader.detected !== "[") this.#emptyFiles.add(name);
+        if (isEmpty && !isListFormat(reader.detected)) this.#emptyFiles.add(name);
       });
     } catch (error) {
       // On a node, the reader of the file reports it, and the other files are read.

@@ -10,7 +10,7 @@ const QUOTE = 0x22;
 
 /** `start`: a pattern for what the line must not begin with. `anyValue`: one for a value of text. */
 export function typedPlainRows(
-  { layout, label: { shape } }: Pick<RowTyping, "layout" | "label">,
+  { layout, added, label: { shape } }: Pick<RowTyping, "layout" | "label" | "added">,
   columns: readonly PlainColumn[],
   delimiter: string,
   { start, anyValue }: { readonly start: string; readonly anyValue: string },
@@ -25,10 +25,15 @@ export function typedPlainRows(
   });
   const { names } = layout;
   const byte = delimiter.charCodeAt(0);
-  const hasCells = SPECIAL_BYTES[byte] === 1 && new Set(names).size === names.length;
+  const hasCells = added === undefined && SPECIAL_BYTES[byte] === 1 &&
+    new Set(names).size === names.length;
   return {
     pattern: new PatternChain(values.map((value, i) => (i === 0 ? start : separator) + value)),
-    toRow: (line) => ({ layout, values: toValues(line, delimiter, columns) }),
+    toRow(line) {
+      const values = toValues(line, delimiter, columns);
+      if (added !== undefined) values.splice(added.index, 0, added.json);
+      return { layout: added?.layout ?? layout, values };
+    },
     cells: hasCells ? new CsvCells({ names, shape }, columns, byte) : undefined,
   };
 }

@@ -17,6 +17,9 @@ export type TypingOptions = {
   readonly dateFormat?: string | undefined;
   readonly decimalMark?: DecimalMark | undefined;
   readonly tables?: boolean | undefined;
+  /** A string is the separator between the names. */
+  readonly flatten?: boolean | string | undefined;
+  readonly fileColumn?: string | undefined;
 };
 
 export const TYPING_OPTIONS = [
@@ -28,6 +31,8 @@ export const TYPING_OPTIONS = [
   "dateFormat",
   "decimalMark",
   "tables",
+  "flatten",
+  "fileColumn",
 ] as const satisfies readonly (keyof TypingOptions)[];
 
 export function hasTyping(options: TypingOptions): boolean {
@@ -81,6 +86,8 @@ export type PlainColumn = {
 export interface RowTyping {
   readonly label: TableLabel;
   readonly layout: Layout;
+  /** A value that each record has at `index`, beside the columns of the file, and the layout with it. */
+  readonly added?: { readonly layout: Layout; readonly index: number; readonly json: string };
   /** The same array while the patterns are the same. */
   plainColumns(): readonly PlainColumn[];
   /** Undefined in the first pass. Throws RecordError. */

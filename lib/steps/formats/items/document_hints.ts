@@ -1,0 +1,60 @@
+/** Names the option `items` for a file that is one JSON object with its records in a list. */
+import { type Message, STEP_LIMITS } from "../../../base/mod.ts";
+import { type DetectFormat, FileError, type FileText, type RecordFormat } from "../file_text.ts";
+import { firstObjectIn } from "../json_format.ts";
+import type { FormatOptions } from "../read_options.ts";
+import { ItemScanner } from "./item_scanner.ts";
+
+const LIST_OF_OBJECTS = /"\s*:\s*\[\s*\{/;
+
+export function withDocumentHints(detect: DetectFormat, options: FormatOptions): DetectFormat {
+  return (head, detected) => {
+    const format = detect(head, detected);
+    const extent = format && firstObjectIn(head);
+    if (format === undefined || extent === undefined) return format;
+    const remedy = remedyFor(head);
+    if (extent === "longer") return watchingLimit(format, remedy, options);
+    if (options.detectTypes && LIST_OF_OBJECTS.test(head.chars)) warn(remedy, options);
+    return format;
+  };
+}
+
+function remedyFor({ bytes }: FileText): Message {
+  const scanner = new ItemScanner(undefined);
+  scanner.scan(bytes);
+  const [first] = scanner.lists;
+  const example = first === undefined ? "its path" : `its path, such as ${first}`;
+  return {
+    text: `to read the items of a list in it, set items to ${example}`,
+    options: [["items", first]],
+  };
+}
+
+function warn(remedy: Message, { notices }: FormatOptions): void {
+  notices?.onWarning({ ...remedy, text: `a whole JSON document is one record; ${remedy.text}` });
+}
+
+/** The first value of the file can exceed the size of a record. The first pass of a job then refuses the file. */
+function watchingLimit(
+  format: RecordFormat,
+  remedy: Message,
+  options: FormatOptions,
+): RecordFormat {
+  let isFirst = true;
+  const text = `has a JSON document above ${STEP_LIMITS.sourceRecordBytes} bytes, the limit of ` +
+    `a record; ${remedy.text}`;
+  return {
+    ...format,
+    cut(part, start) {
+      const cut = format.cut(part, start);
+      if (!isFirst) return cut;
+      if (part.ending === "limit" && !("payload" in cut)) {
+        if (options.refusesDoubt) throw new FileError({ ...remedy, text });
+        options.notices?.onWarning({ ...remedy, text });
+      } else if ("waitsFor" in cut) return cut;
+      else if (options.detectTypes) warn(remedy, options);
+      isFirst = false;
+      return cut;
+    },
+  };
+}

@@ -1,0 +1,76 @@
+/** The option `flatten`: the fields of nested objects become columns, before they get their types. */
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import { type Field, membersOf, quoteString, type Shape } from "../../../model/record/mod.ts";
+import { ContentError, quote } from "../file_text.ts";
+import { DEFAULT_SEPARATOR, flattenFields } from "../flat_fields.ts";
+import type { Reshaping } from "./reshaped_objects.ts";
+
+/** It knows the origin of each column of one table, so that two records cannot fill a column from different fields. */
+export class FlatColumns {
+  readonly #separator: string;
+  readonly #paths = new Map<string, readonly string[]>();
+
+  constructor(option: true | string) {
+    this.#separator = option === true ? DEFAULT_SEPARATOR : option;
+  }
+
+  /** With a schema, only its structs are flattened: a first pass does not read the rows of such a file. */
+  readonly reshape: Reshaping = (shape) => {
+    if (shape === undefined) return { shape, convert: (json) => this.#flatten(json) };
+    if (!shape.fields.some(isStruct)) return { shape, convert: undefined };
+    const flat: Shape = { ...shape, fields: this.#leavesOf(shape.fields, []) };
+    const names = flat.fields.map(({ name }) => quoteString(name));
+    const convert = (json: string): string =>
+      `{${valuesOf(shape.fields, json).map((value, i) => `${names[i]}:${value}`).join()}}`;
+    return { shape: flat, convert };
+  };
+
+  #flatten(json: string): string {
+    const members = membersOf(json);
+    if (members === undefined) return json;
+    return flattenFields(members, this.#separator, (...field) => this.#claim(...field));
+  }
+
+  #leavesOf(fields: readonly Field[], parents: readonly string[]): Field[] {
+    return fields.flatMap((field) => {
+      const path = [...parents, field.name];
+      if (isStruct(field)) return this.#leavesOf(field.type.fields, path);
+      const name = path.join(this.#separator);
+      this.#claim(name, parents, field.name);
+      return { ...field, name, isNullable: field.isNullable || parents.length > 0 };
+    });
+  }
+
+  /** Throws FileError if another field has the name. */
+  #claim(name: string, parents: readonly string[], key: string): void {
+    const known = this.#paths.get(name);
+    if (known === undefined) {
+      if (this.#paths.size < STEP_LIMITS.typedColumns) this.#paths.set(name, [...parents, key]);
+      return;
+    }
+    if (known.length === parents.length + 1 && parents.every((it, i) => it === known[i])) return;
+    const other = this.#separator === "__" ? "." : "__";
+    throw new ContentError({
+      text: `the fields ${describe(known)} and ${describe([...parents, key])} both become the ` +
+        `column ${quote(name)}; set flatten to another separator, such as ${other}`,
+      options: [["flatten", other]],
+    });
+  }
+}
+
+function isStruct(field: Field): field is Field & { readonly type: { readonly kind: "object" } } {
+  return field.type.kind === "object" && field.type.fields.length > 0;
+}
+
+/** The JSON of each column. A struct that is null gives null for all its fields. */
+function valuesOf(fields: readonly Field[], json: string): string[] {
+  const values = new Map(membersOf(json)?.map((it) => [it.key, it.text.slice(it.valueAt)]));
+  return fields.flatMap((field) => {
+    const value = values.get(field.name) ?? "null";
+    return isStruct(field) ? valuesOf(field.type.fields, value) : value;
+  });
+}
+
+function describe(path: readonly string[]): string {
+  return path.map(quote).join(".");
+}
