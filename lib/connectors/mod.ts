@@ -11,6 +11,8 @@ import { FILE_SINK } from "./file/sink.ts";
 import { FILE_SOURCE } from "./file/source.ts";
 import { STDOUT } from "./file/stdout.ts";
 import { GENERATE } from "./generate/source.ts";
+import { DOWNLOAD_PLACES } from "./http/download/places.ts";
+import { DOWNLOAD } from "./http/download/source.ts";
 import { POLL } from "./http/poll/source.ts";
 import { HTTP_SINK } from "./http/sink.ts";
 import { HTTP_SOURCE } from "./http/source.ts";
@@ -37,6 +39,7 @@ export const CONNECTOR_STEPS: readonly StepKind[] = [
   FILE_SOURCE,
   HTTP_SOURCE,
   POLL,
+  DOWNLOAD,
   KAFKA_SOURCE,
   POSTGRES_SOURCE,
   POSTGRES_CHANGES,
@@ -59,6 +62,7 @@ export const PLACES: readonly Places[] = [
   POSTGRES_PLACES,
   MYSQL_PLACES,
   S3_PLACES,
+  DOWNLOAD_PLACES,
   SQLITE_PLACES,
   FILE_PLACES,
 ];

@@ -52,6 +52,12 @@ export const COPY_FLAGS = {
     value: "NAME",
     help: "Add a column with the path of the file",
   },
+  "http-header": {
+    name: "http-header",
+    value: "NAME=VALUE",
+    isRepeatable: true,
+    help: "Header for a URL as FROM, such as Authorization=env:TOKEN; can be repeated",
+  },
   convert: {
     name: "convert",
     value: "COLUMN=NAME",

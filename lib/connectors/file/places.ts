@@ -4,7 +4,8 @@ import { fileIdOf } from "../../steps/files/file_id.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 import { isLockFile } from "../../steps/formats/data_sets.ts";
-import { isReadByName, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import { isReadByName, listNames, NO_DATA } from "../../steps/formats/known_names.ts";
+import { parseFileTarget, planFile } from "../../steps/places/file_names.ts";
 import {
   type Origin,
   PlaceError,
@@ -15,9 +16,6 @@ import {
 import { isPattern } from "./file_pattern.ts";
 
 const URL = /^[\w+.:-]+:\/\//;
-/** The markers of Spark and Hadoop, and what Windows keeps in a folder. */
-const NO_DATA = /^(_SUCCESS|_(common_)?metadata|_(started|committed)_\w+|Thumbs\.db|desktop\.ini)$/;
-const SHOWN_FILES = 10;
 
 const STANDARD_OUTPUT: Target = {
   kind: "file",
@@ -42,8 +40,10 @@ export const FILE_PLACES: Places = {
     }
     if (info === undefined && text.endsWith("/")) throw new PlaceError("there is no such folder");
     const isOne = info !== undefined || !isPattern(text);
-    if (!isOne) return originOf(text, undefined, basename(text));
-    return originOf(literal(text), await fileIdOf(text), basename(text));
+    const path = isOne ? literal(text) : text;
+    const id = isOne ? await fileIdOf(text) : undefined;
+    if (!/\.zip$/i.test(text)) return originOf(path, id, basename(text));
+    return { kind: "files", id, name: "*", step: { name: "file", options: { path, unzip: true } } };
   },
   async target({ text }) {
     if (URL.test(text)) return undefined;
@@ -92,8 +92,8 @@ async function findPattern(
 
 function describeSkipped(pattern: string, names: readonly string[]): string | undefined {
   if (names.length === 0) return undefined;
-  const shown = names.toSorted().slice(0, SHOWN_FILES).join(", ");
-  const more = names.length > SHOWN_FILES ? ` and ${names.length - SHOWN_FILES} more` : "";
-  return `only ${pattern} of the folder is read, not ${shown}${more}; save any data in them in ` +
+  return `only ${pattern} of the folder is read, not ${
+    listNames(names)
+  }; save any data in them in ` +
     "that format";
 }

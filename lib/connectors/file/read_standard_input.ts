@@ -1,16 +1,22 @@
-import { NO_BYTES } from "../../base/mod.ts";
-import { PermanentError, type Push, type ResumePoint, type StepContext } from "../../steps/step.ts";
+import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import {
+  type PartitionRead,
+  PermanentError,
+  type Push,
+  type ResumePoint,
+  type StepContext,
+} from "../../steps/step.ts";
 import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { RecordReader } from "../../steps/formats/input.ts";
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../steps/formats/record_reader.ts";
 import type { StandardInput } from "../../steps/files/standard_input.ts";
 import { baseNumber } from "../../steps/numbering.ts";
-import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
-import { spoolInput } from "./input_files.ts";
+import { SpooledFiles } from "../../steps/files/spooled_file.ts";
+import { readWholeFiles } from "../../steps/files/whole_files.ts";
 
-const NAME = "stdin";
+export const NAME = "stdin";
 
 /** Pushes all records of the input. It cannot be read again, so every failure is final. */
 export async function readStandardInput(
@@ -27,7 +33,7 @@ export async function readStandardInput(
   try {
     // A pause in the input would look like the end of a document.
     const needsAll = hasTyping(options) || options.items !== undefined;
-    if (needsAll) return await readTwice(input, options, context, base, push);
+    if (needsAll) return await readSpooled(input, options, context, { from, push });
     for (let size = 0;; await input.waitForMore(size)) {
       const { state } = input;
       size = input.size;
@@ -52,26 +58,26 @@ export async function readStandardInput(
   }
 }
 
-/** The first pass finds the columns. Throws FileError. */
-async function readTwice(
+/** Keeps all of the input in a temporary file. */
+async function readSpooled(
   input: StandardInput,
   options: ReadOptions,
   context: StepContext,
-  base: bigint,
-  push: Push,
+  read: Pick<PartitionRead, "from" | "push">,
 ): Promise<void> {
-  using file = await spoolInput(input, context.spoolDir);
-  const inputs = new InputTables(options, context);
-  await inputs.survey([{ name: NAME, version: "", use: (read) => read(file) }]);
-  const notices = noticesFor(context.status, NAME);
-  const reader = await openReader(file, { ...options, typing: inputs.typingOf(NAME), notices });
+  using spool = new SpooledFiles(context.spoolDir);
+  const content = await spool.add(partsOf(input));
   // After a signal, the last line can be incomplete.
   const ending = input.state === "ended" ? "final" : "growing";
-  for (let records; (records = await reader.read(ending)).length > 0;) {
-    const { detected = "", mark, isPlain } = reader;
-    await push(records.toSourceRecords({ name: NAME, base, detected, positionAt: () => NO_BYTES }));
-    if (isPlain) context.status.setProgress(0, mark.offset, input.size);
+  await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
+}
+
+export async function* partsOf(input: StandardInput): AsyncGenerator<Uint8Array> {
+  input.isForwardOnly = true;
+  for (let size = 0; input.state === "open" || size < input.size;) {
+    await input.waitForMore(size);
+    const bytes = await input.read(size, STEP_LIMITS.pushBytes);
+    size += bytes.length;
+    yield bytes;
   }
-  if (reader.waitsFor === "") return;
-  throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
 }

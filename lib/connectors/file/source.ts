@@ -20,12 +20,14 @@ import {
   formatOptions,
   newerFormat,
   PARTITIONS,
+  UNZIP,
 } from "../../steps/options/format_options.ts";
 import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
+import { readArchives } from "./read_archives.ts";
 import { readInOrder } from "./read_in_order.ts";
 import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
@@ -54,6 +56,7 @@ const OPTIONS = z.strictObject({
     description: "Whether the file is a log, which grows line by line and can be rotated",
   }),
   partitions: PARTITIONS,
+  unzip: UNZIP,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
   ...FILE_DIALECT,
   ...TYPING,
@@ -87,7 +90,15 @@ export const FILE_SOURCE = source({
   // The errors of records that 0.2.0 has stored have no checksum.
   edits: { describe: describeEdit, ignoresOtherPositions: true, needsJsonCorrection: true },
   samples: { options: (path) => ({ path, follow: false }) },
-  create: (options, context) => new FileSource(options, context),
+  whyJobOnly: ({ unzip }) =>
+    unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
+  create: (options, context) =>
+    options.unzip
+      ? {
+        run: (read) => readArchives(options, context, read),
+        findGone: () => Promise.resolve(new Set()),
+      }
+      : new FileSource(options, context),
 });
 
 function describeEdit({ changed, hasDeadLetters, hasExactlyOnce }: SourceEdit): string | undefined {

@@ -52,7 +52,8 @@ Deno.test("the items of a document get types, and a dead letter has its number",
 
 Deno.test("a document without the list, or without its end, is refused", async () => {
   const errors: Readonly<Record<string, RegExp>> = {
-    '{"rows":[1],"x":{"y":[]}}': /^a.json: there is no field data; set items to one of its lists: rows, x.y$/,
+    '{"rows":[1],"x":{"y":[]}}':
+      /^a.json: there is no field data; set items to one of its lists: rows, x.y$/,
     '{"data":{"rows":[]}}': /^a.json: data is not a list; .* data.rows$/,
     '{"data":[]}\n{"error":1}': /^a.json: in document 2, there is no field data/,
     '{"data":null}': /data is not a list; the file has no lists/,

@@ -27,6 +27,8 @@ export async function readBodyRecords(
   const reader = await openReader(fileOf(await unpackBody(bytes, maxBytes)), {
     ...options,
     name: "",
+    // `poll` has an option of this name, and applies it itself.
+    items: undefined,
     maxMemoryBytes: maxBytes,
   });
   const all: FileRecord[] = [];

@@ -4,7 +4,7 @@ import { FORMAT_NAMES, type FormatName, FORMATS, JSON_FORMATS } from "../formats
 import { MAX_HEADER_ROWS } from "../formats/header/find_header.ts";
 import type { Feature, Finding } from "../step.ts";
 import { checkPath, fieldPath, PAYLOAD } from "./field_paths.ts";
-import { encoding, field, integer } from "./schema.ts";
+import { encoding, field, integer, switchOrString } from "./schema.ts";
 
 const DELIMITER = `must be one character in quotes, such as ";", or "\\t" for a tab`;
 const QUOTE = `must be one punctuation mark, such as "'", or none`;
@@ -119,6 +119,14 @@ export const FILE_DIALECT: DialectShape = {
   }),
 };
 
+export const UNZIP: z.ZodType<boolean | string | undefined> = switchOrString(
+  "must be true, or a pattern such as '*.csv'",
+).optional().meta({
+  since: 6,
+  description:
+    "For `once`: `true` reads the files of a [zip archive](../copy.md#urls-and-zip-archives), and a pattern chooses them",
+});
+
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
   since: 5,
   description:
@@ -134,7 +142,13 @@ export function newerFormat({ format }: Readonly<Record<string, unknown>>, known
 
 /** Checks the options of `FILE_DIALECT` and of the formats. */
 export function checkFileDialect(written: Readonly<Record<string, unknown>>): Finding[] {
-  return [...checkCsvOptions(written), ...checkItems(written)];
+  return [...checkCsvOptions(written), ...checkItems(written), ...checkUnzip(written)];
+}
+
+function checkUnzip(written: Readonly<Record<string, unknown>>): Finding[] {
+  const other = written.unzip && ["follow", "partitions"].find((name) => written[name]);
+  const message = `cannot be combined with ${other}; unpack the archive, or remove ${other}`;
+  return other ? [{ severity: "error", path: "unzip", message }] : [];
 }
 
 function checkItems(written: Readonly<Record<string, unknown>>): Finding[] {

@@ -54,6 +54,12 @@ export function fields(): z.ZodType<string[], string[]> {
   return z.array(field(), { error }).min(1, { error });
 }
 
+/** A stored option is text, so the words `true` and `false` are never strings. */
+export function switchOrString(error: string): z.ZodType<boolean | string, boolean | string> {
+  return z.union([z.boolean(), z.string().min(1)], { error })
+    .transform((value) => value === "true" || (value !== "false" && value));
+}
+
 export function integer(min: number, max: number): z.ZodInt {
   const error = `must be an integer from ${min} to ${max}`;
   return z.int({ error }).min(min, { error }).max(max, { error });

@@ -4,6 +4,7 @@ import { patternError } from "../../model/expressions/mod.ts";
 import { parseType, TYPE_NAMES } from "../../model/values/mod.ts";
 import type { TypingOptions } from "../formats/typing/typing.ts";
 import type { Finding } from "../step.ts";
+import { switchOrString } from "./schema.ts";
 
 type Shape = {
   readonly [Name in keyof TypingOptions]-?: z.ZodOptional<
@@ -54,13 +55,12 @@ export const TYPING: Shape = {
     since: 5,
     description: "Whether each file or sheet is [a table of its own](../formats.md#several-tables)",
   }),
-  flatten: z.union([z.boolean(), z.string().min(1)], {
-    error: "must be true, or the separator between the names, such as __",
-  }).optional().meta({
-    since: 6,
-    description:
-      "Whether [nested objects become columns](../formats.md#nested-json); a string replaces the `_` in their names",
-  }),
+  flatten: switchOrString("must be true, or the separator between the names, such as __").optional()
+    .meta({
+      since: 6,
+      description:
+        "Whether [nested objects become columns](../formats.md#nested-json); a string replaces the `_` in their names",
+    }),
   fileColumn: z.string().min(1).optional().meta({
     since: 6,
     description: "Name of an added column that has the path of the file",

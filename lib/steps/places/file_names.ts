@@ -1,23 +1,11 @@
 /** What the name of a file or object says about its format. */
 import { compressionOfName } from "../formats/compression.ts";
 import { extensionOf, outputOf } from "../formats/formats.ts";
+import { isReadByName, READ_BY_NAME } from "../formats/known_names.ts";
 import { asLiteral, type Existing, PlaceError, type WrittenStep } from "./place.ts";
 
 type Options = WrittenStep["options"];
 
-/** The options of a source, by extension. */
-const READ: Readonly<Record<string, Options>> = {
-  csv: {},
-  tsv: {},
-  tab: { format: "tsv" },
-  json: {},
-  jsonl: { format: "jsonl" },
-  ndjson: { format: "jsonl" },
-  parquet: {},
-  avro: {},
-  xlsx: {},
-  xlsm: {},
-};
 /** The source refuses them with a remedy. */
 const OTHER_WORKBOOKS = ["xls", "xlsb", "ods"];
 
@@ -29,17 +17,13 @@ const WRITTEN: Readonly<Record<string, Options>> = {
   parquet: { format: "parquet" },
 };
 
-export function isReadByName(name: string): boolean {
-  return Object.hasOwn(READ, extensionOf(name));
-}
-
 /** Throws PlaceError if neither the name nor `given` has the format. */
 export function readOptionsOf(name: string, given: Options): Options {
   const extension = extensionOf(name);
-  if (isReadByName(name)) return READ[extension] as Options;
+  if (isReadByName(name)) return READ_BY_NAME[extension] as Options;
   const isOpen = name === "" || /[*?\]}]$/.test(name);
   if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return {};
-  throw unknownFormat(name, READ, "--read format=csv");
+  throw unknownFormat(name, READ_BY_NAME, "--read format=csv");
 }
 
 export type FileTarget = {

@@ -60,6 +60,7 @@ export const ROOT_FILES: readonly string[] = [
  * uses them as the name of a step.
  */
 export const ORDINARY_WORDS: readonly string[] = [
+  "download",
   "file",
   "filter",
   "flatten",

@@ -13,6 +13,7 @@ const OWN_FLAGS = {
     ["nulls", ["--null", "WORD"]],
     ["snakeCase", ["--snake-case"]],
     ["fileColumn", ["--file-column", "NAME"]],
+    ["headers", ["--http-header", "NAME=env:VARIABLE"]],
     ["table", ["--table", "NAME"]],
     ["tables", ["--table", "PATTERN"]],
     ["exclude", ["--exclude", "PATTERN"]],
@@ -118,8 +119,8 @@ export class FlagHints {
     const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
     if (flag === undefined) {
       const general = role === "source" ? "--read" : "--write";
-      // A list needs quotes in a shell. A string in quotes has them already.
-      if (value?.startsWith("[")) return withValue(general, `${name}=${value}`);
+      // A list or a pattern needs quotes in a shell. A string in quotes has them already.
+      if (/^\[|\*/.test(value ?? "")) return withValue(general, `${name}=${value}`);
       return `${general} ${name}=${value ?? "VALUE"}`;
     }
     if (placeholder === undefined) return flag;

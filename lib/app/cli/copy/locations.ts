@@ -47,7 +47,9 @@ async function locate<Place>(
   }
   const text = variable === undefined ? argument : env[variable];
   if (!text) throw new UsageError(`${side}: ${variable ? `${variable} is not set` : "is empty"}`);
-  const hasPassword = text.includes("://") && hideInArgument(text) !== text;
+  // The user and any parameter of an HTTP URL can be a token, whatever its name.
+  const canHaveToken = /^https?:\/\/([^/]*@|[^#]*\?[^#])/i.test(text);
+  const hasPassword = canHaveToken || (text.includes("://") && hideInArgument(text) !== text);
   const secret = variable === undefined && hasPassword ? `COPY_${side}` : undefined;
   const reference = variable ?? secret;
   const location = { text, written: reference === undefined ? text : { env: reference }, env };
@@ -60,6 +62,6 @@ async function locate<Place>(
     if (place !== undefined) return { place, secrets: secret ? { [secret]: text } : {} };
   }
   throw new UsageError(
-    `${side}: must be a path, -, env:NAME, or a URL of postgres://, mysql:// or s3://`,
+    `${side}: must be a path, -, env:NAME, or a URL of postgres://, mysql://, s3:// or https://`,
   );
 }

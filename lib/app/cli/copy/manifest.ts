@@ -32,6 +32,9 @@ export function planCopy(origin: Origin, target: Target, request: CopyRequest): 
     : planFiles(origin, target, request);
   if (origin.id !== undefined && origin.id === target.id) refuseSame(origin, request);
   const { name, options: own } = origin.step;
+  if (request.read.headers !== undefined && own.url === undefined) {
+    throw new UsageError("--http-header: needs a URL of http:// or https:// as FROM");
+  }
   const source = { name, options: merge(own, options, request.read) };
   try {
     const sink = target.stepFor(table, request.existing, request.write);

@@ -27,6 +27,7 @@ export const FILE_FLAGS: readonly FlagName[] = [
   "snake-case",
   "flatten",
   "file-column",
+  "http-header",
 ];
 
 const EXAMPLES: Partial<Record<FlagName, string>> = {
@@ -72,6 +73,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
       snakeCase: flagValues.has("snake-case") || undefined,
       flatten: flagValues.has("flatten") || undefined,
       fileColumn: all("file-column")[0],
+      headers: parseHeaders(all("http-header")),
       ...optionsOf("read"),
     },
     write: {
@@ -85,6 +87,23 @@ function sheetOptionsOf(names: readonly string[], exclude: readonly string[]): O
   const [only, ...others] = names;
   const isOne = others.length === 0 && exclude.length === 0 && !/[*?]/.test(only ?? "");
   return isOne || only === undefined ? { sheet: only } : { sheets: names };
+}
+
+/** A value such as `env:TOKEN` becomes a reference. No message shows a value. */
+function parseHeaders(given: readonly string[]): Options | undefined {
+  const headers = given.map((text) => {
+    const [, name, value] = /^([\w-]+)[:=]\s*(.+)$/s.exec(text) ?? [];
+    if (name === undefined || value === undefined) {
+      throw new UsageError("--http-header: must be NAME=VALUE, such as Authorization=env:TOKEN");
+    }
+    if (value.startsWith("env:")) return [name, { env: value.slice("env:".length) }];
+    if (!/authorization|cookie|api-?key|token|secret|password/i.test(name)) return [name, value];
+    throw new UsageError(
+      `--http-header: ${name} is a secret, which other users can see in a command line; put it ` +
+        `into a variable, and write ${name}=env:VARIABLE`,
+    );
+  });
+  return headers.length > 0 ? Object.fromEntries(headers) : undefined;
 }
 
 function refuseSeveral(given: Invocation["flagValues"], names: readonly FlagName[]): void {

@@ -53,7 +53,7 @@ const STREAM_FORMATS: ReadonlyMap<string, CompressionFormat> = new Map([
   ["deflate", "deflate"],
   ["br", "brotli"],
 ]);
-const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+export const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 
 /** Only the API's origin gets the headers, the token and the body. Throws StepUnavailableError. */
@@ -99,7 +99,7 @@ export async function fetchPage(
  * `fetch` drops all that follows the first member of a gzip response. It leaves the body as it is if the first
  * `Accept-Encoding` line is `identity`; a second line adds to that list.
  */
-function withoutUnpacking(headers: Headers): [string, string][] {
+export function withoutUnpacking(headers: Headers): [string, string][] {
   const others = [...headers].filter(([name, value]) =>
     name !== "accept-encoding" || value !== "identity"
   );

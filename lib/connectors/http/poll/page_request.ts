@@ -134,7 +134,8 @@ function withValue(
   }
 }
 
-function userOf(url: string): Record<string, string> {
+/** The header for the login of a URL. */
+export function userOf(url: string): Record<string, string> {
   const { username, password } = new URL(url);
   if (username === "" && password === "") return {};
   const user = `${username}:${password}`.replaceAll(

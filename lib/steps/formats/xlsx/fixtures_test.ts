@@ -16,7 +16,7 @@ export type WorkbookOptions = {
 
 const TYPES = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 
-export function zipOf(parts: Parts): Buffer {
+export function zipOf(parts: Readonly<Record<string, string | Uint8Array>>): Buffer {
   const files: Buffer[] = [];
   const directory: Buffer[] = [];
   let at = 0;
@@ -27,12 +27,12 @@ export function zipOf(parts: Parts): Buffer {
     common.writeUint32LE(crc32(text), 10);
     common.writeUint32LE(packed.length, 14);
     common.writeUint32LE(Buffer.byteLength(text), 18);
-    common.writeUint16LE(name.length, 22);
+    common.writeUint16LE(Buffer.byteLength(name), 22);
     const place = Buffer.alloc(14);
     place.writeUint32LE(at, 10);
     files.push(Buffer.from("PK\x03\x04"), common, Buffer.from(name), packed);
     directory.push(Buffer.from("PK\x01\x02\0\0"), common, place, Buffer.from(name));
-    at += 30 + name.length + packed.length;
+    at += 30 + Buffer.byteLength(name) + packed.length;
   }
   const end = Buffer.alloc(22);
   end.write("PK\x05\x06");

@@ -15,6 +15,9 @@ declare module "saxen" {
 declare module "yauzl" {
   export type Entry = {
     readonly fileNameRaw: Uint8Array;
+    readonly generalPurposeBitFlag: number;
+    readonly externalFileAttributes: number;
+    readonly extraFields: readonly unknown[];
     readonly crc32: number;
     readonly compressionMethod: number;
     readonly compressedSize: number;
@@ -40,6 +43,12 @@ declare module "yauzl" {
   }
   const yauzl: {
     RandomAccessReader: typeof RandomAccessReader;
+    getFileNameLowLevel(
+      flags: number,
+      name: Uint8Array,
+      extraFields: readonly unknown[],
+      isStrict: boolean,
+    ): string;
     fromRandomAccessReaderPromise(
       reader: RandomAccessReader,
       size: number,

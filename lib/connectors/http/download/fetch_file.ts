@@ -1,0 +1,157 @@
+/** Downloads one file into a spool, and follows redirections. */
+import { type Message, messageOf } from "../../../base/mod.ts";
+import type { SpooledFiles } from "../../../steps/files/spooled_file.ts";
+import type { WholeFile } from "../../../steps/files/whole_files.ts";
+import { answerOf, exchange, type Limit } from "../../../steps/http_request.ts";
+import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
+import { mergeHeaders } from "../headers.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { REDIRECTS, withoutUnpacking } from "../poll/page_fetch.ts";
+import { userOf, withoutUser } from "../poll/page_request.ts";
+import { fileNameOf, isWebPage } from "./file_name.ts";
+
+export type DownloadOptions = {
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly timeoutMs: number;
+  readonly format?: string | undefined;
+};
+
+type Answered = { readonly response: Response; readonly url: URL };
+
+const READ_BYTES = 256 * 1_024;
+const AGAIN = "run the job again";
+
+/** Throws PermanentError: a job does not wait for the server. */
+export async function fetchFile(
+  options: DownloadOptions,
+  spool: SpooledFiles,
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<WholeFile> {
+  const limit = { signal, limitMs: options.timeoutMs };
+  const answered = await request(options, context, limit);
+  const { response: { headers }, url } = answered;
+  const content = await spool.add(readBody(answered, context, limit));
+  const isText = options.format === "text" || options.format === "raw";
+  if (!isText && isWebPage(await content.read(0, 1_024), headers)) {
+    throw new PermanentError(
+      `${url.host} has sent an HTML page, not data; if it asks for a login, send a token in ` +
+        "headers, or else use the direct link to the file",
+    );
+  }
+  return { name: fileNameOf(new URL(options.url), url, headers), content };
+}
+
+/** Only the origin of the URL gets its user and the headers. */
+async function request(
+  options: DownloadOptions,
+  context: StepContext,
+  limit: Limit,
+): Promise<Answered> {
+  const first = withoutUser(options.url);
+  const { pollRedirects } = HTTP_STEP_LIMITS;
+  let url = first;
+  for (let count = 0; count <= pollRedirects; count++) {
+    const isOwn = url.origin === first.origin;
+    const headers = isOwn ? mergeHeaders(userOf(options.url), options.headers) : new Headers();
+    const init = { headers: withoutUnpacking(headers) };
+    const response = await exchange(url.href, init, context, limit, (it) => Promise.resolve(it))
+      .catch((error: unknown) => {
+        if (!(error instanceof StepUnavailableError)) throw error;
+        throw new PermanentError(`${error.message}; check the URL and the network, and ${AGAIN}`);
+      });
+    const { status } = response;
+    if (status === 200 || status === 203) return { response, url };
+    const { message } = await answerOf(response, url.href, context);
+    const location = REDIRECTS.includes(status) ? response.headers.get("location") : null;
+    const target = location === null ? null : URL.parse(location, url);
+    if (target === null || !/^https?:$/.test(target.protocol)) {
+      throw new PermanentError(describeStatus(response, message, url, isOwn));
+    }
+    url = withoutUser(target);
+  }
+  throw new PermanentError(
+    `${first.host} redirects more than ${pollRedirects} times; use the direct link to the file`,
+  );
+}
+
+function describeStatus(
+  { status, headers }: Response,
+  message: string,
+  url: URL,
+  isOwn: boolean,
+): string | Message {
+  const isPage = /html/i.test(headers.get("content-type") ?? "");
+  const answer = status < 400 || isPage
+    ? `${url.host} responded with ${status}`
+    : message.slice(0, 300);
+  if (status === 401 || status === 403) {
+    return isOwn
+      ? { text: `${answer}; check the login in the URL, or set headers`, options: [["headers"]] }
+      : `${answer}; credentials do not follow a redirect to another host, so use its URL if it needs them`;
+  }
+  const isTransient = status >= 500 || [202, 408, 429].includes(status);
+  return `${answer}; ${isTransient ? `${AGAIN} later` : "check the URL"}`;
+}
+
+/** The time limit applies to each part, so a large file can take any time. */
+async function* readBody(
+  { response: { body, headers }, url: { host, protocol } }: Answered,
+  context: StepContext,
+  limit: Limit,
+): AsyncGenerator<Uint8Array> {
+  if (body === null) return;
+  const stated = headers.get("content-length");
+  const totalBytes = stated === null ? undefined : Number(stated);
+  // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
+  const reader = body.getReader({ mode: "byob" });
+  let bytes = 0;
+  const brokenOff = (cause: string): PermanentError => {
+    const total = totalBytes === undefined ? "" : ` of ${totalBytes}`;
+    return new PermanentError(
+      `the download from ${host} broke off after ${bytes}${total} bytes: ${cause}; ${AGAIN}`,
+    );
+  };
+  try {
+    refuseEncoding(headers, host);
+    for (let buffer = new ArrayBuffer(READ_BYTES);;) {
+      const read = () => reader.read(new Uint8Array(buffer));
+      const { done, value } = await withTimeLimit(context, { waitsFor: host, ...limit }, read)
+        .catch((error: unknown) => {
+          limit.signal.throwIfAborted();
+          throw brokenOff(error instanceof TimeLimitError ? error.message : causeOf(error));
+        });
+      if (done) break;
+      context.status.setProgress(0, bytes += value.length, totalBytes);
+      yield value;
+      buffer = value.buffer;
+    }
+  } finally {
+    // A stream that has failed rejects this with the error that is thrown already.
+    await reader.cancel().catch(() => {});
+  }
+  if (bytes < (totalBytes ?? 0)) throw brokenOff("the server has ended the response");
+  // HTTP/2, which only TLS offers here, marks the end without these headers.
+  const endsWithConnection = protocol === "http:" || headers.has("connection");
+  if (stated !== null || headers.has("transfer-encoding") || !endsWithConnection) return;
+  const text = `${host} has not stated the size of the file, so a download that broke off would ` +
+    "look complete; check the number of rows";
+  context.status.report({ kind: "warning", key: "size", text });
+}
+
+/** The formats unpack gzip and zstd themselves. */
+function refuseEncoding(headers: Headers, host: string): void {
+  const encoding = headers.get("content-encoding") ?? "";
+  if (!/\b(br|deflate|compress)\b/i.test(encoding)) return;
+  throw new PermanentError(
+    `${host} has sent the file in the encoding ${encoding}, which is not supported; download it ` +
+      "with curl --compressed",
+  );
+}
+
+/** Deno names all layers, from the request to the system call; the last one is the cause. */
+function causeOf(error: unknown): string {
+  return messageOf(error).split(": ").at(-1) as string;
+}

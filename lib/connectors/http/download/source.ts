@@ -1,0 +1,61 @@
+import * as z from "zod";
+import { source } from "../../../steps/define_step.ts";
+import {
+  checkFileDialect,
+  FILE_DIALECT,
+  formatOptions,
+  UNZIP,
+} from "../../../steps/options/format_options.ts";
+import { checkTyping, TYPING } from "../../../steps/options/typing_options.ts";
+import { SpooledFiles } from "../../../steps/files/spooled_file.ts";
+import { readWholeFiles, requireWholeJob } from "../../../steps/files/whole_files.ts";
+import { checkHeaders, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import { HTTP_URL } from "../url_template.ts";
+import { fetchFile } from "./fetch_file.ts";
+
+const OPTIONS = z.strictObject({
+  url: HTTP_URL.meta({ description: "URL of the file" }),
+  headers: REQUEST_OPTIONS.headers,
+  timeoutMs: REQUEST_OPTIONS.timeoutMs.meta({
+    description: "Time for the server to answer, and to send each part of the file",
+  }),
+  unzip: UNZIP,
+  ...formatOptions({}),
+  ...FILE_DIALECT,
+  ...TYPING,
+});
+
+export const DOWNLOAD = source({
+  name: "download",
+  since: 6,
+  summary: "Reads one file or zip archive from a URL, in a job",
+  details:
+    `It is the source of [\`copy\`](../copy.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
+\`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record. It can
+have any [format](file.md#formats), and a zip archive is detected. To read an API page by page, use [\`poll\`](poll.md).
+
+The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
+Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login of the URL.
+\`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply, and \`DENO_CERT\` names a file with further certificate authorities.`,
+  example: 'download: { url: "https://example.com/orders.csv", detectTypes: true }',
+  shorthand: "url",
+  secrets: REQUEST_SECRETS,
+  options: OPTIONS,
+  check: (written) => [
+    ...checkHeaders(written),
+    ...checkFileDialect(written),
+    ...checkTyping(written),
+  ],
+  input: () => "rereadable",
+  whyJobOnly: () => "download reads its file once; run the pipeline with once, or use poll",
+  create: (options, context) => ({
+    async run(read) {
+      requireWholeJob(context, "download");
+      const { unzip } = await import("../../../steps/files/unzip.ts");
+      using spool = new SpooledFiles(context.spoolDir);
+      const file = await fetchFile(options, spool, context, read.signal);
+      const files = await unzip(file, options, spool, context, read.signal);
+      await readWholeFiles(files, options, context, read);
+    },
+  }),
+});

@@ -1,0 +1,125 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { gzipSync } from "node:zlib";
+import { systemClock } from "../../../base/system.ts";
+import { openSource } from "../../../engine/catalog/open_step.ts";
+import { SourceRun, testContext } from "../../../steps/fixtures_test.ts";
+import { zipOf } from "../../../steps/formats/xlsx/fixtures_test.ts";
+import { StageNotices } from "../../../steps/stage_notices.ts";
+import { DOWNLOAD } from "./source.ts";
+
+type Server = AsyncDisposable & { readonly host: string; readonly requests: string[] };
+type Result = { rows: string[]; files: unknown[]; warnings: string; error: string };
+
+/** Sends the response of a path as it is, and closes the connection. It stays silent for any other path. */
+async function serve(responses: Readonly<Record<string, string | Buffer>>): Promise<Server> {
+  const requests: string[] = [];
+  const sockets: Socket[] = [];
+  const server = createServer((socket) => {
+    sockets.push(socket.on("error", () => {}));
+    socket.once("data", (request) => {
+      requests.push(String(request));
+      const response = responses[String(request).split(/[ ?]/)[1] ?? ""];
+      if (response !== undefined) socket.end(response);
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return {
+    host: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    requests,
+    [Symbol.asyncDispose]() {
+      for (const socket of sockets) socket.destroy();
+      return new Promise((resolve) => server.close(() => resolve()));
+    },
+  };
+}
+
+function answer(body: string | Buffer, headers = "", status = 200): Buffer {
+  const length = `content-length: ${Buffer.byteLength(body)}`;
+  const head = `HTTP/1.1 ${status} X\r\nconnection: close\r\n${headers}${length}\r\n\r\n`;
+  return Buffer.concat([Buffer.from(head), Buffer.from(body)]);
+}
+
+async function download(url: string, options: object = {}): Promise<Result> {
+  const status = new StageNotices(systemClock, {});
+  const context = testContext({ status, mode: { kind: "whole_job", job: {} } });
+  const run = new SourceRun(openSource(DOWNLOAD, { url, detectTypes: true, ...options }, context));
+  await run.finished;
+  return {
+    rows: run.payloads,
+    files: run.records.map(({ metadata }) => metadata?.get("file")),
+    warnings: [...status.warnings].join(),
+    error: (run.error as Error | undefined)?.message ?? "",
+  };
+}
+
+Deno.test("a download has the name of its URL, and the format of its response", async () => {
+  await using server = await serve({
+    "/a%20b.csv.gz": answer(gzipSync("id\n1\n")),
+    "/export.php": answer("id\n1\n", 'content-disposition: attachment; filename="../x.csv"\r\n'),
+    "/": answer('{"id":1}', "content-type: text/html\r\n"),
+    "/latest": answer(zipOf({ "a.csv": "id\n1\n" })),
+  });
+  const names = {
+    "/a%20b.csv.gz?sig=1": "a b.csv.gz",
+    "/export.php": "export.csv",
+    "/": "data",
+    "/latest": "latest/a.csv",
+  };
+  for (const [path, name] of Object.entries(names)) {
+    const result = await download(`http://${server.host}${path}`);
+    assert.deepEqual(result, { rows: ['{"id":1}'], files: [name], warnings: "", error: "" });
+  }
+});
+
+Deno.test("a download that fails delivers no record", async () => {
+  await using server = await serve({
+    "/short": "HTTP/1.1 200 OK\r\ncontent-length: 99\r\n\r\nid\n1\n",
+    "/chunks": "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\nid\n1\n\r\n",
+    "/gone": answer("no such export", "", 404),
+    "/later": answer("id\n1\n", "", 202),
+    "/page": answer("\n<!DOCTYPE html><p>Sign in"),
+    "/loop": answer("", "location: /loop\r\n", 302),
+    "/local": answer("", "location: file:///a.csv\r\n", 302),
+    "/packed": answer("x", "content-encoding: br\r\n"),
+  });
+  const errors = {
+    "/short": /broke off after \d of 99 bytes: .*; run the job again$/,
+    "/chunks": /broke off after \d bytes: .*; run the job again$/,
+    "/gone": /responded with 404: no such export; check the URL$/,
+    "/later": /responded with 202; run the job again later$/,
+    "/page": /has sent an HTML page, not data/,
+    "/loop": /redirects more than 5 times/,
+    "/local": /responded with 302; check the URL$/,
+    "/packed": /the encoding br, which is not supported/,
+  };
+  for (const [path, expected] of Object.entries(errors)) {
+    const { rows, error } = await download(`http://${server.host}${path}`);
+    assert.match(error, expected);
+    assert.deepEqual(rows, []);
+  }
+  const { error } = await download(`http://${server.host}/silent`, { timeoutMs: 50 });
+  assert.match(error, /^no answer from .* within 0.05 s/);
+});
+
+Deno.test("a download whose end only the connection marks gets a warning", async () => {
+  await using server = await serve({ "/a.csv": "HTTP/1.0 200 OK\r\n\r\nid\n1\n" });
+  const { rows, warnings } = await download(`http://${server.host}/a.csv`);
+  assert.deepEqual(rows, ['{"id":1}']);
+  assert.match(warnings, /has not stated the size of the file/);
+});
+
+Deno.test("credentials follow a redirect only within their origin", async () => {
+  await using other = await serve({ "/c": answer("id\n1\n") });
+  await using own = await serve({
+    "/a.csv": answer("", "location: /b\r\n", 301),
+    "/b": answer("", `location: http://${other.host}/c\r\n`, 307),
+  });
+  const { rows } = await download(`http://ann@${own.host}/a.csv?key=hunter2`, {
+    headers: { "X-Team": "hunter2" },
+  });
+  assert.deepEqual(rows, ['{"id":1}']);
+  assert.match(own.requests[1] ?? "", /authorization: Basic YW5uOg==.*x-team: hunter2/is);
+  assert.doesNotMatch(other.requests.join(), /authorization|hunter2/i);
+});

@@ -1,0 +1,32 @@
+/** The extensions of files that are read without an option for their format. */
+import { extensionOf, type FormatName } from "./formats.ts";
+
+/** The options of a source, by extension. */
+export const READ_BY_NAME: Readonly<Record<string, { readonly format?: FormatName }>> = {
+  csv: {},
+  tsv: {},
+  tab: { format: "tsv" },
+  json: {},
+  jsonl: { format: "jsonl" },
+  ndjson: { format: "jsonl" },
+  parquet: {},
+  avro: {},
+  xlsx: {},
+  xlsm: {},
+};
+
+/** The markers of Spark and Hadoop, and what Windows keeps in a folder. */
+export const NO_DATA =
+  /^(_SUCCESS|_(common_)?metadata|_(started|committed)_\w+|Thumbs\.db|desktop\.ini)$/;
+
+const SHOWN_FILES = 10;
+
+export function isReadByName(name: string): boolean {
+  return Object.hasOwn(READ_BY_NAME, extensionOf(name));
+}
+
+/** The first names in their order, for a message. */
+export function listNames(names: readonly string[]): string {
+  const shown = names.toSorted().slice(0, SHOWN_FILES).join(", ");
+  return names.length > SHOWN_FILES ? `${shown} and ${names.length - SHOWN_FILES} more` : shown;
+}
