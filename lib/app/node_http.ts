@@ -55,8 +55,8 @@ export async function startHttp(
     timers: systemTimers,
     access: access.http,
     calls: () => components.grpc?.calls,
-    runTrial: (spec, samples) =>
-      components.trials?.run(spec, samples) ??
+    runTrial: (spec, samples, given) =>
+      components.trials?.run(spec, samples, given) ??
         Promise.reject(new ConveyorError("unavailable", "the node is starting", 1_000)),
     stateSize: () => components.node?.controlPlane.localState,
     hostnames: names,

@@ -74,13 +74,27 @@ export const STAGE_FIGURES = {
     description: "WAL that PostgreSQL keeps for the replication slot of a source",
     metric: { name: "conveyor_source_retained_bytes" },
   },
+  cacheHits: {
+    merge: "sum",
+    wire: "cache_hits",
+    api: "cache_hits",
+    description: "Records whose key was in the cache of a lookup",
+    metric: { name: "conveyor_stage_cache_hits_total" },
+  },
+  cacheMisses: {
+    merge: "sum",
+    wire: "cache_misses",
+    api: "cache_misses",
+    description: "Records whose key a lookup had to ask its database or API for",
+    metric: { name: "conveyor_stage_cache_misses_total" },
+  },
 } as const satisfies Record<string, StageFigure>;
 
 type Table = typeof STAGE_FIGURES;
 export type FigureName = keyof Table;
 
 /** Those that a stage can lack. Nodes of 0.2.0 omit `skipped`. */
-type Optional = "skipped" | "retainedBytes";
+type Optional = "skipped" | "retainedBytes" | "cacheHits" | "cacheMisses";
 
 export type StageFigures =
   & { readonly [Name in Exclude<FigureName, Optional>]: number }

@@ -5,7 +5,7 @@
  * Owns: connections to other systems. Packages for them are loaded when a step needs them.
  * Never: keeps progress; a source gets it with `run`.
  */
-import type { Places, StepKind } from "../steps/mod.ts";
+import { declareLookup, type Places, type StepKind, type TransformKind } from "../steps/mod.ts";
 import { FILE_PLACES } from "./file/places.ts";
 import { FILE_SINK } from "./file/sink.ts";
 import { FILE_SOURCE } from "./file/source.ts";
@@ -13,25 +13,36 @@ import { STDOUT } from "./file/stdout.ts";
 import { GENERATE } from "./generate/source.ts";
 import { DOWNLOAD_PLACES } from "./http/download/places.ts";
 import { DOWNLOAD } from "./http/download/source.ts";
+import { HTTP_LOOKUP } from "./http/lookup/system.ts";
 import { POLL } from "./http/poll/source.ts";
 import { HTTP_SINK } from "./http/sink.ts";
 import { HTTP_SOURCE } from "./http/source.ts";
 import { KAFKA_SINK } from "./kafka/sink.ts";
 import { KAFKA_SOURCE } from "./kafka/source.ts";
 import { MYSQL_CHANGES } from "./mysql/changes_source.ts";
+import { MYSQL_LOOKUP } from "./mysql/lookup/system.ts";
 import { MYSQL_PLACES } from "./mysql/places.ts";
 import { MYSQL_SINK } from "./mysql/sink.ts";
 import { MYSQL_SOURCE } from "./mysql/source.ts";
 import { POSTGRES_CHANGES } from "./postgres/changes_source.ts";
+import { POSTGRES_LOOKUP } from "./postgres/lookup/system.ts";
 import { POSTGRES_PLACES } from "./postgres/places.ts";
 import { POSTGRES_SINK } from "./postgres/sink.ts";
 import { POSTGRES_SOURCE } from "./postgres/source.ts";
 import { S3_PLACES } from "./s3/places.ts";
 import { S3_SINK } from "./s3/sink.ts";
 import { S3_SOURCE } from "./s3/source.ts";
+import { SQLITE_LOOKUP } from "./sqlite/lookup/system.ts";
 import { SQLITE_PLACES } from "./sqlite/places.ts";
 import { SQLITE_SINK } from "./sqlite/sink.ts";
 import { SQLITE_SOURCE } from "./sqlite/source.ts";
+
+export const LOOKUP: TransformKind = declareLookup([
+  POSTGRES_LOOKUP,
+  MYSQL_LOOKUP,
+  SQLITE_LOOKUP,
+  HTTP_LOOKUP,
+]);
 
 /** The manual lists the steps of each role in this order. */
 export const CONNECTOR_STEPS: readonly StepKind[] = [
@@ -47,6 +58,7 @@ export const CONNECTOR_STEPS: readonly StepKind[] = [
   MYSQL_CHANGES,
   SQLITE_SOURCE,
   S3_SOURCE,
+  LOOKUP,
   STDOUT,
   FILE_SINK,
   SQLITE_SINK,

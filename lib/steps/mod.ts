@@ -68,4 +68,5 @@ export { NO_PLAN } from "./plan/plan.ts";
 export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
 export { type PassCounts, type PassOptions, runPass } from "./transforms/pass.ts";
+export { declareLookup } from "./transforms/lookup.ts";
 export { TRANSFORMS } from "./transforms/transforms.ts";

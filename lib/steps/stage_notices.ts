@@ -1,5 +1,6 @@
 import type { Clock, Millis } from "../base/mod.ts";
 import type {
+  CacheUse,
   LogDistance,
   Notice,
   NoticeKey,
@@ -52,6 +53,7 @@ export class StageNotices implements StepStatus {
   readonly #lags = new Map<number, PartitionLag>();
   retainedBytes: number | undefined;
   logLag: LogDistance | undefined;
+  cacheUse: CacheUse | undefined;
   /** All partitions of a source, also those that other nodes read. */
   partitions: readonly number[] = [];
 
@@ -137,6 +139,11 @@ export class StageNotices implements StepStatus {
 
   setLogLag(lag: LogDistance | undefined): void {
     this.logLag = lag;
+  }
+
+  countCacheUse({ hits, misses }: CacheUse): void {
+    const before = this.cacheUse ?? { hits: 0, misses: 0 };
+    this.cacheUse = { hits: before.hits + hits, misses: before.misses + misses };
   }
 
   get lags(): PartitionLag[] {

@@ -12,7 +12,12 @@ export interface StepStatus extends Reporter {
   /** Bytes of its log that the other system keeps for a source. */
   setRetainedBytes(bytes: number | undefined): void;
   setLogLag(lag: LogDistance | undefined): void;
+  /** Adds the records of a call to the totals of a transform's cache. */
+  countCacheUse(use: CacheUse): void;
 }
+
+/** Records whose key was in a cache, and records whose key had to be asked for. */
+export type CacheUse = { readonly hits: number; readonly misses: number };
 
 /** From the committed position of a source of changes to the end of the log. `ms`: the age of the oldest change. */
 export type LogDistance = { readonly bytes: number; readonly ms: Millis };

@@ -16,11 +16,14 @@ export function ownerOf(file: string): string {
   return connectorOf(file) ?? /^lib\/(steps\/transforms\/\w+)/.exec(file)?.[1] ?? file;
 }
 
-/** Reads declarations such as `const COPY = sink({ name: "copy", … })`. */
+/** Reads declarations such as `const COPY = sink({ name: "copy", … })`, and those that a function returns. */
 export function findDeclaredSteps(source: ts.SourceFile): DeclaredStep[] {
-  return source.statements.filter(ts.isVariableStatement)
-    .flatMap(({ declarationList }) => [...declarationList.declarations])
-    .flatMap(({ initializer }) => (initializer && declaredName(initializer)) ?? [])
+  const assigned = source.statements.filter(ts.isVariableStatement)
+    .flatMap(({ declarationList }) => declarationList.declarations.map((it) => it.initializer));
+  const returned = source.statements.filter(ts.isFunctionDeclaration)
+    .flatMap(({ body }) => body?.statements.filter(ts.isReturnStatement) ?? [])
+    .map(({ expression }) => expression);
+  return [...assigned, ...returned].flatMap((value) => (value && declaredName(value)) ?? [])
     .map((name) => ({ name, owner: ownerOf(source.fileName) }));
 }
 

@@ -40,6 +40,17 @@ export const STEP_LIMITS = {
   lookupBytesMin: 4 * MIB,
   /** Time without a change after which a lookup table counts as complete. */
   lookupRestMs: 250,
+  /** Default and limit of the keys in the cache of a lookup, and of their bytes. */
+  lookupCacheKeys: 100_000,
+  lookupCacheKeysMax: 10_000_000,
+  lookupCacheBytes: 64 * MIB,
+  lookupCacheBytesMax: 1_024 * MIB,
+  /** Default lifetime of an answer in that cache, and of a miss. */
+  lookupTtlMs: 60_000,
+  lookupMissTtlMs: 5_000,
+  /** Default and limit of the requests that a lookup sends at the same time. */
+  lookupRequests: 16,
+  lookupRequestsMax: 256,
   /** Default and limit of the keys that `dedupe` remembers. */
   dedupeKeys: 1_000_000,
   dedupeKeysMax: 10_000_000,

@@ -1,14 +1,11 @@
-import * as z from "zod";
 import { source } from "../../steps/define_step.ts";
 import { checkInput } from "../../steps/database/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
-import { checkOptions } from "./connection/checks.ts";
+import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
 
 const OPTIONS = pollingOptions(
-  z.string().regex(/^postgres(ql)?:\/\//, {
-    error: "must be a URL such as postgres://user@host:5432/database",
-  }).meta({ description: "Connection URL; with a password it must be a reference" }),
+  URL_OPTION,
   "Name of the table, or `schema.table`",
 );
 

@@ -1,7 +1,8 @@
 /** Opens a database for reading, and leaves its folder as it was. */
 import { toFileUrl } from "@std/path";
 import type { DatabaseSync } from "node:sqlite";
-import { PermanentError } from "../../steps/step.ts";
+import { sleep } from "../../base/wait.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { isBusy } from "./errors.ts";
 
 export type ReadOnlyFile = Disposable & {
@@ -12,6 +13,7 @@ export type ReadOnlyFile = Disposable & {
 
 /** Other clients accept a string in double quotes, so views have them. */
 const OPTIONS = { readOnly: true, timeout: 0, enableDoubleQuotedStringLiterals: true };
+const BUSY_PAUSE_MS = 20;
 const FIRST_READ = "select count(*) from sqlite_schema";
 
 /** `path` is absolute. */
@@ -46,6 +48,29 @@ export async function openReadOnly(path: string): Promise<ReadOnlyFile> {
     );
   };
   return { database: immutable, checkUnchanged, [Symbol.dispose]: () => immutable.close() };
+}
+
+/** Without WAL, a writer locks readers out while it commits. */
+export async function beginReading(
+  database: DatabaseSync,
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<void> {
+  database.exec("begin");
+  for (;;) {
+    try {
+      database.prepare(FIRST_READ).get();
+      return context.status.report({ kind: "wait", key: "lock", text: undefined });
+    } catch (error) {
+      if (!isBusy(error)) throw error;
+      context.status.report({
+        kind: "wait",
+        key: "lock",
+        text: "another connection locks the database",
+      });
+      await sleep(context.timers, BUSY_PAUSE_MS, signal);
+    }
+  }
 }
 
 export function isFile(path: string): boolean {

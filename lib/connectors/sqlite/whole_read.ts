@@ -5,7 +5,6 @@
 import type { DatabaseSync } from "node:sqlite";
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
 import type { Field, FieldType } from "../../model/record/mod.ts";
 import type { Run, Tuple } from "../../steps/database/changes/ports.ts";
 import { RowFormat } from "../../steps/database/changes/row_format.ts";
@@ -15,8 +14,7 @@ import { Slices } from "../../steps/in_slices.ts";
 import { Spool } from "../../steps/objects/spool.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { ColumnProfile } from "./column_profile.ts";
-import { isBusy } from "./errors.ts";
-import { isFile, openReadOnly } from "./read_only_file.ts";
+import { beginReading, isFile, openReadOnly } from "./read_only_file.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
 import { type Oversized, readRows, type Stored } from "./stored_values.ts";
 import { inNotationOf } from "./time_notation.ts";
@@ -25,7 +23,6 @@ import { inNotationOf } from "./time_notation.ts";
 type Spooled = null | string | readonly [hex: string] | Oversized;
 
 const PART_BYTES = 256 * 1_024;
-const BUSY_PAUSE_MS = 20;
 const NEWLINE = 0x0a;
 
 export async function openWhole(
@@ -39,7 +36,7 @@ export async function openWhole(
   if (!isFile(path)) throw new PermanentError(`there is no file ${options.path}`);
   using file = await openReadOnly(path);
   const { database } = file;
-  await begin(database, run);
+  await beginReading(database, run.context, run.signal);
   const tables: WholeTable[] = [];
   const slices = new Slices(run.context);
   for (const table of findTables(database, options, run.context.status)) {
@@ -48,25 +45,6 @@ export async function openWhole(
   }
   file.checkUnchanged();
   return tables;
-}
-
-/** Without WAL, a writer locks readers out while it commits. */
-async function begin(database: DatabaseSync, { context, signal }: Run): Promise<void> {
-  database.exec("begin");
-  for (;;) {
-    try {
-      database.prepare("select count(*) from sqlite_schema").get();
-      return context.status.report({ kind: "wait", key: "lock", text: undefined });
-    } catch (error) {
-      if (!isBusy(error)) throw error;
-      context.status.report({
-        kind: "wait",
-        key: "lock",
-        text: "another connection locks the database",
-      });
-      await sleep(context.timers, BUSY_PAUSE_MS, signal);
-    }
-  }
 }
 
 async function spoolRows(

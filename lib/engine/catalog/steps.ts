@@ -18,6 +18,8 @@ export function findStep<Role extends StepKind["role"]>(
 }
 
 /** Whether the stage is a built-in transform that only computes. All other stages get calls of their own. */
-export function runsInPass({ stageType, builtin }: Stage): boolean {
-  return stageType === "transform" && builtin !== "" && !findStep(stageType, builtin)?.callsOut;
+export function runsInPass({ stageType, builtin, config }: Stage): boolean {
+  if (stageType !== "transform" || builtin === "") return false;
+  const { callsOut = false } = findStep(stageType, builtin) ?? {};
+  return !(typeof callsOut === "function" ? callsOut(config) : callsOut);
 }

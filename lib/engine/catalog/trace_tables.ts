@@ -15,7 +15,9 @@ export async function reshapeOf(
   { builtin, config }: Stage,
 ): Promise<((shape: Shape) => Shape | undefined) | undefined> {
   const kind: TransformKind | undefined = findStep("transform", builtin);
-  if (kind?.rows?.reshape === undefined) return undefined;
+  if (kind?.rows?.reshape === undefined || kind.rows.hasReshape?.(config) === false) {
+    return undefined;
+  }
   // The values of references do not decide which fields change.
   const options = await resolveOptions(kind, fromStageConfig(config), () => Promise.resolve("x"))
     .catch(() => writtenOptions(kind, config));

@@ -270,6 +270,8 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     ),
     isPaused: status?.blockage?.kind === "paused",
     skipped: 0,
+    ...notices?.cacheUse &&
+      { cacheHits: notices.cacheUse.hits, cacheMisses: notices.cacheUse.misses },
     recordsSent: Object.fromEntries(runner?.sentCounts.get(stageId) ?? []),
   };
 }

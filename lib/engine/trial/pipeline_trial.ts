@@ -46,7 +46,7 @@ export type TrialOptions = {
   readonly nowMs?: number;
   /** They replace transforms, by the ids of their stages. */
   readonly answers?: ReadonlyMap<string, readonly Answer[]>;
-  /** Whether the trial calls no other system: neither a service with an endpoint, nor a transform that calls out. */
+  /** Whether the trial calls no service with an endpoint. A built-in transform that calls out is never run. */
   readonly skipsServices?: boolean;
   readonly signal?: AbortSignal;
 };
@@ -237,8 +237,7 @@ export class PipelineTrial {
     const { access = TRIAL_ACCESS, env, skipsServices } = this.options;
     const answers = this.options.answers?.get(stage.id);
     if (answers !== undefined) return new FixedAnswers(stage.id, answers, this.#context.clock);
-    if (skipsServices && !runsInPass(stage)) return undefined;
-    if (stage.builtin !== "") {
+    if (runsInPass(stage)) {
       return new StepService(stage, {
         nextProbes: new Map(),
         ...this.#context,
@@ -246,7 +245,7 @@ export class PipelineTrial {
         access: { ...access, mode: IN_TRIAL, env: (name) => env?.get(name) ?? access.env(name) },
       });
     }
-    if (endpoint === undefined) return undefined;
+    if (skipsServices || stage.builtin !== "" || endpoint === undefined) return undefined;
     let batches = 0;
     return new GrpcStageService("", () => this.#channels.get(endpoint), stage, {
       timeoutMs: DELIVERY_LIMITS.callTimeoutMs,

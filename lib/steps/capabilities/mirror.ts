@@ -25,6 +25,8 @@ export type Rows<Options> = {
   traits: {
     /** Returns the fields whose values the transform leaves unchanged. Each record must give exactly one output. */
     reshape?(shape: Shape, options: Options): Shape | undefined;
+    /** Whether `reshape` applies with these options; by default it does. */
+    readonly hasReshape?: (config: Config) => boolean;
     /** Whether the transform only drops records, by their values alone, so that every table passes it. */
     readonly keepsTables?: (config: Config) => boolean;
     /** Whether the transform drops records by their payload, without sending a delete in their place. */

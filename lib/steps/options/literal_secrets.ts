@@ -60,11 +60,14 @@ export function likelySecrets(kind: StepKind, options: unknown): Finding[] {
   const findings: Finding[] = [];
   const isKey = (value: string) => value.length >= MIN_KEY_CHARS && !value.includes("${");
   visitStrings(options, [], (path, text) => {
-    const isSent = kind.role !== "transform" && path.length > 1 &&
-      (path[0] === "headers" || path[0] === "body");
+    // A transform that calls out has the options of its system in a map.
+    const own = kind.role !== "transform" ? path : "callsOut" in kind ? path.slice(1) : undefined;
+    const isSent = own !== undefined && own.length > 1 &&
+      (own[0] === "headers" || own[0] === "body");
     const hasKey = isSent
       ? isKey(text) && (isKeyName(String(path.at(-1))) || AUTHORIZATION.test(text))
-      : path[0] === "url" && (keysInQuery(text).some(isKey) || KEY_IN_PATH.test(text));
+      : (path[0] === "url" || own?.[0] === "url") &&
+        (keysInQuery(text).some(isKey) || KEY_IN_PATH.test(text));
     if (!hasKey) return;
     const message = `seems to contain a secret, ${remedy(kind, path)}`;
     findings.push({ severity: "warning", path: formatPath(path), message });

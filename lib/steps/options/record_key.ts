@@ -7,6 +7,7 @@ import {
   EvaluationContext,
   type Evaluator,
 } from "../../model/expressions/mod.ts";
+import { itemsOf as scanItems, RecordError } from "../../model/record/mod.ts";
 import type { Feature, Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import { jsonExpression } from "./schema.ts";
@@ -100,4 +101,17 @@ function isConstant(evaluate: Evaluator<string>): boolean {
   } catch {
     return false;
   }
+}
+
+/** Returns the JSON of the key's value for each of `count` columns. Throws RecordError or EvaluationError. */
+export function evaluateParts(
+  { evaluate, itemCount }: RecordKey,
+  count: number,
+  values: EvaluationContext,
+): string[] {
+  const json = evaluate(values);
+  const isList = count > 1 || itemCount === 1;
+  const parts = isList ? scanItems(json)?.map(({ text }) => text) : [json];
+  if (parts?.length === count) return parts;
+  throw new RecordError(`the key ${json} must be a list with ${count} values`);
 }

@@ -117,6 +117,7 @@ export class Redactor {
         status.setLag(partition, lag && { ...lag, name: this.redact(lag.name) }),
       setRetainedBytes: (bytes) => status.setRetainedBytes(bytes),
       setLogLag: (lag) => status.setLogLag(lag),
+      countCacheUse: (use) => status.countCacheUse(use),
     };
   }
 

@@ -86,6 +86,11 @@ export class Template {
     return this.otherNames?.get(text) ?? text;
   }
 
+  /** Whether an expression returns null or an empty string. Throws EvaluationError. */
+  hasEmptyValue(context: EvaluationContext): boolean {
+    return this.slots.some(({ evaluate }) => /^(null|"")$/.test(evaluate(context)));
+  }
+
   /** Returns a template that gives the values of `names` in place of its keys. */
   withOtherNames(names: ReadonlyMap<string, string>): Template {
     return new Template(this.source, this.texts, this.slots, this.error, names);

@@ -8,7 +8,7 @@ import { checkOptions } from "../options/parse_options.ts";
 import { DEDUPE } from "./dedupe.ts";
 import { FLATTEN } from "./flatten.ts";
 import { KEEP } from "./keep.ts";
-import { LOOKUP } from "./lookup.ts";
+import { LOOKUP } from "../../connectors/mod.ts";
 import { PARSE } from "./parse.ts";
 import { SET } from "./set.ts";
 import { SPLIT } from "./split.ts";

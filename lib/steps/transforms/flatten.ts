@@ -1,7 +1,14 @@
 import * as z from "zod";
 import { formatValue } from "../../base/config/mod.ts";
 import { transform } from "../define_step.ts";
-import { type Entry, mapFields, RecordError, type Shape } from "../../model/record/mod.ts";
+import {
+  type Entry,
+  type Field,
+  mapFields,
+  RecordError,
+  type Shape,
+  withDerived,
+} from "../../model/record/mod.ts";
 import { DEFAULT_SEPARATOR, flattenFields, isObject } from "../formats/flat_fields.ts";
 import { reshapeEach } from "./transform_each.ts";
 
@@ -20,15 +27,28 @@ export const FLATTEN = transform({
     }),
   }),
   create: ({ separator }, context) =>
-    reshapeEach(context, withoutObjects, (record) => {
+    reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
       const { fields } = record.object;
       if (!fields.some(isObject)) return [record];
       return [record.withPayload(flatten(fields, separator))];
     }),
 });
 
-function withoutObjects(shape: Shape): Shape {
-  return mapFields(shape, (it) => ["json", "object"].includes(it.type.kind) ? undefined : it);
+/** The fields of an object that a transform has added, such as the row of a `lookup`, keep their types. */
+function flattenShape(shape: Shape, separator: string): Shape {
+  const rest = mapFields(shape, (it) => ["json", "object"].includes(it.type.kind) ? undefined : it);
+  const moved = shape.fields.filter(({ isDerived, type }) => isDerived && type.kind === "object")
+    .flatMap((it) => leavesOf(it, separator));
+  const counts = Map.groupBy([...rest.fields, ...moved], ({ name }) => name);
+  return withDerived(rest, moved.filter(({ name }) => counts.get(name)?.length === 1));
+}
+
+function leavesOf({ name, type, native }: Field, separator: string): Field[] {
+  if (type.kind === "json") return [];
+  if (type.kind !== "object") return [{ name, type, native, isNullable: true }];
+  return type.fields.flatMap((it) =>
+    leavesOf({ ...it, name: name + separator + it.name }, separator)
+  );
 }
 
 function flatten(fields: readonly Entry[], separator: string): string {

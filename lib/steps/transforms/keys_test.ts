@@ -11,7 +11,7 @@ import { checkOptions } from "../options/parse_options.ts";
 import { fromStageConfig } from "../options/stage_config.ts";
 import type { FullContext } from "../step.ts";
 import { DEDUPE } from "./dedupe.ts";
-import { LOOKUP } from "./lookup.ts";
+import { LOOKUP } from "../../connectors/mod.ts";
 import { SeenKeys } from "./seen_keys.ts";
 
 const stored = (options: Record<string, unknown>) => fromStageConfig(toStageConfig(options));

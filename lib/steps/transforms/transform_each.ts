@@ -98,7 +98,7 @@ function resultOf(
   }
 }
 
-function isRecordError(error: unknown): error is Error {
+export function isRecordError(error: unknown): error is Error {
   return error instanceof RecordError || error instanceof EvaluationError ||
     error instanceof InvalidJsonError;
 }

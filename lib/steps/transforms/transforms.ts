@@ -3,7 +3,6 @@ import { DEDUPE } from "./dedupe.ts";
 import { FILTER } from "./filter.ts";
 import { FLATTEN } from "./flatten.ts";
 import { KEEP } from "./keep.ts";
-import { LOOKUP } from "./lookup.ts";
 import { MASK } from "./mask.ts";
 import { PARSE } from "./parse.ts";
 import { REMOVE } from "./remove.ts";
@@ -11,7 +10,7 @@ import { RENAME } from "./rename.ts";
 import { SET } from "./set.ts";
 import { SPLIT } from "./split.ts";
 
-/** In the order of the manual. */
+/** In the order of the manual. The connectors add `lookup`, which can ask their systems. */
 export const TRANSFORMS: readonly TransformKind[] = [
   FILTER,
   SET,
@@ -22,6 +21,5 @@ export const TRANSFORMS: readonly TransformKind[] = [
   MASK,
   PARSE,
   SPLIT,
-  LOOKUP,
   DEDUPE,
 ];

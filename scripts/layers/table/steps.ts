@@ -40,7 +40,14 @@ export const STEPS: Layers = {
         purpose: "What a step can declare beyond the basics",
         folders: ["options", "plan", "database/mirror", "database/cutover"],
       },
-      transforms: { purpose: "One file per transform", folders: ["options", "formats", "files"] },
+      transforms: {
+        purpose: "One file per transform",
+        folders: ["options", "formats", "files", "lookup"],
+      },
+      lookup: {
+        purpose: "What the systems that `lookup` asks implement and share",
+        folders: ["options"],
+      },
       options: {
         purpose: "Validation of options, references to secrets",
         folders: ["formats", "plan"],

@@ -207,21 +207,29 @@ Deno.test("the web editor neither opens nor calls a transform that calls out", a
   ]);
 });
 
-Deno.test("`test` calls the transform as it calls a service, and reports an outage", async () => {
+Deno.test("the web editor takes the fields that a transform that calls out would add", async () => {
+  using directory = new Directory();
+  const samples = [{ payload: '{"id":"a"}', metadata: {} }];
+  const run = (given: Record<string, string>) =>
+    new NodeTrials(TRIAL_ACCESS).run(createSpec(), samples, given);
+  const { records, warnings, uncalledStages } = await run({
+    ask: '{\n"n":9007199254740993}',
+    before: "{}",
+  });
+  assert.equal(
+    new TextDecoder().decode(records[0]?.at(-1)?.payloads[0]),
+    '{"id":"a","n":9007199254740993,"isDone":true}',
+  );
+  assert.deepEqual([directory.openCount, uncalledStages], [0, ["ask"]]);
+  assert.match(warnings.join("\n"), /^the answer of before is not used[^\n]*$/);
+  await assert.rejects(run({ ask: "[1]" }), /the answer of ask is not a JSON object/);
+});
+
+Deno.test("`test` neither opens nor calls a transform that calls out", async () => {
   using directory = new Directory();
   const trial = new PipelineTrial(createSpec());
-  const samples = [record({ id: "a" }).bytes];
-  try {
-    const [result] = await trial.run("src", samples);
-    assert.equal(new StepRecord(result!.steps.at(-1)!.input).text, named("a"));
-    directory.isDown = true;
-    await assert.rejects(trial.run("src", samples), {
-      name: "TrialError",
-      message: "transform ask: the directory is down",
-    });
-  } finally {
-    trial.close();
-  }
+  await trial.run("src", [record({ id: "a" }).bytes]).finally(() => trial.close());
+  assert.deepEqual([directory.openCount, trial.skippedStages], [0, ["ask"]]);
 });
 
 Deno.test("the answers of a test case replace a transform that calls out", async () => {

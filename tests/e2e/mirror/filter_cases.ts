@@ -14,6 +14,25 @@ function equalWhere(m: TestMirror, where: string): Promise<void> {
 }
 
 export const FILTER_CASES: Cases = {
+  async "deletes pass a lookup, and verify leaves out its field"(m) {
+    await m.from(
+      `${T}; create table names (v text, name text); insert into names values ('a', 'A')`,
+    );
+    const postgres = { url: m.mirrors.urlOf(`${m.name}_from`), table: "names" };
+    const lookup = { postgres, column: "v", key: "record.json.v", into: "found", missing: null };
+    await m.apply({ tables: ["t"] }, {}, { steps: [{ lookup }] });
+    const both = [
+      "select concat(id, v, name) from t left join names using (v) order by 1",
+      "select concat(id, v, found->>'name') from t order by 1",
+    ] as const;
+    await m.equal(...both);
+    await m.from("delete from t where id = 1; update t set v = 'a' where id = 2");
+    await m.equal(...both);
+    assert.equal((await m.post("verify")).equal, true);
+    await m.to("update t set v = 'x'");
+    assert.equal((await m.post("verify")).equal, false);
+  },
+
   async "a row that stops passing a filter with deletes is deleted"(m) {
     await m.from(T);
     await applyFilter(m, 'record.json.v != "a"');

@@ -4,6 +4,7 @@ import { testWithMysql } from "../../support/mysql/start.ts";
 import { testChangesSource, testFailover } from "./changes_steps.ts";
 import { testContract } from "./contract_steps.ts";
 import { testExactlyOnce } from "./exactly_once_steps.ts";
+import { testLookups } from "./lookup_steps.ts";
 import { testMirrors } from "./mirror_steps.ts";
 import { testPolling } from "./polling_steps.ts";
 import { testReplaceProof } from "./replace_steps.ts";
@@ -17,6 +18,7 @@ testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("exactly once", (t) => testExactlyOnce(t, server));
   await t.step("the polling source", (t) => testPolling(t, server));
   await t.step("whole reads", (t) => testWholeReads(t, server));
+  await t.step("lookups", (t) => testLookups(t, server));
   await t.step("time zones", (t) => testZones(t, server));
   await t.step("the source of changes", (t) => testChangesSource(t, server));
   if (server.flavor === "MariaDB") await t.step("the contract", (t) => testContract(t, server));

@@ -25,8 +25,11 @@ export async function findOutcome(
   try {
     const [skipped] = trial.skippedStages;
     if (skipped !== undefined) {
+      const reason = findStage(spec, "transform", skipped, "given.services").builtin === ""
+        ? "is a service without an endpoint"
+        : "uses another system, which a test never calls";
       throw new CommandError(
-        `${skipped} is a service without an endpoint; add its answers to the expected file, ` +
+        `${skipped} ${reason}; add its answers to the expected file, ` +
           `such as "given": { "services": { ${
             JSON.stringify(skipped)
           }: [{ "set": { "a": 1 } }] } }`,

@@ -94,6 +94,17 @@ export function formatLag(status: PipelineStatus__Output | null): string[] {
   ].filter((table) => table !== "");
 }
 
+/** The table of the stages that have a cache, if there are any. */
+export function formatCaches(status: PipelineStatus__Output | null): string[] {
+  const rows = Object.entries(status?.stage_statuses ?? {}).flatMap(([id, stage]) => {
+    const { cache_hits: hits, cache_misses: misses } = stage;
+    const total = Number(hits) + Number(misses);
+    return total > 0 ? [[id, hits, misses, `${Math.floor(100 * Number(hits) / total)} %`]] : [];
+  });
+  if (rows.length === 0) return [];
+  return [formatTable(["STAGE", "CACHE HITS", "CACHE MISSES", "HIT RATE"], rows, "")];
+}
+
 /** Lost records come first: held ones arrive by themselves. */
 function formatMissingRecords(
   held: readonly HeldPartition__Output[],

@@ -24,7 +24,7 @@ import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
 import { countRecords } from "./sink_warnings.ts";
 import { isSuccess, StatusErrors } from "./statuses.ts";
 import { Unanswered } from "./unanswered.ts";
-import { type Reply, WebService } from "./web_service.ts";
+import { readResponse, type Reply, WebService } from "./web_service.ts";
 
 const CONFLICT = 409;
 const TOO_LARGE = 413;
@@ -73,7 +73,7 @@ export class HttpSink implements Step {
     const { ordering, parallelism } = context.stage ?? {};
     this.#isOrdered = ordering !== "none";
     this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
-    this.#service = new WebService(options, context);
+    this.#service = new WebService(options, context, options.response && readResponse);
     this.#bodies = new RequestBodies(options, context);
     this.#history = context.keep("history", () => ({
       unanswered: new Unanswered(context.clock),

@@ -15,18 +15,31 @@ export type Reply = {
   readonly message: string;
   /** The body of a 2xx for the option `response`, unless it is too large. Otherwise its start, which can come later. */
   readonly text: Promise<string | undefined>;
+  /** The header `Location` of a status other than 2xx. */
+  readonly location?: string | undefined;
 };
 
-type Request = RequestInit & { readonly headers: Headers };
+export type ServiceOptions = Pick<Options, "headers" | "oauth2" | "timeoutMs">;
+
+/** Reads the whole body of a 2xx. Returns undefined if it is too large. */
+export type ReadBody = (response: Response) => Promise<string | undefined>;
+
+/** `isForeign`: a redirect has led to another origin, which gets no token. */
+type Request = RequestInit & { readonly headers: Headers; readonly isForeign?: boolean };
 type PausingReply = Reply & { readonly retryAfterMs: Millis };
 
-/** Sends the requests of a sink with its token, and none while the service has asked for a pause. */
+/** Sends the requests of a sink or a lookup with its token, and none while the service has asked for a pause. */
 export class WebService {
   readonly #tokens: AccessTokens | undefined;
   /** From `Retry-After`, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
 
-  constructor(private readonly options: Options, private readonly context: StepContext) {
+  /** Without `readBody`, a reply has only the start of its body. */
+  constructor(
+    private readonly options: ServiceOptions,
+    private readonly context: StepContext,
+    private readonly readBody?: ReadBody,
+  ) {
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));
     if (!isDeepStrictEqual(kept.tokens?.options, options.oauth2)) {
       kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, context);
@@ -55,7 +68,8 @@ export class WebService {
       const answer = await exchange(url, init, this.context, limit, read);
       return answer instanceof Response ? await this.#readError(answer, url) : answer;
     };
-    const reply = await (this.#tokens?.authorize(limit, send) ?? send());
+    const tokens = init.isForeign ? undefined : this.#tokens;
+    const reply = await (tokens?.authorize(limit, send) ?? send());
     const { status, message, retryAfterMs } = reply;
     onStatus?.(status);
     if (retryAfterMs === 0) return reply;
@@ -78,26 +92,32 @@ export class WebService {
     const { status } = response;
     if (!isSuccess(status)) return response;
     const { successBodyMs, successBodyBytes } = HTTP_STEP_LIMITS;
-    const text = this.options.response === undefined
+    const text = this.readBody === undefined
       ? readStart(response, this.context, successBodyMs, successBodyBytes)
-      : Promise.resolve(await readWhole(response));
+      : Promise.resolve(await this.readBody(response));
     const message = `${new URL(url).host} responded with ${status}`;
     return { status, message, text, retryAfterMs: 0 };
   }
 
   async #readError(response: Response, url: string): Promise<PausingReply> {
     const answer = await answerOf(response, url, this.context);
-    return { ...answer, text: Promise.resolve(answer.text) };
+    const location = response.headers.get("location") ?? undefined;
+    return { ...answer, location, text: Promise.resolve(answer.text) };
   }
 }
 
 /** Undefined if the body exceeds the limit. */
-async function readWhole({ body }: Response): Promise<string | undefined> {
+export async function readBytes({ body }: Response, maxBytes: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of body ?? []) {
-    if ((length += chunk.length) > HTTP_STEP_LIMITS.responseBytes) return undefined;
+    if ((length += chunk.length) > maxBytes) return undefined;
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString();
+  return Buffer.concat(chunks);
+}
+
+/** Reads a body for the option `response` of the sink. */
+export async function readResponse(response: Response): Promise<string | undefined> {
+  return (await readBytes(response, HTTP_STEP_LIMITS.responseBytes))?.toString();
 }

@@ -1,8 +1,13 @@
 /** What `validate` finds in the options of the source and the sink. */
 import { Buffer } from "node:buffer";
+import * as z from "zod";
 import { type Finding, StepUnavailableError } from "../../../steps/step.ts";
 import { parseUrl } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+
+export const URL_OPTION: z.ZodString = z.string().regex(/^postgres(ql)?:\/\//, {
+  error: "must be a URL such as postgres://user@host:5432/database",
+}).meta({ description: "Connection URL; with a password it must be a reference" });
 
 /** PostgreSQL cuts longer names off without an error. */
 export function isTooLong(name: string): boolean {

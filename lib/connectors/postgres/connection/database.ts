@@ -83,6 +83,8 @@ export type TransactionOptions = {
   readonly isPatient?: boolean;
   /** Whether the transaction runs in the server's zone instead of UTC. */
   readonly isInServerZone?: boolean | undefined;
+  /** The server refuses writes. The transaction ends with a rollback, which also undoes settings and large objects. */
+  readonly isReadOnly?: boolean;
 };
 
 /** The connections of one step. Every statement runs in a transaction and has a time limit. */
@@ -125,7 +127,7 @@ export class Database {
         begun.catch(() => {});
         // A busy node reads an answer only between two slices of its work, so each round trip idles the server.
         const result = await body(query).finally(() => begun);
-        await query("commit");
+        await query(options.isReadOnly ? "rollback" : "commit");
         return result;
       } catch (error) {
         const rollBack = this.#createQuery(connection, signal, limitMs);
@@ -234,7 +236,7 @@ function isOpen({ client }: Connection): boolean {
 function beginStatement(
   target: Target,
   limitMs: number,
-  { isPatient, isInServerZone }: TransactionOptions,
+  { isPatient, isInServerZone, isReadOnly }: TransactionOptions,
 ): string {
   const limits = Object.entries({
     lock_timeout: POSTGRES_LIMITS.lockWaitMs,
@@ -254,7 +256,7 @@ function beginStatement(
     transaction_timeout: 0,
   }, true);
   return [
-    isPatient ? "begin isolation level read committed" : "begin",
+    `begin${isPatient ? " isolation level read committed" : ""}${isReadOnly ? " read only" : ""}`,
     noteServerZone(target),
     `select ${settings.join(", ")}`,
     ...isPatient ? [`select ${lifted.join(", ")}`] : [],

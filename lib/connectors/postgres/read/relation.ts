@@ -88,7 +88,7 @@ export function parseQuery(query: string): Statement {
 /** For `Relation.from`. It numbers the repeated names of a query. */
 export async function readFrom(
   query: Query,
-  { table, query: text = "" }: ReadOptions,
+  { table, query: text = "" }: Pick<ReadOptions, "table" | "query">,
 ): Promise<string> {
   if (table !== undefined) return `${quoteTable(table)} r`;
   const from = `(${parseQuery(text).text}) r`;

@@ -81,6 +81,11 @@ export interface StageStatus {
    * Of a source of changes; absent while it does not run.
    */
   "log_lag"?: _conveyor_etl_router_LogLag | null;
+  /**
+   * Records whose key was in the cache of a `lookup`, and records whose key it had to ask for.
+   */
+  "cache_hits"?: number | string | Long;
+  "cache_misses"?: number | string | Long;
 }
 
 export interface StageStatus__Output {
@@ -150,4 +155,9 @@ export interface StageStatus__Output {
    * Of a source of changes; absent while it does not run.
    */
   "log_lag": _conveyor_etl_router_LogLag__Output | null;
+  /**
+   * Records whose key was in the cache of a `lookup`, and records whose key it had to ask for.
+   */
+  "cache_hits": string;
+  "cache_misses": string;
 }

@@ -9,7 +9,8 @@ let schema: Record<string, unknown> | undefined;
 
 export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/manifests/try"> = {
   "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
-  "POST /api/manifests/try": async ({ manifest, pipeline_id: id, records }, { grpc, runTrial }) => {
+  "POST /api/manifests/try": async (input, { grpc, runTrial }) => {
+    const { manifest, pipeline_id: id, records, answers } = input;
     const { pipelines, errors } = await loadPipelines([{ name: "manifest", content: manifest }]);
     if (errors.length > 0) {
       throw invalidArgument(errors.map(({ path, message }) => ({ path, message })));
@@ -27,7 +28,7 @@ export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/m
         (error.code === "invalid_argument" || error.code === "failed_precondition");
       if (!isOfContent) throw error;
     });
-    const results = await runTrial(pipeline.spec, records);
+    const results = await runTrial(pipeline.spec, records, answers);
     const { trialSteps, trialOutputs, listedPayloadBytes } = API_LIMITS;
     const isCut = results.records.some((steps) =>
       steps.length > trialSteps || steps.some(({ payloads }) => payloads.length > trialOutputs)
@@ -36,6 +37,7 @@ export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/m
       `only ${trialSteps} steps of a record and ${trialOutputs} outputs of a step are shown`;
     return {
       warnings: [...results.warnings, ...(isCut ? [cut] : [])],
+      uncalled_stages: [...results.uncalledStages],
       records: results.records.map((steps) => ({
         steps: steps.slice(0, trialSteps).map((
           { stageId, kind, payloads, nextStages, target, error },

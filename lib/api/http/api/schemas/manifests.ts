@@ -36,10 +36,15 @@ export const trial = manifest.extend({
     payload: z.string().max(API_LIMITS.trialRecordChars),
     metadata: z.record(z.string(), z.string()).default({}),
   })).min(1).max(API_LIMITS.trialRecords).describe("They enter behind the first source"),
+  answers: z.record(z.string(), z.string().max(API_LIMITS.trialRecordChars)).optional()
+    .describe(
+      "By an id of `uncalled_stages`: the fields that the step adds, as the text of a JSON object",
+    ),
 });
 
 export const trialResult = z.object({
   warnings: z.array(z.string()),
+  uncalled_stages: z.array(z.string()).describe("Services, and steps that use another system"),
   records: z.array(z.object({
     steps: z.array(z.object({
       stage_id: z.string(),

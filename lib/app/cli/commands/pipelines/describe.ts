@@ -18,6 +18,7 @@ import { printResult } from "../../output/output.ts";
 import { formatTable } from "../../output/table.ts";
 import { drawGraph, formatRetries, hasDeadLetterService } from "../../pipelines/pipeline_graph.ts";
 import {
+  formatCaches,
   formatLag,
   formatLedger,
   formatProblems,
@@ -43,6 +44,7 @@ function formatPipeline({ config, status }: GetPipelineResponse__Output): string
     drawGraph([config], "text").trimEnd(),
     formatStages(config, status),
     ...formatLag(status),
+    ...formatCaches(status),
     ...formatRecordsSent(status),
     ...formatStageOptions(config),
     ...formatStageConfigs(config),

@@ -107,7 +107,10 @@ async function showRecords(
   if (source === undefined) throw new CommandError(`pipeline ${spec.id} has no source`);
   const trial = new PipelineTrial(spec);
   for (const stage of trial.skippedStages) {
-    io.err(`${stage} is not run: its service has no endpoint in the manifest\n`);
+    const reason = spec.stages.some(({ id, builtin }) => id === stage && builtin !== "")
+      ? "it uses another system; a test case can give its answers, see --cases"
+      : "its service has no endpoint in the manifest";
+    io.err(`${stage} is not run: ${reason}\n`);
   }
   const counts = { reached: 0, filtered: 0, dead: 0 };
   let number = 0;

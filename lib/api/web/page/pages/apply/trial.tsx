@@ -25,6 +25,8 @@ export function TrialPanel(
   const [note, setNote] = useState("");
   const [result, setResult] = useState<{ trial?: Trial; problem?: string }>({});
   const [chosen, setChosen] = useState("");
+  const [uncalled, setUncalled] = useState<readonly string[]>([]);
+  const [given, setGiven] = useState<Readonly<Record<string, string>>>({});
   const pipelines = validation?.pipelines ?? [];
   const pipeline = pipelines.find((one) => one.pipeline_id === chosen) ?? pipelines[0];
   const [manifest, pipeline_id] = [validation?.manifest, pipeline?.pipeline_id];
@@ -37,16 +39,26 @@ export function TrialPanel(
       payload,
       metadata: sample?.metadata ?? {},
     }));
+    const answers = Object.fromEntries(
+      Object.entries(given).filter(([id, json]) => uncalled.includes(id) && json.trim() !== ""),
+    );
     const timer = setTimeout(async () => {
-      const next = await call("POST /api/manifests/try", { manifest, pipeline_id, records })
+      const next = await call("POST /api/manifests/try", {
+        manifest,
+        pipeline_id,
+        records,
+        answers,
+      })
         .then((trial) => ({ trial }), (error) => ({ problem: messageOf(error) }));
-      if (isCurrent) setResult(next);
+      if (!isCurrent) return;
+      setResult(next);
+      if ("trial" in next) setUncalled(next.trial.uncalled_stages);
     }, PAUSE_MS);
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [manifest, pipeline_id, text, sample]);
+  }, [manifest, pipeline_id, text, sample, given, uncalled.join()]);
   const take = async (id: string): Promise<void> => {
     setNote("Waiting for a record…");
     try {
@@ -63,7 +75,9 @@ export function TrialPanel(
     <section class="panel trial" aria-labelledby="trial">
       <header>
         <h2 id="trial">Try a record</h2>
-        <span class="muted" role="status">{note || "Sinks and services are not called."}</span>
+        <span class="muted" role="status">
+          {note || "Sinks, services, databases and APIs are not called."}
+        </span>
         {pipelines.length > 1 && (
           <label class="field">
             Pipeline
@@ -90,6 +104,18 @@ export function TrialPanel(
           <span id="sample" class="muted">Sample: JSON, or one record per line</span>
           <Editor value={text} onInput={setText} labelledBy="sample" />
         </div>
+        {uncalled.map((id, i) => (
+          <div key={id} class="field">
+            <span id={`answer-${i}`} class="muted">
+              Answer of {id}: the fields that it adds, as a JSON object
+            </span>
+            <Editor
+              value={given[id] ?? ""}
+              onInput={(json) => setGiven((before) => ({ ...before, [id]: json }))}
+              labelledBy={`answer-${i}`}
+            />
+          </div>
+        ))}
         {validation === undefined && text.trim() !== "" && (
           <p class="muted">The steps run when the manifest is valid.</p>
         )}

@@ -1,0 +1,99 @@
+/** Gets the answer for one URL of a lookup, through its redirects. */
+import { isUtf8 } from "node:buffer";
+import { describeJsonError, isJson } from "../../../model/record/mod.ts";
+import { type Answer, ANSWER_BYTES, MISSING } from "../../../steps/lookup/system.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { TargetError, WriteError } from "../../../steps/write_records.ts";
+import { mergeHeaders } from "../headers.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { isSuccess, StatusErrors } from "../send/statuses.ts";
+import { readBytes, type Reply, type ServiceOptions, WebService } from "../send/web_service.ts";
+
+/** The URL may be at fault, or the whole service. */
+export type Doubt = {
+  readonly kind: "doubt";
+  readonly error: Error;
+  readonly isRetryable: boolean;
+};
+
+const ACCEPT = { accept: "application/json" };
+const MISSES: readonly number[] = [204, 404, 410];
+const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+/** Replaces a body that is not UTF-8. It is not JSON either. */
+const NOT_TEXT = "\ufffd";
+const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
+
+export class JsonApi {
+  readonly #service: WebService;
+  readonly #errors: StatusErrors;
+
+  constructor(private readonly options: ServiceOptions, context: StepContext) {
+    this.#service = new WebService(options, context, readAnswer);
+    // As for a sink with one URL, a status of an overloaded service is never blamed on the key.
+    this.#errors = new StatusErrors(context.clock, false);
+  }
+
+  /** Throws StepUnavailableError if the service is down, or asks for a pause. */
+  async get(url: string, signal: AbortSignal): Promise<Answer | Doubt> {
+    const { status, message, text } = await this.#follow(url, signal);
+    if (MISSES.includes(status)) return MISSING;
+    if (isSuccess(status)) return toAnswer(url, message, await text);
+    const error = this.#errors.toError(url, status, message);
+    if (error instanceof TargetError) return { kind: "doubt", error, isRetryable: false };
+    if (!(error instanceof WriteError)) throw error;
+    if (error.cause === "record") return { kind: "failed", error: message };
+    const isRetryable = error.cause === "transient";
+    return { kind: "doubt", error: new StepUnavailableError(message), isRetryable };
+  }
+
+  /** Only the origin of `url` gets the headers, the login of the URL, and the token. */
+  async #follow(url: string, signal: AbortSignal): Promise<Reply> {
+    const first = new URL(url);
+    let target = first;
+    for (let count = 0;; count++) {
+      const isOwn = target.origin === first.origin;
+      const headers = mergeHeaders(ACCEPT, isOwn ? this.options.headers : {});
+      const reply = await this.#service.request(
+        target.href,
+        { headers, isForeign: !isOwn },
+        signal,
+      );
+      const isRedirect = REDIRECTS.includes(reply.status) && reply.location !== undefined;
+      const next = isRedirect ? URL.parse(reply.location as string, target) : null;
+      if (next === null || !/^https?:$/.test(next.protocol)) return reply;
+      if (count === HTTP_STEP_LIMITS.pollRedirects) {
+        return { ...reply, message: `${first.host} redirects more than ${count} times; check url` };
+      }
+      next.username = next.origin === first.origin ? first.username : "";
+      next.password = next.origin === first.origin ? first.password : "";
+      target = next;
+    }
+  }
+}
+
+/** Undefined if the body is too large. */
+async function readAnswer(response: Response): Promise<string | undefined> {
+  const bytes = await readBytes(response, ANSWER_BYTES);
+  if (bytes === undefined) return undefined;
+  return isUtf8(bytes) ? new TextDecoder().decode(bytes).trim() : NOT_TEXT;
+}
+
+function toAnswer(url: string, message: string, text: string | undefined): Answer | Doubt {
+  if (text === undefined) {
+    const error =
+      `the answer for ${url} is larger than ${ANSWER_BYTES} bytes; ask for fewer fields in url`;
+    return { kind: "failed", error };
+  }
+  if (isJson(text)) return { kind: "found", json: compact(text) };
+  const problem = text === NOT_TEXT ? "it is not UTF-8" : describeJsonError(text);
+  // A page of maintenance or for a login has the status 200 too.
+  const error = new StepUnavailableError(
+    `${message}, but not with JSON: ${problem}; set url to an address that answers with JSON`,
+  );
+  return { kind: "doubt", error, isRetryable: false };
+}
+
+/** A payload is one line. Parsing it would round numbers. */
+function compact(json: string): string {
+  return /[\n\r]/.test(json) ? json.replaceAll(STRING_OR_SPACE, "$1") : json;
+}

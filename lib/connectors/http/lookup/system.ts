@@ -1,0 +1,32 @@
+import * as z from "zod";
+import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { LookupSystem } from "../../../steps/lookup/system.ts";
+import { integer } from "../../../steps/options/schema.ts";
+import { checkTemplate } from "../../../steps/options/template.ts";
+import { checkHeaders, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import { checkOAuth2 } from "../oauth2.ts";
+import { urlTemplate } from "../url_template.ts";
+import { HttpFinder } from "./http_finder.ts";
+
+const OPTIONS = z.strictObject({
+  url: urlTemplate().meta({
+    description: "Address of the answer, with `${…}` for the key in its path or query",
+  }),
+  ...REQUEST_OPTIONS,
+  concurrency: integer(1, STEP_LIMITS.lookupRequestsMax).default(STEP_LIMITS.lookupRequests).meta({
+    description: "Requests that a node sends at the same time",
+  }),
+}).meta({ description: "`url` and further options of [an API](#an-api)" });
+
+export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
+  name: "http",
+  options: OPTIONS,
+  secrets: REQUEST_SECRETS,
+  check: (written) => [
+    ...checkTemplate("url", written.url),
+    ...checkHeaders(written),
+    ...checkOAuth2(written),
+  ],
+  hasColumns: false,
+  open: (options, _match, context) => Promise.resolve(new HttpFinder(options, context)),
+};

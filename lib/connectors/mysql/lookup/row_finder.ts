@@ -1,0 +1,154 @@
+/** Finds the rows of a batch's keys in MySQL or MariaDB, with one statement unless that exceeds a packet. */
+import type { FieldType } from "../../../model/record/mod.ts";
+import { RowFormat } from "../../../steps/database/changes/row_format.ts";
+import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
+import {
+  findColumns,
+  keepValid,
+  ONLY_READS,
+  type RowFinder,
+  type Rows,
+  rowTypeOf,
+  type TableKey,
+} from "../../../steps/lookup/table_finder.ts";
+import type { TableOptions } from "../../../steps/lookup/table_options.ts";
+import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { converterOf } from "../columns/read_values.ts";
+import { type NamedColumn, toColumn } from "../columns/result_columns.ts";
+import { type MysqlTable, readTable } from "../columns/table.ts";
+import { toField } from "../columns/types.ts";
+import { type Client, Database } from "../connection/database.ts";
+import { errorNumber, MISFITS, READ_ONLY, unavailable } from "../connection/errors.ts";
+import type { TextRow } from "../connection/link.ts";
+import { parseQuery, quoteTable } from "../connection/quote.ts";
+import { type KeyLiterals, selectRows, type Source, splitKeys, toLiterals } from "./statement.ts";
+
+type Relation = Source & { readonly format: RowFormat; readonly type: FieldType };
+
+/** The server cannot compare a literal with its column: an invalid date, or a character that its set lacks. */
+const INVALID_LITERAL: readonly number[] = [...MISFITS, 1271];
+
+export class MysqlRowFinder implements RowFinder {
+  readonly #database: Database;
+  #table: MysqlTable | undefined;
+  #relation: Relation | undefined;
+
+  constructor(
+    private readonly options: TableOptions & { readonly url: string },
+    private readonly columns: readonly string[],
+    context: StepContext,
+  ) {
+    this.#database = new Database(options.url, 1, context);
+  }
+
+  async find(keys: readonly TableKey[], signal: AbortSignal): Promise<ReadonlyMap<number, Rows>> {
+    try {
+      return await this.#database.use({ signal }, async (client) => {
+        try {
+          await client.execute("start transaction read only");
+          const found = await this.#findAll(client, keys);
+          await client.execute("rollback");
+          return found;
+        } catch (error) {
+          client.link[Symbol.dispose]();
+          throw error;
+        }
+      });
+    } catch (error) {
+      const outage = unavailable(error);
+      const isWrite = READ_ONLY.includes(errorNumber(error));
+      throw isWrite ? new PermanentError(`${outage.message}; ${ONLY_READS}`) : outage;
+    }
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve(this.#database[Symbol.dispose]());
+  }
+
+  async #findAll(client: Client, keys: readonly TableKey[]): Promise<ReadonlyMap<number, Rows>> {
+    const relation = await this.#describe(client);
+    const found = new Map<number, Rows>();
+    // The other half of a packet is for the query and the list of columns.
+    const maxBytes = client.server.maxPacketBytes / 2;
+    for (const some of splitKeys(relation, toLiterals(relation, keys), maxBytes)) {
+      for (const [index, rows] of await selectValid(client, relation, some)) found.set(index, rows);
+    }
+    return found;
+  }
+
+  async #describe(client: Client): Promise<Relation> {
+    const { table, query = "" } = this.options;
+    const from = table === undefined
+      ? `(${parseQuery(query, client.server).text}) t`
+      : `${quoteTable(table)} t`;
+    if (table !== undefined) this.#table = await readTable(client, table, this.#table);
+    const columns: readonly NamedColumn[] = this.#table?.columns ??
+      (await client.link.describe(`select t.* from ${from}`, client.wait)).map(toColumn);
+    if (columns.length === 0) throw new PermanentError(`there is no table ${table}`);
+    const known = this.#relation;
+    if (known && JSON.stringify(columns) === JSON.stringify(known.columns)) return known;
+    const fields = columns.map((it) => toField(it.name, it, true));
+    return this.#relation = {
+      from,
+      columns,
+      keyColumns: findColumns(this.columns, columns, this.options),
+      format: new RowFormat(columns, [], { fields, key: [] }, columns.map(converterOf)),
+      type: rowTypeOf(fields),
+    };
+  }
+}
+
+/** One key that the server cannot compare fails the statement, which then runs without such keys. */
+async function selectValid(
+  client: Client,
+  relation: Relation,
+  keys: readonly KeyLiterals[],
+): Promise<ReadonlyMap<number, Rows>> {
+  try {
+    return await select(client, relation, keys);
+  } catch (error) {
+    if (!INVALID_LITERAL.includes(errorNumber(error))) throw error;
+    const valid = await keepValid(keys, (some) => canCompare(client, relation, some));
+    if (valid.length === keys.length) throw error;
+    return valid.length === 0 ? new Map() : await select(client, relation, valid);
+  }
+}
+
+async function canCompare(
+  { link, wait }: Client,
+  relation: Relation,
+  keys: readonly KeyLiterals[],
+): Promise<boolean> {
+  try {
+    await link.describe(selectRows(relation, keys), wait);
+    return true;
+  } catch (error) {
+    if (INVALID_LITERAL.includes(errorNumber(error))) return false;
+    throw error;
+  }
+}
+
+/** The rows are streamed, and only the first of each key is kept. */
+async function select(
+  { link, wait }: Client,
+  relation: Relation,
+  keys: readonly KeyLiterals[],
+): Promise<ReadonlyMap<number, Rows>> {
+  const found = new Map<number, Rows>();
+  for await (const rows of link.stream(selectRows(relation, keys), wait)) {
+    for (const [indexes, ...row] of rows) {
+      for (const index of indexes ? indexes.split(",").map(Number) : []) {
+        const before = found.get(index);
+        const count = before?.kind === "several" ? before.count + 1 : 2;
+        found.set(index, before ? { kind: "several", count } : toRows(row, relation));
+      }
+    }
+  }
+  return found;
+}
+
+function toRows([size, ...texts]: TextRow, { format, type }: Relation): Rows {
+  const json = Number(size) > ANSWER_BYTES ? undefined : format.payloadOf(texts);
+  if (json === undefined || json.length > ANSWER_BYTES) return { kind: "too_large" };
+  return { kind: "one", json, type };
+}

@@ -1,0 +1,17 @@
+import type { LookupSystem } from "../../../steps/lookup/system.ts";
+import { TableFinder } from "../../../steps/lookup/table_finder.ts";
+import { type TableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import { checkOptions, URL_OPTION } from "../connection/options.ts";
+
+export const MYSQL_LOOKUP: LookupSystem<TableOptions & { readonly url: string }> = {
+  name: "mysql",
+  options: tableOptions({ url: URL_OPTION }).meta({
+    description: "`url`, and `table` or `query` of [a database](#a-database) in MySQL or MariaDB",
+  }),
+  check: checkOptions,
+  hasColumns: true,
+  async open(options, match, context) {
+    const { MysqlRowFinder } = await import("./row_finder.ts");
+    return new TableFinder(options, match, new MysqlRowFinder(options, match.columns, context));
+  },
+};

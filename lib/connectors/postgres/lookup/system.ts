@@ -1,0 +1,17 @@
+import type { LookupSystem } from "../../../steps/lookup/system.ts";
+import { TableFinder } from "../../../steps/lookup/table_finder.ts";
+import { type TableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import { checkOptions, URL_OPTION } from "../connection/checks.ts";
+
+export const POSTGRES_LOOKUP: LookupSystem<TableOptions & { readonly url: string }> = {
+  name: "postgres",
+  options: tableOptions({ url: URL_OPTION }).meta({
+    description: "`url`, and `table` or `query` of [a database](#a-database) in PostgreSQL",
+  }),
+  check: checkOptions,
+  hasColumns: true,
+  async open(options, match, context) {
+    const { PostgresRowFinder } = await import("./row_finder.ts");
+    return new TableFinder(options, match, new PostgresRowFinder(options, match.columns, context));
+  },
+};
