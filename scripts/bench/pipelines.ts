@@ -9,6 +9,7 @@ import { fileJob, nestedJob } from "./pipelines/file_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
 import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
+import { lookupJob } from "./pipelines/lookup_job.ts";
 import { mysqlJob } from "./pipelines/mysql_job.ts";
 import { postgresJob } from "./pipelines/postgres_job.ts";
 import { MissingTool } from "./tools.ts";
@@ -40,6 +41,7 @@ const JOBS: readonly Job[] = [
   nestedJob,
   postgresJob,
   mysqlJob,
+  lookupJob,
   kafkaJob,
   avroJob,
   toLakeJob,
