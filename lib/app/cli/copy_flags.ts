@@ -17,7 +17,7 @@ export const COPY_FLAGS = {
   into: {
     name: "into",
     value: "NAME",
-    help: "Table to write (default: the name of the file, sheet or table)",
+    help: "Table or sheet to write (default: the name of the file, sheet or table)",
   },
   append: { name: "append", help: "Keep the data of the target, and add to it" },
   key: {

@@ -82,6 +82,13 @@ export const STEP_LIMITS = {
   workbookFreeBytes: 16 * MIB,
   /** Files in the archive of a workbook. */
   workbookParts: 100_000,
+  /** The limits of Excel: rows and columns of a sheet, and UTF-16 units of a cell. */
+  sheetRows: 1_048_576,
+  sheetColumns: 16_384,
+  cellChars: 32_767,
+  /** Sheets of a workbook that is written, and the bytes of their rows. A zip archive without zip64 ends at 4 GiB. */
+  workbookSheets: 10_000,
+  writtenWorkbookBytes: 4_000 * MIB,
   /** Bytes of the footer of a Parquet file. */
   parquetFooterBytes: 64 * MIB,
   /** Bytes of the dictionary and one page of each column of a row group, unpacked, with 8 per value. */

@@ -17,6 +17,7 @@ import { columnsOf, type CsvDialect, detectDialect, REMEDY } from "./csv_dialect
 import { addColumns, findLastRow, hasOlderEncoding } from "./csv_rows.ts";
 
 const HEAD_BYTES = 64 * 1_024;
+const BYTE_ORDER_MARK = "\ufeff";
 
 /** `added` is set if the file lacks columns. */
 export type Lines = {
@@ -90,6 +91,9 @@ export class CsvFile {
       this.writers.hasRows = true;
       return { lines: Buffer.concat([Buffer.from(csv.headerOf(columns)), lines]), results };
     }
+    if (csv.options.byteOrderMark && !known?.start.toString().startsWith(BYTE_ORDER_MARK)) {
+      this.#warnOfMissingMark();
+    }
     const added = columns.slice(header.length);
     if (!isMatched && added.length > 0) this.#refuseUnmatched(header, added);
     if (known !== undefined && !(isAscii(lines) && isAscii(Buffer.from(added.join())))) {
@@ -109,6 +113,12 @@ export class CsvFile {
       kind: "note",
       text: `${path}: added the ${added.length === 1 ? "column" : "columns"} ${listOf(added)}`,
     });
+  }
+
+  #warnOfMissingMark(): void {
+    const text =
+      "rows were appended to a file without a byte order mark, which only a new file gets";
+    this.context.status.report({ kind: "warning", key: "byte order mark", text });
   }
 
   /** On a node, records of any kind can follow each other. */

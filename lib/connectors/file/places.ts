@@ -5,7 +5,7 @@ import { isStandardInput } from "../../steps/files/standard_input.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
 import { isLockFile } from "../../steps/formats/data_sets.ts";
 import { isReadByName, listNames, NO_DATA } from "../../steps/formats/known_names.ts";
-import { parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import { isWorkbook, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
 import {
   type Origin,
   PlaceError,
@@ -53,6 +53,7 @@ export const FILE_PLACES: Places = {
     return {
       kind: target.kind,
       id: await fileIdOf(text),
+      isWorkbook: (given) => isWorkbook(target, given),
       stepFor(table, existing, given) {
         const { path, options } = planFile(target, table, existing, given);
         return { name: "file", options: { path, ...options, ...wholeOptionsFor(existing) } };

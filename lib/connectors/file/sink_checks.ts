@@ -38,6 +38,8 @@ export function checkFormat(written: Readonly<Record<string, unknown>>): Finding
   if (format !== "jsonl" || extension === undefined) return findings;
   const remedy = /sv$/i.test(extension)
     ? `set format: csv${/t/i.test(extension) ? " and delimiter: tab" : ""}, or `
+    : /xlsx/i.test(extension)
+    ? "set format: xlsx, or "
     : "";
   return warn(
     `ends with ${extension}, but the sink writes JSON lines; ${remedy}name the file .jsonl`,

@@ -7,13 +7,13 @@ import { writeStandardOutput } from "../../base/telemetry/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
 import { CsvOutput } from "../../steps/formats/csv_output.ts";
-import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import { hasColumns, OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
 import { FileLayout } from "../../steps/objects/file_layout.ts";
 import { objectStep, type Stage } from "../../steps/objects/object_sink.ts";
-import { checkOutput, outputOptions } from "../../steps/options/output_options.ts";
+import { checkOutput, newerOutput, outputOptions } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import {
   type Input,
@@ -42,6 +42,8 @@ const OPTIONS = z.strictObject({
 
 type Options = z.output<typeof OPTIONS>;
 
+const LIST_NEEDS_JOB = "a JSON list needs the end of a job; use once, or format: jsonl";
+
 export const STDOUT = sink({
   name: "stdout",
   since: 1,
@@ -50,17 +52,24 @@ export const STDOUT = sink({
     `Every payload is a line. The log of the node goes to the same place. While the output is not read, the stage waits.
 
 CSV has one header. Without \`columns\`, it has the fields of the first batch, and a later record with another field becomes
-a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet is printed when the job has finished.`,
+a dead letter. Parquet, \`json\` and compression are for [\`once\`](../once.md); the first two are printed when the job has finished.`,
   example: "stdout: {}",
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
+  newerValues: newerOutput,
+  whyJobOnly: ({ format }) => format === "json" ? LIST_NEEDS_JOB : undefined,
   target: { isStandardOutput: true },
   create(options, context) {
     const output = outputOf(options.format);
     if (context.mode.job === undefined && (output.isBinary || outerCompression(options))) {
       throw new PermanentError("the log of a node would damage binary output; use once, or a file");
     }
-    if (!output.isBinary) return context.keep("printer", () => new Printer(options, context));
+    const isList = options.format === "json";
+    if (isList && context.mode.job === undefined) throw new PermanentError(LIST_NEEDS_JOB);
+    if (!output.isBinary && !isList) {
+      return context.keep("printer", () => new Printer(options, context));
+    }
+    const columns = hasColumns(options.format);
     const done = () => Promise.resolve();
     const stage: Stage = async (_, parts) => {
       for await (const bytes of parts) {
@@ -69,9 +78,9 @@ a dead letter. Parquet and compression are for [\`once\`](../once.md); Parquet i
       return { commit: done, discard: done };
     };
     return objectStep({
-      layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: true }),
+      layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: columns }),
       stage,
-      rules: fileRules({}, true),
+      rules: fileRules({}, columns),
       ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
       ...{ maxBytes: Infinity, everyMs: Infinity },
     }, context);

@@ -1,4 +1,4 @@
-import { parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import { isWorkbook, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
 import {
   asLiteral,
   type Location,
@@ -37,6 +37,7 @@ export const S3_PLACES: Places = {
       return {
         kind: target.kind,
         id: location.text,
+        isWorkbook: (given) => isWorkbook(target, given),
         stepFor(table, existing, given) {
           const { path, options } = planFile(target, table, existing, given);
           if (existing.kind === "append" && target.kind === "file") {

@@ -2,11 +2,17 @@ import * as z from "zod";
 import { DELIVERY_LIMITS, groupDigits, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { COMPRESSIONS } from "../../steps/formats/compression.ts";
-import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
+import {
+  FILE_OUTPUT_NAMES,
+  hasColumns,
+  outputOf,
+  WORKBOOK_FILE,
+} from "../../steps/formats/formats.ts";
 import { outerCompression } from "../../steps/formats/output.ts";
 import { Encoders } from "../../steps/objects/encoders.ts";
 import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
 import { objectStep } from "../../steps/objects/object_sink.ts";
+import { openWorkbookSink } from "../../steps/objects/open_workbook_sink.ts";
 import {
   checkWhole,
   fileRules,
@@ -17,7 +23,14 @@ import {
 } from "../../steps/options/job_target.ts";
 import type { Finding } from "../../steps/step.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
-import { checkOutput, outputOptions, size } from "../../steps/options/output_options.ts";
+import {
+  checkOutput,
+  checkWorkbook,
+  newerOutput,
+  outputOptions,
+  SHEET,
+  size,
+} from "../../steps/options/output_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { checkTemplate, FILE_NAME, parseTemplate, template } from "../../steps/options/template.ts";
 import {
@@ -43,7 +56,7 @@ const OPTIONS = z.strictObject({
     description: "For `once`, in place of `prefix`: key of the one object; it can have `${…}`",
   }),
   ...wholeOptions("the object of `key`", 5),
-  format: z.enum(OUTPUT_NAMES).default("jsonl").meta({
+  format: z.enum(FILE_OUTPUT_NAMES).default("jsonl").meta({
     description: "See [formats](../formats.md#writing)",
   }),
   every: duration().refine((ms) => ms <= DAY_MS, { error: "must be at most 24h" }).prefault("1m")
@@ -57,6 +70,7 @@ const OPTIONS = z.strictObject({
   ...CONNECTION,
   ...ENCRYPTION_OPTIONS,
   ...outputOptions(4),
+  sheet: SHEET,
 });
 
 export const S3_SINK = sink({
@@ -111,7 +125,9 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkPrefix(written),
     ...checkLayout(written, "prefix"),
     ...checkOutput(written, written.format ?? "jsonl"),
+    ...checkWorkbook(written),
   ],
+  newerValues: newerOutput,
   isBulk: true,
   whyJobOnly: whyWholeNeedsJob,
   target: {
@@ -122,23 +138,25 @@ control character or a leading dot. Slashes that are written in the expression m
   create(options, context) {
     const { key, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const target = key ?? prefix;
-    const output = outputOf(format);
+    const output = format === "xlsx" ? WORKBOOK_FILE : outputOf(format);
     const packed = output.isBinary ? undefined : outerCompression(options);
     const store = new S3Store({
       ...{ ...options, root: target.texts[0] ?? "" },
       extension: output.extension + (packed ? COMPRESSIONS[packed].extension : ""),
       contentType: packed ? `application/${packed}` : output.contentType,
     }, context);
-    const encoders = new Encoders(output, optionsOfFiles(options), toLine);
-    const hasColumns = format !== "jsonl";
     const layout = new FileLayout({
       ...options,
       target,
       kind: key ? "path" : "prefix",
-      hasColumns,
+      hasColumns: hasColumns(format),
     });
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
-    const rules = fileRules(options, hasColumns);
+    const rules = fileRules(options, hasColumns(format));
+    if (format === "xlsx") {
+      return openWorkbookSink({ layout, sheet: options.sheet, store, rules }, context);
+    }
+    const encoders = new Encoders(outputOf(format), optionsOfFiles(options), toLine);
     return objectStep({ layout, encoders, store, rules, maxBytes, everyMs, stage }, context);
   },
 });

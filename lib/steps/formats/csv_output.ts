@@ -25,6 +25,7 @@ export type CsvOutputOptions = {
   readonly decimalMark?: "." | "," | undefined;
   readonly escapeFormulas?: boolean | undefined;
   readonly quoteEmpty?: boolean | undefined;
+  readonly byteOrderMark?: boolean | undefined;
 };
 
 /** What a file that exists demands of the rows that are appended. */
@@ -147,8 +148,10 @@ export class CsvOutput {
     return layout && writeCsvRows(rows, layout).copy();
   }
 
+  /** The start of a new file. */
   headerOf(columns: readonly string[]): string {
-    return this.#join(columns.map((name) => this.#textOf(name)));
+    const mark = this.options.byteOrderMark ? "\ufeff" : "";
+    return mark + this.#join(columns.map((name) => this.#textOf(name)));
   }
 
   /** The columns that a header names. */

@@ -5,6 +5,7 @@ import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv_format.ts";
 import { type DetectFormat, RAW_LINES, TEXT_LINES } from "./file_text.ts";
 import { withDocumentHints } from "./items/document_hints.ts";
+import { JSON_LIST_OUTPUT } from "./json_list_output.ts";
 import { ITEM_LINES, jsonValues } from "./json_format.ts";
 import { CSV_OUTPUT, type FormatOutput, JSON_LINES_OUTPUT } from "./output.ts";
 import type { ReadableFile } from "./input.ts";
@@ -66,6 +67,7 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
       const values = jsonValues(isLog ? "several_lines" : "whole_file");
       return withTyping(options.offersItems ? withDocumentHints(values, options) : values, typing);
     },
+    output: JSON_LIST_OUTPUT,
   },
   jsonl: { ...JSON_LINES, output: JSON_LINES_OUTPUT },
   ndjson: { ...JSON_LINES, record: "as `jsonl`" },
@@ -134,7 +136,26 @@ function withTyping(lines: DetectFormat, typing: Typing | undefined): DetectForm
 }
 
 /** The formats that have an `output`. */
-export const OUTPUT_NAMES = ["jsonl", "csv", "parquet"] as const satisfies readonly FormatName[];
+export const OUTPUT_NAMES = [
+  "jsonl",
+  "json",
+  "csv",
+  "parquet",
+] as const satisfies readonly FormatName[];
+
+/** The formats of the `file` and `s3` sinks. A workbook has a sink of its own, since it holds several tables. */
+export const FILE_OUTPUT_NAMES = [...OUTPUT_NAMES, "xlsx"] as const;
+
+export const WORKBOOK_FILE: Pick<FormatOutput, "extension" | "contentType" | "isBinary"> = {
+  extension: ".xlsx",
+  contentType: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+  isBinary: true,
+};
+
+/** Whether a record's fields become columns, in which an absent field looks like null. */
+export function hasColumns(name: typeof FILE_OUTPUT_NAMES[number]): boolean {
+  return name !== "jsonl" && name !== "json";
+}
 
 export function outputOf(name: typeof OUTPUT_NAMES[number]): FormatOutput {
   return FORMATS[name].output as FormatOutput;

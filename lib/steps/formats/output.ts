@@ -80,7 +80,7 @@ export async function* toLines(parts: Parts): AsyncGenerator<Buffer> {
 
 const MEMBER_BYTES = 4 * 1024 ** 2;
 
-async function* compress(
+export async function* compress(
   parts: AsyncIterable<Buffer>,
   options: OutputOptions,
 ): AsyncGenerator<Uint8Array> {

@@ -1,8 +1,9 @@
 /** How records are written, whatever the transport. */
 import * as z from "zod";
 import { type DeclaredTypes, parseType, TYPE_NAMES } from "../../model/values/mod.ts";
-import type { Finding } from "../step.ts";
+import type { Feature, Finding } from "../step.ts";
 import { fields, integer } from "./schema.ts";
+import { checkTemplate, type Template, template } from "./template.ts";
 
 type Shape = {
   readonly columns: z.ZodType<string[] | undefined>;
@@ -10,6 +11,7 @@ type Shape = {
   readonly decimalMark: z.ZodType<"." | "," | undefined>;
   readonly escapeFormulas: z.ZodType<boolean>;
   readonly quoteEmpty: z.ZodType<boolean | undefined>;
+  readonly byteOrderMark: z.ZodType<boolean | undefined>;
   readonly schema: z.ZodType<DeclaredTypes | undefined>;
   readonly types: z.ZodType<"all" | "spark" | undefined>;
   readonly compression: z.ZodType<"none" | "gzip" | "zstd" | "snappy" | undefined>;
@@ -41,6 +43,11 @@ export function outputOptions(csvSince: number): Shape {
     quoteEmpty: z.boolean().optional().meta({
       since: 5,
       description: 'Whether an empty string is `""` in CSV, and so differs from null',
+    }),
+    byteOrderMark: z.boolean().optional().meta({
+      since: 6,
+      description:
+        "Whether a new CSV file starts with a byte order mark, so that Excel reads UTF-8",
     }),
     schema: z.record(z.string().min(1), type)
       .transform((types) =>
@@ -75,9 +82,45 @@ export function checkOutput(
     format === wanted ? [] : names.filter((name) => name in written)
       .map((path): Finding => ({ severity: "error", path, message: `needs ${option}: ${wanted}` }));
   return [
-    ...needs("csv", ["columns", "delimiter", "decimalMark", "escapeFormulas", "quoteEmpty"]),
+    ...needs("csv", [
+      "columns",
+      "delimiter",
+      "decimalMark",
+      "escapeFormulas",
+      "quoteEmpty",
+      "byteOrderMark",
+    ]),
     ...needs("parquet", ["schema", "types", ...compression === "snappy" ? ["compression"] : []]),
   ];
+}
+
+export const SHEET: z.ZodType<Template | undefined> = template().optional().meta({
+  since: 6,
+  description: "Name of the sheet in a [workbook](../formats.md#writing-excel); it can have `${…}`",
+});
+
+/** For a sink with the option `SHEET`. */
+export function checkWorkbook(written: Readonly<Record<string, unknown>>): Finding[] {
+  const { format = "jsonl", sheet, compression = "none", replace, requireEmpty } = written;
+  const refuse = (
+    path: string,
+    message: string,
+  ): Finding[] => [{ severity: "error", path, message }];
+  if (typeof format !== "string") return [];
+  if (format !== "xlsx") return sheet === undefined ? [] : refuse("sheet", "needs format: xlsx");
+  if (compression !== "none") {
+    return refuse("compression", "is not for a workbook, which is compressed already; remove it");
+  }
+  if (!replace && !requireEmpty) return refuse("format", WHOLE_WORKBOOK);
+  return checkTemplate("sheet", sheet);
+}
+
+export const WHOLE_WORKBOOK =
+  "a workbook cannot be appended to; set replace or requireEmpty, and run the pipeline with once";
+
+/** For the trait `newerValues`. */
+export function newerOutput({ format }: Readonly<Record<string, unknown>>): Feature[] {
+  return format === "json" || format === "xlsx" ? [{ name: `format: ${format}`, since: 6 }] : [];
 }
 
 const SIZE = /^([1-9]\d{0,14}(?:\.\d+)?) ?(?:([kmgt])(i?))?b?$/i;

@@ -1,6 +1,6 @@
 /** What the name of a file or object says about its format. */
 import { compressionOfName } from "../formats/compression.ts";
-import { extensionOf, outputOf } from "../formats/formats.ts";
+import { extensionOf } from "../formats/formats.ts";
 import { isReadByName, READ_BY_NAME } from "../formats/known_names.ts";
 import { asLiteral, type Existing, PlaceError, type WrittenStep } from "./place.ts";
 
@@ -14,7 +14,16 @@ const WRITTEN: Readonly<Record<string, Options>> = {
   tsv: { format: "csv", delimiter: "tab" },
   jsonl: { format: "jsonl" },
   ndjson: { format: "jsonl" },
+  json: { format: "json" },
   parquet: { format: "parquet" },
+  xlsx: { format: "xlsx" },
+};
+
+/** The formats whose files cannot grow, with what to do in place of `--append`. */
+const NOT_APPENDED: Readonly<Record<string, string>> = {
+  json: "a JSON list cannot be appended to; use --replace, or JSON lines with --write format=jsonl",
+  xlsx:
+    "a workbook cannot be appended to; use --replace, which writes all its sheets, or another name",
 };
 
 /** Throws PlaceError if neither the name nor `given` has the format. */
@@ -41,6 +50,11 @@ export function parseFileTarget(path: string, isFolder: boolean): FileTarget {
   return { kind: "folder", start: path.replace(/(?<=[^/])$/, "/"), end: "" };
 }
 
+/** Whether the one file of a target can have several tables. */
+export function isWorkbook({ kind, start }: FileTarget, given: Options): boolean {
+  return kind === "file" && (given.format ?? extensionOf(start)) === "xlsx";
+}
+
 /** The template for the path, and the options of its format. Throws PlaceError. */
 export function planFile(
   { kind, start, end }: FileTarget,
@@ -51,9 +65,9 @@ export function planFile(
   if (existing.kind === "update") {
     throw new PlaceError("--key needs a database, since a file has no key; use --replace");
   }
-  const { format = "parquet" } = given;
-  const known = Object.values(WRITTEN).find((it) => it.format === format)?.format;
-  const ending = end || outputOf((known ?? "parquet") as "parquet").extension;
+  const { format: wanted = "parquet" } = given;
+  const known = Object.values(WRITTEN).find((it) => it.format === wanted)?.format;
+  const ending = end || `.${known ?? "parquet"}`;
   const name = kind === "file" ? start : `*${ending}`;
   const extension = extensionOf(name);
   if (!Object.hasOwn(WRITTEN, extension) && given.format === undefined) {
@@ -63,7 +77,11 @@ export function planFile(
     ? WRITTEN[extension]
     : {};
   const path = asLiteral(start) + (kind === "file" ? "" : table + asLiteral(ending));
-  return { path, options: { ...options, compression: compressionOfName(name) } };
+  const format = String(given.format ?? options?.format);
+  const refusal = existing.kind === "append" && Object.hasOwn(NOT_APPENDED, format);
+  if (refusal) throw new PlaceError(NOT_APPENDED[format]);
+  const sheet = format === "xlsx" && table !== "" ? table : undefined;
+  return { path, options: { ...options, sheet, compression: compressionOfName(name) } };
 }
 
 function unknownFormat(name: string, known: Options, flag: string): PlaceError {

@@ -45,6 +45,8 @@ export type Target = {
   /** A `database` and a `folder` can take several tables. */
   readonly kind: "database" | "folder" | "file";
   readonly id: string | undefined;
+  /** Whether a `file` has a sheet for each table, with the options that the user has set. */
+  isWorkbook?(given: WrittenStep["options"]): boolean;
   /** `table`: a template. `given`: the options that the user has set. Throws PlaceError. */
   stepFor(table: string, existing: Existing, given: WrittenStep["options"]): WrittenStep;
 };

@@ -78,7 +78,10 @@ export class FlagHints {
     const printed = escapeControlCharacters(text);
     if (code === "target_has_data") {
       const update = "createKey" in this.steps.sink.options ? " --key COLUMNS to update it," : "";
-      const remedy = `add --append to keep it,${update} or --replace`;
+      const { format } = this.steps.sink.options;
+      const remedy = format === "xlsx" || format === "json"
+        ? "add --replace, or give TO another name"
+        : `add --append to keep it,${update} or --replace`;
       this.#replacements.set(printed, escapeControlCharacters(`${subject} has data; ${remedy}`));
     }
     if (code === "advises_step") {

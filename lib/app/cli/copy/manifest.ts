@@ -23,7 +23,10 @@ const SOURCE_TABLE = "${record.metadata.table}";
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_ -]*$/u;
 
 /** Throws UsageError. */
-export function planCopy(origin: Origin, target: Target, request: CopyRequest): CopySteps {
+export function planCopy(origin: Origin, given: Target, request: CopyRequest): CopySteps {
+  const target: Target = hasNamedSheets(origin, given, request)
+    ? { ...given, kind: "folder" }
+    : given;
   if (target.kind === "file" && request.into !== undefined) {
     throw new UsageError("--into: names a table, but TO is one file; remove the flag");
   }
@@ -56,6 +59,13 @@ export function manifestOf({ source, sink }: CopySteps): unknown {
       sink: { id: "to", [sink.name]: sink.options },
     },
   };
+}
+
+/** A workbook takes tables as a folder does. Only the rows of a query or of standard input have no name. */
+function hasNamedSheets(origin: Origin, target: Target, request: CopyRequest): boolean {
+  const hasNames = origin.kind === "database" ? request.query === undefined : origin.name !== "" ||
+    origin.id === undefined;
+  return target.isWorkbook?.(request.write) === true && (hasNames || request.into !== undefined);
 }
 
 function planTables(target: Target, { query, tables, exclude, into }: CopyRequest): Reading {

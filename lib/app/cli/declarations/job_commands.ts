@@ -12,7 +12,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     name: "copy",
     summary: "Copy a file, a query or a whole database",
     description:
-      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, JSON lines and Parquet. A target that has data needs --append, --key or --replace.
+      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace.
 
 ${EXIT_CODES}`,
     arguments: [{ name: "FROM", isRequired: true }, { name: "TO", isRequired: true }],

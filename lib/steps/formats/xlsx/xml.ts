@@ -87,6 +87,8 @@ function localName(name: string): string {
 /** Collects a shared or inline string: its runs, without their phonetic guides. */
 export class RichText {
   #text = "";
+  /** The current `t`. An escape cannot span two of them. */
+  #run = "";
   #isInText = false;
   #isPhonetic = false;
 
@@ -97,17 +99,21 @@ export class RichText {
 
   close(name: string): void {
     if (name === "rPh") this.#isPhonetic = false;
-    else if (name === "t") this.#isInText = false;
+    else if (name === "t") {
+      this.#isInText = false;
+      this.#text += unescapeText(this.#run);
+      this.#run = "";
+    }
   }
 
   add(text: string): void {
-    if (this.#isInText) this.#text += text;
+    if (this.#isInText) this.#run += text;
   }
 
   take(): string {
     const text = this.#text;
     this.#text = "";
-    return unescapeText(text);
+    return text;
   }
 }
 

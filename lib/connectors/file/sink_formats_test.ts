@@ -1,0 +1,141 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { gunzipSync } from "node:zlib";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { systemClock } from "../../base/system.ts";
+import type { StepRecord } from "../../model/record/mod.ts";
+import { ChangedValues } from "../../steps/changed_values.ts";
+import {
+  call,
+  record,
+  testContext,
+  typedRecord,
+  withFolder,
+  withSink,
+} from "../../steps/fixtures_test.ts";
+import { Sheet } from "../../steps/formats/xlsx/write/sheet.ts";
+import { sheetNameFor } from "../../steps/formats/xlsx/write/workbook.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
+import type { JobOutput } from "../../steps/step.ts";
+import { readFiles } from "./fixtures_test.ts";
+import { FILE_SINK } from "./sink.ts";
+
+type Written = { files: Buffer[]; results: string[]; warnings: string; error: string };
+
+/** Writes each record in a call of its own, as a job does. `old` is in the file before. */
+async function write(records: readonly StepRecord[], options: object, old = ""): Promise<Written> {
+  const written: Written = { files: [], results: [], warnings: "", error: "" };
+  await withFolder(async (folder) => {
+    const path = `${folder}/a.json`;
+    if (old !== "") await Deno.writeTextFile(path, old);
+    let output: JobOutput | undefined;
+    const job = { addOutput: (_: string, __: string, it: JobOutput) => void (output = it) };
+    const status = new StageNotices(systemClock, {});
+    const context = testContext({ folder, status, mode: { kind: "whole_job", job } });
+    const note = ({ message }: Error) => void (written.error = message);
+    await withSink(FILE_SINK, { path, ...options }, context, async (sink) => {
+      for (const one of records) written.results.push(...await call(sink, [one]).catch(note) ?? []);
+      await output?.prepare().then(() => output?.commit(), note);
+      await output?.close();
+    });
+    written.warnings = [...status.warnings].join("\n");
+    for await (const { name } of Deno.readDir(folder)) {
+      written.files.push(Buffer.from(await Deno.readFile(`${folder}/${name}`)));
+    }
+  });
+  return written;
+}
+
+const WORKBOOK = { format: "xlsx", replace: true };
+
+Deno.test("a cell keeps its value, or a warning says how it has changed", async () => {
+  const text = JSON.stringify(' =1+1 <&"\u0001\r\n_x0041_ _x000D\u0002 😀\uffff ');
+  const cases: readonly (readonly [type: string, json: string, read: string, warning?: RegExp])[] =
+    [
+      ["string", text, text],
+      ["string", '"2026-03-01"', '"2026-03-01"'],
+      ["boolean", "false", "false"],
+      ["int64", "-999999999999999", "-999999999999999"],
+      ["int64", "1000000000000000", '"1000000000000000"', /more than 15 digits/],
+      ["decimal(38,18)", "0.500000000000000000", "0.5"],
+      ["double", "0.1234567890123456", '"0.1234567890123456"', /more than 15 digits/],
+      ["double", "1e-320", '"1e-320"', /no such number/],
+      ["double", '"NaN"', '"NaN"', /no such number/],
+      ["json", '{"a":[1]}', '"{\\"a\\":[1]}"'],
+      ["date", '"1900-03-01"', '"1900-03-01"'],
+      ["date", '"1900-02-28"', '"1900-02-28"', /only the dates from March 1900/],
+      ["time", '"00:00:00"', '"00:00:00"'],
+      ["time", '"24:00:00"', '"24:00:00"', /as text/],
+      ["local_timestamp", '"9999-12-31T23:59:59.999"', '"9999-12-31T23:59:59.999"'],
+      [
+        "local_timestamp",
+        '"2026-03-01T23:59:59.999999"',
+        '"2026-03-01T23:59:59.999"',
+        /cut to milli/,
+      ],
+      ["timestamp", '"2026-03-01T00:30:00+05:30"', '"2026-02-28T19:00:00"', /in UTC/],
+    ];
+  for (const [type, json, read, warning = /^$/] of cases) {
+    const { files, warnings } = await write([typedRecord(`{"v":${json}}`, { v: type })], WORKBOOK);
+    const options = { detectTypes: false, header: true };
+    const { rows } = await readFiles({ "a.xlsx": files[0] as Buffer }, options);
+    assert.deepEqual(rows, [`{"v":${read}}`]);
+    assert.match(warnings, warning, json);
+  }
+});
+
+Deno.test("a sheet gets the fields of all records, and a valid name", async () => {
+  const records = [{ t: "a/b", x: 1 }, { y: 2, x: 3, t: "a/b" }, { t: "A?b" }, 7].map((it) =>
+    record(it)
+  );
+  const { files, results } = await write(records, { ...WORKBOOK, sheet: "${record.json.t}" });
+  assert.notEqual(results[3], results[0]);
+  const { declared, rows } = await readFiles({ "a.xlsx": files[0] as Buffer }, { tables: true });
+  assert.deepEqual(declared, ["a_b: t string, x int64, y int64", "A_b (2): t string"]);
+  assert.equal(rows[1], '{"t":"a/b","x":3,"y":2}');
+  assert.equal(sheetNameFor("history", []), "history (2)");
+  assert.equal(sheetNameFor("x".repeat(40), ["x".repeat(31)]), `${"x".repeat(27)} (2)`);
+  assert.equal(sheetNameFor(`'${"x".repeat(29)}😀`, []), `_${"x".repeat(29)}_`);
+});
+
+Deno.test("input past a limit of Excel leaves the old file", async () => {
+  const textOf = (length: number) => record({ v: "x".repeat(length) });
+  const { cellChars, sheetColumns } = STEP_LIMITS;
+  const refused = await write(
+    [textOf(cellChars), textOf(cellChars + 1), textOf(1)],
+    WORKBOOK,
+    "old",
+  );
+  assert.match(refused.error, /^column "v" has 32768 characters in row 3 .* write CSV or Parquet$/);
+  assert.deepEqual(refused.files.map(String), ["old"]);
+  const sheet = new Sheet("wide", new ChangedValues());
+  sheet.addColumns(Array.from({ length: sheetColumns }, (_, i) => `c${i}`));
+  assert.match(sheet.head, /<dimension ref="A1:XFD1"/);
+  assert.throws(() => sheet.addColumns(["more"]), /more than 16384 columns/);
+});
+
+Deno.test("format: json writes a list, and a name alone still gets lines", async () => {
+  const records = [record({ id: 1 }), record("no JSON"), record({ id: 2 })];
+  const list = await write(records, { format: "json", replace: true });
+  assert.deepEqual(list.files.map(String), ['[\n{"id":1},\n{"id":2}\n]\n']);
+  assert.match(list.results[1] ?? "", /is not JSON/);
+  assert.deepEqual((await write([], { format: "json", replace: true })).files.map(String), [
+    "[]\n",
+  ]);
+  assert.deepEqual((await write([record({ id: 1 })], {})).files.map(String), ['{"id":1}\n']);
+});
+
+Deno.test("each new CSV file has one byte order mark, and an old one gets none", async () => {
+  const records = [record({ a: 1 }), record({ a: 2, b: 3 })];
+  const options = { format: "csv", byteOrderMark: true };
+  const whole = "\ufeffa,b\n1,\n2,3\n";
+  const appended = await write(records, options);
+  assert.deepEqual([appended.files.map(String), appended.warnings], [[whole], ""]);
+  const rotated = await write(records, { ...options, maxBytes: 1 });
+  assert.deepEqual(rotated.files.map(String).sort(), ["\ufeffa\n1\n", "\ufeffa,b\n2,3\n"].sort());
+  const packed = await write(records, { ...options, compression: "gzip", replace: true });
+  assert.equal(String(gunzipSync(packed.files[0] as Buffer)), whole);
+  const old = await write([record({ a: 1 })], options, "a\n0\n");
+  assert.deepEqual(old.files.map(String), ["a\n0\n1\n"]);
+  assert.match(old.warnings, /without a byte order mark/);
+});
