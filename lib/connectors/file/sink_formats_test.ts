@@ -34,6 +34,7 @@ async function write(records: readonly StepRecord[], options: object, old = ""):
     const context = testContext({ folder, status, mode: { kind: "whole_job", job } });
     const note = ({ message }: Error) => void (written.error = message);
     await withSink(FILE_SINK, { path, ...options }, context, async (sink) => {
+      await call(sink, []);
       for (const one of records) written.results.push(...await call(sink, [one]).catch(note) ?? []);
       await output?.prepare().then(() => output?.commit(), note);
       await output?.close();

@@ -102,3 +102,22 @@ Deno.test("dates and null words in parse need feature version 4", () => {
   }
   assert.equal(featureOf('{"decimal":","}') ?? featureOf("logfmt"), undefined);
 });
+
+Deno.test("nested JSON, workbooks, lists and the byte order mark need more than 0.5.0", () => {
+  const spec = pipelineOf("orders", [["source", "sink"]]);
+  const uses = [
+    [0, "s3", "items", "data"],
+    [0, "s3", "flatten", "true"],
+    [0, "s3", "fileColumn", "file"],
+    [1, "file", "format", "json"],
+    [1, "s3", "format", "xlsx"],
+    [1, "stdout", "format", "json"],
+    [1, "file", "byteOrderMark", "true"],
+  ] as const;
+  for (const [at, builtin, option, value] of uses) {
+    const stage = { ...spec.stages[at]!, builtin, config: new Map([[option, value]]) };
+    const changed = { ...spec, stages: spec.stages.with(at, stage) };
+    assert.match(findNewerFeature(changed, 5) ?? "", new RegExp(`${option}.* upgrade them first`));
+    assert.equal(findNewerFeature(changed, 6), undefined);
+  }
+});
