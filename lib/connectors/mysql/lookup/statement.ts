@@ -18,8 +18,8 @@ export type Source = {
   readonly keyColumns: readonly NamedColumn[];
 };
 
-/** The text around a literal in its two places, without the name of its column. */
-const LITERAL_OVERHEAD_BYTES = 32;
+/** The text around a literal in its three places, without the name of its column. */
+const LITERAL_OVERHEAD_BYTES = 64;
 
 /**
  * A row of the result has the indexes of its keys, the size of its values, and their texts. Several keys can
@@ -28,15 +28,31 @@ const LITERAL_OVERHEAD_BYTES = 32;
 export function selectRows(source: Source, keys: readonly KeyLiterals[]): string {
   const { from, columns, keyColumns } = source;
   const names = keyColumns.map(columnOf);
-  const indexes = keys.map(({ index, literals }) =>
-    `if(${names.map((name, i) => `${name} = ${literals[i]}`).join(" and ")}, '${index}', null)`
-  );
   const size = columns.map((it) => `coalesce(octet_length(${columnOf(it)}), 0)`).join(" + ");
   const texts = columns.map((it) =>
     `if(octet_length(${columnOf(it)}) > ${ANSWER_BYTES}, null, ${textOf(columnOf(it), it)})`
   );
-  return `select concat_ws(',', ${indexes}), convert(${size}, char), ${texts} from ${from}
-    where (${names}) in (${keys.map(({ literals }) => `(${literals})`)})`;
+  return `select ${listIndexes(names, keys)}, convert(${size}, char), ${texts} from ${from}
+    where ${isOneOf(names, keys)}`;
+}
+
+/** The server searches a list of `in` quickly, so a row is compared only with the keys of the groups that have its value. */
+function listIndexes(names: readonly string[], keys: readonly KeyLiterals[]): string {
+  const groupSize = Math.ceil(Math.sqrt(keys.length));
+  const groups = Array.from(
+    Map.groupBy(keys, (_, i) => Math.floor(i / groupSize)).values(),
+    (group) => {
+      const indexes = group.map(({ index, literals }) =>
+        `if((${names}) = (${literals}), '${index}', null)`
+      );
+      return `if(${isOneOf(names, group)}, concat_ws(',', ${indexes}), null)`;
+    },
+  );
+  return `concat_ws(',', ${groups})`;
+}
+
+function isOneOf(names: readonly string[], keys: readonly KeyLiterals[]): string {
+  return `(${names}) in (${keys.map(({ literals }) => `(${literals})`)})`;
 }
 
 /** Leaves out the keys that are no values of their columns. MySQL would take `7abc` for 7, and `abc` for 0. */
@@ -54,13 +70,13 @@ export function splitKeys(
   maxBytes: number,
 ): KeyLiterals[][] {
   const overhead = keyColumns.reduce(
-    (sum, it) => sum + Buffer.byteLength(columnOf(it)) + LITERAL_OVERHEAD_BYTES,
+    (sum, it) => sum + 2 * Buffer.byteLength(columnOf(it)) + LITERAL_OVERHEAD_BYTES,
     0,
   );
   const groups: KeyLiterals[][] = [];
   let freeBytes = 0;
   for (const key of keys) {
-    const bytes = overhead + 2 * Buffer.byteLength(key.literals.join());
+    const bytes = overhead + 3 * Buffer.byteLength(key.literals.join());
     if (bytes > maxBytes) continue;
     if (bytes > freeBytes) {
       groups.push([]);
