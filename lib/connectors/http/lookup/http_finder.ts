@@ -3,13 +3,16 @@ import { forEachAtOnce } from "../../../base/concurrency.ts";
 import { type EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
 import type { Answer, Finder } from "../../../steps/lookup/system.ts";
 import type { Template } from "../../../steps/options/template.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import type { ServiceOptions } from "../send/web_service.ts";
 import { URL_SEGMENT } from "../url_template.ts";
 import { type Doubt, JsonApi } from "./json_api.ts";
 
 export type Options = ServiceOptions & { readonly url: Template; readonly concurrency: number };
+
+/** A service that fails at random rarely refuses the same URL three times in a row. */
+const REPEATS = 2;
 
 export class HttpFinder implements Finder {
   readonly #api: JsonApi;
@@ -62,7 +65,8 @@ export class HttpFinder implements Finder {
   async probe(signal: AbortSignal): Promise<void> {
     const { url } = this.#witness;
     const outcome = url === undefined ? undefined : await this.#api.get(url, signal);
-    if (outcome?.kind === "doubt") throw outcome.error;
+    // The same request has worked before, so the error is not permanent.
+    if (outcome?.kind === "doubt") throw new StepUnavailableError(outcome.error.message);
   }
 
   close(): Promise<void> {
@@ -77,13 +81,15 @@ export class HttpFinder implements Finder {
     return outcome;
   }
 
-  /** A URL is at fault if it fails again between two answers for another one. Otherwise this throws. */
+  /** A URL is at fault if it keeps failing while the service answers another one in between. Otherwise this throws. */
   async #judge(url: string, doubt: Doubt, signal: AbortSignal): Promise<Answer> {
     if (this.#witness.url === undefined) throw doubt.error;
-    await this.probe(signal);
-    const again = await this.#get(url, signal);
-    if (again.kind !== "doubt") return again;
-    await this.probe(signal);
-    return { kind: "failed", error: again.error.message, isRetryable: again.isRetryable };
+    for (let repeats = 1;; repeats++) {
+      await this.probe(signal);
+      const again = await this.#get(url, signal);
+      if (again.kind !== "doubt") return again;
+      if (repeats < REPEATS) continue;
+      return { kind: "failed", error: again.error.message, isRetryable: again.isRetryable };
+    }
   }
 }

@@ -101,6 +101,15 @@ Deno.test("a status is blamed on its URL only while the service answers another"
   });
 });
 
+Deno.test("a URL that is refused twice and then answered is no dead letter", async () => {
+  let refusals = 0;
+  await using api = serve((path) => byStatus(path === "b" && ++refusals <= 2 ? "403" : path));
+  await using lookup = open(api);
+  await lookup.ask('"a"');
+  assert.deepEqual(await lookup.ask('"b"'), ['"b"']);
+  assert.deepEqual(api.paths, ["a", "b", "a", "b", "a", "b"]);
+});
+
 Deno.test("a large answer is not read to its end, and a page in place of JSON blocks", async () => {
   let sentBytes = 0;
   const endless = new ReadableStream({

@@ -29,7 +29,7 @@ steps:
 | \`query\` | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key        |
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
-one, each statement scans the table. The statement runs in UTC and in a read-only transaction, so a query that
+one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in UTC and in a read-only transaction, so a query that
 writes, also through a function, blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
@@ -80,7 +80,8 @@ stays one segment. A null or empty value is a miss without a request, and one su
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
 | 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                       |
 
-To learn whether the service still answers, the step repeats its last successful request, and then the failed one.
+To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
+Until a request has succeeded, such a failure blocks the stage.
 
 ## The cache
 
