@@ -169,6 +169,12 @@ export class StepRecord implements ConditionRecord {
     return new Change(this.metadata);
   }
 
+  /** False if `change` has no operation. Costs less than `metadata`. */
+  get mayBeChange(): boolean {
+    const origin = this.#origin;
+    return !(origin instanceof ReadBatch && origin.records.parts.hasNoChanges);
+  }
+
   /** The dispatch core keeps the records with the same value in one call. */
   get transaction(): string | undefined {
     return this.change.transaction;

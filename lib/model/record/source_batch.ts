@@ -85,6 +85,8 @@ export type SourceBatchParts = {
   /** Bytes that the details of all records take beside the payloads. */
   readonly detailBytes: number;
   readonly detailsAt: (index: number) => SourceDetails;
+  /** No record has the metadata of a change, so a step need not ask for their details. */
+  readonly hasNoChanges?: boolean;
   readonly positionAt: (index: number) => Uint8Array;
   readonly shapeAt?: ((index: number) => Shape | undefined) | undefined;
 };

@@ -140,6 +140,7 @@ export class FileRecords implements Records {
       failed: new Set(others.keys().filter((index) => others.get(index)?.error !== undefined)),
       detailBytes: 0,
       detailsAt,
+      hasNoChanges: !new Map(common).has("op"),
       shapeAt: shape && (() => shape),
       positionAt: (index) => {
         const { lineBreaks = lines[index] ?? 0, openBytes = 0 } = others.get(index) ?? {};

@@ -200,7 +200,7 @@ export class SystemLookup implements Step {
 
 /** A delete has only the key of its row, and must reach the sink even if the row that it referred to is gone. */
 function isRemoval(record: StepRecord): boolean {
-  const { op } = record.change;
+  const op = record.mayBeChange ? record.change.op : undefined;
   return op === "delete" || op === "truncate" || isTombstone(record);
 }
 
