@@ -56,5 +56,12 @@ testInBrowser("a manifest is completed, marked and tried", (browser) =>
     await page.goto(`${url}/apply?pipeline=orders`);
     await page.getByRole("button", { name: "Take one from orders" }).click();
     await record(1).getByText(/"note":"sampled"/).first().waitFor();
+
+    await editor.fill(manifest(""));
+    await editor.pressSequentially("lookup: { postg");
+    await page.getByRole("option", { name: "postgres" }).waitFor();
+    await editor.fill(manifest("lookup: { http: { url: { env: SHOP } }, into: item }"));
+    await page.getByRole("textbox", { name: /Answer of lookup/ }).fill('{"item":"given"}');
+    await record(1).getByText(/"item":"given"/).first().waitFor();
     assert.deepEqual(errors, []);
   }));
