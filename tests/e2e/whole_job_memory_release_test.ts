@@ -126,3 +126,24 @@ Deno.test("memory is flat when all records are dead letters", () =>
     assertEachOnce(lines.map((line) => JSON.parse(line).payload.id), count);
     return peakBytes;
   }));
+
+Deno.test("memory is flat when a job reads the list in a JSON document", () =>
+  assertFlat(async (folder, count) => {
+    const items = generateLines(count).map((line, i) => (i === 0 ? '{"data":[' : ",") + line);
+    await writeFile(join(folder, "in.json"), items);
+    await writeFile(join(folder, "in.json"), "]}", { flag: "a" });
+    const source = "source: { file: { path: in.json, items: data, detectTypes: true } }";
+    await writeManifest(folder, `${source}, sink: { file: { path: out.parquet, replace: true } }`);
+    const peakBytes = await peakOf(startWatched(folder));
+    assertEachOnce(await readParquetIds(folder), count);
+    return peakBytes;
+  }));
+
+Deno.test("memory is flat when a job writes a workbook", () =>
+  assertFlat(async (folder) => {
+    // The text of a record is one character too long for a cell.
+    const shorten = 'steps: [{ set: { text: "record.json.text.substring(1)" } }]';
+    const sink = "sink: { file: { path: out.xlsx, format: xlsx, replace: true } }";
+    await writeManifest(folder, `${SOURCE}, ${shorten}, ${sink}`);
+    return await peakOf(startWatched(folder));
+  }));

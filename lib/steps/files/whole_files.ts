@@ -9,7 +9,7 @@ import { hasTyping } from "../formats/typing/typing.ts";
 import { baseNumber } from "../numbering.ts";
 import { type PartitionRead, PermanentError, type StepContext } from "../step.ts";
 
-/** `name` is a label for messages, tables and the format. It is never used as a path. */
+/** `name` is a label for messages, tables and the format, and never a path. */
 export type WholeFile = { readonly name: string; readonly content: ReadableFile };
 
 export type WholeOptions = Omit<ReadOptions, "name">;

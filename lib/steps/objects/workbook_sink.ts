@@ -44,7 +44,7 @@ type Place = { readonly target: string; readonly sheet: string };
 /** The workbook makes a valid name of any value. */
 const ANY_NAME: ValueRule = { refuse: () => undefined };
 
-/** It outlives the instances of its step: `update` gives it the newest options. */
+/** The sink outlives the instances of its step: `update` gives it the newest options. */
 class WorkbookSink implements JobOutput {
   readonly #turn = new Semaphore(1);
   readonly #spool: Spool<Sheet>;
@@ -58,7 +58,7 @@ class WorkbookSink implements JobOutput {
   readonly #planned = new Map<string, Place>();
   /** The columns of the sheets that get no row. */
   readonly #declared = new Map<Sheet, readonly string[]>();
-  /** After it, a workbook lacks a row, and none may be written. */
+  /** After this error, a workbook lacks a row, and none may be written. */
   #refusal: PermanentError | undefined;
 
   constructor(private options: WorkbookSinkOptions, private readonly context: StepContext) {

@@ -99,7 +99,7 @@ export const SHEET: z.ZodType<Template | undefined> = template().optional().meta
   description: "Name of the sheet in a [workbook](../formats.md#writing-excel); it can have `${…}`",
 });
 
-/** For a sink with the option `SHEET`. */
+/** Checks the options of a sink that can write workbooks. */
 export function checkWorkbook(written: Readonly<Record<string, unknown>>): Finding[] {
   const { format = "jsonl", sheet, compression = "none", replace, requireEmpty } = written;
   const refuse = (
@@ -118,7 +118,7 @@ export function checkWorkbook(written: Readonly<Record<string, unknown>>): Findi
 export const WHOLE_WORKBOOK =
   "a workbook cannot be appended to; set replace or requireEmpty, and run the pipeline with once";
 
-/** For the trait `newerValues`. */
+/** Returns the formats that 0.5.0 cannot write, for the trait `newerValues`. */
 export function newerOutput({ format }: Readonly<Record<string, unknown>>): Feature[] {
   return format === "json" || format === "xlsx" ? [{ name: `format: ${format}`, since: 6 }] : [];
 }

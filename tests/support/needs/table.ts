@@ -144,6 +144,13 @@ ${APPLICATIONS}END
 bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
     ),
   },
+  spreadsheets: {
+    description: "LibreOffice Calc and openpyxl",
+    isForRelease: true,
+    debian: ["libreoffice-calc-nogui", "python3-openpyxl"],
+    isMet: async () =>
+      await hasPrograms("soffice")() && await succeeds("/usr/bin/python3", "-c", "import openpyxl"),
+  },
   "python-checks": {
     description: "ruff and mypy",
     debian: ["python3-venv"],

@@ -1,7 +1,14 @@
 /** Downloads one file into a spool, and follows redirections. */
 import { type Message, messageOf } from "../../../base/mod.ts";
 import type { SpooledFiles } from "../../../steps/files/spooled_file.ts";
-import type { WholeFile } from "../../../steps/files/whole_files.ts";
+import { explainingFile, type WholeFile } from "../../../steps/files/whole_files.ts";
+import {
+  type Compression,
+  compressionOfBytes,
+  unpack,
+} from "../../../steps/formats/compression.ts";
+import type { ReadableFile } from "../../../steps/formats/input.ts";
+import { readFrom } from "../../../steps/formats/text_stream.ts";
 import { answerOf, exchange, type Limit } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
@@ -33,7 +40,12 @@ export async function fetchFile(
   const limit = { signal, limitMs: options.timeoutMs };
   const answered = await request(options, context, limit);
   const { response: { headers }, url } = answered;
-  const content = await spool.add(readBody(answered, context, limit));
+  const name = fileNameOf(new URL(options.url), url, headers);
+  const body = await spool.add(readBody(answered, context, limit));
+  const packed = headers.has("content-encoding") && compressionOfBytes(await body.read(0, 4));
+  const content = packed
+    ? await explainingFile(name, () => spool.add(unpacked(body, packed)))
+    : body;
   const isText = options.format === "text" || options.format === "raw";
   if (!isText && isWebPage(await content.read(0, 1_024), headers)) {
     throw new PermanentError(
@@ -41,7 +53,7 @@ export async function fetchFile(
         "headers, or else use the direct link to the file",
     );
   }
-  return { name: fileNameOf(new URL(options.url), url, headers), content };
+  return { name, content };
 }
 
 /** Only the origin of the URL gets its user and the headers. */
@@ -60,7 +72,13 @@ async function request(
     const response = await exchange(url.href, init, context, limit, (it) => Promise.resolve(it))
       .catch((error: unknown) => {
         if (!(error instanceof StepUnavailableError)) throw error;
-        throw new PermanentError(`${error.message}; check the URL and the network, and ${AGAIN}`);
+        throw new PermanentError(
+          `${error.message}; check the URL and the network${
+            url.protocol === "https:"
+              ? ", or name a private certificate authority in DENO_CERT"
+              : ""
+          }`,
+        );
       });
     const { status } = response;
     if (status === 200 || status === 203) return { response, url };
@@ -141,7 +159,13 @@ async function* readBody(
   context.status.report({ kind: "warning", key: "size", text });
 }
 
-/** The formats unpack gzip and zstd themselves. */
+/** A server can compress the body although the request has not allowed it. */
+async function* unpacked(body: ReadableFile, compression: Compression): AsyncGenerator<Uint8Array> {
+  const read = unpack(compression, readFrom(body, 0));
+  for (let bytes; (bytes = await read(READ_BYTES)).length > 0;) yield bytes;
+}
+
+/** Only gzip and zstd can be unpacked. */
 function refuseEncoding(headers: Headers, host: string): void {
   const encoding = headers.get("content-encoding") ?? "";
   if (!/\b(br|deflate|compress)\b/i.test(encoding)) return;

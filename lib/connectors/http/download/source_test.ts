@@ -59,7 +59,7 @@ Deno.test("a download has the name of its URL, and the format of its response", 
     "/a%20b.csv.gz": answer(gzipSync("id\n1\n")),
     "/export.php": answer("id\n1\n", 'content-disposition: attachment; filename="../x.csv"\r\n'),
     "/": answer('{"id":1}', "content-type: text/html\r\n"),
-    "/latest": answer(zipOf({ "a.csv": "id\n1\n" })),
+    "/latest": answer(gzipSync(zipOf({ "a.csv": "id\n1\n" })), "content-encoding: gzip\r\n"),
   });
   const names = {
     "/a%20b.csv.gz?sig=1": "a b.csv.gz",

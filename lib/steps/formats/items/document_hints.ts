@@ -13,8 +13,14 @@ export function withDocumentHints(detect: DetectFormat, options: FormatOptions):
     const extent = format && firstObjectIn(head);
     if (format === undefined || extent === undefined) return format;
     const remedy = remedyFor(head);
-    if (extent === "longer") return watchingLimit(format, remedy, options);
-    if (options.detectTypes && LIST_OF_OBJECTS.test(head.chars)) warn(remedy, options);
+    const hasList = LIST_OF_OBJECTS.test(head.chars);
+    const warnOfList = (): void => {
+      if (!options.detectTypes || !hasList) return;
+      const text = `a whole JSON document is one record; ${remedy.text}`;
+      options.notices?.onWarning({ ...remedy, text });
+    };
+    if (extent === "longer") return watchingLimit(format, remedy, options, warnOfList);
+    warnOfList();
     return format;
   };
 }
@@ -30,15 +36,12 @@ function remedyFor({ bytes }: FileText): Message {
   };
 }
 
-function warn(remedy: Message, { notices }: FormatOptions): void {
-  notices?.onWarning({ ...remedy, text: `a whole JSON document is one record; ${remedy.text}` });
-}
-
 /** The first value of the file can exceed the size of a record. The first pass of a job then refuses the file. */
 function watchingLimit(
   format: RecordFormat,
   remedy: Message,
   options: FormatOptions,
+  onWithinLimit: () => void,
 ): RecordFormat {
   let isFirst = true;
   const text = `has a JSON document above ${STEP_LIMITS.sourceRecordBytes} bytes, the limit of ` +
@@ -52,7 +55,7 @@ function watchingLimit(
         if (options.refusesDoubt) throw new FileError({ ...remedy, text });
         options.notices?.onWarning({ ...remedy, text });
       } else if ("waitsFor" in cut) return cut;
-      else if (options.detectTypes) warn(remedy, options);
+      else onWithinLimit();
       isFirst = false;
       return cut;
     },

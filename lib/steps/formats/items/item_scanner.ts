@@ -26,7 +26,7 @@ const SHOWN_LISTS = 10;
 /** A longer name is cut, and so matches no path. */
 const NAME_BYTES = 4_096;
 
-/** It checks only strings and brackets. The reader of the lines validates each item. */
+/** The scanner checks only strings and brackets. The reader of the lines validates each item. */
 export class ItemScanner {
   /** The paths of the first lists outside the items. */
   readonly lists: Set<string> = new Set();

@@ -5,7 +5,7 @@ import { ContentError, quote } from "../file_text.ts";
 import { DEFAULT_SEPARATOR, flattenFields } from "../flat_fields.ts";
 import type { Reshaping } from "./reshaped_objects.ts";
 
-/** It knows the origin of each column of one table, so that two records cannot fill a column from different fields. */
+/** Remembers the origin of each column of one table, so that two records cannot fill it from different fields. */
 export class FlatColumns {
   readonly #separator: string;
   readonly #paths = new Map<string, readonly string[]>();

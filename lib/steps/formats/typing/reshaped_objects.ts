@@ -3,7 +3,7 @@ import { RecordError, type Shape } from "../../../model/record/mod.ts";
 import { FileError } from "../file_text.ts";
 import type { Typing } from "./typing.ts";
 
-/** Gets the shape of a file that has one. It and `convert` throw FileError; `convert` also RecordError. */
+/** Gets the shape of a file that has one. Throws FileError, and `convert` also throws RecordError. */
 export type Reshaping = (shape: Shape | undefined) => {
   readonly shape: Shape | undefined;
   /** Undefined if records stay as they are. */

@@ -1,4 +1,4 @@
-/** Writes a zip archive as a stream. It has no zip64, so the caller keeps the files below 4 GiB in all. */
+/** Writes a zip archive as a stream. The archive has no zip64, so the caller keeps the files below 4 GiB in all. */
 import { Buffer } from "node:buffer";
 import { constants, crc32, deflateRawSync } from "node:zlib";
 

@@ -3,7 +3,7 @@ import { type FieldType, stringOf } from "../../../../model/record/mod.ts";
 import { daysOf } from "../../../../model/values/mod.ts";
 import { decimalStyle, STYLES } from "./styles.ts";
 
-/** Each follows "3 values were" in a warning. */
+/** Each text follows "3 values were" in a warning. */
 export const CHANGES = {
   digits: "written as text, since Excel would round a number of more than 15 digits",
   notNumber: "written as text, since Excel has no such number",

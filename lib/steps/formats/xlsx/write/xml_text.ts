@@ -11,9 +11,9 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '"': "&quot;",
   "\r": "&#13;",
 };
-/** These characters, and all that XML cannot hold. */
+/** Matches the characters of `ENTITIES`, and all that XML cannot hold. */
 const SPECIAL = /[&<>"]|[^\t\n -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
-/** Within what a reader can take for an escape such as `_x0041_`. */
+/** Matches within what a reader can take for an escape such as `_x0041_`. */
 const WITHIN_ESCAPE = /(?<=_)(?=x[\da-f])/i;
 
 export function escapeXml(text: string): string {
