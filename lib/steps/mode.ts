@@ -25,11 +25,25 @@ export function endsWithInput(mode: Mode): boolean {
   return mode.kind !== "node";
 }
 
+/** A text that a stage keeps in the data directory of a job. */
+export type KeptText = {
+  /** Undefined in the first run. */
+  readonly earlier: string | undefined;
+  /** Resolves when the text is on disk. */
+  save(text: string): Promise<void>;
+};
+
 /** What `once` and `copy` provide to steps and to the engine. */
 export type JobContext = {
   readonly standardInput?: StandardInput;
   /** Returns the store for the keys of a stage; undefined if they end with the job. */
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
+  /** Returns the store for the types that a source has detected; undefined if they end with the job. */
+  readonly keptTypes?: (pipelineId: string, stageId: string) => KeptText | undefined;
+  /** Whether a sink of the pipeline replaces rows by their key, so that the order of files decides which row stays. */
+  readonly hasKey?: (pipelineId: string) => boolean;
+  /** Set for `copy --data-dir`. After its first run, a pattern that matches no file is no error. */
+  readonly increment?: { readonly readsFiles: boolean } | undefined;
   /** The engine calls it before it sends records to a stage or a dead-letter sink. */
   readonly onCall?: (serviceName: string, records: RecordList) => void;
   /** The engine calls it for each built-in sink that it opens. */

@@ -9,6 +9,7 @@ import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { JobKeys } from "./job_keys.ts";
 import type { JobNode } from "./job_node.ts";
+import { removeKeptTypes } from "./kept_types.ts";
 
 /**
  * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the
@@ -17,7 +18,7 @@ import type { JobNode } from "./job_node.ts";
 const MARK = "from-start";
 const RETRY_MS: Millis = 10;
 
-/** Deletes offsets, waiting records and the keys of `dedupe`. Returns the dropped records by pipeline. */
+/** Deletes offsets, waiting records, types and the keys of `dedupe`. Returns the dropped records by pipeline. */
 export async function resetPipelines(
   node: JobNode & { readonly dataDir: string },
   requested: readonly string[],
@@ -36,6 +37,7 @@ export async function resetPipelines(
     const { ledger } = node.records.buffer.backlog(id);
     const before = ledger.waiting;
     await JobKeys.remove(node.dataDir, id);
+    await removeKeptTypes(node.dataDir, id);
     for (const sourceId of sourcesOf(node, id)) await resetSource(node, id, sourceId, timers);
     dropped.set(id, before - ledger.waiting);
   }

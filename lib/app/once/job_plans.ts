@@ -10,6 +10,7 @@ import {
   PermanentError,
   type TablePlan,
 } from "../../steps/mod.ts";
+import type { JobGuard } from "./job_guard.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -21,6 +22,7 @@ export type PlanOptions = {
   readonly timers: Timers;
   /** Whether the job ends with its plans. */
   readonly isDryRun: boolean;
+  readonly guard: JobGuard | undefined;
   /** Gets the permanent errors of a sink, by `PIPELINE/STAGE`. */
   readonly onRefusal: (stage: string, messages: readonly string[]) => void;
   readonly onMessage: (
@@ -52,20 +54,28 @@ export class JobPlans {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (spec === undefined) return [];
     const directSink = findDirectSink(spec, sourceId);
+    const { guard, isDryRun } = this.options;
     const plans: SinkPlan[] = [];
-    for (const [stageId, tables] of await traceTables(spec, sourceId, input.tables)) {
+    const reached = await traceTables(spec, sourceId, input.tables);
+    // The guard also looks at the target of a run without new input.
+    if (guard && directSink !== undefined) reached.set(directSink, input.tables);
+    for (const [stageId, tables] of reached) {
       if (!spec.stages.some(({ id, builtin }) => id === stageId && builtin !== "")) continue;
-      const traced = { ...input, tables, isDirect: stageId === directSink };
+      const traced = { ...input, ...guard?.inputTraits, tables, isDirect: stageId === directSink };
       const plan = await this.#call(
         pipelineId,
         stageId,
         (sink, signal) => sink.plan(traced, signal),
       );
-      plans.push({ ...plan, pipelineId, stageId });
+      const refusals = [...plan.refusals, ...guard?.findRefusals(plan.tables) ?? []];
+      plans.push({ ...plan, refusals, pipelineId, stageId });
     }
     this.plans.push(...plans);
     this.#report(plans);
-    for (const { stageId, tables } of this.options.isDryRun ? [] : plans) {
+    for (const { stageId, tables } of isDryRun ? [] : plans) {
+      await guard?.onPlanned(tables).catch((error: unknown) => {
+        throw new PermanentError(messageOf(error));
+      });
       await this.#call(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
     }
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];

@@ -3,13 +3,15 @@
  *
  * In:  pipelines, a data directory or memory, signals.
  * Out: progress, notices and dead letters while it runs; the outcome and the ledgers at its end.
- * Owns: the node, the keys of `dedupe` between runs, and the decision that a job has ended.
+ * Owns: the node, the keys of `dedupe` and the detected types between runs, and the decision that a job has ended.
  * Never: deletes a dead letter that its listener has not stored or printed.
  */
 export { findNodeNeeds } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
+export type { JobGuard } from "./job_guard.ts";
 export { createJobMemory } from "./job_node.ts";
 export type { JobProgress } from "./job_state.ts";
+export { readIfPresent } from "./kept_types.ts";
 export type { RejectedRecord } from "./replay.ts";
 export {
   type JobInput,

@@ -2,13 +2,16 @@ import type { StageStats } from "../../engine/mod.ts";
 import type { Clock, Message, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
-import type { JobContext, Mode } from "../../steps/mod.ts";
+import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import type { JobContext, KeptText, Mode } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters, type JobDeadLetter } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
+import type { JobGuard } from "./job_guard.ts";
 import { JobKeys } from "./job_keys.ts";
 import { type Delivery, type JobNode, type JobNodeOptions, openJobNode } from "./job_node.ts";
 import {
@@ -21,6 +24,7 @@ import {
 } from "./job_state.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
 import { JobPlans, type SinkPlan } from "./job_plans.ts";
+import { openKeptTypes } from "./kept_types.ts";
 import type { Origin } from "./origin.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
@@ -55,6 +59,7 @@ export type JobOptions = JobNodeOptions & {
   /** For how long a stage may be blocked. */
   readonly timeoutMs: Millis;
   readonly listener: JobListener;
+  readonly guard?: JobGuard | undefined;
   /** Ends the job early. */
   readonly signal: AbortSignal;
   readonly clock: Clock;
@@ -83,13 +88,14 @@ const NOTICE_MS: Millis = 2_000;
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(options: JobOptions): Promise<JobResult> {
-  const { input, listener } = options;
+  const { input, listener, guard } = options;
   const notices = new Set<string>();
   const notify = (text: string) => {
     if (notices.size < notices.add(text).size) listener.onNotice(text);
   };
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
     const { dataDir } = node;
+    await guard?.onOpened();
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, notify);
     if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
     if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
@@ -99,8 +105,15 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     const keys = dataDir === undefined
       ? undefined
       : await JobKeys.open(dataDir, node.specs, notify);
-    const result = await new Job(node, { ...options, notify, keys, replay }).run()
+    const typesDir = guard?.typesDir ?? dataDir;
+    const types = typesDir === undefined
+      ? undefined
+      : await openKeptTypes(typesDir, node.specs, input.kind === "dry_run");
+    const result = await new Job(node, { ...options, notify, keys, types, replay }).run()
       .finally(() => replay?.close());
+    if (result.ledgers.values().some(({ delivered }) => delivered > 0)) {
+      await guard?.onDelivered(result.plans.flatMap(({ tables }) => tables));
+    }
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && waitingReplays === 0) await input.remove(replay?.count ?? 0);
     return { result, replay, waitingReplays };
@@ -145,8 +158,15 @@ async function takeOverEarlierRuns(
 type JobParts = JobOptions & {
   readonly notify: (text: string) => void;
   readonly keys: JobKeys | undefined;
+  readonly types: ReadonlyMap<string, KeptText> | undefined;
   readonly replay: Replay | undefined;
 };
+
+function hasKey(spec: PipelineSpec): boolean {
+  return sinksOf(spec).some(({ builtin, config }) =>
+    findStep("sink", builtin)?.replica?.readOptions(config).hasKey
+  );
+}
 
 class Job {
   readonly #before: ReadonlyMap<string, Ledger>;
@@ -163,6 +183,7 @@ class Job {
       clock: parts.clock,
       timers: parts.timers,
       isDryRun: parts.input.kind === "dry_run",
+      guard: parts.guard,
       onRefusal: (stage, messages) => void this.#permanentErrors.set(stage, messages),
       onMessage: ({ pipelineId, stageId }, kind, message) => {
         parts.listener.onMessage?.(stageId, message);
@@ -281,11 +302,14 @@ class Job {
   }
 
   #context(outputs: JobOutputs): JobContext {
-    const { keys, listener } = this.parts;
+    const { keys, types, guard, listener } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
       standardInput: this.node.standardInput,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
+      keptTypes: (pipelineId, stageId) => types?.get(`${pipelineId}/${stageId}`),
+      hasKey: (pipelineId) => this.node.specs.some((it) => it.id === pipelineId && hasKey(it)),
+      increment: guard?.increment,
       addSink: (...it) => this.#plans.addSink(...it),
       addOutput: (...it) => outputs.add(...it),
       declare: (pipelineId, stageId, input) => {

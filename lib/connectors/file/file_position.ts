@@ -3,7 +3,7 @@ import type { Millis } from "../../base/mod.ts";
 import { timeOfBase } from "../../steps/numbering.ts";
 import type { Mark } from "../../steps/formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
-import type { FileState } from "../../steps/files/open_file.ts";
+import { type FileState, isSameState } from "../../steps/files/open_file.ts";
 
 /** Where a source continues in a file, and how it recognizes the file. */
 export type FilePosition = {
@@ -141,6 +141,19 @@ export function decodePending({ position }: ResumePoint): FilePosition | HeadPos
 export function isUnfinished(position: Uint8Array): boolean {
   const { more, pending } = Object(parseJson(position)) as Record<string, unknown>;
   return (more ?? pending) !== undefined;
+}
+
+/** Whether all of the file was read with these options, and it has not changed since. */
+export function isReadToEnd(
+  position: Uint8Array,
+  now: FileState,
+  optionsChecksum: number,
+): boolean {
+  const read = decodeFilePosition({ sequence: 0n, position });
+  if (read === undefined || !("mark" in read) || isUnfinished(position)) return false;
+  // A file that was read right after a change can have had another one with the same times.
+  return read.isSettled && isSameState(read.file, now) && !decodeUnread(position).isReported &&
+    [0, optionsChecksum].includes(read.failedOptions);
 }
 
 /** The position of a file that a pattern has found, and that waits for its turn. */

@@ -44,6 +44,10 @@ export class FileStore implements ObjectStore {
     if (info?.isFile && info.size > 0) throw targetHasData(name);
   }
 
+  async hasData(name: string): Promise<boolean> {
+    return await hasData(await this.options.resolve(name));
+  }
+
   /** The first file gets the name, and later ones have the time in it. */
   async put(name: string, content: Content, state: PutState): Promise<void> {
     const { options: { resolve, keep }, context: { clock, files } } = this;
@@ -122,6 +126,13 @@ export class FileStore implements ObjectStore {
       throw error;
     }
   }
+}
+
+/** Whether the file has content, or files were added beside it. */
+export async function hasData(path: string): Promise<boolean> {
+  const info = await Deno.stat(path).catch(() => undefined);
+  if (info?.isFile && info.size > 0) return true;
+  return (await rotatedFiles(path).catch(() => [])).length > 0;
 }
 
 /** The disk writes each part while the next one is made. */

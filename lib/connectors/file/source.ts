@@ -7,9 +7,16 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import { source } from "../../steps/define_step.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
-import { decodeFilePosition, followedAt, isUnfinished, withPending } from "./file_position.ts";
+import {
+  decodeFilePosition,
+  followedAt,
+  isReadToEnd,
+  isUnfinished,
+  withPending,
+} from "./file_position.ts";
 import { TableWarnings } from "./find_tables.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
+import { FileTurns } from "./file_turns.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { FolderNames } from "./folder_names.ts";
 import { wasRemoved } from "./gone_files.ts";
@@ -132,6 +139,8 @@ type Shared = {
   matchedPattern: string | undefined;
   /** The files of a job that reads them one after another, as one partition. */
   ordered?: readonly string[];
+  /** Set if a job does so with a partition per file, to continue in its next run. */
+  readonly turns: FileTurns | undefined;
 };
 
 class FileSource implements SourceStep {
@@ -141,6 +150,8 @@ class FileSource implements SourceStep {
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
+  /** Files that an earlier run of the job has finished, and that `#inputs` has not seen. */
+  readonly #finished = new Set<string>();
   #matched: readonly string[] = [];
   #sinceMs: Millis | undefined;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
@@ -158,6 +169,8 @@ class FileSource implements SourceStep {
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
+    const { mode, pipelineId } = context;
+    const takesTurns = mode.kind === "continuing_job" && options.detectTypes && isPattern(path);
     this.#shared = context.keep("runs", () => ({
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
@@ -166,6 +179,7 @@ class FileSource implements SourceStep {
       left: new Map(),
       hasFewerRuns: false,
       matchedPattern: undefined,
+      turns: takesTurns ? new FileTurns(mode.job.hasKey?.(pipelineId) === true) : undefined,
     }));
     if (isPattern(path)) {
       const checkFolder = (folder: string) => context.files.resolve(folder, "list");
@@ -181,7 +195,10 @@ class FileSource implements SourceStep {
       return this.#partitions ??= [0];
     }
     if (this.#shared.ordered !== undefined) return ONE_PARTITION;
-    const matched = await this.#pattern.match();
+    // A file that arrives later has had no part in the types, and waits for the next run.
+    const isListed = this.#shared.turns !== undefined && this.#paths.size > 0;
+    if (isListed && this.#partitions !== undefined) return this.#partitions;
+    const matched = isListed ? this.#matched : await this.#pattern.match();
     if (matched !== this.#matched) {
       for (const path of matched) this.#pathColumns.note(path);
       await this.#tables.check(matched);
@@ -199,13 +216,16 @@ class FileSource implements SourceStep {
     );
     const shared = this.#shared;
     if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
-    if (shared.matchedPattern !== this.options.path && unfinished.size === 0) {
+    const canBeEmpty = this.context.mode.job?.increment !== undefined &&
+      this.#inputs?.hasKeptTypes && this.#pattern.changedMs !== undefined;
+    if (shared.matchedPattern !== this.options.path && unfinished.size === 0 && !canBeEmpty) {
       throw new PermanentError(`${this.options.path} matches no file`);
     }
     if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
       shared.hasFewerRuns = false;
       [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished])];
+      shared.turns?.add(this.#paths.values());
     }
     return this.#partitions;
   }
@@ -248,7 +268,23 @@ class FileSource implements SourceStep {
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
     this.#unfinished?.delete(partition);
     const name = isMatch ? this.#paths.get(partition) : this.options.path;
-    if (name !== undefined) await this.#readPath(name, read, unread);
+    if (name === undefined) return;
+    const readNew = async (own: PartitionRead): Promise<void> => {
+      const isDone = this.#finished.has(name) && await this.#isReadToEnd(name, from?.position);
+      if (!isDone) await this.#readPath(name, own, unread);
+    };
+    await (this.#shared.turns?.run(name, read, context, readNew) ?? readNew(read));
+  }
+
+  async #isReadToEnd(name: string, position: Uint8Array | undefined): Promise<boolean> {
+    if (position === undefined) return false;
+    const state = await readState(name);
+    return state !== undefined && isReadToEnd(position, state, this.#optionsChecksum);
+  }
+
+  get #optionsChecksum(): number {
+    const { path: _path, follow: _follow, ...format } = this.options;
+    return crc32(JSON.stringify(format));
   }
 
   /** A job that has to read all files for their types also keeps their order. */
@@ -270,6 +306,8 @@ class FileSource implements SourceStep {
     const { running, slots, watcher, folders } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
     if (isMatch && from === undefined) await this.#warnIfForgotten(partition, name);
+    // A finished file is read again after a restore of its target, or if it has just changed.
+    const inputs = this.#finished.has(name) ? new InputTables(this.options, context) : this.#inputs;
     // The run goes on without its file, since that can be back before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
@@ -304,10 +342,10 @@ class FileSource implements SourceStep {
             options: [["follow", "true"]],
           }),
         findTyping: async () => {
-          await this.#survey([name], signal);
-          return this.#inputs?.typingOf(name);
+          await inputs?.survey(await findInputFiles([name], context.files), signal);
+          return inputs?.typingOf(name);
         },
-        optionsChecksum: crc32(JSON.stringify(format)),
+        optionsChecksum: this.#optionsChecksum,
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,
         unread,
@@ -347,7 +385,13 @@ class FileSource implements SourceStep {
   }
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
-    await this.#inputs?.survey(await findInputFiles(names, this.context.files), signal);
+    const positions = this.#inputs?.hasKeptTypes ? this.context.positions?.() : undefined;
+    for (const name of positions === undefined ? [] : names) {
+      const position = positions?.get(this.#pattern === undefined ? 0 : partitionOf(name));
+      if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
+    }
+    const unread = names.filter((name) => !this.#finished.has(name));
+    await this.#inputs?.survey(await findInputFiles(unread, this.context.files), signal);
   }
 
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */

@@ -51,7 +51,7 @@ meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to i
 later are not read, and a running source reports them with a notice.
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A job with
-\`detectTypes\` and without \`--data-dir\` reads them in the order of their names. A pattern
+\`detectTypes\` reads them in the order of their names. A pattern
 must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
 
 ### Files that are gone

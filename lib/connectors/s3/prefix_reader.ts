@@ -9,7 +9,7 @@ import { openReader, type ReadOptions } from "../../steps/formats/record_reader.
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
-import { hasTyping } from "../../steps/formats/typing/typing.ts";
+import { hasTyping, type Typing } from "../../steps/formats/typing/typing.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -68,6 +68,8 @@ export class PrefixReader {
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
+  /** The keys that `#inputs` has seen, if it has left out those that an earlier run of the job has finished. */
+  #surveyed: Set<string> | undefined;
 
   constructor(
     private readonly bucket: Bucket,
@@ -87,7 +89,7 @@ export class PrefixReader {
       run: { context: { timers, status }, signal },
     } = this;
     await this.#tables.searchAbove(this.bucket, prefix, signal);
-    await this.#findTypes();
+    await this.#findTypes(from);
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
     let listed: ListedDigests | undefined;
     for (let endMs = Infinity;;) {
@@ -116,20 +118,20 @@ export class PrefixReader {
     }
   }
 
-  /** From the finished objects too, so that a restart finds the same types. */
-  async #findTypes(): Promise<void> {
+  /** Unless a job has kept them, the types come from the finished objects too, so that a restart finds the same. */
+  async #findTypes(from: Position | undefined): Promise<void> {
     const { bucket, options, run: { signal } } = this;
     if (this.#inputs === undefined || options.follow) return;
     const files: InputFile[] = [];
+    const hasEnded = this.#inputs.hasKeptTypes && from !== undefined && from.place === undefined;
+    const isFinished = (it: Listed): boolean =>
+      hasEnded && (it.timeMs <= from.pass.upToMs || from.pass.known.has(digestOf(it)));
+    this.#surveyed = hasEnded ? new Set() : undefined;
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
       for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
-        const file = object.size === 0 ? fileOf(Buffer.alloc(0)) : undefined;
-        const use: InputFile["use"] = (read) =>
-          read(file ?? new ObjectFile(object, bucket, signal)).catch((error: unknown) => {
-            // The second pass reports it.
-            if (!(error instanceof ObjectError)) throw error;
-          });
-        files.push({ name: `s3://${options.bucket}/${object.key}`, version: "", use });
+        if (isFinished(object)) continue;
+        files.push(this.#toInputFile(object));
+        this.#surveyed?.add(object.key);
       }
     }
     // Otherwise a wrong key would replace the target with no rows.
@@ -139,6 +141,25 @@ export class PrefixReader {
       );
     }
     await this.#inputs.survey(files, signal);
+  }
+
+  #toInputFile(object: Listed): InputFile {
+    const file = object.size === 0 ? fileOf(Buffer.alloc(0)) : undefined;
+    const use: InputFile["use"] = (read) =>
+      read(file ?? new ObjectFile(object, this.bucket, this.run.signal)).catch((error: unknown) => {
+        // The second pass reports it.
+        if (!(error instanceof ObjectError)) throw error;
+      });
+    return { name: `s3://${this.options.bucket}/${object.key}`, version: "", use };
+  }
+
+  /** An object that has appeared late, with an old time, gets a first pass of its own. */
+  async #findTyping(object: Listed): Promise<Typing | undefined> {
+    const file = this.#toInputFile(object);
+    if (this.#surveyed?.has(object.key) !== false) return this.#inputs?.typingOf(file.name);
+    const inputs = new InputTables(this.options, this.run.context);
+    await inputs.survey([file], this.run.signal);
+    return inputs.typingOf(file.name);
   }
 
   /** Ends the pass that was interrupted. */
@@ -241,7 +262,7 @@ export class PrefixReader {
     let isStarted = from !== undefined;
     let failure: string | undefined;
     try {
-      const typing = this.#inputs?.typingOf(name);
+      const typing = await this.#findTyping(object);
       const notices = noticesFor(status, name);
       const options = { ...this.options, follow: false, name: object.key, typing, notices };
       const reader = await openReader(

@@ -37,6 +37,8 @@ export interface ObjectStore {
    * types from it. `dataSet`: a target without the values of its partitions.
    */
   readFirst?(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void>;
+  /** Whether the target has data. A store that gives each object a name of its own leaves it out. */
+  hasData?(target: string): Promise<boolean>;
   close?(): void;
 }
 
@@ -110,7 +112,13 @@ class ObjectSink implements JobOutput {
   plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
     const { layout, store, rules } = this.options;
     const check = (target: string) => this.#ofJob && store.check(target, signal);
-    return planFiles(input, layout.targetsOf(input.tables), rules, check);
+    return planFiles(
+      input,
+      layout.targetsOf(input.tables),
+      rules,
+      check,
+      store.hasData?.bind(store),
+    );
   }
 
   expect(tables: readonly TablePlan[]): Promise<void> {

@@ -12,6 +12,10 @@ export type Input = {
   readonly emptyFiles?: readonly string[];
   /** Whether the source feeds only this sink, directly. It can then rename and convert values for it. */
   readonly isDirect?: boolean;
+  /** Whether a column that a sink has created becomes text for values of another kind, although it keeps its rows. */
+  readonly widensToText?: boolean;
+  /** Whether the plan must say which targets have data. That needs the right to read them. */
+  readonly asksForData?: boolean;
 };
 
 /** A table, query, file or sheet that a job reads whole. */
@@ -41,6 +45,8 @@ export type ColumnFindings = {
   readonly hasValues: boolean;
   /** Whether a header or record also has this name in another letter case. */
   readonly hasTwin: boolean;
+  /** The family of all values apart from a few stray ones, if they have one. */
+  readonly usualFamily?: Family | undefined;
   /** The families that some value plainly does not belong to. */
   readonly misfits: ReadonlySet<Family>;
   /** Says which value can be read in two ways as that family, and which option decides. */
@@ -84,6 +90,8 @@ export type TargetFacts = {
   readonly otherName?: string | undefined;
   /** The tables that exist under either name, in any letter case. */
   readonly tables: readonly ExistingTable[];
+  /** See `TablePlan.hasData`. Tables have their own. */
+  readonly hasData?: boolean | undefined;
   /** Why the sink cannot write to that name. */
   readonly refusal?: Message | undefined;
 };
@@ -93,6 +101,8 @@ export type ExistingTable = {
   readonly columns: readonly ExistingColumn[];
   /** Undefined if they are not certain, as for a view. */
   readonly rules?: TableRules | undefined;
+  /** Set with `Input.asksForData`. */
+  readonly hasData?: boolean | undefined;
   /** Why the sink cannot write to it in its mode, such as rows that it must not have. */
   readonly refusal?: Message | undefined;
 };

@@ -19,6 +19,8 @@ export type TablePlan = {
   readonly name: string;
   readonly action: "create" | "append" | "update" | "replace";
   readonly columns: readonly ColumnPlan[];
+  /** Whether the target has data already. It is set with `Input.asksForData`, if the sink can tell. */
+  readonly hasData?: boolean;
 };
 
 export type ColumnPlan = {

@@ -12,6 +12,8 @@ export type ColumnPlace = {
   readonly rules: SinkRules;
   /** Whether the source carries out conversions. */
   readonly canConvert: boolean;
+  /** See `Input.widensToText`. */
+  readonly widensToText: boolean;
   readonly isTransformed: boolean;
 };
 
@@ -82,8 +84,10 @@ function planTyped(
   const { findings, type } = named;
   const where = describe(column, place);
   const isText = findings?.typedBy !== "values" || findings.misfits.has(family);
-  const isReplaced = place.rules.mode === "replace" && mayRetype(column, place);
-  if (type.kind === "string" && isText && isReplaced) {
+  // A stray value such as `Total` becomes a dead letter, and leaves the rows of earlier runs their type.
+  const isStray = findings?.typedBy === "values" && findings.usualFamily === family;
+  const mayBecomeText = place.rules.mode === "replace" || (place.widensToText && !isStray);
+  if (type.kind === "string" && isText && mayBecomeText && mayRetype(column, place)) {
     const target = { ...targetOf(column), kind: "retyped", reason: "misfit" } as const;
     const text = `${where} becomes text, since not all values of the input are ${family}s`;
     return { value: { ...plan, target }, warnings: [{ text }] };

@@ -5,18 +5,19 @@ import type { Input, InputTable, SinkRules, TargetFacts } from "./facts.ts";
 import type { LoadPlan } from "./plan.ts";
 import { planLoad } from "./plan_load.ts";
 
-/** `check` throws PermanentError for a target that the sink refuses. */
+/** `check` throws PermanentError for a target that the sink refuses. `findData` says whether one has data. */
 export async function planFiles(
   input: Input,
   targets: ReadonlyMap<string, InputTable | undefined>,
   rules: SinkRules,
-  check: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined = () =>
-    undefined,
+  check?: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined,
+  findData?: (name: string) => Promise<boolean>,
 ): Promise<LoadPlan> {
   const facts: TargetFacts[] = [];
   for (const [name, table] of targets) {
-    const refusal = await refusalOf(() => check(name, table));
-    facts.push({ input: table, name, tables: [], refusal });
+    const refusal = await refusalOf(() => check?.(name, table));
+    const hasData = input.asksForData && refusal === undefined ? await findData?.(name) : undefined;
+    facts.push({ input: table, name, tables: [], hasData, refusal });
   }
   return planLoad(input, facts, rules);
 }

@@ -37,7 +37,7 @@ export function planLoad(
 }
 
 function planTable(
-  { isDirect = false }: Input,
+  { isDirect = false, widensToText = false, asksForData }: Input,
   target: TargetFacts,
   requested: ReadonlySet<string>,
   rules: SinkRules,
@@ -53,10 +53,12 @@ function planTable(
       table: name,
       rules,
       canConvert,
+      widensToText,
       isTransformed: input?.isTransformed === true,
     })
   );
   const isNew = rules.kind === "database" && existing === undefined;
+  const hasData = isNew ? false : existing?.hasData ?? target.hasData;
   const plan: TablePlan = {
     input,
     requestedName: target.name,
@@ -67,6 +69,7 @@ function planTable(
       ? "append"
       : rules.mode,
     columns: columns.map(({ value }) => value),
+    ...asksForData && hasData !== undefined ? { hasData } : {},
   };
   const own = {
     value: undefined,

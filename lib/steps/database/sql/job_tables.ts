@@ -226,7 +226,7 @@ export class JobTables<C extends Column> implements JobOutput {
   #readPlan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
     const { dialect, options, connection } = this;
     const read = async (session: Session<C>): Promise<LoadPlan> => {
-      const reader = new TargetReader(dialect, options, session);
+      const reader = new TargetReader(dialect, options, session, input.asksForData === true);
       const rules = await reader.readRules();
       const plan = planLoad(input, await reader.readTargets(input.tables, rules), rules);
       const { refusals, warnings } = reader.checkConversions(plan.tables);
@@ -338,7 +338,9 @@ export function openJob<C extends Column>(
   // A source of changes opens the sink too, only to read.
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
-  const countsKeys = mode.kind === "whole_job" && options.key.length > 0 && !options.deletes;
+  // Only a source that reads each row once shows which keys the input repeats.
+  const readsOnce = mode.kind === "whole_job" || mode.job?.increment?.readsFiles === true;
+  const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
   const tables = new JobTables(dialect, connect(), options, context.status, keys);
   mode.job?.addOutput?.(pipelineId, stageId, tables);

@@ -30,6 +30,8 @@ export class TargetReader<C extends Column> {
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
     private readonly session: Session<C>,
+    /** See `Input.asksForData`. */
+    private readonly asksForData: boolean,
   ) {}
 
   async readRules(): Promise<SinkRules> {
@@ -167,7 +169,8 @@ export class TargetReader<C extends Column> {
         throw targetHasData(`table ${name}`);
       }
     });
-    return { name, columns, refusal, rules: await session.readRules(name) };
+    const hasData = this.asksForData ? await session.hasRows(name) : undefined;
+    return { name, columns, hasData, refusal, rules: await session.readRules(name) };
   }
 }
 

@@ -7,7 +7,7 @@ import { FormatReading } from "./format_reading.ts";
 import { NumberReading } from "./number_reading.ts";
 import { BooleanReading, NO_MATCH, type Reading, withWords } from "./reading.ts";
 import { StrayValues } from "./stray_values.ts";
-import { ambiguous, CODE, SET_MARK, SET_ORDER, TextClues } from "./text_clues.ts";
+import { ambiguous, CODE, type Notation, SET_MARK, SET_ORDER, TextClues } from "./text_clues.ts";
 import { TimeReading } from "./time_reading.ts";
 import type { Cell, KnownCell, TypingOptions } from "./typing.ts";
 
@@ -71,6 +71,21 @@ export class ColumnSurvey {
   get decimalMark(): string | undefined {
     const [only, other] = this.#readings ?? [];
     return only instanceof NumberReading && other === undefined ? only.mark : undefined;
+  }
+
+  /** The notation that the values have shown, if they have. */
+  get notation(): Notation | undefined {
+    const [only, other] = this.#readings ?? [];
+    const ofReading = other === undefined && only !== undefined ? notationOf(only) : undefined;
+    return ofReading ?? this.#clues.dateOrder ?? this.#clues.decimalMark;
+  }
+
+  /** Call it after the last value. If values can be read in two ways, the notation of earlier files decides. */
+  follow(notation: Notation): void {
+    this.#clues.follow(notation);
+    if (this.#ambiguous === undefined) return;
+    const chosen = this.#readings?.find((it) => notationOf(it) === notation);
+    if (chosen !== undefined) this.#readings = [chosen];
   }
 
   add(cell: Cell): void {
@@ -214,6 +229,12 @@ export function isNullWord(cell: string | KnownCell, nulls: TypingOptions["nulls
   if (nulls === undefined) return false;
   const text = typeof cell === "string" ? cell : cell.text;
   return nulls.includes(text) || nulls.includes(text.trim());
+}
+
+function notationOf(reading: Reading): Notation | undefined {
+  if (reading instanceof TimeReading) return reading.order === "ymd" ? undefined : reading.order;
+  if (!(reading instanceof NumberReading)) return undefined;
+  return reading.hasFraction || reading.hasSeparators ? reading.mark : undefined;
 }
 
 function allows({ kind }: KnownCell, { family }: Reading): boolean {

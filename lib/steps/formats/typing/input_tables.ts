@@ -1,12 +1,19 @@
 /** The tables in the files of a source: finds their types in a first pass, and announces them. */
 import { Semaphore } from "../../../base/concurrency.ts";
-import { endsWithInput, type InputTable, PermanentError, type StepContext } from "../../step.ts";
+import {
+  endsWithInput,
+  type InputTable,
+  type KeptText,
+  PermanentError,
+  type StepContext,
+} from "../../step.ts";
 import { FileError, isListFormat } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
+import { decodeKeptTypes, encodeKeptTypes, type KeptTypes, updateTable } from "./kept_types.ts";
 import { tableNameOf } from "./names.ts";
 import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
 import { TableSurvey } from "./table_survey.ts";
@@ -50,11 +57,22 @@ export class InputTables {
   #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
   #isDeclared = false;
   readonly #lock = new Semaphore(1);
+  readonly #store: KeptText | undefined;
+  /** What earlier runs of the job have found. */
+  #kept: KeptTypes | undefined;
 
   constructor(
     private readonly options: Omit<ReadOptions, "name">,
     private readonly context: StepContext,
-  ) {}
+  ) {
+    const { mode, pipelineId, stageId } = context;
+    this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
+  }
+
+  /** Whether an earlier run has kept its types. The files that it has finished then need no survey. */
+  get hasKeptTypes(): boolean {
+    return this.#store?.earlier !== undefined;
+  }
 
   /**
    * Reads the files that are new or have changed. A job does so only once, since its sinks rely on the types.
@@ -112,7 +130,9 @@ export class InputTables {
       if (this.#files.get(file.name)?.version !== file.version) this.#fresh.add(file.name);
       this.#files.set(file.name, file);
     }
-    if (this.#fresh.size === 0) return;
+    // A run without new files still has its sinks look at their targets.
+    if (this.#fresh.size === 0 && !this.hasKeptTypes) return;
+    this.#loadKept();
     const isFirst = this.#tables.size === 0;
     try {
       for (const name of this.#fresh) {
@@ -135,6 +155,26 @@ export class InputTables {
     await this.context.mode.job?.waitForStart?.();
     this.#fresh.clear();
     this.#refusal = undefined;
+  }
+
+  #loadKept(): void {
+    const text = this.#store?.earlier;
+    if (text === undefined) return;
+    this.#kept = decodeKeptTypes(text);
+    for (const sheet of this.#kept.sharedSheets) this.#sharedSheets.add(sheet);
+  }
+
+  /** Call it before the first record. */
+  async #saveKept(): Promise<void> {
+    if (this.#store === undefined || this.#tables.size === 0) return;
+    const tables = new Map(this.#kept?.tables);
+    for (const [name, { survey, typed }] of this.#tables) {
+      const found = (typed?.columnNames ?? []).map((column) => {
+        return { name: column, type: typed?.typeOf(column), notation: survey.notationOf(column) };
+      });
+      tables.set(name, updateTable(tables.get(name), { name, dialect: survey.dialect }, found));
+    }
+    await this.#store.save(encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets }));
   }
 
   async #surveyFile(file: InputFile, signal: AbortSignal | undefined): Promise<void> {
@@ -198,12 +238,14 @@ export class InputTables {
   #surveyOf(file: string, header: Header | undefined): TableSurvey {
     const sheet = header?.sheet;
     const soleOf = sheet !== undefined && header?.isOnlySheet ? file : undefined;
-    if (sheet !== undefined && soleOf !== undefined) this.#findSharedSheet(sheet, file);
+    // A sheet keeps the table that an earlier run has given it, however many workbooks are new.
+    const isKept = sheet !== undefined && this.#kept?.tables.has(sheet) === true;
+    if (sheet !== undefined && soleOf !== undefined && !isKept) this.#findSharedSheet(sheet, file);
     const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
     const table = this.#tables.get(key) ??
       { survey: new TableSurvey(this.options), origin, soleOf, otherName: otherNameOf(header) };
-    if (key !== ALL && table.origin !== origin) {
+    if (key !== ALL && table.origin !== origin && !isKept) {
       throw new PermanentError(
         `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
           "into one table",
@@ -237,11 +279,15 @@ export class InputTables {
 
   #findTypes(): void {
     for (const [key, table] of this.#tables) {
+      const kept = this.#kept?.tables.get(key);
+      if (kept !== undefined) table.survey.follow(kept);
       table.typed = new TypedTable(key || undefined, table.survey, this.options);
     }
     const names = new Set(this.#tables.values().flatMap(({ typed }) => typed?.columnNames ?? []));
+    const keptNames = [...this.#kept?.tables.values() ?? []]
+      .flatMap(({ columns }) => columns.map(({ name }) => name));
     try {
-      if (names.size > 0) checkDeclared(this.options, [...names]);
+      if (names.size > 0) checkDeclared(this.options, [...names, ...keptNames]);
     } catch (error) {
       throw error instanceof FileError ? new PermanentError(error.data) : error;
     }
@@ -285,6 +331,7 @@ export class InputTables {
       if (table === undefined || !options.detectTypes) continue;
       table.typed = new TypedTable(table.typed?.name, table.survey, options, plan.columns);
     }
+    await this.#saveKept();
     this.#isDeclared = true;
   }
 

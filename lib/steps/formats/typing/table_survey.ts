@@ -12,9 +12,11 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import { widen } from "../../../model/values/mod.ts";
 import { ContentError, FileError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
+import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
 import { ColumnNames } from "./names.ts";
 import { PatternChain } from "./pattern_chain.ts";
 import { literalPattern } from "./reading.ts";
+import type { Notation } from "./text_clues.ts";
 import type {
   Header,
   KnownCell,
@@ -42,8 +44,26 @@ export class TableSurvey {
   /** Files of regions with a decimal comma have semicolons. */
   #hasSemicolons = false;
   #hasOtherDelimiters = false;
+  #kept: ReadonlyMap<string, KeptColumn> = new Map();
 
   constructor(private readonly options: TypingOptions) {}
+
+  /** The kinds of delimiters that the files have. Files with another kind can be from another region. */
+  get dialect(): string {
+    return (this.#hasSemicolons ? ";" : "") + (this.#hasOtherDelimiters ? "," : "");
+  }
+
+  /** Call it after the last file, with what earlier runs have found. */
+  follow({ dialect, columns }: KeptTable): void {
+    this.#kept = new Map(columns.map((it) => [it.name, it]));
+    for (const { name, notation } of dialect === this.dialect ? columns : []) {
+      if (notation !== undefined && notation !== "mixed") this.#columns.get(name)?.follow(notation);
+    }
+  }
+
+  notationOf(name: string): Notation | undefined {
+    return this.#columns.get(name)?.notation;
+  }
 
   /** By column, in the order in which they were found. */
   judge(): Map<string, Verdict> {
@@ -56,7 +76,8 @@ export class TableSurvey {
     return new Map(
       this.#columns.entries().map(([name, column]) => {
         const type = this.#stated.get(name);
-        return [name, type === undefined ? column.judge(ofTable) : { type }];
+        if (type !== undefined) return [name, { type }];
+        return [name, withKeptType(column.judge(ofTable), this.#kept.get(name))];
       }),
     );
   }

@@ -17,6 +17,9 @@ export const SET_ORDER: Message = {
   options: [["dateOrder", "dmy"], ["dateOrder", "mdy"]],
 };
 
+/** One of two ways to read a number or a date. */
+export type Notation = DecimalMark | DateOrder;
+
 /** A number that needs its leading zero or plus. */
 export const CODE: RegExp = /^(\+|0)\d+$/;
 export const YEAR_LAST: RegExp = /^(\d\d?)([-/.])(\d\d?)\2(\d{4}|\d\d)(?=$|,? )/;
@@ -117,6 +120,13 @@ export class TextClues {
     const { example = "", isAmbiguous } = this.#mark;
     if (!isAmbiguous || this.options.decimalMark) return undefined;
     return doubtsPoint || example.includes(",") ? ambiguous(quote(example), SET_MARK) : undefined;
+  }
+
+  /** Lets the notation of earlier files decide, unless a value has. */
+  follow(notation: Notation): void {
+    if (notation === "dmy" || notation === "mdy") {
+      for (const order of this.#allOrders) if (order.isOpen) order.decide(notation);
+    } else if (this.#mark.isOpen) this.#mark.decide(notation);
   }
 
   /** `text` is trimmed, and not empty. */

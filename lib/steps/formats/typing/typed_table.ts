@@ -83,6 +83,12 @@ export class TypedTable {
     return [...this.#columns.keys()];
   }
 
+  /** Undefined if the column has only nulls, or its values get the type of their target. */
+  typeOf(name: string): FieldType | undefined {
+    const isKnown = this.#declared.has(name) || this.findings.get(name)?.hasValues;
+    return isKnown ? this.#columns.get(name)?.type : undefined;
+  }
+
   /** Whether the values of the column get the type of their target. */
   isParsed(name: string): boolean {
     return this.#columns.get(name)?.type === undefined;
@@ -206,8 +212,8 @@ export class TypedTable {
 }
 
 function findingsOf(
-  { clues, doubt, ambiguousAs, isEmpty, doubtsPoint = false }: Verdict,
-): Pick<ColumnFindings, "hasValues" | "misfits" | "ambiguities"> {
+  { clues, reading, doubt, ambiguousAs, isEmpty, doubtsPoint = false }: Verdict,
+): Pick<ColumnFindings, "hasValues" | "usualFamily" | "misfits" | "ambiguities"> {
   const doubts = [
     ["number", clues?.doubtOfNumbers(doubtsPoint)],
     ["time", clues?.doubtOfDates],
@@ -216,7 +222,7 @@ function findingsOf(
   const ambiguities = new Map<Family, Message>();
   for (const [family, message] of doubts) if (family && message) ambiguities.set(family, message);
   const misfits = clues?.misfits ?? new Set();
-  return { hasValues: !isEmpty, misfits, ambiguities };
+  return { hasValues: !isEmpty, usualFamily: reading?.family, misfits, ambiguities };
 }
 
 function isDecidedBy({ decimalMark, dateOrder }: TypingOptions, { reading }: Verdict): boolean {
