@@ -1,9 +1,7 @@
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { type ErrorCause, WriteError } from "../../steps/write_records.ts";
-import { JOB_ONLY } from "../../steps/database/whole/options.ts";
 
-export const NEEDS_JOB: string =
-  `${JOB_ONLY} can read SQLite, since this source has no cursor; run it that way`;
+export const NEEDS_JOB: string = "only `once` can read SQLite; run the pipeline that way";
 
 /** Result codes of SQLite. */
 const [ERROR, BUSY, NO_MEMORY, FULL, TOO_BIG, CONSTRAINT, MISMATCH] = [1, 5, 7, 13, 18, 19, 20];

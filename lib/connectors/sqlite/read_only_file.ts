@@ -9,6 +9,8 @@ export type ReadOnlyFile = Disposable & {
   readonly database: DatabaseSync;
   /** Call after the last read. Throws PermanentError if no lock has kept a writer out. */
   checkUnchanged(): void;
+  /** Whether a transaction is writing. Only the right to write to the file can show that. */
+  hasWriter(): boolean;
 };
 
 /** Other clients accept a string in double quotes, so views have them. */
@@ -28,7 +30,8 @@ export async function openReadOnly(path: string): Promise<ReadOnlyFile> {
       database.close();
       if (!hadLog) removeLog(path, DatabaseSync);
     };
-    return { database, checkUnchanged() {}, [Symbol.dispose]: close };
+    const hasWriter = (): boolean => isLocked(path, DatabaseSync);
+    return { database, checkUnchanged() {}, hasWriter, [Symbol.dispose]: close };
   }
   database.close();
   const leftover = ["-journal", "-wal"].find((suffix) => sizeOf(path + suffix) > 0);
@@ -47,7 +50,12 @@ export async function openReadOnly(path: string): Promise<ReadOnlyFile> {
       `${path} was written while it was read without a lock; run the job again`,
     );
   };
-  return { database: immutable, checkUnchanged, [Symbol.dispose]: () => immutable.close() };
+  return {
+    database: immutable,
+    checkUnchanged,
+    hasWriter: () => false,
+    [Symbol.dispose]: () => immutable.close(),
+  };
 }
 
 /** Without WAL, a writer locks readers out while it commits. */
@@ -86,6 +94,22 @@ function findProblem(database: DatabaseSync): string | undefined {
     const { message } = error as Error;
     // Other errors occur again in the caller's read.
     return !isBusy(error) && /unable to open|readonly database/.test(message) ? message : undefined;
+  }
+}
+
+/** Takes the lock of writers for an instant, and changes nothing. */
+function isLocked(path: string, Database: typeof DatabaseSync): boolean {
+  let writer: DatabaseSync | undefined;
+  try {
+    // Opening a file that is gone would create it.
+    if (isFile(path)) writer = new Database(path, { timeout: 0 });
+    // An error of `exec` would have no code. Closing ends the transaction.
+    writer?.prepare("begin immediate").run();
+    return false;
+  } catch (error) {
+    return isBusy(error);
+  } finally {
+    writer?.close();
   }
 }
 

@@ -1,15 +1,41 @@
+import { checkPolled } from "../../steps/database/polling/options.ts";
+import { Reader } from "../../steps/database/polling/reader.ts";
 import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
+import { SqlitePolled } from "./polled.ts";
+import { openSourceFile } from "./source_file.ts";
 import { openWhole } from "./whole_read.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { WholeOptions } from "../../steps/database/whole/options.ts";
 import type { Run } from "../../steps/database/changes/ports.ts";
 
-type Options = WholeOptions & { readonly path: string };
+type Options = WholeOptions & {
+  readonly path: string;
+  readonly cursor?: readonly string[] | undefined;
+};
 
 export async function readTables(options: Options, run: Run): Promise<void> {
-  if (run.context.mode.kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
+  const { kind } = run.context.mode;
+  if (kind === "continuing_job") return await readNewRows(options, run);
+  if (kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
   const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
-  const toError = (error: unknown) => new PermanentError(unavailable(error).message);
   await readWhole({ open, toError }, run);
+}
+
+async function readNewRows(given: Options, run: Run): Promise<void> {
+  // A job does not wait for more rows. `follow` only leaves those with a time in the future to a later run.
+  const options = { ...given, cursor: given.cursor ?? [], follow: true, intervalMs: 0 };
+  checkPolled(options);
+  try {
+    using file = await openSourceFile(options.path, run);
+    const polled = await SqlitePolled.open(options, file, run);
+    await new Reader(options, polled, run.context, run).poll();
+    file.checkUnchanged();
+  } catch (error) {
+    throw run.signal.aborted ? error : toError(error);
+  }
+}
+
+function toError(error: unknown): PermanentError {
+  return error instanceof PermanentError ? error : new PermanentError(unavailable(error).message);
 }

@@ -16,6 +16,11 @@ const OPTIONS = z.strictObject({
   table: z.string().min(1).optional().meta({ description: "Name of a table or view" }),
   query: QUERY_OPTION,
   ...TABLES_OPTIONS,
+  cursor: z.array(z.string().min(1)).optional().meta({
+    since: 6,
+    description:
+      "With `--data-dir`: columns by which new rows are found, such as `[updated_at]`; the primary key by default",
+  }),
 }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
 
 export const SQLITE_SOURCE = source({
@@ -23,9 +28,13 @@ export const SQLITE_SOURCE = source({
   since: WHOLE_SINCE,
   summary: "Reads tables or a query of a SQLite database, in a job",
   details:
-    `It [reads whole](../export.md), so it runs only with \`once\` and without \`--data-dir\`. The file is opened read-only.
+    `It runs only with \`once\`, and opens the file read-only. Without \`--data-dir\` it [reads whole](../export.md).
 All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
 to the same database. A pattern selects neither views nor virtual tables, such as those of FTS5; a warning names the latter.
+
+With \`--data-dir\`, the cursor works as in the [\`postgres\` source](postgres.md#source). Each run scans the whole table for its
+types, and delivers only the new rows. Times are compared as text, so a warning names a column with several notations.
+To wait for an open transaction, the source takes the lock of writers for an instant. That needs the right to write to the file.
 
 A column of SQLite can hold any value. So it gets its declared type only if all its values fit:
 

@@ -53,7 +53,7 @@ export function whyNotPolled(
     "and rise with every change";
 }
 
-export function checkPolled(options: SourceOptions): void {
+export function checkPolled(options: ReadOptions & WholeOptions): void {
   const problem = whyNotPolled(options);
   if (problem !== undefined) throw new PermanentError(problem);
 }

@@ -45,6 +45,8 @@ export type PolledRow = {
   readonly cursor: string;
   /** By field; see `Field.literal`. */
   readonly literals?: Readonly<Record<string, string>> | undefined;
+  /** Set if the row has a shape of its own. */
+  readonly shape?: Shape | undefined;
 };
 
 /** Where the last row is, compared with the position. */

@@ -43,12 +43,23 @@ export class Reader {
   /** Ends only if the source does not follow. */
   async poll(): Promise<void> {
     const { options: { follow, intervalMs }, context } = this;
+    await this.#declare();
     for (;;) {
       await this.#readNew();
       if (context.mode.job !== undefined) this.#watch.throwIfSkipped();
       if (!follow || endsWithInput(context.mode)) return;
       await sleep(context.timers, intervalMs, this.run.signal);
     }
+  }
+
+  /** Has the sinks of a job make their plans, as a whole read does. */
+  async #declare(): Promise<void> {
+    const { mode: { job }, pipelineId, stageId } = this.context;
+    if (job?.declare === undefined) return;
+    const metadata = metadataOf(await this.polled.readFacts()) ?? new Map();
+    const shape = await this.polled.readShape();
+    await job.declare(pipelineId, stageId, { tables: [{ metadata, shape }] });
+    await job.waitForStart?.();
   }
 
   /** Reads the rows that are there now. */
@@ -68,9 +79,10 @@ export class Reader {
     await this.#readTo(end, facts);
   }
 
-  async #readTo(end: Cursor, { name, oid, files, table }: Facts): Promise<void> {
+  async #readTo(end: Cursor, facts: Facts): Promise<void> {
+    const { name, oid, files } = facts;
     const encode = positionEncoder(this.polled.relation.columns, { name, oid, files });
-    const metadata = table && new Map([["schema", table[0]], ["table", table[1]]]);
+    const metadata = metadataOf(facts);
     for (let isAtEnd = false; !isAtEnd;) {
       const limit = this.#batchRows;
       // One row more shows whether the next batch starts with the same cursor, which it would skip.
@@ -81,8 +93,8 @@ export class Reader {
       const last = batch.at(-1);
       if (last === undefined) return;
       const shape = await this.polled.readShape();
-      await this.run.push(batch.map(({ json, cursor, literals }) => ({
-        shape: literals === undefined ? shape : withLiterals(shape, literals),
+      await this.run.push(batch.map(({ json, cursor, literals, shape: own = shape }) => ({
+        shape: literals === undefined ? own : withLiterals(own, literals),
         sequence: ++this.#sequence,
         position: this.#advance(encode(JSON.parse(cursor))),
         payload: ENCODER.encode(json),
@@ -124,6 +136,10 @@ export class Reader {
         "add a column to cursor that tells them apart",
     );
   }
+}
+
+function metadataOf({ table }: Facts): ReadonlyMap<string, string> | undefined {
+  return table && new Map([["schema", table[0]], ["table", table[1]]]);
 }
 
 /**

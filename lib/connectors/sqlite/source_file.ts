@@ -1,0 +1,10 @@
+/** The database that a source reads. */
+import type { Run } from "../../steps/database/changes/ports.ts";
+import { PermanentError } from "../../steps/step.ts";
+import { isFile, openReadOnly, type ReadOnlyFile } from "./read_only_file.ts";
+
+export async function openSourceFile(name: string, { context }: Run): Promise<ReadOnlyFile> {
+  const path = await context.files.resolve(name, "database");
+  if (!isFile(path)) throw new PermanentError(`there is no file ${name}`);
+  return await openReadOnly(path);
+}
