@@ -40,6 +40,10 @@ export function start(folder: string, args: readonly string[], name = "job"): Ru
   return watch(spawn(folder, args, name));
 }
 
+export function startCopy(folder: string, args: readonly string[]): RunningJob {
+  return watch(spawnCommand(folder, ["copy", ...args]));
+}
+
 export async function copy(
   folder: string,
   args: readonly string[],

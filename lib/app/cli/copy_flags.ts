@@ -14,6 +14,12 @@ export const COPY_FLAGS = {
     help: "Table, sheet or pattern to leave out; can be repeated",
   },
   query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
+  cursor: {
+    name: "cursor",
+    value: "COLUMN,...",
+    isRepeatable: true,
+    help: "With --data-dir: columns that rise with every new or changed row, such as updated_at",
+  },
   into: {
     name: "into",
     value: "NAME",

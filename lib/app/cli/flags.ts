@@ -109,7 +109,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   "data-dir": {
     name: "data-dir",
     value: "DIR",
-    help: "Data directory (default: from the settings; none for once)",
+    help: "Data directory (default: from the settings; none for once and copy)",
   },
   scratch: {
     name: "scratch",

@@ -21,7 +21,7 @@ const STANDARD_OUTPUT: Target = {
   kind: "file",
   id: undefined,
   stepFor(_, { kind }) {
-    if (kind === "refuse") return { name: "stdout", options: {} };
+    if (kind === "refuse" || kind === "continue") return { name: "stdout", options: {} };
     throw new PlaceError(
       "standard output has no earlier data; remove --append, --key or --replace",
     );
@@ -29,12 +29,12 @@ const STANDARD_OUTPUT: Target = {
 };
 
 export const FILE_PLACES: Places = {
-  async origin({ text }) {
+  async origin({ text, earlierPattern }) {
     if (URL.test(text)) return undefined;
     if (isStandardInput(text)) return originOf(text, text, "");
     const info = await Deno.stat(text).catch(() => undefined);
     if (info?.isDirectory) {
-      const { name, skipped } = await findPattern(text);
+      const { name, skipped } = await findPattern(text, earlierPattern);
       const origin = originOf(`${literal(text).replace(/\/$/, "")}/${name}`, undefined, name);
       return { ...origin, warning: describeSkipped(name, skipped) };
     }
@@ -74,6 +74,7 @@ function literal(path: string): string {
 /** The one that matches the data files of a folder, and the other files. */
 async function findPattern(
   folder: string,
+  ifEmpty: string | undefined,
 ): Promise<{ readonly name: string; readonly skipped: readonly string[] }> {
   const patterns = new Set<string>();
   const skipped: string[] = [];
@@ -85,7 +86,7 @@ async function findPattern(
     if (isReadByName(name)) patterns.add(`*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`);
     else if (!NO_DATA.test(name)) skipped.push(name);
   }
-  const [only, ...others] = [...patterns].sort();
+  const [only = ifEmpty, ...others] = [...patterns].sort();
   if (only !== undefined && others.length === 0) return { name: only, skipped };
   const problem = only === undefined ? "no file of a known format" : [only, ...others].join(", ");
   throw new PlaceError(`the folder has ${problem}; add a pattern such as '*.csv' to its path`);

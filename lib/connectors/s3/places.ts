@@ -40,10 +40,11 @@ export const S3_PLACES: Places = {
         isWorkbook: (given) => isWorkbook(target, given),
         stepFor(table, existing, given) {
           const { path, options } = planFile(target, table, existing, given);
-          if (existing.kind === "append" && target.kind === "file") {
+          const adds = existing.kind === "append" || existing.kind === "continue";
+          if (adds && target.kind === "file") {
             throw new PlaceError("an object cannot be appended to; give a prefix that ends with /");
           }
-          const objects = existing.kind === "append"
+          const objects = adds
             ? { prefix: `${asLiteral(target.start)}${table}/` }
             : { key: path, ...wholeOptionsFor(existing) };
           return { name: "s3", options: { ...address.options, ...objects, ...options } };

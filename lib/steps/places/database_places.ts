@@ -24,8 +24,12 @@ export function databasePlaces(
         id: found.id,
         stepFor(table, existing) {
           const key = existing.kind === "update" ? { key: existing.key } : { createKey: true };
+          const exactlyOnce = existing.kind === "continue" || undefined;
           const options = { ...found.options, table, create: true, ...found.ofSink };
-          return { name, options: { ...options, ...key, ...wholeOptionsFor(existing) } };
+          return {
+            name,
+            options: { ...options, ...key, exactlyOnce, ...wholeOptionsFor(existing) },
+          };
         },
       };
     },

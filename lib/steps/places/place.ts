@@ -8,6 +8,8 @@ export type Location = {
   /** What a manifest has for a URL. */
   readonly written: string | Reference;
   readonly env: Readonly<Record<string, string>>;
+  /** The pattern by which an earlier run has read this folder. It applies if the folder is empty now. */
+  readonly earlierPattern?: string | undefined;
 };
 
 /** A built-in step as a manifest has it. Options that are undefined are left out. */
@@ -19,6 +21,8 @@ export type WrittenStep = {
 /** What happens to the data that a target has. */
 export type Existing =
   | { readonly kind: "refuse" | "append" | "replace" }
+  /** As `append`, for a job with a data directory. A database gets no record twice. */
+  | { readonly kind: "continue" }
   | { readonly kind: "update"; readonly key: readonly string[] };
 
 export type Origin =

@@ -1,4 +1,5 @@
 import { testWithMysql } from "../../support/mysql/start.ts";
+import { testCursor, testNewFiles } from "./increments.ts";
 import { testPlans } from "./plans.ts";
 import { type Target, testReplace } from "./whole_writes.ts";
 
@@ -11,4 +12,6 @@ testWithMysql("a job replaces the rows of a table", async (t, server) => {
   };
   await testReplace(t, target);
   await testPlans(t, target);
+  await testNewFiles(t, target);
+  await testCursor(t, target);
 });

@@ -1,23 +1,9 @@
 import assert from "node:assert/strict";
-import postgres from "postgres";
 import { copy, jobFolder, once, read, rows } from "../../support/jobs.ts";
-import { createDatabase } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
 import { testPlans } from "./plans.ts";
-import { startReplacing, type Target, testReplace } from "./whole_writes.ts";
-
-async function openTarget(): Promise<Target & AsyncDisposable> {
-  const database = await createDatabase();
-  const sql = postgres(database.url, { max: 1, onnotice() {} });
-  const run = async (statements: string) => (await sql.unsafe(statements).values()).map(String);
-  return {
-    location: database.url,
-    sink: ["postgres", `url: "${database.url}"`],
-    run,
-    tables: () => run("select tablename from pg_tables where schemaname = 'public' order by 1"),
-    [Symbol.asyncDispose]: () => sql.end().then(() => database[Symbol.asyncDispose]()),
-  };
-}
+import { openTarget } from "./postgres_target.ts";
+import { startReplacing, testReplace } from "./whole_writes.ts";
 
 Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await using target = await openTarget();

@@ -2,20 +2,12 @@ import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { copy, jobFolder, read } from "../../support/jobs.ts";
 import { testPlans } from "./plans.ts";
-import { type Target, testReplace } from "./whole_writes.ts";
+import { sqliteTarget } from "./sqlite_target.ts";
+import { testReplace } from "./whole_writes.ts";
 
 Deno.test("a job replaces the rows of a SQLite table", async (t) => {
   await using folder = await jobFolder();
-  const location = `${folder.path}/shop.db`;
-  const run = (statements: string) => {
-    using database = new DatabaseSync(location, { timeout: 10_000 });
-    if (!statements.startsWith("select")) return Promise.resolve(database.exec(statements) ?? []);
-    const select = database.prepare(statements);
-    select.setReturnArrays(true);
-    return Promise.resolve(select.all().map(String));
-  };
-  const tables = () => run("select name from sqlite_schema order by 1");
-  const target: Target = { location, sink: ["sqlite", `path: "${location}"`], run, tables };
+  const target = sqliteTarget(`${folder.path}/shop.db`);
   await testReplace(t, target);
   await testPlans(t, target);
 });

@@ -18,6 +18,7 @@ const OWN_FLAGS = {
     ["tables", ["--table", "PATTERN"]],
     ["exclude", ["--exclude", "PATTERN"]],
     ["query", ["--query", "SQL"]],
+    ["cursor", ["--cursor", "COLUMNS"]],
     ["sheets", ["--sheet", "'*'"]],
     ["excludeSheets", ["--exclude", "SHEET"]],
   ]),
@@ -53,7 +54,9 @@ export class FlagHints {
   readonly #shownLines = new Set<string>();
   readonly #readsDatabase: boolean;
 
-  constructor(private readonly steps: CopySteps) {
+  /** `continues`: the copy has `--data-dir`. */
+  constructor(private readonly steps: CopySteps, private readonly continues = false) {
+    this.#replacements.set('run "once --from-start"', "add --from-start");
     this.#readsDatabase = this.#hasOption("source", "query");
     for (const [name, [database, files]] of Object.entries(COPY_ADVICE)) {
       this.#replacements.set(
@@ -68,7 +71,7 @@ export class FlagHints {
     const { replace, requireEmpty } = this.steps.sink.options;
     if (replace) return "copy again";
     const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
-    return this.#readsDatabase
+    return this.#readsDatabase || this.continues
       ? replay
       : `${replay}; --read, --type and --null apply only to a new copy`;
   }

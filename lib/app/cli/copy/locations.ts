@@ -21,8 +21,13 @@ export type Located<Place> = {
 
 type Env = Location["env"];
 
-export function locateOrigin(argument: string, env: Env): Promise<Located<Origin>> {
-  return locate("FROM", argument, env, (places, location) => places.origin(location));
+/** `earlierPattern`: see `Location`. */
+export function locateOrigin(
+  argument: string,
+  env: Env,
+  earlierPattern?: string,
+): Promise<Located<Origin>> {
+  return locate("FROM", argument, env, (places, it) => places.origin({ ...it, earlierPattern }));
 }
 
 export function locateTarget(argument: string, env: Env): Promise<Located<Target>> {

@@ -31,7 +31,7 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
     throw new UsageError("--into: names a table, but TO is one file; remove the flag");
   }
   const { options, table } = origin.kind === "database"
-    ? planTables(target, request)
+    ? withCursor(planTables(target, request), request)
     : planFiles(origin, target, request);
   if (origin.id !== undefined && origin.id === target.id) refuseSame(origin, request);
   const { name, options: own } = origin.step;
@@ -92,6 +92,15 @@ function planTables(target: Target, { query, tables, exclude, into }: CopyReques
     },
     table: into ?? SOURCE_TABLE,
   };
+}
+
+/** The key tells apart rows with the same cursor, also those of a query or a table without a primary key. */
+function withCursor(reading: Reading, { cursor, existing }: CopyRequest): Reading {
+  if (cursor.length === 0) return reading;
+  const given = new Set(cursor.map((name) => name.toLowerCase()));
+  const key = existing.kind === "update" ? existing.key : [];
+  const columns = [...cursor, ...key.filter((name) => !given.has(name.toLowerCase()))];
+  return { ...reading, options: { ...reading.options, cursor: columns } };
 }
 
 function planFiles(

@@ -12,6 +12,9 @@ export type CopyRequest = {
   readonly tables: readonly string[];
   readonly exclude: readonly string[];
   readonly query: string | undefined;
+  readonly cursor: readonly string[];
+  /** Whether the copy has `--data-dir`. */
+  readonly continues: boolean;
   readonly existing: Existing;
   /** Of the source and of the sink. They replace those that `copy` chooses. */
   readonly read: Options;
@@ -19,7 +22,7 @@ export type CopyRequest = {
 };
 
 /** Flags for a source that is a database, and for one that is files. */
-export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query", "convert"];
+export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query", "cursor", "convert"];
 export const FILE_FLAGS: readonly FlagName[] = [
   "sheet",
   "type",
@@ -38,7 +41,12 @@ const EXAMPLES: Partial<Record<FlagName, string>> = {
 /** Throws UsageError. */
 export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): CopyRequest {
   const all = (name: FlagName) => flagValues.get(name) ?? [];
-  refuseSeveral(flagValues, ["append", "key", "replace"]);
+  const continues = flagValues.has("data-dir");
+  if (continues) refuseReplace(flagValues);
+  else {
+    refuseWithoutDataDir(flagValues);
+    refuseSeveral(flagValues, ["append", "key", "replace"]);
+  }
   refuseSeveral(flagValues, ["dry-run", "replay"]);
   refuseSeveral(flagValues, ["dry-run", "print"]);
   refuseSeveral(flagValues, ["table", "query"]);
@@ -46,9 +54,11 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   for (const name of ["into", "query", "file-column"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
-  const key = all("key").flatMap((list) => list.split(",")).map((name) => name.trim());
+  const columnsOf = (flag: "key" | "cursor"): string[] =>
+    all(flag).flatMap((list) => list.split(",")).map((name) => name.trim());
+  const key = columnsOf("key");
   const kind = (["append", "replace"] as const).find((name) => flagValues.has(name)) ?? "refuse";
-  if (flagValues.has("replay") && kind !== "append" && key.length === 0) {
+  if (flagValues.has("replay") && kind !== "append" && key.length === 0 && !continues) {
     const remedy = kind === "replace" ? "copy again without --replay" : "add --append or --key";
     throw new UsageError(`--replay: adds to the data of the first run; ${remedy}`);
   }
@@ -65,7 +75,9 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     tables: all("table"),
     exclude: all("exclude"),
     query: all("query")[0],
-    existing: key.length > 0 ? { kind: "update", key } : { kind },
+    cursor: columnsOf("cursor"),
+    continues,
+    existing: key.length > 0 ? { kind: "update", key } : { kind: continues ? "continue" : kind },
     read: {
       ...sheetOptionsOf(all("sheet"), all("exclude")),
       types: types.length > 0 ? Object.fromEntries(types) : undefined,
@@ -104,6 +116,19 @@ function parseHeaders(given: readonly string[]): Options | undefined {
     );
   });
   return headers.length > 0 ? Object.fromEntries(headers) : undefined;
+}
+
+function refuseReplace(given: Invocation["flagValues"]): void {
+  if (!given.has("replace")) return;
+  throw new UsageError(
+    "--replace: cannot be combined with --data-dir, which copies only what is new; remove one",
+  );
+}
+
+function refuseWithoutDataDir(given: Invocation["flagValues"]): void {
+  const flag = (["cursor", "from-start"] as const).find((name) => given.has(name));
+  if (flag === undefined) return;
+  throw new UsageError(`--${flag}: needs --data-dir DIR, which keeps the position between runs`);
 }
 
 function refuseSeveral(given: Invocation["flagValues"], names: readonly FlagName[]): void {

@@ -12,7 +12,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     name: "copy",
     summary: "Copy a file, a query or a whole database",
     description:
-      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace.
+      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace. With --data-dir, each run copies only new files, or the rows after --cursor.
 
 ${EXIT_CODES}`,
     arguments: [{ name: "FROM", isRequired: true }, { name: "TO", isRequired: true }],
@@ -24,6 +24,9 @@ ${EXIT_CODES}`,
       "append",
       "key",
       "replace",
+      "data-dir",
+      "cursor",
+      "from-start",
       "sheet",
       "type",
       "null",
@@ -47,6 +50,11 @@ ${EXIT_CODES}`,
       [
         "Update a table from several files",
         "copy 'exports/*.csv' postgres://app@db/shop --into orders --key id",
+      ],
+      ["Load only new files", "copy 'in/*.csv' env:SHOP --into sales --data-dir state"],
+      [
+        "Load only new and changed rows",
+        "copy env:SHOP lake.db --table orders --cursor updated_at --key id --data-dir state",
       ],
       [
         "Show the tables and columns, and write nothing",

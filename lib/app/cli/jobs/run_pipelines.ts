@@ -36,14 +36,17 @@ const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
-/** `canContinue`: the job could be run with `--data-dir`. Returns the exit code. */
+type RunOptions = JobWording & Pick<JobOptions, "batchLimits" | "guard"> & {
+  /** Whether the job could be run with `--data-dir`. */
+  readonly canContinue: boolean;
+};
+
+/** Returns the exit code. */
 export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,
   io: Io,
-  { canContinue, batchLimits, ...wording }: JobWording & Pick<JobOptions, "batchLimits"> & {
-    readonly canContinue: boolean;
-  },
+  { canContinue, batchLimits, guard, ...wording }: RunOptions,
 ): Promise<number> {
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
@@ -84,6 +87,7 @@ export async function runPipelines(
       storage: invocation.dataDir ?? await createJobMemory(),
       config,
       batchLimits,
+      guard,
       timeoutMs,
       clock,
       timers,

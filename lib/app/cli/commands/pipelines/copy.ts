@@ -4,6 +4,8 @@ import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { FlagHints } from "../../copy/flag_hints.ts";
+import { findEarlierPattern, type RunCopy, runIncrement } from "../../copy/increment.ts";
+import { checkIncrement, routeOf } from "../../copy/increment_rules.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";
 import { manifestOf, planCopy } from "../../copy/manifest.ts";
 import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
@@ -13,9 +15,9 @@ import type { Io } from "../../io.ts";
 import { runPipelines } from "../../jobs/run_pipelines.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
-  const { args: [from = "", to = ""], flagValues } = invocation;
+  const { args: [from = "", to = ""], flagValues, dataDir } = invocation;
   const request = parseRequest(invocation);
-  const origin = await locateOrigin(from, io.env);
+  const origin = await locateOrigin(from, io.env, await findEarlierPattern(invocation));
   const target = await locateTarget(to, io.env);
   const isDatabase = origin.place.kind === "database";
   const misplaced = (isDatabase ? FILE_FLAGS : DATABASE_FLAGS).find((it) => flagValues.has(it));
@@ -25,6 +27,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
       `--${misplaced}: needs ${isDatabase ? "files" : "a database"} as FROM${remedy}`,
     );
   }
+  if (dataDir !== undefined) checkIncrement(origin.place, target.place, request);
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;
   if (warning) io.err(`warning: FROM: ${escapeControlCharacters(warning)}\n`);
@@ -37,14 +40,27 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     return EXIT.ok;
   }
   for (const [name, value] of secrets) Deno.env.set(name, value);
-  const hints = new FlagHints(steps);
-  const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
-  return await runPipelines(pipelines, invocation, hinting, {
-    canContinue: false,
-    batchLimits: COPY_BATCH_LIMITS,
-    replayRemedy: hints.replayRemedy,
-    onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
-  });
+  const runCopy: RunCopy = (invocation, io, guard) => {
+    const hints = new FlagHints(steps, request.continues);
+    const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
+    return runPipelines(pipelines, invocation, hinting, {
+      canContinue: false,
+      batchLimits: COPY_BATCH_LIMITS,
+      guard,
+      replayRemedy: hints.replayRemedy,
+      onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
+    });
+  };
+  if (dataDir === undefined) return await runCopy(invocation, io);
+  const options = {
+    dataDir,
+    route: routeOf(origin.place, steps),
+    readsFiles: !isDatabase,
+    isDatabase: target.place.kind === "database",
+    hasAppend: flagValues.has("append"),
+    hasKey: flagValues.has("key"),
+  };
+  return await runIncrement(invocation, io, options, runCopy);
 }
 
 async function compile(content: string, io: Io): Promise<readonly CompiledPipeline[]> {

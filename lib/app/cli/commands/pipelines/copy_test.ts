@@ -174,3 +174,26 @@ Deno.test("the code of a refused target decides its remedy", () => {
     "copy/to: table $& has data; add --append to keep it, --key COLUMNS to update it, or --replace\n",
   );
 });
+
+Deno.test("a copy that continues writes no row twice, or says which flag it needs", async () => {
+  const state = ["--data-dir", "state"];
+  const [, ofFiles] = await stepsOf("in/*.csv", "a.db", "--into", "t", ...state);
+  assert.partialDeepStrictEqual(ofFiles, { sqlite: { exactlyOnce: true } });
+  const table = [URL, "a.db", "--table", "t"];
+  const [source] = await stepsOf(...table, "--cursor", "at,ID", "--key", "id,n", ...state);
+  assert.partialDeepStrictEqual(source, { postgres: { cursor: ["at", "ID", "n"] } });
+  const refusals = [
+    [[...table, ...state], /needs --cursor COLUMN/],
+    [[...table, "--cursor", "at", ...state], /needs --key COLUMNS/],
+    [[...table, "--cursor", "at"], /needs --data-dir/],
+    [[URL, "a.db", "--cursor", "at", ...state], /continues one table or query/],
+    [["a.csv", "a.db", "--cursor", "at", ...state], /needs a database as FROM/],
+    [["a.csv", "a.db", "--replace", ...state], /cannot be combined with --data-dir/],
+    [["-", "a.db", "--into", "t", ...state], /standard input has no earlier rows/],
+  ] as const;
+  for (const [args, message] of refusals) {
+    const { code, err } = await print(...args);
+    assert.equal(code, 2, err);
+    assert.match(err, message);
+  }
+});

@@ -1,0 +1,44 @@
+/** What `copy --data-dir` has copied from where to where, beside the offsets of its job. */
+import { join } from "@std/path";
+import * as z from "zod";
+import { FatalError, messageOf } from "../../../base/mod.ts";
+import { saveFile } from "../../../cluster/storage/mod.ts";
+import { readIfPresent } from "../../once/mod.ts";
+
+const FILE = "copy.json";
+
+const STATE = z.object({
+  v: z.literal(1),
+  /** FROM and TO, in words without a secret. */
+  from: z.string(),
+  to: z.string(),
+  /** The pattern for the files of a folder, which can be empty in a later run. */
+  pattern: z.string().optional(),
+  /** `isFilled`: the table or file is known to have had rows. */
+  targets: z.array(z.object({ name: z.string(), isFilled: z.boolean() })),
+});
+
+export type IncrementState = Readonly<z.output<typeof STATE>>;
+
+/** Undefined before the first run. Throws FatalError. */
+export async function readIncrementState(dataDir: string): Promise<IncrementState | undefined> {
+  const path = join(dataDir, FILE);
+  const text = await readIfPresent(path);
+  try {
+    return text === undefined ? undefined : STATE.parse(JSON.parse(text));
+  } catch {
+    throw new FatalError(
+      `${path} is damaged, or was written by a later version; restore it, or run with --from-start`,
+    );
+  }
+}
+
+/** Throws FatalError. */
+export async function writeIncrementState(dataDir: string, state: IncrementState): Promise<void> {
+  const path = join(dataDir, FILE);
+  try {
+    await saveFile(path, [new TextEncoder().encode(JSON.stringify(state))]);
+  } catch (error) {
+    throw new FatalError(`cannot write ${path}: ${messageOf(error)}`);
+  }
+}
