@@ -15,6 +15,8 @@ export const CLI_LIMITS = {
   registerTimeoutMs: 5_000,
   /** How long `register` waits for its deregistration before it passes on a signal. */
   signalDelayMs: 2_000,
+  /** How long a command that may have got Ctrl-C has to end, before `register` passes on SIGINT. */
+  interruptGraceMs: 10_000,
   /** Characters of the reason why a check has failed. */
   checkReasonLength: 200,
   /** Pause of `get --watch` after all nodes have failed. */

@@ -79,7 +79,7 @@ async function runWithCommand(job: Job): Promise<number> {
     if (isStop) stopCommand(job, signal, child, listed);
     else child.signal(signal);
   });
-  const child = startChild(ignoresHangUp ? withoutHangUp(args) : args, io.env);
+  const child = startChild(ignoresHangUp ? withoutHangUp(args) : args, io.env, logger);
   child.ended.then(() => stopping.abort());
   const listed = keepListed(job);
   try {
@@ -108,7 +108,10 @@ async function stopCommand(
   if (signal === "SIGINT" && hasTerminal) {
     // Ctrl-C has reached the command too, and many servers take a second one for a kill.
     await delay;
-    if ((await checkOnce(checks)).kind === "fails") return;
+    // A failed check means that the command is stopping, or has not got the signal and is starting or hangs.
+    if ((await checkOnce(checks)).kind === "fails") {
+      await Promise.race([child.ended, sleep(io.timers, CLI_LIMITS.interruptGraceMs)]);
+    }
   } else await Promise.race([listed.catch(() => {}), delay]);
   child.signal(signal);
 }

@@ -1,4 +1,6 @@
 /** The command that `register` starts. */
+import { messageOf } from "../../../base/mod.ts";
+import type { Logger } from "../../../base/telemetry/mod.ts";
 import { CommandError } from "../errors.ts";
 
 /** The exit codes of a shell. */
@@ -22,6 +24,7 @@ export type Child = {
 export function startChild(
   [program = "", ...args]: readonly string[],
   env: Readonly<Record<string, string>>,
+  logger: Logger,
 ): Child {
   const options = { args, env: usersEnvironment(env), clearEnv: true };
   let process: Deno.ChildProcess;
@@ -38,8 +41,10 @@ export function startChild(
     signal(name) {
       try {
         process.kill(name);
-      } catch {
-        // The process has ended.
+      } catch (error) {
+        const hasEnded = error instanceof Deno.errors.NotFound ||
+          /already terminated/.test(messageOf(error));
+        if (!hasEnded) logger.error(`cannot send ${name} to the command: ${messageOf(error)}`);
       }
     },
   };

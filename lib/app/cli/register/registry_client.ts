@@ -88,7 +88,7 @@ export class RegistryClient implements Registry {
     }
   }
 
-  /** One stream for each heartbeat, so that each has a deadline. */
+  /** Each heartbeat opens its own stream, so that it has a deadline. */
   #sendHeartbeat(client: Client, metadata: Metadata, request: HeartbeatRequest): Promise<boolean> {
     const { path, requestSerialize, responseDeserialize } = this.#methods.Heartbeat;
     const deadline = this.clock.wall() + CLI_LIMITS.heartbeatTimeoutMs;
