@@ -103,7 +103,7 @@ Deno.test("a member that hangs loses its partitions at its deadline, and cannot 
     for (const member of [a, b]) member.close();
   }));
 
-Deno.test("a member that joins anew between two heartbeats gets its old partitions assigned", () =>
+Deno.test("a member that joins again between two heartbeats gets its old partitions assigned", () =>
   withNode(async (node) => {
     const a = await Member.register(node, "a");
     const b = await Member.register(node, "b");

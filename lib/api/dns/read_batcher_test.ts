@@ -9,7 +9,7 @@ import { ReadBatcher } from "./read_batcher.ts";
 class TestReads {
   readonly time = new VirtualTime();
   readonly confirmations: (() => void)[] = [];
-  /** For each query that is answered, whether it got the services. */
+  /** Whether each answered query has got the services. */
   readonly results: boolean[] = [];
   hasLeader = true;
   readonly #read: ControlPlane["read"] = (query, { signal, consistency }) =>

@@ -1,9 +1,9 @@
 export const DNS_LIMITS = {
   /** A larger query is dropped. */
   queryBytes: 1_232,
-  /** Of a response over UDP to a client without EDNS; RFC 1035. */
+  /** Size of a response over UDP to a client without EDNS; RFC 1035. */
   plainUdpBytes: 512,
-  /** Of a response over UDP. It fits into one IPv6 packet on every link. */
+  /** Size of a response over UDP that fits into one IPv6 packet on every link. */
   udpBytes: 1_232,
   tcpBytes: 65_535,
   /** Wait for a majority, before SERVFAIL. Resolvers give up on a server after about 2 s. */

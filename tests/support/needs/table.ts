@@ -85,7 +85,7 @@ export const NEEDS = {
   mariadb: {
     description: "MariaDB",
     debian: ["libaio1", "liburing2", "libnuma1"],
-    // It is only unpacked, which starts no service.
+    // The package is only unpacked, which starts no service.
     ...downloaded(
       "mariadb",
       `apt-get download mariadb-server-core mariadb-server mariadb-client-core
@@ -225,7 +225,7 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
   },
   prometheus: {
     description: "Prometheus",
-    // It is only unpacked, which starts no service.
+    // The package is only unpacked, which starts no service.
     ...downloaded(
       "prometheus",
       `apt-get download prometheus

@@ -31,7 +31,7 @@ type registration struct {
 	id        string // Empty until the first registration.
 }
 
-// keep registers and sends heartbeats, until the service is stopped or told to drain. It fails if
+// keep registers and sends heartbeats, until the service is stopped or drained. It fails if
 // every node refuses the first registration.
 func (r *registration) keep(stopped context.Context) error {
 	for refusals := 0; stopped.Err() == nil; {

@@ -27,7 +27,7 @@ class Registration:
         self.ids: dict[str, str] = {}
 
     def keep(self, stopped: threading.Event) -> None:
-        """Registers and sends heartbeats, until the service is stopped or told to drain. Exits if every
+        """Registers and sends heartbeats, until the service is stopped or drained. Exits if every
         node refuses the first registration."""
         refusals = 0
         while not stopped.is_set():

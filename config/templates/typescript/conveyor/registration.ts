@@ -28,7 +28,7 @@ export class Registration {
   }
 
   /**
-   * Registers and sends heartbeats, until the service is stopped or told to drain. Exits if every node
+   * Registers and sends heartbeats, until the service is stopped or drained. Exits if every node
    * refuses the first registration.
    */
   async keep(stop: AbortController): Promise<void> {

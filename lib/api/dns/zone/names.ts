@@ -8,7 +8,7 @@ export const NAME_SERVER = `ns.${ZONE}`;
 
 export type ZoneName =
   | { readonly kind: "apex" | "name_server" | "unknown" }
-  /** It has no records, but names below it do. NXDOMAIN would deny those too: RFC 8020. */
+  /** The name has no records, but names below it do. NXDOMAIN would deny those too: RFC 8020. */
   | { readonly kind: "branch" }
   | { readonly kind: "address"; readonly ip: Ip }
   | { readonly kind: "service" | "srv_only"; readonly label: string };

@@ -14,7 +14,7 @@ export type Question = {
   /** Such as `A` or `SRV`. */
   readonly type: string;
   readonly class: string;
-  /** As the client sent it: resolvers check that the response has their mix of cases. */
+  /** The question as the client sent it: resolvers check that the response has their mix of cases. */
   readonly bytes: Uint8Array;
 };
 
@@ -26,11 +26,11 @@ export type Edns = {
 
 export type Query = {
   readonly id: number;
-  /** Of the header, with the opcode. */
+  /** The flags of the header, with the opcode. */
   readonly flags: number;
   /** Undefined unless there is exactly one. */
   readonly question: Question | undefined;
-  /** One for each OPT record. A valid query has at most one. */
+  /** The OPT records. A valid query has at most one. */
   readonly edns: readonly Edns[];
 };
 

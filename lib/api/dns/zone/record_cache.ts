@@ -4,7 +4,7 @@ import { findSpellings } from "./names.ts";
 import { ServiceRecords } from "./service_records.ts";
 
 type Entry = {
-  /** Of the table, when the entry was last compared with it. */
+  /** The change count of the table when the entry was last compared with it. */
   readonly changeCount: number;
   readonly instances: readonly Service[];
   readonly records: ServiceRecords;

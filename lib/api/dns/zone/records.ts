@@ -11,7 +11,7 @@ export type EncodedRecord = {
   readonly glue?: Uint8Array | undefined;
 };
 
-/** As the name of a record, it stands for the name in the question. */
+/** A record with this name gets the name in the question. */
 export const ASKED_NAME = ".";
 const POINTER_TO_QUESTION = Uint8Array.of(0xc0, HEADER_BYTES);
 

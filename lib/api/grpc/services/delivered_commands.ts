@@ -5,7 +5,7 @@ type AssignCommand = Extract<HeartbeatCommand, { type: "assign" }>;
 
 /** Partition commands of one group that a member got on this stream. */
 type GroupDelivery = {
-  /** Identifies the membership: a member that joins anew has acknowledged nothing. */
+  /** Identifies the membership: a member that joins again has acknowledged nothing. */
   joinedRevision: number | undefined;
   /** Partitions whose assignment the member has acknowledged. */
   acknowledged: ReadonlySet<number>;

@@ -37,7 +37,7 @@ final class Registration {
   }
 
   /**
-   * Registers and sends heartbeats, until the service is stopped or told to drain. Fails if every
+   * Registers and sends heartbeats, until the service is stopped or drained. Fails if every
    * node refuses the first registration.
    */
   void keep(Stop stop) throws IOException {
