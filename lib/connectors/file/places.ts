@@ -31,7 +31,9 @@ const STANDARD_OUTPUT: Target = {
 export const FILE_PLACES: Places = {
   async origin({ text, earlierPattern }) {
     if (URL.test(text)) return undefined;
-    if (isStandardInput(text)) return originOf(text, text, "");
+    if (isStandardInput(text)) {
+      return { ...originOf(text, text, ""), readWholeAs: "standard input" };
+    }
     const info = await Deno.stat(text).catch(() => undefined);
     if (info?.isDirectory) {
       const { name, skipped } = await findPattern(text, earlierPattern);
@@ -43,7 +45,8 @@ export const FILE_PLACES: Places = {
     const path = isOne ? literal(text) : text;
     const id = isOne ? await fileIdOf(text) : undefined;
     if (!/\.zip$/i.test(text)) return originOf(path, id, basename(text));
-    return { kind: "files", id, name: "*", step: { name: "file", options: { path, unzip: true } } };
+    const step = { name: "file", options: { path, unzip: true } };
+    return { kind: "files", id, name: "*", readWholeAs: "an archive", step };
   },
   async target({ text }) {
     if (URL.test(text)) return undefined;

@@ -20,10 +20,12 @@ const WRITTEN: Readonly<Record<string, Options>> = {
 };
 
 /** The formats whose files cannot grow, with what to do in place of `--append`. */
-const NOT_APPENDED: Readonly<Record<string, string>> = {
-  json: "a JSON list cannot be appended to; use --replace, or JSON lines with --write format=jsonl",
-  xlsx:
-    "a workbook cannot be appended to; use --replace, which writes all its sheets, or another name",
+const NOT_APPENDED: Readonly<Record<string, { readonly noun: string; readonly remedy: string }>> = {
+  json: { noun: "a JSON list", remedy: "use --replace, or JSON lines with --write format=jsonl" },
+  xlsx: {
+    noun: "a workbook",
+    remedy: "use --replace, which writes all its sheets, or another name",
+  },
 };
 
 /** Throws PlaceError if neither the name nor `given` has the format. */
@@ -78,10 +80,17 @@ export function planFile(
     : {};
   const path = asLiteral(start) + (kind === "file" ? "" : table + asLiteral(ending));
   const format = String(given.format ?? options?.format);
-  const refusal = existing.kind === "append" && Object.hasOwn(NOT_APPENDED, format);
-  if (refusal) throw new PlaceError(NOT_APPENDED[format]);
+  refuseGrowth(format, existing);
   const sheet = format === "xlsx" && table !== "" ? table : undefined;
   return { path, options: { ...options, sheet, compression: compressionOfName(name) } };
+}
+
+function refuseGrowth(format: string, { kind }: Existing): void {
+  if (!Object.hasOwn(NOT_APPENDED, format)) return;
+  const { noun, remedy } = NOT_APPENDED[format] ?? {};
+  if (kind === "append") throw new PlaceError(`${noun} cannot be appended to; ${remedy}`);
+  if (kind !== "continue") return;
+  throw new PlaceError(`${noun} cannot grow, as --data-dir needs; write .csv, .jsonl or .parquet`);
 }
 
 function unknownFormat(name: string, known: Options, flag: string): PlaceError {

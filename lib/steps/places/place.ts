@@ -41,6 +41,8 @@ export type Origin =
     readonly name: string;
     /** Names the files of a folder that are not read. */
     readonly warning?: string | undefined;
+    /** Set if the source keeps no position in its input: a noun such as `an archive`, for messages. */
+    readonly readWholeAs?: string | undefined;
     /** Takes the options of formats. */
     readonly step: WrittenStep;
   };

@@ -20,8 +20,11 @@ export type TargetRules = {
 /** Throws UsageError if such a copy could not continue. */
 export function checkIncrement(origin: Origin, target: Target, request: CopyRequest): void {
   if (origin.kind === "files") {
-    if (origin.id === undefined || origin.name !== "") return;
-    throw new UsageError("--data-dir: standard input has no earlier rows to skip; remove the flag");
+    if (origin.readWholeAs === undefined) return;
+    throw new UsageError(
+      `--data-dir: ${origin.readWholeAs} is always read whole; remove the flag and use --key, or ` +
+        "put its files into a folder",
+    );
   }
   const { cursor, query, tables: [table = "*", ...others], exclude, existing } = request;
   if (query === undefined && (/[*?]/.test(table) || others.length + exclude.length > 0)) {

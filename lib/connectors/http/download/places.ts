@@ -16,6 +16,7 @@ export const DOWNLOAD_PLACES: Places = {
         id: undefined,
         // Only the response tells the format of another name, and whether it is an archive.
         name: isReadByName(name) ? name : "*",
+        readWholeAs: "a download",
         step: { name: "download", options: { url: location.written } },
       };
     }),

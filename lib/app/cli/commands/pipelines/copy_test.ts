@@ -189,7 +189,10 @@ Deno.test("a copy that continues writes no row twice, or says which flag it need
     [[URL, "a.db", "--cursor", "at", ...state], /continues one table or query/],
     [["a.csv", "a.db", "--cursor", "at", ...state], /needs a database as FROM/],
     [["a.csv", "a.db", "--replace", ...state], /cannot be combined with --data-dir/],
-    [["-", "a.db", "--into", "t", ...state], /standard input has no earlier rows/],
+    [["-", "a.db", "--into", "t", ...state], /standard input is always read whole/],
+    [["a.zip", "a.db", ...state], /an archive is always read whole/],
+    [["https://shop.example/a.csv", "a.db", ...state], /a download is always read whole/],
+    [["a.csv", "a.xlsx", ...state], /a workbook cannot grow, as --data-dir needs/],
   ] as const;
   for (const [args, message] of refusals) {
     const { code, err } = await print(...args);
