@@ -105,7 +105,7 @@ test("the source needs a database and a job", async ({ folder, path, read }) => 
   await Deno.writeTextFile(other, "id\n1\n".repeat(100));
   await assert.rejects(read({ path: other, table: "t" }), /file is not a database/);
   const onNode = readAll(SQLITE_SOURCE, { path, table: "t" }, testContext({ folder }));
-  await assert.rejects(onNode, /only `once` without --data-dir/);
+  await assert.rejects(onNode, /only `once` can read SQLite/);
 });
 
 test("the source reads beside a writer in WAL mode", async ({ database, read }) => {
