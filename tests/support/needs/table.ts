@@ -225,6 +225,7 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
   },
   prometheus: {
     description: "Prometheus",
+    isForRelease: true,
     // The package is only unpacked, which starts no service.
     ...downloaded(
       "prometheus",

@@ -12,6 +12,7 @@ import {
   testsWithSharedNode,
   withTempDir,
 } from "../support/nodes.ts";
+import { jobCommand } from "../support/jobs.ts";
 import { RegisterProcess } from "../support/register_process.ts";
 import { ADMIN_TOKEN, withSecureNode } from "../support/secure_node.ts";
 import { until } from "../support/until.ts";
@@ -255,3 +256,23 @@ Deno.test("a refused registration stops the command; a token that is revoked lat
     allowed.signal("SIGHUP");
     await allowed.waitFor(/got SIGHUP/);
   }));
+
+test("in a terminal, a SIGINT for register alone reaches a command whose check fails", async (node) => {
+  const inTerminal = `
+import os, pty, signal, subprocess, sys
+reader, terminal = pty.openpty()
+process = subprocess.Popen(sys.argv[1:], stdin=terminal, stdout=terminal, stderr=terminal)
+seen = b""
+while b"has started" not in seen:
+    seen += os.read(reader, 4096)
+process.send_signal(signal.SIGINT)
+sys.exit(process.wait())`;
+  const hangs = 'process.on("SIGINT", () => process.exit(9)); console.log("has", "started"); ' +
+    "setTimeout(() => {}, 60_000)";
+  const args = ["register", ...flags("hung", freeAddress()), "--", "node", "-e", hangs];
+  const { code } = await new Deno.Command("python3", {
+    args: ["-c", inTerminal, ...jobCommand(args)],
+    env: { CONVEYOR_SERVER: node.address },
+  }).output();
+  assert.equal(code, 9);
+});
