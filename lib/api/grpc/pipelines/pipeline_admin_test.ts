@@ -238,6 +238,8 @@ Deno.test("status and pending records come from the record delivery", () => {
       records_skipped: "0",
       lag: [],
       retained_bytes: "0",
+      cache_hits: "0",
+      cache_misses: "0",
       log_lag: null,
       last_error_is_past: false,
       finished: false,
