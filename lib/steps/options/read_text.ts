@@ -1,5 +1,9 @@
 import type { EvaluationContext, PayloadPath } from "../../model/expressions/mod.ts";
-import { itemsOf, membersOf, type StepRecord } from "../../model/record/mod.ts";
+import { itemsOf, membersOf, StepRecord } from "../../model/record/mod.ts";
+import { MAX_DIGITS, plainDecimal } from "../../model/values/mod.ts";
+
+/** A double holds every number of so many digits. */
+const EXACT_DIGITS = 15;
 
 /** A value of the payload as it is written, so that a copy keeps its digits. */
 export function readText({ record }: EvaluationContext, path: PayloadPath): string | undefined {
@@ -20,4 +24,12 @@ function textWithin(json: string, step: string | number): string | undefined {
   if (typeof step === "number") return itemsOf(json)?.[step]?.text;
   const member = membersOf(json)?.findLast(({ key }) => key === step);
   return member?.text.slice(member.valueAt);
+}
+
+/** As `readText`, but only for a number that a double would round. Other values keep one text for all their notations. */
+export function readLongNumber(context: EvaluationContext, path: PayloadPath): string | undefined {
+  const text = context.record instanceof StepRecord ? readText(context, path) : undefined;
+  if (text === undefined || text.length <= EXACT_DIGITS || !/^-?\d/.test(text)) return undefined;
+  const plain = (json: string) => plainDecimal(json, MAX_DIGITS, MAX_DIGITS);
+  return plain(text) === plain(String(Number(text))) ? undefined : text;
 }

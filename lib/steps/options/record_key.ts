@@ -10,6 +10,7 @@ import {
 import { itemsOf as scanItems, RecordError } from "../../model/record/mod.ts";
 import type { Feature, Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
+import { readLongNumber } from "./read_text.ts";
 import { jsonExpression } from "./schema.ts";
 
 export type RecordKey = {
@@ -40,7 +41,7 @@ export function recordKey(): z.ZodType<RecordKey> {
         };
       }
       // Also a list with an invalid item, which stored pipelines can have. `checkRecordKey` names the item.
-      const whole = jsonExpression().safeParse(
+      const whole = jsonExpression(readLongNumber).safeParse(
         Array.isArray(written) ? JSON.stringify(written) : written,
       );
       if (whole.success) {
@@ -87,7 +88,8 @@ export function itemsOf(written: unknown): readonly unknown[] | undefined {
 
 function compile(item: unknown): Evaluator<string> | undefined {
   if (typeof item === "object") return undefined;
-  const compiled = compileJson(String(item), { instructions: PIPELINE_LIMITS.patternInstructions });
+  const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
+  const compiled = compileJson(String(item), budget, readLongNumber);
   return compiled.ok ? compiled.value : undefined;
 }
 
