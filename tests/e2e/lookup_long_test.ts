@@ -1,6 +1,7 @@
 // `lookup` in a database and in an API, through a node, a job and `test`.
 
 import assert from "node:assert/strict";
+import { DatabaseSync } from "node:sqlite";
 import { join } from "@std/path";
 import postgres from "postgres";
 import { jobFolder, once, read, writeManifest } from "../support/jobs.ts";
@@ -103,4 +104,27 @@ Deno.test("the values of a row reach a table with their types and digits", async
     "bigint",
     "timestamp with time zone",
   ]]);
+});
+
+Deno.test("a miss clears the flattened columns of a row, and long decimals are distinct keys", async () => {
+  const orders = [[1, "1"], [1, "9"], [2, "9007199254740993.0"], [3, "9007199254740992.0"]];
+  await using folder = await jobFolder({
+    "in.jsonl": orders.map(([id, customer]) => `{"id":${id},"customer":${customer}}\n`).join(""),
+  });
+  using database = new DatabaseSync(join(folder.path, "shop.db"));
+  database.exec(`create table customers (id integer primary key, name text);
+    insert into customers values (1, 'Ann'), (9007199254740993, 'Cy'), (9007199254740992, 'Di')`);
+  const lookup = { sqlite: { path: "shop.db", table: "customers" }, ...MATCH, missing: null };
+  await writeManifest(
+    folder.path,
+    `source: { file: in.jsonl },
+    steps: [{ dedupe: { key: record.json.customer } }, ${
+      JSON.stringify({ lookup })
+    }, { flatten: {} }],
+    sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
+  );
+  const { code, err } = await once(folder.path);
+  assert.equal(code, 0, err);
+  const names = database.prepare("select buyer_name from orders order by id").all();
+  assert.deepEqual(names.map((it) => it.buyer_name), [null, "Cy", "Di"]);
 });

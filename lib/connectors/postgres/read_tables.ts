@@ -2,15 +2,12 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { readWhole } from "../../steps/database/whole/read_whole.ts";
 import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
 import { Reader } from "../../steps/database/polling/reader.ts";
-import { quoteTable } from "../../steps/database/sql/column_types.ts";
-import { warnOfZone } from "../../steps/options/server_settings.ts";
-import type { StepStatus } from "../../steps/step.ts";
 import { Database, type Query } from "./connection/database.ts";
 import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./connection/errors.ts";
 import { READER_NAME } from "./connection/open_transactions.ts";
-import { readServerZone } from "./connection/server_zone.ts";
 import { PostgresPolled } from "./read/polled.ts";
 import { readRelation } from "./read/relation.ts";
+import { needsServerZone } from "./read/zone_of_rows.ts";
 import { openWhole } from "./whole_read.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 import type { Run } from "../../steps/database/changes/ports.ts";
@@ -39,19 +36,6 @@ export async function readTables(options: SourceOptions, run: Run): Promise<void
   } finally {
     await database.close();
   }
-}
-
-/** The rows of a table are the same in all zones. */
-async function needsServerZone(
-  query: Query,
-  { table, serverSettings }: SourceOptions,
-  status: StepStatus,
-): Promise<boolean> {
-  const isView = "select from pg_class where oid = to_regclass($1) and relkind = 'v'";
-  if (table !== undefined && (await query(isView, [quoteTable(table)])).length === 0) return false;
-  const zone = serverSettings === undefined ? await readServerZone(query) : "";
-  if (zone !== "") warnOfZone(status, table === undefined ? "the query" : `view ${table}`, zone);
-  return serverSettings === true;
 }
 
 /** Runs each statement in a transaction. A server that works but is too slow gets more time. */

@@ -38,6 +38,8 @@ export const MISSING: Answer = { kind: "missing" };
 export const ANSWER_BYTES: number = STEP_LIMITS.sourceRecordBytes;
 
 export interface Finder {
+  /** The columns of a database, which a miss lacks. It is undefined until the first `find` or `probe`. */
+  readonly rowType?: FieldType | undefined;
   /** Returns the key of a record, or undefined if it can match nothing. Throws RecordError or EvaluationError. */
   keyOf(values: EvaluationContext): string | undefined;
   /** Says what was not found, for a dead letter. */

@@ -19,6 +19,8 @@ export type Rows =
 
 /** The statements of one kind of database. */
 export interface RowFinder {
+  /** See `Finder.rowType`. */
+  readonly rowType: FieldType | undefined;
   /** Returns the rows by the index of their key; keys without a row have no entry. Throws StepUnavailableError. */
   find(keys: readonly TableKey[], signal: AbortSignal): Promise<ReadonlyMap<number, Rows>>;
   close(): Promise<void>;
@@ -39,6 +41,10 @@ export class TableFinder implements Finder {
     private readonly rows: RowFinder,
   ) {
     this.#subject = subjectOf(options);
+  }
+
+  get rowType(): FieldType | undefined {
+    return this.rows.rowType;
   }
 
   keyOf(values: EvaluationContext): string | undefined {

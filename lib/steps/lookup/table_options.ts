@@ -1,11 +1,14 @@
 /** The options that name the rows of a database in which `lookup` searches. */
 import * as z from "zod";
 import { isMap } from "../options/schema.ts";
+import type { ServerSettings } from "../options/server_settings.ts";
 
 export type TableOptions = {
   readonly table?: string | undefined;
   readonly query?: string | undefined;
 };
+
+export type ServerTableOptions = TableOptions & ServerSettings & { readonly url: string };
 
 /** `place`: the options that name the database. */
 export function tableOptions<Place extends z.ZodRawShape>(

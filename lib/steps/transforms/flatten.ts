@@ -4,7 +4,9 @@ import { transform } from "../define_step.ts";
 import {
   type Entry,
   type Field,
+  type FieldType,
   mapFields,
+  quoteString,
   RecordError,
   type Shape,
   withDerived,
@@ -28,7 +30,7 @@ export const FLATTEN = transform({
   }),
   create: ({ separator }, context) =>
     reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
-      const { fields } = record.object;
+      const fields = withNullRows(record.object.fields, record.shape);
       if (!fields.some(isObject)) return [record];
       return [record.withPayload(flatten(fields, separator))];
     }),
@@ -41,6 +43,23 @@ function flattenShape(shape: Shape, separator: string): Shape {
     .flatMap((it) => leavesOf(it, separator));
   const counts = Map.groupBy([...rest.fields, ...moved], ({ name }) => name);
   return withDerived(rest, moved.filter(({ name }) => counts.get(name)?.length === 1));
+}
+
+/** A miss of a `lookup` gets null for each column. A sink with a key would otherwise keep those of the earlier row. */
+function withNullRows(fields: readonly Entry[], shape: Shape | undefined): readonly Entry[] {
+  if (shape === undefined) return fields;
+  return fields.map((field) => {
+    const { key, text, valueAt } = field;
+    if (text[valueAt] !== "n") return field;
+    const { type, isDerived } = shape.fields.find(({ name }) => name === key) ?? {};
+    if (!isDerived || type?.kind !== "object") return field;
+    return { ...field, text: text.slice(0, valueAt) + nullsOf(type) };
+  });
+}
+
+function nullsOf(type: FieldType): string {
+  if (type.kind !== "object") return "null";
+  return `{${type.fields.map((it) => `${quoteString(it.name)}:${nullsOf(it.type)}`)}}`;
 }
 
 function leavesOf({ name, type, native }: Field, separator: string): Field[] {

@@ -20,6 +20,9 @@ export async function testLookups(t: Deno.TestContext, server: TestMysql): Promi
     for (const place of [{ table: "t" }, { query: "select * from t" }]) {
       const find = (column: string | string[], ...keys: string[]) =>
         findNumbers({ mysql: { url, ...place }, column }, keys);
+      // With these keys in one list, MySQL compares them as doubles.
+      const large = ["5", "7", "-1", "18446744073709551616", "18446744073709551614"];
+      assert.deepEqual(await find("i", ...large), [null, 1, null, null, null]);
       assert.deepEqual(await find("i", "7", '"7"', "7.0", "18446744073709551615"), [1, 1, 1, 2]);
       const misses = ['"7abc"', '"abc"', '""', "7.4", "-1", "18446744073709551614", "1e70"];
       assert.deepEqual(await find("i", ...misses), misses.map(() => null));

@@ -11,7 +11,7 @@ import {
   rowTypeOf,
   type TableKey,
 } from "../../../steps/lookup/table_finder.ts";
-import type { TableOptions } from "../../../steps/lookup/table_options.ts";
+import type { ServerTableOptions } from "../../../steps/lookup/table_options.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { converterOf } from "../columns/read_values.ts";
 import { type NamedColumn, toColumn } from "../columns/result_columns.ts";
@@ -21,6 +21,8 @@ import { type Client, Database } from "../connection/database.ts";
 import { errorNumber, MISFITS, READ_ONLY, unavailable } from "../connection/errors.ts";
 import type { TextRow } from "../connection/link.ts";
 import { parseQuery, quoteTable } from "../connection/quote.ts";
+import { applyServerSettings } from "../connection/session_settings.ts";
+import { losesRepeatedHours, warnOfRepeatedHours } from "../read/repeated_hours.ts";
 import { type KeyLiterals, selectRows, type Source, splitKeys, toLiterals } from "./statement.ts";
 
 type Relation = Source & { readonly format: RowFormat; readonly type: FieldType };
@@ -34,9 +36,9 @@ export class MysqlRowFinder implements RowFinder {
   #relation: Relation | undefined;
 
   constructor(
-    private readonly options: TableOptions & { readonly url: string },
+    private readonly options: ServerTableOptions,
     private readonly columns: readonly string[],
-    context: StepContext,
+    private readonly context: StepContext,
   ) {
     this.#database = new Database(options.url, 1, context);
   }
@@ -61,6 +63,10 @@ export class MysqlRowFinder implements RowFinder {
     }
   }
 
+  get rowType(): FieldType | undefined {
+    return this.#relation?.type;
+  }
+
   close(): Promise<void> {
     return Promise.resolve(this.#database[Symbol.dispose]());
   }
@@ -76,14 +82,27 @@ export class MysqlRowFinder implements RowFinder {
     return found;
   }
 
+  /** Returns whether the session has left UTC. The rows of a table are the same in all zones. */
+  async #applySettings(client: Client): Promise<boolean> {
+    const { options, options: { table }, context: { status } } = this;
+    if (table !== undefined && !this.#table?.isView) return false;
+    const subject = table === undefined ? "the query" : `view ${table}`;
+    return await applyServerSettings(client, options, subject, status);
+  }
+
   async #describe(client: Client): Promise<Relation> {
     const { table, query = "" } = this.options;
     const from = table === undefined
       ? `(${parseQuery(query, client.server).text}) t`
       : `${quoteTable(table)} t`;
     if (table !== undefined) this.#table = await readTable(client, table, this.#table);
-    const columns: readonly NamedColumn[] = this.#table?.columns ??
+    const isInZone = await this.#applySettings(client);
+    const found: readonly NamedColumn[] = this.#table?.columns ??
       (await client.link.describe(`select t.* from ${from}`, client.wait)).map(toColumn);
+    const columns = isInZone ? found.map((it) => ({ ...it, isInZone })) : found;
+    if (losesRepeatedHours(client.server) && isInZone && found.some(isTimestamp)) {
+      warnOfRepeatedHours(this.context.status, "its rows can have", client.server.zone?.name ?? "");
+    }
     if (columns.length === 0) throw new PermanentError(`there is no table ${table}`);
     const known = this.#relation;
     if (known && JSON.stringify(columns) === JSON.stringify(known.columns)) return known;
@@ -96,6 +115,10 @@ export class MysqlRowFinder implements RowFinder {
       type: rowTypeOf(fields),
     };
   }
+}
+
+function isTimestamp({ family }: NamedColumn): boolean {
+  return family === "timestamp";
 }
 
 /** One key that the server cannot compare fails the statement, which then runs without such keys. */
@@ -137,7 +160,8 @@ async function select(
   const found = new Map<number, Rows>();
   for await (const rows of link.stream(selectRows(relation, keys), wait)) {
     for (const [indexes, ...row] of rows) {
-      for (const index of indexes ? indexes.split(",").map(Number) : []) {
+      // A group gives an empty item if `in` has compared its numbers as doubles, and no key is equal.
+      for (const index of indexes?.match(/\d+/g)?.map(Number) ?? []) {
         const before = found.get(index);
         const count = before?.kind === "several" ? before.count + 1 : 2;
         found.set(index, before ? { kind: "several", count } : toRows(row, relation));

@@ -24,6 +24,22 @@ Deno.test("lookups in PostgreSQL", async (t) => {
     openLookup({ postgres: { url, ...place }, column: "id", ...rest });
 
   await t.step(
+    "a query runs in the server's zone with serverSettings, or gets a warning",
+    async () => {
+      await sql.unsafe(
+        `alter database ${new URL(url).pathname.slice(1)} set timezone = 'Asia/Tokyo'`,
+      );
+      const query = "select 1 as id, timestamptz '2026-03-01 20:00Z'::date as day";
+      await using inZone = open({ query, serverSettings: true });
+      assert.deepEqual(await inZone.ask("1"), ['{"id":1,"day":"2026-03-02"}']);
+      await using inUtc = open({ query });
+      assert.deepEqual(await inUtc.ask("1"), ['{"id":1,"day":"2026-03-01"}']);
+      assert.match(inUtc.notices.warnings.join(), /runs in UTC, but in Asia\/Tokyo/);
+      await sql.unsafe(`alter database ${new URL(url).pathname.slice(1)} reset timezone`);
+    },
+  );
+
+  await t.step(
     "the column's type decides which key matches, and an invalid key is a miss",
     async () => {
       assert.deepEqual(await find("i", "7", '"7"', "7.0", "7e0", '"007"'), [1, 1, 1, 1, 1]);
@@ -46,6 +62,8 @@ Deno.test("lookups in PostgreSQL", async (t) => {
       assert.deepEqual(await find("ci", '"JANE"', '"jane"'), [1, 1]);
       assert.deepEqual(await find("c", '"ab"', '"ab "'), [1, 1]);
       assert.deepEqual(await find("d", '"2026-02-30"', '"2026-03-01"', '"x"'), [null, 1, null]);
+      assert.deepEqual(await find("d", '"03/01/2026"', '"01.03.2026"'), [null, null]);
+      assert.deepEqual(await find("i", "9007199254740993.00"), [2]);
       assert.deepEqual(await find("m", '"sad"', '"ok"'), [null, 1]);
       assert.deepEqual(await find("x", "1.50", "1.504", '"x"', "123456"), [1, null, null, null]);
       assert.deepEqual(await find("p", "-1", "3"), [null, 1]);

@@ -10,12 +10,13 @@ import {
   rowTypeOf,
   type TableKey,
 } from "../../../steps/lookup/table_finder.ts";
-import type { TableOptions } from "../../../steps/lookup/table_options.ts";
+import type { ServerTableOptions } from "../../../steps/lookup/table_options.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { Database, describe, type Query } from "../connection/database.ts";
 import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { readFields } from "../read/fields.ts";
 import { readFrom } from "../read/relation.ts";
+import { needsServerZone } from "../read/zone_of_rows.ts";
 import {
   type FoundRow,
   type KeyColumn,
@@ -33,6 +34,7 @@ type Relation = {
   readonly description: string;
   readonly keyColumns: readonly KeyColumn[];
   readonly type: FieldType;
+  readonly isInServerZone: boolean;
 };
 
 /** The columns differ from their last description. */
@@ -52,9 +54,9 @@ export class PostgresRowFinder implements RowFinder {
   #relation: Relation | undefined;
 
   constructor(
-    private readonly options: TableOptions & { readonly url: string },
+    private readonly options: ServerTableOptions,
     private readonly columns: readonly string[],
-    context: StepContext,
+    private readonly context: StepContext,
   ) {
     const { url } = options;
     this.#database = new Database(
@@ -73,6 +75,10 @@ export class PostgresRowFinder implements RowFinder {
         this.#relation = undefined;
       }
     }
+  }
+
+  get rowType(): FieldType | undefined {
+    return this.#relation?.type;
   }
 
   close(): Promise<void> {
@@ -96,7 +102,7 @@ export class PostgresRowFinder implements RowFinder {
   }
 
   #select(
-    { from, description, keyColumns, type }: Relation,
+    { from, description, keyColumns, type, isInServerZone }: Relation,
     keys: readonly KeyInput[],
     signal: AbortSignal,
   ): Promise<ReadonlyMap<number, Rows>> {
@@ -107,7 +113,7 @@ export class PostgresRowFinder implements RowFinder {
       return new Map(
         (await rows).map((row) => [(keys[row.at - 1] as KeyInput).index, toRows(row, type)]),
       );
-    });
+    }, isInServerZone);
   }
 
   async #canParse(
@@ -137,11 +143,16 @@ export class PostgresRowFinder implements RowFinder {
       description: JSON.stringify(described),
       keyColumns: findColumns(this.columns, columns, this.options),
       type: rowTypeOf(fields),
+      isInServerZone: await needsServerZone(query, this.options, this.context.status),
     };
   }
 
-  #read<T>(signal: AbortSignal, body: (query: Query) => Promise<T>): Promise<T> {
-    return this.#database.transaction(signal, body, { isReadOnly: true });
+  #read<T>(
+    signal: AbortSignal,
+    body: (query: Query) => Promise<T>,
+    isInServerZone = false,
+  ): Promise<T> {
+    return this.#database.transaction(signal, body, { isReadOnly: true, isInServerZone });
   }
 }
 

@@ -18,6 +18,7 @@ export type FoundRow = {
   readonly json: string | null;
 };
 
+const ISO_DATE = /^(\d{4,}-\d\d-\d\d[ -~]*|-?infinity)$/;
 const UUID = /^\{?([\da-f]{4}-?){8}\}?$/i;
 
 /** A key's rows are counted on the server, so any number of them gives one row. */
@@ -58,6 +59,10 @@ export function toInputs(columns: readonly KeyColumn[], keys: readonly TableKey[
 function toInput(text: string, { type }: KeyColumn): string | undefined {
   if (type.kind === "integer") return parseInteger(text.trim(), type.bits, true)?.toString();
   if (type.kind === "uuid") return UUID.test(text) ? text : undefined;
+  // The server would guess the order of day and month, and knows words such as `today`.
+  if (type.kind === "date" || type.kind === "timestamp") {
+    return ISO_DATE.test(text) ? text : undefined;
+  }
   return text.isWellFormed() && !text.includes("\0") ? text : undefined;
 }
 

@@ -1,11 +1,12 @@
 import type { LookupSystem } from "../../../steps/lookup/system.ts";
 import { TableFinder } from "../../../steps/lookup/table_finder.ts";
-import { type TableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import { type ServerTableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import { SERVER_SETTINGS_OPTION } from "../../../steps/options/server_settings.ts";
 import { checkOptions, URL_OPTION } from "../connection/checks.ts";
 
-export const POSTGRES_LOOKUP: LookupSystem<TableOptions & { readonly url: string }> = {
+export const POSTGRES_LOOKUP: LookupSystem<ServerTableOptions> = {
   name: "postgres",
-  options: tableOptions({ url: URL_OPTION }).meta({
+  options: tableOptions({ url: URL_OPTION, serverSettings: SERVER_SETTINGS_OPTION }).meta({
     description: "`url`, and `table` or `query` of [a database](#a-database) in PostgreSQL",
   }),
   check: checkOptions,

@@ -22,6 +22,7 @@ import { findTables, type SourceColumn, type SourceTable } from "../source_table
 import { type Oversized, readRows, type Stored } from "../stored_values.ts";
 
 export class SqliteRowFinder implements RowFinder {
+  rowType: FieldType | undefined;
   /** The types of rows by their JSON, so that rows of the same type share one. */
   readonly #types = new Map<string, FieldType>();
 
@@ -59,6 +60,7 @@ export class SqliteRowFinder implements RowFinder {
     const { sourceSQL, expandedSQL } = database.prepare(table.select);
     if (sourceSQL !== expandedSQL) throw new PermanentError(NO_PARAMETERS);
     const keyColumns = findColumns(this.columns, table.columns, this.options);
+    this.rowType = this.#shareType(table.columns.map(toDeclaredField));
     const select = selectRows(table, keyColumns, keys);
     const found = new Map<number, Rows>();
     for (const [at, count, ...values] of readRows(database, select, 2 + table.columns.length)) {
@@ -99,6 +101,12 @@ export class SqliteRowFinder implements RowFinder {
     this.#types.set(id, type);
     return type;
   }
+}
+
+/** A column without a declared type can have any value. */
+function toDeclaredField({ name, type: declared, isCreated }: SourceColumn): Field {
+  const { type } = new ColumnProfile(declared, isCreated).reading;
+  return { name, type: declared === "" ? { kind: "json" } : type, isNullable: true };
 }
 
 /**

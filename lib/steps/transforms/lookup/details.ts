@@ -27,13 +27,16 @@ steps:
 | \`path\`  | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it        |
 | \`table\` | a table or view                                                                                  |
 | \`query\` | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key        |
+| \`serverSettings\` | whether a query or view runs in [the server's time zone](../export.md#time-zones), and not in UTC |
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
-one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in UTC and in a read-only transaction, so a query that
+one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in a read-only transaction, so a query that
 writes, also through a function, blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
 keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
+For a miss, \`flatten\` gives null for each column of a database. The fields of an API are not known, so a sink with a \`key\` would keep
+their earlier values: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
 
 The database compares a key with its column, by the column's type and collation:
 
@@ -44,7 +47,7 @@ The database compares a key with its column, by the column's type and collation:
 | text, \`7\`                                            | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss            |
 | \`uuid\`, \`citext\`, or a collation that ignores case   | in another case      | found                               |
 | \`char(n)\`, or a collation that pads                  | with trailing blanks | found                               |
-| a date, an enum or any other type                    | no value of the type | a miss                              |
+| a date, an enum or any other type                    | no value of the type | a miss; a date must be ISO 8601 |
 | without a type, in SQLite, 7                         | \`"7"\`                | a miss                              |
 
 If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
@@ -107,7 +110,7 @@ Each node keeps the answers of a database or an API in memory. The cache never h
 ## Outages, order and mirrors
 
 While a database or an API does not answer, the stage is blocked: no record passes without its answer, and none becomes a dead letter.
-An expired answer is not used. Records keep their order. A record that is delivered again, as after a crash, can get a newer answer.
+The cache gives no expired answer, but a record can wait with its answer for the rest of its batch. Records keep their order. A record that is delivered again, as after a crash, can get a newer answer.
 
 The answers of a batch are in memory together. If they have megabytes each, lower \`batch.maxRecords\` of the [step](../pipelines.md#steps).
 

@@ -68,6 +68,8 @@ export class SystemLookup implements Step {
   }
 
   async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    // A batch can have only misses that need no statement.
+    if ("rowType" in this.finder && this.finder.rowType === undefined) await this.probe(signal);
     const questions = new Map<string, Question>();
     const items = await inSlices(this.context, this.#toItems(records, questions));
     const open = this.#answerFromCache([...questions.values()]);
@@ -168,7 +170,7 @@ export class SystemLookup implements Step {
         return this.#enrich(record, answer.json, answer.type);
       case "missing":
         if (this.settings.isMissDead) return rejected(this.finder.describeMiss(key));
-        return this.#enrich(record, "null", undefined);
+        return this.#enrich(record, "null", this.finder.rowType);
       case "failed":
         return { kind: "failed", error: answer.error, isRetryable: answer.isRetryable === true };
     }
