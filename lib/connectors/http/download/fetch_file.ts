@@ -23,11 +23,13 @@ export type DownloadOptions = {
   readonly headers: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
   readonly format?: string | undefined;
+  readonly encoding?: string | undefined;
 };
 
 type Answered = { readonly response: Response; readonly url: URL };
 
 const READ_BYTES = 256 * 1_024;
+const SHORT_BODY_BYTES = 1_024;
 const AGAIN = "run the job again";
 
 /** Throws PermanentError: a job does not wait for the server. */
@@ -53,7 +55,36 @@ export async function fetchFile(
         "headers, or else use the direct link to the file",
     );
   }
+  await checkStatedType({ name, content }, answered, options, context);
   return { name, content };
+}
+
+/** An API can send its error with the status 200, which would pass for the header of a CSV file. */
+async function checkStatedType(
+  { name, content }: WholeFile,
+  { response: { headers }, url: { host } }: Answered,
+  { format, encoding }: DownloadOptions,
+  { status }: StepContext,
+): Promise<void> {
+  const type = headers.get("content-type") ?? "";
+  const [, charset] = /charset="?((?!utf|us-ascii)[\w-]+)/i.exec(type) ?? [];
+  // Many servers state one charset for all files, so it is not applied.
+  if (charset !== undefined && encoding === undefined) {
+    const text =
+      `${host} states the charset ${charset}; if lines are not UTF-8, set it as encoding`;
+    status.report({ kind: "warning", key: "charset", text, options: [["encoding", charset]] });
+  }
+  if (format !== undefined || !/\.[ct]sv$/i.test(name)) return;
+  const head = (await content.read(0, SHORT_BODY_BYTES)).toString().trim();
+  const isJson = /json/i.test(type) && /^[{[]/.test(head);
+  const isOneValue = await content.readSize() < SHORT_BODY_BYTES && /^[^,;|\t\r\n]+$/.test(head);
+  if (!isJson && !isOneValue) return;
+  throw new PermanentError({
+    text:
+      `${host} has sent ${JSON.stringify(head.slice(0, 100))} in place of CSV; if that is the ` +
+      "file, set format",
+    options: [["format", isJson ? "json" : "csv"]],
+  });
 }
 
 /** Only the origin of the URL gets its user and the headers. */

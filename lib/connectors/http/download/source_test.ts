@@ -123,3 +123,15 @@ Deno.test("credentials follow a redirect only within their origin", async () => 
   assert.match(own.requests[1] ?? "", /authorization: Basic YW5uOg==.*x-team: hunter2/is);
   assert.doesNotMatch(other.requests.join(), /authorization|hunter2/i);
 });
+
+Deno.test("an error with the status 200 does not pass for CSV, and a stated charset is named", async () => {
+  await using server = await serve({
+    "/text.csv": answer("Service unavailable"),
+    "/json.csv": answer('{"error":"limit","retry":5}', "content-type: application/json\r\n"),
+    "/old.csv": answer("id\n1\n", "content-type: text/csv; charset=windows-1251\r\n"),
+  });
+  for (const name of ["text", "json"]) {
+    assert.match((await download(`http://${server.host}/${name}.csv`)).error, /in place of CSV/);
+  }
+  assert.match((await download(`http://${server.host}/old.csv`)).warnings, /windows-1251/);
+});
