@@ -90,6 +90,8 @@ export interface RecordFormat {
   readonly label?: TableLabel | undefined;
   /** `start` is not in an empty line. */
   cut(text: FileText, start: number): Cut | Incomplete;
+  /** Whether the records so far are the items of a list that has not been closed. */
+  readonly isInList?: (() => boolean) | undefined;
   /** Gets the last lines of a complete file. The first can be cut. */
   readonly checkEnd?: ((lines: readonly string[]) => void) | undefined;
 }

@@ -30,9 +30,25 @@ export function jsonValues(rule: ArrayRule): DetectFormat {
     const isArray = detected === undefined ? startsWithList(head, first, rule) : detected === "[";
     if (isArray === undefined) return undefined;
     return isArray
-      ? { start: first + 1, detected: "[", cut: cutItem }
+      ? listFormat(first + 1)
       : { start: 0, detected: "", cut: cutLine, plain: { ...PLAIN, matcher: new LayoutMatcher() } };
   };
+}
+
+function listFormat(start: number): RecordFormat {
+  let isInList = true;
+  const cut: RecordFormat["cut"] = (text, at) => {
+    const found = cutItem(text, at);
+    if ("waitsFor" in found) return found;
+    // The line of a broken item can have the closing bracket.
+    const isClosing = found.payload === undefined && text.chars.slice(at, found.end).trim() === "]";
+    const isBlank = !isClosing && found.payload === undefined && found.error === undefined;
+    if (!isBlank || text.chars[found.end - 1] === "[") {
+      isInList = !isClosing && found.error === undefined;
+    }
+    return found;
+  };
+  return { start, detected: "[", cut, isInList: () => isInList };
 }
 
 /** The lines that `items` makes of a document. Each is one item, and a dead letter unless it is JSON. */

@@ -56,6 +56,8 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly offersItems?: boolean | undefined;
   /** Whether a header that is in doubt ends the read, as in the first pass of a job. Else it gets a warning. */
   readonly refusesDoubt?: boolean;
+  /** Whether a quote or JSON value that is open at the end of the file ends the read. Else it becomes a dead letter. */
+  readonly refusesOpenEnd?: boolean;
   /** Of a workbook. */
   readonly sheet?: string | undefined;
   /** Names of sheets, with `*` and `?`. */

@@ -3,7 +3,14 @@ import type { FormatOptions } from "./read_options.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
-import { type DetectFormat, type Ending, FileText, type RecordFormat } from "./file_text.ts";
+import {
+  ContentError,
+  type DetectFormat,
+  type Ending,
+  FileText,
+  NO_LINE_END,
+  type RecordFormat,
+} from "./file_text.ts";
 import { findFooter } from "./footer.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
 import { streamItems } from "./items/item_stream.ts";
@@ -16,14 +23,16 @@ const TAIL_BYTES = 8 * 1_024;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
-type TextOptions = Pick<FormatOptions, "notices" | "skipFooter" | "items"> & {
-  readonly detectFormat: DetectFormat;
-  readonly encoding?: string | undefined;
-  readonly skipRows: number;
-  readonly skipsHole?: boolean;
-  readonly readBytes?: number;
-  readonly signal?: AbortSignal | undefined;
-};
+type TextOptions =
+  & Pick<FormatOptions, "notices" | "skipFooter" | "items" | "refusesDoubt" | "refusesOpenEnd">
+  & {
+    readonly detectFormat: DetectFormat;
+    readonly encoding?: string | undefined;
+    readonly skipRows: number;
+    readonly skipsHole?: boolean;
+    readonly readBytes?: number;
+    readonly signal?: AbortSignal | undefined;
+  };
 
 /** Reads the records of a text file, which can grow meanwhile. */
 export class TextReader implements RecordReader {
@@ -105,7 +114,9 @@ export class TextReader implements RecordReader {
     for (let isEnd = false;;) {
       const isFull = this.#buffer.length > STEP_LIMITS.sourceRecordBytes;
       const { offset } = this.#mark;
-      const records = this.#cut(this.#format, isEnd ? fileEnding : isFull ? "limit" : "more");
+      const records = isEnd
+        ? this.#cutEnd(this.#format, fileEnding)
+        : this.#cut(this.#format, isFull ? "limit" : "more");
       if (records.length === 0 && isEnd) this.#endText(fileEnding);
       if (records.length > 0 || isEnd) return records;
       this.options.signal?.throwIfAborted();
@@ -117,9 +128,26 @@ export class TextReader implements RecordReader {
     return this.#format === undefined ? FileRecords.NONE : this.#cut(this.#format, fileEnding);
   }
 
+  #cutEnd(format: RecordFormat, fileEnding: FileEnding): FileRecords {
+    if (fileEnding !== "final" || !this.options.refusesOpenEnd) {
+      return this.#cut(format, fileEnding);
+    }
+    const records = this.#cut(format, "resting");
+    if (records.length > 0) return records;
+    if (["", NO_LINE_END.waitsFor].includes(this.waitsFor)) return this.#cut(format, fileEnding);
+    throw new ContentError(
+      `line ${
+        this.#mark.lineBreaks + 1
+      } lacks ${this.waitsFor}; complete the file, or correct that line`,
+    );
+  }
+
   /** Only the end of a complete file says which lines are its footer. */
   #endText(fileEnding: FileEnding): void {
-    const { skipFooter, notices } = this.options;
+    const { skipFooter, notices, refusesDoubt } = this.options;
+    if (refusesDoubt && fileEnding === "final" && this.#format?.isInList?.()) {
+      throw new ContentError("ends before the ] of its list, so items can be missing; complete it");
+    }
     if (skipFooter && this.#buffer.length > 0 && this.waitsFor === "") {
       if (fileEnding === "final") {
         const { length } = this.#buffer;

@@ -87,10 +87,16 @@ function planTyped(
   // A stray value such as `Total` becomes a dead letter, and leaves the rows of earlier runs their type.
   const isStray = findings?.typedBy === "values" && findings.usualFamily === family;
   const mayBecomeText = place.rules.mode === "replace" || (place.widensToText && !isStray);
-  if (type.kind === "string" && isText && mayBecomeText && mayRetype(column, place)) {
+  const isNested = type.kind === "json" && findings !== undefined && place.widensToText;
+  if (
+    ((type.kind === "string" && isText) || isNested) && mayBecomeText && mayRetype(column, place)
+  ) {
     const target = { ...targetOf(column), kind: "retyped", reason: "misfit" } as const;
-    const text = `${where} becomes text, since not all values of the input are ${family}s`;
-    return { value: { ...plan, target }, warnings: [{ text }] };
+    const kept = place.rules.mode === "replace"
+      ? ""
+      : "; its rows get the text of their stored values";
+    const text = `${where} becomes text, since not all values of the input are ${family}s${kept}`;
+    return { value: { ...plan, type: STRING, target }, warnings: [{ text }] };
   }
   const doubt = findings?.ambiguities.get(family);
   if (doubt !== undefined && type.kind === "string" && findings?.typedBy === "values") {

@@ -104,3 +104,11 @@ Deno.test("the advice to name columns takes no row of a file without a header", 
   const { err } = await copy(folder.path, ["t.csv", "to.db", "--append", "--read", "header=false"]);
   assert.match(err, /with copy: --read 'columns=\[NAME,…\]'$/m);
 });
+
+Deno.test("a JSON list without its end replaces nothing", async () => {
+  await using folder = await jobFolder({ "cut.json": '[\n{"id":1},\n', "old.jsonl": ORDER });
+  const { code, err } = await copy(folder.path, ["cut.json", "old.jsonl", "--replace"]);
+  assert.equal(code, 1);
+  assert.match(err, /cut.json: ends before the \] of its list/);
+  assert.equal(await read(folder.path, "old.jsonl"), ORDER);
+});

@@ -97,7 +97,7 @@ export class ItemScanner {
     const problem = this.#hasOtherValue ? `${name} is not a list` : `there is no field ${name}`;
     const place = this.#documentCount > 1 ? `in document ${this.#documentCount}, ` : "";
     const remedy = lists.length === 0
-      ? "the file has no lists, so remove items"
+      ? this.#documentCount > 1 ? "correct or remove it" : "the file has no lists, so remove items"
       : `set items to one of its lists: ${lists.join(", ")}`;
     return new ContentError({
       text: `${place}${problem}; ${remedy}`,

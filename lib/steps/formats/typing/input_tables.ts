@@ -13,7 +13,13 @@ import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
-import { decodeKeptTypes, encodeKeptTypes, type KeptTypes, updateTable } from "./kept_types.ts";
+import {
+  decodeKeptTypes,
+  encodeKeptTypes,
+  findChange,
+  type KeptTypes,
+  updateTable,
+} from "./kept_types.ts";
 import { tableNameOf } from "./names.ts";
 import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
 import { TableSurvey } from "./table_survey.ts";
@@ -172,6 +178,10 @@ export class InputTables {
       const found = (typed?.columnNames ?? []).map((column) => {
         return { name: column, type: typed?.typeOf(column), notation: survey.notationOf(column) };
       });
+      const earlier = new Map(tables.get(name)?.columns.map((it) => [it.name, it]));
+      for (const text of found.flatMap((it) => findChange(earlier.get(it.name), it) ?? [])) {
+        this.context.status.report({ kind: "warning", key: `${name} ${text}`, text });
+      }
       tables.set(name, updateTable(tables.get(name), { name, dialect: survey.dialect }, found));
     }
     await this.#store.save(encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets }));
@@ -187,7 +197,12 @@ export class InputTables {
       needsRows,
       rows: (header) => {
         isEmpty = false;
-        return this.#surveyOf(name, header).rows(header);
+        const survey = this.#surveyOf(name, header);
+        if (survey.hasOnlyOtherColumns(header)) {
+          const text = `${name} shares no column with the files before it, but gets their table`;
+          this.context.status.report({ kind: "warning", key: `columns of ${name}`, text });
+        }
+        return survey.rows(header);
       },
       objects: (shape) => {
         isEmpty &&= shape === undefined;
@@ -215,6 +230,8 @@ export class InputTables {
           typing: reshaped,
           signal,
           refusesDoubt,
+          // The next run would continue within the value.
+          refusesOpenEnd: this.context.mode.job?.increment !== undefined,
           offersItems: true,
         };
         const reader = await openReader(content, options);
@@ -238,8 +255,7 @@ export class InputTables {
   #surveyOf(file: string, header: Header | undefined): TableSurvey {
     const sheet = header?.sheet;
     const soleOf = sheet !== undefined && header?.isOnlySheet ? file : undefined;
-    // A sheet keeps the table that an earlier run has given it, however many workbooks are new.
-    const isKept = sheet !== undefined && this.#kept?.tables.has(sheet) === true;
+    const isKept = this.#findKeptTable(header) !== undefined;
     if (sheet !== undefined && soleOf !== undefined && !isKept) this.#findSharedSheet(sheet, file);
     const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
@@ -266,8 +282,19 @@ export class InputTables {
     this.#tables.set(key, table);
   }
 
+  /** A sheet keeps the table that an earlier run has named after it, whatever other sheets and workbooks there are. */
+  #findKeptTable(header: Header | undefined): string | undefined {
+    const sheet = header?.sheet ?? header?.otherTableName ?? header?.loneSheetName;
+    if (sheet === undefined || this.#kept === undefined) return undefined;
+    const names = [...this.#kept.tables.keys()];
+    return names.find((it) => it === sheet) ??
+      names.find((it) => it.toLowerCase() === sheet.toLowerCase());
+  }
+
   #keyOf(file: string, header: Header | undefined): string {
     if (!this.options.tables) return ALL;
+    const kept = this.#findKeptTable(header);
+    if (kept !== undefined) return kept;
     const { sheet, otherTableName, isOnlySheet } = header ?? {};
     // Without a plan to find the earlier table, a node keeps the names that its pipelines have had.
     if (!endsWithInput(this.context.mode)) {

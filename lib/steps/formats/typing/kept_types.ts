@@ -28,6 +28,13 @@ const KEPT = z.object({
   sharedSheets: z.array(z.string()),
 });
 
+const NOTATIONS: Readonly<Record<Notation, string>> = {
+  ".": "a decimal point",
+  ",": "a decimal comma",
+  dmy: "the day before the month",
+  mdy: "the month before the day",
+};
+
 export type KeptColumn = Readonly<z.output<typeof COLUMN>>;
 export type KeptTable = Readonly<z.output<typeof TABLE>>;
 export type KeptTypes = {
@@ -89,8 +96,37 @@ export function withKeptType(verdict: Verdict, kept: KeptColumn | undefined): Ve
   const fits = type.kind !== "string" && reading instanceof NumberReading &&
     reading.fitsIn(earlier);
   if (isEmpty || fits) return { ...verdict, type: earlier };
+  // Times with and without a zone have no common type. They keep their own, so that a plan can warn of the zone.
+  if (isMoment(type) && isMoment(earlier) && hasZone(type) !== hasZone(earlier)) return verdict;
   const wide = type.kind === "json" ? type : widen(earlier, type);
   if (wide !== undefined || earlier.kind === "string") return { ...verdict, type: wide ?? STRING };
   const text = `earlier files had the type ${kept?.type}, and the new ones have other values`;
   return { ...verdict, type: STRING, doubt: verdict.doubt ?? { text, options: [["types"]] } };
+}
+
+/** Warns of a column whose values have another meaning than in earlier runs. */
+export function findChange(
+  before: KeptColumn | undefined,
+  { name, type, notation }: FoundColumn,
+): string | undefined {
+  const earlier = before?.type === undefined ? undefined : parseType(before.type);
+  if (
+    type && earlier && isMoment(type) && isMoment(earlier) && hasZone(type) !== hasZone(earlier)
+  ) {
+    return `column ${name} has times ${
+      hasZone(type) ? "with" : "without"
+    } a zone, unlike earlier files`;
+  }
+  const kept = before?.notation;
+  if (notation === undefined || kept === undefined || [notation, "mixed"].includes(kept)) return;
+  return `column ${name} has ${NOTATIONS[notation]}, unlike earlier files; from now on, each run ` +
+    "is judged by its own files";
+}
+
+function isMoment({ kind }: FieldType): boolean {
+  return kind === "date" || kind === "timestamp";
+}
+
+function hasZone(type: FieldType): boolean {
+  return type.kind === "timestamp" && type.hasZone;
 }

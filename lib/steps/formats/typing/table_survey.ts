@@ -91,6 +91,12 @@ export class TableSurvey {
     return this.#twins.has(name);
   }
 
+  /** Whether the table has columns, and the header has none of them. */
+  hasOnlyOtherColumns({ names }: Header): boolean {
+    const isKnown = (name: string): boolean => this.#foldedNames.has(name.toLowerCase());
+    return this.#columns.size > 0 && !new ColumnNames(this.options).of(names).some(isKnown);
+  }
+
   rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
     // Without detection, the cells of a workbook keep their own kinds.
     this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;

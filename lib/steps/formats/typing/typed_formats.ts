@@ -23,6 +23,7 @@ function withTyping(
   return {
     start: format.start,
     detected: format.detected,
+    isInList: format.isInList,
     label,
     get plain(): PlainLines | undefined {
       const pattern = format.plain && knownLines?.();
