@@ -205,6 +205,17 @@ export function decodeUnread(position: Uint8Array): Unread {
   };
 }
 
+/** The same place, in a file that has the same content under another state. */
+export function withFileState(
+  position: Uint8Array,
+  { file: { inode, size, modifiedMs, changedMs }, isSettled }: FilePosition,
+): Uint8Array {
+  const json = parseJson(position);
+  if (!VERSION_2.safeParse(json).success) return position;
+  const state = { file: [inode, size, modifiedMs, changedMs], settled: isSettled || undefined };
+  return new TextEncoder().encode(JSON.stringify({ ...json as object, ...state }));
+}
+
 /** The same place, with nothing left to read after it. */
 export function withoutUnread(position: Uint8Array, isReported: boolean): Uint8Array {
   const json = parseJson(position);

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { resolve } from "@std/path";
-import { type Millis } from "../../base/mod.ts";
+import type { Message, Millis } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import { FilePattern, isPattern } from "./file_pattern.ts";
@@ -13,6 +13,7 @@ import { FileTurns } from "./file_turns.ts";
 import { FileWatcher } from "./file_watcher.ts";
 import { FolderNames } from "./folder_names.ts";
 import { wasRemoved } from "./gone_files.ts";
+import { checkNewFiles } from "./new_files.ts";
 import { PathReader } from "./path_reader.ts";
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
@@ -197,6 +198,10 @@ export class FileSource implements SourceStep {
     return state !== undefined && isReadToEnd(position, state, this.#optionsChecksum);
   }
 
+  #partitionOf(name: string): number {
+    return this.#pattern === undefined ? 0 : partitionOf(name);
+  }
+
   get #optionsChecksum(): number {
     const { path: _path, follow: _follow, ...format } = this.options;
     return crc32(JSON.stringify(format));
@@ -249,10 +254,7 @@ export class FileSource implements SourceStep {
           context.status.report({
             kind: "warning",
             key: "continued line",
-            text:
-              `${shownName}: a last line was continued after it was read, so its first part can have ` +
-              "arrived as a record too; set follow: true to wait for line breaks",
-            options: [["follow", "true"]],
+            ...describeContinuedLine(shownName, this.options),
           }),
         findTyping: async () => {
           await inputs?.survey(await findInputFiles([name], context.files), signal);
@@ -300,10 +302,14 @@ export class FileSource implements SourceStep {
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
     const positions = this.#inputs?.hasKeptTypes ? this.context.positions?.() : undefined;
     for (const name of positions === undefined ? [] : names) {
-      const position = positions?.get(this.#pattern === undefined ? 0 : partitionOf(name));
+      const position = positions?.get(this.#partitionOf(name));
       if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
     }
     const unread = names.filter((name) => !this.#finished.has(name));
+    if (this.context.mode.job?.increment !== undefined) {
+      const files = new Map(unread.map((name) => [name, this.#partitionOf(name)]));
+      await checkNewFiles(files, positions ?? new Map(), this.context, signal);
+    }
     await this.#inputs?.survey(await findInputFiles(unread, this.context.files), signal);
   }
 
@@ -340,6 +346,18 @@ export class FileSource implements SourceStep {
     this.context.status.report({ kind: "wait", key: "pattern", text: problem });
     return paths;
   }
+}
+
+function describeContinuedLine(name: string, { detectTypes }: SourceOptions): Message {
+  const problem = `${name}: a last line was continued after it was read, so its first part can ` +
+    "have arrived as a record too";
+  if (detectTypes) {
+    return {
+      text: `${problem}; remove that, and give files their name only when they are complete`,
+    };
+  }
+  const text = `${problem}; set follow: true to wait for line breaks`;
+  return { text, options: [["follow", "true"]] };
 }
 
 /** Derived from the path alone, so that it stays the same when other files come and go. */

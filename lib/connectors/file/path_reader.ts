@@ -254,6 +254,8 @@ export class PathReader {
       }
     }
     if (reading.reader.waitsFor === "") unread.clear();
+    const isUnchanged = this.context.mode.job?.increment !== undefined && !reading.hasReturned;
+    if (isUnchanged && reading.isResumed && !unread.exists) unread.onUnchanged(reading.position);
     if (isReplaced) {
       await this.#pushRest(reading, ending);
       unread.clear();
@@ -429,8 +431,15 @@ export class PathReader {
 
   /** New options are meant to repair the lines that failed. The other lines would get new ids. */
   #isRepair({ failedOptions }: FilePosition): boolean {
-    return ![0, this.options.optionsChecksum].includes(failedOptions) &&
-      !this.context.hasExactlyOnce?.();
+    const { options: { name, optionsChecksum }, context } = this;
+    if ([0, optionsChecksum].includes(failedOptions)) return false;
+    if (!context.hasExactlyOnce?.()) return true;
+    // On a node, `apply` has warned of the edit.
+    if (context.mode.job === undefined) return false;
+    const text = `${name} is not read again with the new options, since its other rows would be ` +
+      "written twice; put the lines that have failed into a new file, and move this one away";
+    context.status.report({ kind: "warning", key: `repair ${name}`, text });
+    return false;
   }
 
   /** Undefined if the file is gone for good; null if it may come back. */
@@ -442,7 +451,9 @@ export class PathReader {
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const now = await readState(path);
-    const isAtPath = now?.inode === before.inode ||
+    // For a copy, a file that `rsync` has delivered again has only its added lines as new ones.
+    const goesByContent = this.context.mode.job?.increment !== undefined;
+    const isAtPath = goesByContent || now?.inode === before.inode ||
       ("mark" in position && isCopyOf(now, position.file));
     const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
     // The next read opens it again.

@@ -74,22 +74,24 @@ function literal(path: string): string {
   return isPattern(path) ? escape(path, { ...PATTERN_OPTIONS, magicalBraces: true }) : path;
 }
 
-/** The one that matches the data files of a folder, and the other files. */
+/** The one that matches the data files of a folder, and the other files. `earlier`: see `Location.earlierPattern`. */
 async function findPattern(
   folder: string,
-  ifEmpty: string | undefined,
+  earlier: string | undefined,
 ): Promise<{ readonly name: string; readonly skipped: readonly string[] }> {
-  const patterns = new Set<string>();
+  const patterns = new Set<string>(earlier === undefined ? [] : [earlier]);
   const skipped: string[] = [];
   for await (const { name, isDirectory } of Deno.readDir(folder)) {
     if (name.startsWith(".") || isLockFile(name)) continue;
-    if (isDirectory) {
+    if (isDirectory && earlier === undefined) {
       throw new PlaceError(`the folder has folders; give a pattern, such as '**/*.parquet' in it`);
     }
-    if (isReadByName(name)) patterns.add(`*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`);
+    const pattern = `*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`;
+    if (isDirectory) skipped.push(`${name}/`);
+    else if (isReadByName(name) && pattern === (earlier ?? pattern)) patterns.add(pattern);
     else if (!NO_DATA.test(name)) skipped.push(name);
   }
-  const [only = ifEmpty, ...others] = [...patterns].sort();
+  const [only, ...others] = [...patterns].sort();
   if (only !== undefined && others.length === 0) return { name: only, skipped };
   const problem = only === undefined ? "no file of a known format" : [only, ...others].join(", ");
   throw new PlaceError(`the folder has ${problem}; add a pattern such as '*.csv' to its path`);

@@ -6,11 +6,13 @@ import {
   decodeUnread,
   encodeListed,
   encodeOrigin,
+  type FilePosition,
   isUnfinished,
   type More,
   type Origin,
   TRAILING_BYTES,
   type Unread,
+  withFileState,
   withoutUnread,
   withPending,
 } from "./file_position.ts";
@@ -75,6 +77,11 @@ export class UnreadInput {
   /** Nothing is left to read. */
   clear(): void {
     if (this.exists) this.#mark(withoutUnread(this.#position, false));
+  }
+
+  /** The file was touched or delivered again, and has no new record. The next run then need not open it. */
+  onUnchanged(now: FilePosition): void {
+    this.#mark(withFileState(this.#position, now));
   }
 
   /** The position keeps its place, so a file that comes back is resumed. */

@@ -8,7 +8,7 @@ export type Location = {
   /** What a manifest has for a URL. */
   readonly written: string | Reference;
   readonly env: Readonly<Record<string, string>>;
-  /** The pattern by which an earlier run has read this folder. It applies if the folder is empty now. */
+  /** The pattern by which an earlier run has read this folder. It applies whatever files the folder has now. */
   readonly earlierPattern?: string | undefined;
 };
 

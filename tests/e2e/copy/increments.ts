@@ -52,7 +52,10 @@ export async function testNewFiles(t: Deno.TestContext, target: Target): Promise
   await t.step("a refused start from the beginning keeps the offsets", async () => {
     const refused = await load("--from-start");
     assert.equal(refused.code, 1);
-    assert.match(refused.err, /table sales has data that is not from the runs in state/);
+    assert.match(
+      refused.err,
+      /table sales has data, to which --from-start would add all rows again/,
+    );
     assert.match((await load()).out, /^copy: 0 accepted/);
     assert.equal((await sales()).length, 3);
   });

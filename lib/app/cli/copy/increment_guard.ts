@@ -15,7 +15,6 @@ import { type IncrementState, readIncrementState, writeIncrementState } from "./
 export type GuardOptions = TargetRules & {
   readonly route: Route;
   readonly readsFiles: boolean;
-  readonly isFromStart: boolean;
   readonly isDryRun: boolean;
 };
 

@@ -15,6 +15,7 @@ export type TargetRules = {
   readonly isDatabase: boolean;
   readonly hasAppend: boolean;
   readonly hasKey: boolean;
+  readonly isFromStart: boolean;
 };
 
 /** Throws UsageError if such a copy could not continue. */
@@ -58,7 +59,7 @@ export function routeOf(origin: Origin, { source, sink }: CopySteps): Route {
     // A file keeps its offset under every pattern that spells its folder the same way.
     from: isPattern ? from.replace(/[^/]*$/, "*") : from,
     to: describeStep(sink),
-    pattern: isPattern ? origin.name : undefined,
+    pattern: isPattern && /^\*[.\w]+$/.test(origin.name) ? origin.name : undefined,
   };
 }
 
@@ -82,12 +83,17 @@ export function findRouteChange(earlier: Route, now: Route, dataDir: string): st
 export function findTargetRefusals(
   plans: readonly TablePlan[],
   known: Targets,
-  { dataDir, isDatabase, hasAppend, hasKey }: TargetRules,
+  { dataDir, isDatabase, hasAppend, hasKey, isFromStart }: TargetRules,
 ): Message[] {
   return plans.flatMap(({ name, hasData }) => {
     if (hasAppend || hasData === undefined) return [];
     const subject = isDatabase ? `table ${name}` : name;
     const earlier = known.find((it) => it.name === name);
+    if (isFromStart && earlier === undefined && hasData && !hasKey) {
+      return {
+        text: `${subject} has data, to which --from-start would add all rows again; empty it first`,
+      };
+    }
     if (earlier === undefined && hasData && !hasKey) {
       const update = isDatabase ? " --key COLUMNS to update it," : "";
       const remedy = `add --append to keep it,${update} or empty it`;

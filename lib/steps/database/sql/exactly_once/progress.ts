@@ -33,6 +33,9 @@ export type Admitted = {
 };
 
 const HAS_GONE_BACK = "the database has lost writes; comparing all partitions";
+const HAS_LATER_RUNS = "the database has rows of later runs, so the data directory is an older " +
+  "copy, and rows would be written twice; use the current directory, or empty the table and run " +
+  "with --from-start";
 const CLUSTER_IS_RESTORED = "the cluster was restored, so posts that waited at the time of its " +
   "backup can be written a second time; search the table for duplicates from that time";
 
@@ -186,7 +189,10 @@ export class Progress<C extends Column> {
 
   #checkWriter(head: Head, writer: Writer): void {
     if (isFenced(head, writer)) {
-      throw new StepUnavailableError(`another node has taken partition ${head.partition} over`);
+      if (this.context.mode.job === undefined) {
+        throw new StepUnavailableError(`another node has taken partition ${head.partition} over`);
+      }
+      throw new PermanentError(HAS_LATER_RUNS);
     }
     const twin = head.sink && head.sink !== writer.sink && this.#memory.findOtherSink(head.sink);
     if (twin) {

@@ -1,0 +1,59 @@
+/** What `copy --data-dir` checks of its new files, since it could not take back their rows in a later run. */
+import { sleep } from "../../base/wait.ts";
+import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
+import { decodeFilePosition } from "./file_position.ts";
+import { FILE_LIMITS } from "./limits.ts";
+
+/** Reading such a file shows whether it is complete. */
+const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
+
+/** `positions`: by partition. Throws PermanentError. */
+export async function checkNewFiles(
+  files: ReadonlyMap<string, number>,
+  positions: ReadonlyMap<number, Uint8Array>,
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const read = new Set(
+    positions.values().flatMap((position) => {
+      const decoded = decodeFilePosition({ sequence: 0n, position });
+      return decoded && "mark" in decoded ? [identityOf(decoded.file)] : [];
+    }),
+  );
+  for (const [name, partition] of files) {
+    const state = await readState(name);
+    if (state === undefined) continue;
+    if (!positions.has(partition) && state.inode !== 0 && read.has(identityOf(state))) {
+      throw new PermanentError(
+        `${name} was read under another name, and its rows would arrive twice; move it to another ` +
+          "folder, or run touch on it if it is new",
+      );
+    }
+    if (!HAS_OWN_END.test(name)) await waitForLastLine(name, state, context, signal);
+  }
+}
+
+/** A new name changes none of these. */
+function identityOf({ inode, size, modifiedMs }: FileState): string {
+  return `${inode} ${size} ${modifiedMs}`;
+}
+
+/** A last line without a line break is complete only if the file has stopped changing. */
+async function waitForLastLine(
+  name: string,
+  state: FileState,
+  { clock, timers, files }: StepContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { restMs } = FILE_LIMITS;
+  const waitMs = Math.min(restMs, state.modifiedMs + restMs - clock.wall());
+  if (waitMs <= 0 || state.size === 0) return;
+  const file = await OpenFile.open(await files.resolve(name));
+  const end = await file?.read(Math.max(0, state.size - 2), 2).finally(() => file.release());
+  // In UTF-16, a NUL follows the line break.
+  if (end === undefined || /[\r\n]\0?$/.test(end.toString("latin1"))) return;
+  await sleep(timers, waitMs, signal);
+  if (isSameState(state, await readState(name))) return;
+  throw new PermanentError(`${name} is being written; run the copy again when it is complete`);
+}

@@ -1,0 +1,82 @@
+// What a folder goes through between the runs of `copy --data-dir`.
+
+import assert from "node:assert/strict";
+import { join } from "@std/path";
+import { copy, jobFolder } from "../../support/jobs.ts";
+import { sqliteTarget } from "./sqlite_target.ts";
+
+async function openInbox(files: Record<string, string>, ...flags: string[]) {
+  const folder = await jobFolder(files);
+  const path = (name: string) => join(folder.path, name);
+  return {
+    ...folder,
+    path,
+    run: sqliteTarget(path("shop.db")).run,
+    load: () => copy(folder.path, ["in/", "shop.db", "--data-dir", "state", ...flags]),
+    append: (name: string, text: string) => Deno.writeTextFile(path(name), text, { append: true }),
+    copy: (...args: string[]) => copy(folder.path, args),
+  };
+}
+
+Deno.test("a file that ends within a value is loaded when it is complete", async () => {
+  const halves = [
+    ["in/a.csv", 'id,v\n1,a\n2,"b\n', 'c"\n'],
+    ["in/a.json", '{\n "id":1\n}\n{\n "id":2,\n', ' "v":\n{"id":99}\n}\n'],
+    ["in/a.json", '[\n{"id":1},\n', '{"id":2}\n]\n'],
+  ] as const;
+  for (const [name, start, rest] of halves) {
+    await using inbox = await openInbox({ [name]: start }, "--into", "t");
+    assert.match((await inbox.load()).err, /complete (it|the file)/);
+    await inbox.append(name, rest);
+    assert.equal((await inbox.load()).code, 0);
+    assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"]);
+  }
+});
+
+Deno.test("a file that is still being written fails the run", async () => {
+  await using inbox = await openInbox({ "in/a.csv": "id\n1" }, "--into", "t");
+  const writer = setInterval(
+    () => Deno.writeTextFileSync(inbox.path("in/a.csv"), "0", { append: true }),
+    100,
+  );
+  const { err } = await inbox.load().finally(() => clearInterval(writer));
+  assert.match(err, /in\/a.csv is being written/);
+  assert.deepEqual(await inbox.run("select name from sqlite_schema where name = 't'"), []);
+});
+
+Deno.test("a finished file that is delivered again, renamed or moved adds no row", async () => {
+  await using inbox = await openInbox({ "in/a.csv": "id\n1\n", "again": "id\n1\n" }, "--into", "t");
+  await inbox.load();
+  await Deno.rename(inbox.path("again"), inbox.path("in/a.csv"));
+  assert.equal((await inbox.load()).code, 0);
+  await Deno.rename(inbox.path("in/a.csv"), inbox.path("in/b.csv"));
+  assert.match((await inbox.load()).err, /b.csv was read under another name/);
+  await Deno.mkdir(inbox.path("in/done"));
+  await Deno.rename(inbox.path("in/b.csv"), inbox.path("in/done/b.csv"));
+  assert.equal((await inbox.load()).code, 0);
+  assert.deepEqual(await inbox.run("select id from t"), ["1"]);
+});
+
+Deno.test("a sheet keeps its table when a later workbook has no other", async () => {
+  await using inbox = await openInbox({ "Orders.csv": "id\n1\n", "Returns.csv": "r\n1\n" });
+  await inbox.copy("*.csv", "in/first.xlsx");
+  await inbox.load();
+  await inbox.copy("Orders.csv", "in/second.xlsx", "--into", "orders");
+  const { code, err } = await inbox.load();
+  assert.equal(code, 0, err);
+  assert.deepEqual(await inbox.run("select id from Orders"), ["1", "1"]);
+});
+
+Deno.test("a data directory from a backup is refused, and repeats no row", async () => {
+  await using inbox = await openInbox({ "in/1.csv": "id\n1\n" }, "--into", "t");
+  await inbox.load();
+  await new Deno.Command("cp", { args: ["-a", inbox.path("state"), inbox.path("old")] }).output();
+  for (const id of [2, 3]) {
+    await inbox.append(`in/${id}.csv`, `id\n${id}\n`);
+    await inbox.load();
+  }
+  await Deno.remove(inbox.path("state"), { recursive: true });
+  await Deno.rename(inbox.path("old"), inbox.path("state"));
+  assert.match((await inbox.load()).err, /the data directory is an older copy/);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "3"]);
+});
