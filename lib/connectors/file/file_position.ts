@@ -46,6 +46,7 @@ const VERSION_2 = z.object({
   detected: z.string().default(""),
   failed: z.int().default(0),
 });
+const END = z.object({ end: z.literal(true) });
 const PENDING = z.object({ pending: z.tuple([BASE, z.string()]) });
 const ORIGIN = z.object({
   origin: z.tuple([z.number(), z.number()]).optional(),
@@ -151,6 +152,7 @@ export function isReadToEnd(
 ): boolean {
   const read = decodeFilePosition({ sequence: 0n, position });
   if (read === undefined || !("mark" in read) || isUnfinished(position)) return false;
+  if (!END.safeParse(parseJson(position)).success) return false;
   // A file that was read right after a change can have had another one with the same times.
   return read.isSettled && isSameState(read.file, now) && !decodeUnread(position).isReported &&
     [0, optionsChecksum].includes(read.failedOptions);
@@ -205,15 +207,19 @@ export function decodeUnread(position: Uint8Array): Unread {
   };
 }
 
-/** The same place, in a file that has the same content under another state. */
-export function withFileState(
+/**
+ * The same place, at the end of the file as it is now. The position of a record cannot say that, since a row can
+ * hide in `TRAILING_BYTES`. Undefined if the file has had no record.
+ */
+export function withEnd(
   position: Uint8Array,
   { file: { inode, size, modifiedMs, changedMs }, isSettled }: FilePosition,
-): Uint8Array {
+): Uint8Array | undefined {
   const json = parseJson(position);
-  if (!VERSION_2.safeParse(json).success) return position;
-  const state = { file: [inode, size, modifiedMs, changedMs], settled: isSettled || undefined };
-  return new TextEncoder().encode(JSON.stringify({ ...json as object, ...state }));
+  if (!VERSION_2.safeParse(json).success) return undefined;
+  const file = [inode, size, modifiedMs, changedMs];
+  const ended = { ...json as object, file, settled: isSettled || undefined, end: true };
+  return new TextEncoder().encode(JSON.stringify(ended));
 }
 
 /** The same place, with nothing left to read after it. */

@@ -35,8 +35,6 @@ const SETTLE_MS: Millis = 50;
 
 /** One pass through one file: its records, their numbers, and whether it is still the same file. */
 export class FileReading {
-  /** Whether it has returned a record. */
-  hasReturned = false;
   /** When `state` was first seen, on the monotonic clock. */
   #seenAt: Millis;
   #isSettled: boolean;
@@ -99,10 +97,6 @@ export class FileReading {
       ...{ openBytes: this.#openBytes, failedOptions: this.#failedOptions },
       detected: this.reader.detected ?? this.#detectedBefore ?? "",
     };
-  }
-
-  get isResumed(): boolean {
-    return this.#detectedBefore !== undefined;
   }
 
   /** False while a new reading has too little text to detect its format. */
@@ -180,7 +174,6 @@ export class FileReading {
 
   #toRecords(records: Records): SourceRecords {
     if (records.length === 0) return [];
-    this.hasReturned = true;
     this.#openBytes = records.openBytesAt(records.length - 1);
     this.#isAtOpenEnd = this.#openBytes > 0 && !this.reader.isPacked;
     if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;

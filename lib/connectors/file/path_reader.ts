@@ -254,8 +254,10 @@ export class PathReader {
       }
     }
     if (reading.reader.waitsFor === "") unread.clear();
-    const isUnchanged = this.context.mode.job?.increment !== undefined && !reading.hasReturned;
-    if (isUnchanged && reading.isResumed && !unread.exists) unread.onUnchanged(reading.position);
+    const keepsTypes = this.context.mode.kind === "continuing_job" && this.options.detectTypes;
+    if (keepsTypes && reading.reader.waitsFor === "" && reading.hasPosition) {
+      unread.onEnd(reading.position);
+    }
     if (isReplaced) {
       await this.#pushRest(reading, ending);
       unread.clear();

@@ -12,7 +12,7 @@ import {
   type Origin,
   TRAILING_BYTES,
   type Unread,
-  withFileState,
+  withEnd,
   withoutUnread,
   withPending,
 } from "./file_position.ts";
@@ -79,9 +79,10 @@ export class UnreadInput {
     if (this.exists) this.#mark(withoutUnread(this.#position, false));
   }
 
-  /** The file was touched or delivered again, and has no new record. The next run then need not open it. */
-  onUnchanged(now: FilePosition): void {
-    this.#mark(withFileState(this.#position, now));
+  /** A job has read the file to its end. Its next run then need not open it. */
+  onEnd(now: FilePosition): void {
+    const position = withEnd(this.#position, now);
+    if (position !== undefined) this.#mark(position);
   }
 
   /** The position keeps its place, so a file that comes back is resumed. */
