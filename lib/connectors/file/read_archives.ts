@@ -24,8 +24,8 @@ export async function readArchives(
 ): Promise<void> {
   requireWholeJob(context, "unzip");
   const { unzip } = await import("../../steps/files/unzip.ts");
-  using spool = new SpooledFiles(context.spoolDir);
   using opened = new DisposableStack();
+  const spool = opened.use(new SpooledFiles(context.spoolDir));
   const files: WholeFile[] = [];
   for await (const archive of openArchives(options.path, spool, context, read.signal)) {
     const unpacked = await unzip(archive, options, spool, context, read.signal).catch((error) => {

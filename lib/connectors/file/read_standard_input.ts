@@ -65,11 +65,15 @@ async function readSpooled(
   context: StepContext,
   read: Pick<PartitionRead, "from" | "push">,
 ): Promise<void> {
-  using spool = new SpooledFiles(context.spoolDir);
-  const content = await spool.add(partsOf(input));
-  // After a signal, the last line can be incomplete.
-  const ending = input.state === "ended" ? "final" : "growing";
-  await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
+  const spool = new SpooledFiles(context.spoolDir);
+  try {
+    const content = await spool.add(partsOf(input));
+    // After a signal, the last line can be incomplete.
+    const ending = input.state === "ended" ? "final" : "growing";
+    await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
+  } finally {
+    spool[Symbol.dispose]();
+  }
 }
 
 export async function* partsOf(input: StandardInput): AsyncGenerator<Uint8Array> {
