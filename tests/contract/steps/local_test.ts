@@ -141,8 +141,8 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
 
 /** They have no system behind them whose records a test can add or read. */
 const WITHOUT_SYSTEM = ["source generate", "sink stdout"];
-/** They read once, and never continue. */
-const ONLY_IN_JOBS = ["source sqlite"];
+/** Only a job runs them. */
+const ONLY_IN_JOBS = ["source download", "source sqlite"];
 const WITH_SERVER = [
   "source kafka",
   "source postgres",

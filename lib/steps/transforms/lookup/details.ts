@@ -21,12 +21,12 @@ steps:
   - flatten: {} # makes item_sku, item_name and item_price
 \`\`\`
 
-| Option  | Description                                                                                      |
-| ------- | ------------------------------------------------------------------------------------------------ |
-| \`url\`   | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference    |
-| \`path\`  | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it        |
-| \`table\` | a table or view                                                                                  |
-| \`query\` | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key        |
+| Option           | Description                                                                                       |
+| ---------------- | ------------------------------------------------------------------------------------------------- |
+| \`url\`            | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference     |
+| \`path\`           | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it         |
+| \`table\`          | a table or view                                                                                   |
+| \`query\`          | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key         |
 | \`serverSettings\` | whether a query or view runs in [the server's time zone](../export.md#time-zones), and not in UTC |
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
@@ -40,15 +40,15 @@ their earlier values: name them with \`set\`, as in \`item_name: record.json.ite
 
 The database compares a key with its column, by the column's type and collation:
 
-| Column                                               | Key                  | Result                              |
-| ---------------------------------------------------- | -------------------- | ----------------------------------- |
-| an integer, 7                                        | \`7\`, \`7.0\`, \`"7"\`    | found                               |
-| an integer, 7 or 0                                   | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL               |
-| text, \`7\`                                            | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss            |
-| \`uuid\`, \`citext\`, or a collation that ignores case   | in another case      | found                               |
-| \`char(n)\`, or a collation that pads                  | with trailing blanks | found                               |
-| a date, an enum or any other type                    | no value of the type | a miss; a date must be ISO 8601 |
-| without a type, in SQLite, 7                         | \`"7"\`                | a miss                              |
+| Column                                             | Key                  | Result                          |
+| -------------------------------------------------- | -------------------- | ------------------------------- |
+| an integer, 7                                      | \`7\`, \`7.0\`, \`"7"\`    | found                           |
+| an integer, 7 or 0                                 | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL           |
+| text, \`7\`                                          | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss        |
+| \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                           |
+| \`char(n)\`, or a collation that pads                | with trailing blanks | found                           |
+| a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601 |
+| without a type, in SQLite, 7                       | \`"7"\`                | a miss                          |
 
 If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
 \`missing\` is. To choose one row, give a query such as \`select distinct on (customer) * from addresses order by customer, since desc\`.
@@ -64,24 +64,24 @@ steps:
       into: item
 \`\`\`
 
-| Option                           | Description                                                  |
-| -------------------------------- | ------------------------------------------------------------ |
-| \`url\`                            | address with \`\${…}\` for the key, in its path or query        |
-| \`headers\`, \`oauth2\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                        |
+| Option                           | Description                                                |
+| -------------------------------- | ---------------------------------------------------------- |
+| \`url\`                            | address with \`\${…}\` for the key, in its path or query      |
+| \`headers\`, \`oauth2\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
 | \`concurrency\`                    | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
 The step sends one \`GET\` for each distinct URL of a batch that is not in the cache. Each value is percent-encoded, so it
 stays one segment. A null or empty value is a miss without a request, and one such as \`..\` is a dead letter.
 
-| Response                                        | Effect                                                                            |
-| ----------------------------------------------- | --------------------------------------------------------------------------------- |
-| 2xx with JSON                                   | \`into\` gets the JSON, numbers with all their digits                               |
-| 404, 410, 204                                   | a miss                                                                            |
-| 400, 409, 413, 422; a body larger than a record | a dead letter                                                                     |
-| 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                     |
-| 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits      |
+| Response                                        | Effect                                                                               |
+| ----------------------------------------------- | ------------------------------------------------------------------------------------ |
+| 2xx with JSON                                   | \`into\` gets the JSON, numbers with all their digits                                  |
+| 404, 410, 204                                   | a miss                                                                               |
+| 400, 409, 413, 422; a body larger than a record | a dead letter                                                                        |
+| 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                        |
+| 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits         |
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
-| 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                       |
+| 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                          |
 
 To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
 Until a request has succeeded, such a failure blocks the stage.
@@ -90,20 +90,20 @@ Until a request has succeeded, such a failure blocks the stage.
 
 Each node keeps the answers of a database or an API in memory. The cache never holds an error, and an outage does not empty it.
 
-| Option of \`cache\` | Default | Description |
-| ----------------- | ------- | ----------- |
-| \`maxKeys\`  | ${
+| Option of \`cache\` | Default | Description                                                                 |
+| ----------------- | ------- | --------------------------------------------------------------------------- |
+| \`maxKeys\`         | ${
     LIMITS.lookupCacheKeys.toLocaleString("en")
-  } | keys that are kept; 0 turns the cache off |
-| \`maxBytes\` | ${
+  } | keys that are kept; 0 turns the cache off                                   |
+| \`maxBytes\`        | ${
     LIMITS.lookupCacheBytes / MIB
-  } MiB | memory that they may take, as a number of bytes |
-| \`ttl\`      | \`${
+  } MiB  | memory that they may take, as a number of bytes                             |
+| \`ttl\`             | \`${
     LIMITS.lookupTtlMs / 1_000
-  }s\` | lifetime of an answer, so a record can get a row as it was that long ago |
-| \`missTtl\`  | \`${
+  }s\`   | lifetime of an answer, so a record can get a row as it was that long ago    |
+| \`missTtl\`         | \`${
     LIMITS.lookupMissTtlMs / 1_000
-  }s\` | lifetime of a miss, at most \`ttl\`, so a new row can be missed for that long |
+  }s\`    | lifetime of a miss, at most \`ttl\`, so a new row can be missed for that long |
 
 \`describe pipeline\` and the [metrics](../metrics.md) count the records whose key was in the cache, and the others.
 
