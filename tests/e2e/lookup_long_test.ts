@@ -118,7 +118,7 @@ Deno.test("a miss clears the flattened columns of a row, and long decimals are d
   await writeManifest(
     folder.path,
     `source: { file: in.jsonl },
-    steps: [{ dedupe: { key: record.json.customer } }, ${
+    steps: [{ dedupe: { key: record.json.customer, within: 1h } }, ${
       JSON.stringify({ lookup })
     }, { flatten: {} }],
     sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
