@@ -85,12 +85,52 @@ function echoTcp(socket: Socket): void {
   });
 }
 
-const JOB_ONLY = /only `once` without --data-dir|needs the end of a job/;
+const JOB_ONLY = /only `once`|needs the end of a job|run the pipeline with once/;
 
 type Places = { readonly dir: string; readonly http: string; readonly tcp: string };
 type Case = { readonly kind: StepKind; readonly options: unknown; readonly value: string };
 
-function casesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
+/** Each system of `lookup` has its options in a map, and excludes the others. */
+function lookupCasesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
+  const match = { column: "code", key: "record.json.customer", into: "row" };
+  const servers = (login: string, path: string) => ({
+    postgres: `postgres://${login}@${tcp}/${path}`,
+    mysql: `mysql://${login}@${tcp}/${path}?connect-timeout=1`,
+  });
+  const plain = servers("me", "db");
+  const systems: Record<string, object> = {
+    postgres: { url: plain.postgres, table: "t" },
+    mysql: { url: plain.mysql, table: "t" },
+    sqlite: { path: join(dir, "none/a.db"), table: "t" },
+    http: { url: `${http}/401/\${record.json.id}` },
+  };
+  const urls: Record<string, string> = {
+    ...servers(`me:${SECRET}`, SECRET),
+    http: `${http}/401/bot${SECRET}/\${record.json.id}?id=${SECRET}`,
+  };
+  return plantings({ ...optionsSchema(kind), required: [] }).slice(1).flatMap((planted) => {
+    const [name, option] = Object.entries(planted as object)[0]!;
+    if (name === "key" && option !== HERE) return [];
+    const path = join(dir, "none", SECRET);
+    if (name === "cache") {
+      return { kind, options: { ...match, sqlite: systems.sqlite, cache: option }, value: SECRET };
+    }
+    if (systems[name] === undefined) {
+      const options = { file: join(dir, "a.csv"), ...match, [name]: option };
+      return { kind, options, value: name === "file" ? path : SECRET };
+    }
+    const [inner = "", value] = Object.entries(option).find(([, it]) => it !== OTHER) ?? [];
+    const table = inner === "query" ? { table: undefined } : {};
+    const system = option === HERE ? HERE : { ...systems[name], ...table, [inner]: value };
+    const options = { ...name === "http" ? { into: "row" } : match, [name]: system };
+    const special: Record<string, string | undefined> = { url: urls[name], path };
+    return { kind, options, value: special[inner] ?? SECRET };
+  });
+}
+
+function casesOf(kind: StepKind, places: Places): Case[] {
+  if (kind.name === "lookup") return lookupCasesOf(kind, places);
+  const { dir, http, tcp } = places;
   const schema = optionsSchema(kind);
   const example = Object(withShorthand(kind, parse(kind.example)[kind.name]));
   const scheme = /^(postgres|mysql)/.exec(kind.name)?.[0];
@@ -162,6 +202,8 @@ function* variantsOf({ options }: Case): Generator<unknown> {
     yield { ...options as object, ...more };
   }
   yield { ...whole, replace: true };
+  const { every: _every, keep: _keep, ...single } = whole;
+  yield { ...single, format: "xlsx", replace: true, ...single.bucket ? { key: "a.xlsx" } : {} };
 }
 
 function manifestOf(id: string, { role, name }: StepKind, options: unknown, dir: string): string {
