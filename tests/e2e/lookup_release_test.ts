@@ -16,7 +16,7 @@ Deno.test("every record gets its own answer once and in order, while an API fail
   const failures = new Map<number, number>();
   let stuckCount = 0;
   await using api = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ url }) => {
-    // One URL fails for so long that its record is retried.
+    // The mock refuses one URL often enough for its record to be retried.
     const isStuck = url.endsWith("/2000") && ++stuckCount <= 4;
     const status = isStuck ? 500 : [500, 500, 503, 401][Math.floor(rng.next() * 400)];
     if (status === undefined) return new Response(url.split("/").at(-1));

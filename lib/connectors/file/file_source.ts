@@ -228,7 +228,7 @@ export class FileSource implements SourceStep {
     if (isMatch && from === undefined) await this.#warnIfForgotten(partition, name);
     // A finished file is read again after a restore of its target, or if it has just changed.
     const inputs = this.#finished.has(name) ? new InputTables(this.options, context) : this.#inputs;
-    // The run goes on without its file, since that can be back before the next listing.
+    // The run continues while its file is missing, since the file can return before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
       else if (running.delete(partition)) this.#shared.hasFewerRuns = true;

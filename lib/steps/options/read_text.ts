@@ -26,7 +26,7 @@ function textWithin(json: string, step: string | number): string | undefined {
   return member?.text.slice(member.valueAt);
 }
 
-/** As `readText`, but only for a number that a double would round. Other values keep one text for all their notations. */
+/** Returns the text of a number that a double would round. Other values give undefined, so 1.5 and 1.50 stay one key. */
 export function readLongNumber(context: EvaluationContext, path: PayloadPath): string | undefined {
   const text = context.record instanceof StepRecord ? readText(context, path) : undefined;
   if (text === undefined || text.length <= EXACT_DIGITS || !/^-?\d/.test(text)) return undefined;

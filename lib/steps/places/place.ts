@@ -21,7 +21,7 @@ export type WrittenStep = {
 /** What happens to the data that a target has. */
 export type Existing =
   | { readonly kind: "refuse" | "append" | "replace" }
-  /** As `append`, for a job with a data directory. A database gets no record twice. */
+  /** A copy with a data directory adds its new records. A database gets none of them twice. */
   | { readonly kind: "continue" }
   | { readonly kind: "update"; readonly key: readonly string[] };
 

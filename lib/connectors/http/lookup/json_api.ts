@@ -29,7 +29,7 @@ export class JsonApi {
 
   constructor(private readonly options: ServiceOptions, context: StepContext) {
     this.#service = new WebService(options, context, readAnswer);
-    // As for a sink with one URL, a status of an overloaded service is never blamed on the key.
+    // A status such as 503 blocks the stage, and never makes a dead letter.
     this.#errors = new StatusErrors(context.clock, false);
   }
 

@@ -121,7 +121,7 @@ function isTimestamp({ family }: NamedColumn): boolean {
   return family === "timestamp";
 }
 
-/** One key that the server cannot compare fails the statement, which then runs without such keys. */
+/** Selects the rows. If an invalid key fails the statement, repeats it with only the valid keys. */
 async function selectValid(
   client: Client,
   relation: Relation,

@@ -85,7 +85,7 @@ export class PostgresRowFinder implements RowFinder {
     return this.#database.close();
   }
 
-  /** One key that its column's type cannot parse fails the statement, which then runs without such keys. */
+  /** Selects the rows. If an invalid key fails the statement, repeats it with only the valid keys. */
   async #findValid(
     relation: Relation,
     keys: readonly KeyInput[],

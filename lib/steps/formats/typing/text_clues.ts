@@ -17,7 +17,7 @@ export const SET_ORDER: Message = {
   options: [["dateOrder", "dmy"], ["dateOrder", "mdy"]],
 };
 
-/** One of two ways to read a number or a date. */
+/** The decimal mark of numbers, or the order of day and month in dates. */
 export type Notation = DecimalMark | DateOrder;
 
 /** A number that needs its leading zero or plus. */

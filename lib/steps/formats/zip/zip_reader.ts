@@ -9,7 +9,7 @@ import type { ReadableFile } from "../input.ts";
 
 const KIB = 1_024;
 const READ_BYTES = 1_024 * KIB;
-/** It can unpack to a thousand times as much. */
+/** Compressed bytes per read. A piece is small, since it can unpack to a thousand times its size. */
 const PIECE_BYTES = 8 * KIB;
 const STORED = 0;
 const DEFLATED = 8;
