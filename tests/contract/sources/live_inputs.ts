@@ -7,7 +7,7 @@ import { MockS3 } from "../../support/s3/mock.ts";
 export type LiveInput = {
   /** As in a manifest. */
   readonly source: object;
-  /** Between two records, if not the default. */
+  /** The shortest pause between two records, if not the default. */
   readonly pauseMs?: number;
   /** Resolves when the input has the record. `isRead`: its sink has a record. */
   add(id: number, isRead: boolean): Promise<void> | void;

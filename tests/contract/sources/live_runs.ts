@@ -2,42 +2,15 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { readState } from "../../../lib/steps/files/open_file.ts";
 import { range, request, retryCli } from "../../cluster/webhooks.ts";
 import { type ClusterNode, withCluster } from "../../support/cluster.ts";
 import { once, read } from "../../support/jobs.ts";
-import { retry, sleep, until } from "../../support/until.ts";
+import { retry, until } from "../../support/until.ts";
 import type { LiveInput, LiveInputs } from "./live_inputs.ts";
+import { WRITE_INTERVAL_MS, Writer } from "./live_writer.ts";
 
-const WRITE_INTERVAL_MS = 20;
 /** Records that each input gets while its source does not run. */
 const GAP_RECORDS = 5;
-
-/** Adds records to an input until it is stopped. */
-class Writer {
-  /** The last id that the input has. */
-  lastId = 0;
-  #isStopped = false;
-  readonly #ended: Promise<void>;
-
-  constructor(input: LiveInput, sinkPath: string) {
-    this.#ended = this.#write(input, sinkPath);
-  }
-
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    await this.#ended;
-  }
-
-  async #write(input: LiveInput, sinkPath: string): Promise<void> {
-    for (let isRead = false; !this.#isStopped;) {
-      isRead ||= Boolean((await readState(sinkPath))?.size);
-      await input.add(this.lastId + 1, isRead);
-      this.lastId++;
-      await sleep(input.pauseMs ?? WRITE_INTERVAL_MS);
-    }
-  }
-}
 
 /** A pipeline from each input to a file of its own. */
 class LiveRun implements AsyncDisposable {
