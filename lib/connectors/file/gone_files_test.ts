@@ -58,6 +58,10 @@ Deno.test("a removed file leaves the partitions, also if the source was opened a
     await Deno.remove(join(folder, "a.jsonl"));
     const second = await FILE_SOURCE.create(options, context);
     await second.partitions?.(signal);
-    await assert.rejects(run.stop(), { code: "cancelled" });
+    // The stop meets the reader in a pause or in a read.
+    await assert.rejects(
+      run.stop(),
+      ({ code, name }) => code === "cancelled" || name === "AbortError",
+    );
     assert.deepEqual(await second.partitions?.(signal), []);
   }));
