@@ -120,11 +120,12 @@ Deno.test("a miss clears the flattened columns of a row, and long decimals are d
     `source: { file: in.jsonl },
     steps: [{ dedupe: { key: record.json.customer, within: 1h } }, ${
       JSON.stringify({ lookup })
-    }, { flatten: {} }],
+    }, { set: { payer: record.json.buyer } }, { flatten: {} }],
     sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
   );
   const { code, err } = await once(folder.path);
   assert.equal(code, 0, err);
-  const names = database.prepare("select buyer_name from orders order by id").all();
+  const names = database.prepare("select buyer_name, payer_name from orders order by id").all();
+  assert.deepEqual(names.map((it) => it.payer_name), [null, "Cy", "Di"]);
   assert.deepEqual(names.map((it) => it.buyer_name), [null, "Cy", "Di"]);
 });

@@ -50,6 +50,8 @@ export type Field = {
   readonly literal?: string | undefined;
   /** A transform has made it. It is no column of the source, and gives a type only to a value that is there. */
   readonly isDerived?: true | undefined;
+  /** The field has the row that a `lookup` has found in a database, and null for a miss. */
+  readonly isFoundRow?: true | undefined;
 };
 
 /**

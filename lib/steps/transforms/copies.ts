@@ -30,8 +30,8 @@ function fieldsOf(type: FieldType | undefined): Field[] {
   return type?.kind === "object" ? type.fields.map(withoutId) : [];
 }
 
-function withoutId({ name, type, native, literal }: Field): Field {
-  return { name, type, native, literal, isNullable: true };
+function withoutId({ name, type, native, literal, isFoundRow }: Field): Field {
+  return { name, type, native, literal, isNullable: true, ...isFoundRow && { isFoundRow } };
 }
 
 function fieldAt({ fields }: Shape, path: PayloadPath): Field | undefined {

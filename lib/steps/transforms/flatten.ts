@@ -36,10 +36,10 @@ export const FLATTEN = transform({
     }),
 });
 
-/** The fields of an object that a transform has added, such as the row of a `lookup`, keep their types. */
+/** The columns of the row of a `lookup` keep their types. */
 function flattenShape(shape: Shape, separator: string): Shape {
   const rest = mapFields(shape, (it) => ["json", "object"].includes(it.type.kind) ? undefined : it);
-  const moved = shape.fields.filter(({ isDerived, type }) => isDerived && type.kind === "object")
+  const moved = shape.fields.filter((it) => it.isFoundRow)
     .flatMap((it) => leavesOf(it, separator));
   const counts = Map.groupBy([...rest.fields, ...moved], ({ name }) => name);
   return withDerived(rest, moved.filter(({ name }) => counts.get(name)?.length === 1));
@@ -51,8 +51,8 @@ function withNullRows(fields: readonly Entry[], shape: Shape | undefined): reado
   return fields.map((field) => {
     const { key, text, valueAt } = field;
     if (text[valueAt] !== "n") return field;
-    const { type, isDerived } = shape.fields.find(({ name }) => name === key) ?? {};
-    if (!isDerived || type?.kind !== "object") return field;
+    const { type, isFoundRow } = shape.fields.find(({ name }) => name === key) ?? {};
+    if (!isFoundRow || type?.kind !== "object") return field;
     return { ...field, text: text.slice(0, valueAt) + nullsOf(type) };
   });
 }

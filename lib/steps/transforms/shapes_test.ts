@@ -23,9 +23,10 @@ const SHAPE: Shape = {
   key: ["id"],
 };
 
-async function shapeAfter(...steps: [name: string, options: unknown][]) {
-  const payload = Buffer.from('{"id":1,"at":"2026-03-01","tags":[{"a":1}]}');
-  const batch = toSourceBatch([{ sequence: 1n, position: NO_BYTES, payload, shape: SHAPE }]);
+type NamedStep = [name: string, options: unknown];
+
+async function recordAfter(input: { payload: Uint8Array; shape: Shape }, ...steps: NamedStep[]) {
+  const batch = toSourceBatch([{ sequence: 1n, position: NO_BYTES, ...input }]);
   let record = new StepRecord(new ReadBatch(batch, { sourceId: "s", partition: 0, wallMs: 0 }));
   for (const [name, options] of steps) {
     const step = openStep(findStep("transform", name)!, options, testContext());
@@ -33,7 +34,12 @@ async function shapeAfter(...steps: [name: string, options: unknown][]) {
     assert(result?.kind === "outputs");
     record = result.records[0]!;
   }
-  const { shape } = record;
+  return record;
+}
+
+async function shapeAfter(...steps: NamedStep[]) {
+  const payload = Buffer.from('{"id":1,"at":"2026-03-01","tags":[{"a":1}]}');
+  const { shape } = await recordAfter({ payload, shape: SHAPE }, ...steps);
   return shape && `${shape.fields.map((it) => `${it.name}:${it.type.kind}`)} (${shape.key})`;
 }
 
@@ -127,4 +133,19 @@ Deno.test("a copy keeps its digits and its type", async () => {
       "q:decimal(19,2),b:decimal(19,2)",
     ],
   );
+});
+
+Deno.test("flatten keeps a null object that set has copied as one field", async () => {
+  const city = { name: "city", type: { kind: "string" }, isNullable: true } as const;
+  const home = {
+    name: "home",
+    type: { kind: "object", fields: [city] },
+    isNullable: true,
+  } as const;
+  const record = await recordAfter(
+    { payload: Buffer.from('{"home":null}'), shape: { fields: [home], key: [] } },
+    ["set", { address: "record.json.home" }],
+    ["flatten", {}],
+  );
+  assert.equal(record.text, '{"home":null,"address":null}');
 });

@@ -192,7 +192,7 @@ export class SystemLookup implements Step {
     if (type === undefined || name.includes(".")) return shape && this.#untypedShapeOf(shape);
     let shapeOf = this.#typedShapeOf.get(type);
     if (shapeOf === undefined) {
-      const fields = [{ name, type, isNullable: true }];
+      const fields = [{ name, type, isNullable: true, isFoundRow: true } as const];
       shapeOf = cachedByShape((it) => withDerived(this.#untypedShapeOf(it), fields));
       this.#typedShapeOf.set(type, shapeOf);
     }
