@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { copy, jobFolder } from "../../support/jobs.ts";
+import { copy, jobFolder, once, writeManifest } from "../../support/jobs.ts";
 import { testCursor, testNewFiles } from "./increments.ts";
 import { openTarget } from "./postgres_target.ts";
 import { sqliteTarget } from "./sqlite_target.ts";
@@ -28,4 +28,19 @@ Deno.test("with a data directory, the last file by name wins, and repeated keys 
   assert.match(err, /7799 rows repeat the key of an earlier row/);
   const { run } = sqliteTarget(join(folder.path, "shop.db"));
   assert.deepEqual(await run("select month from t"), ["m12"]);
+});
+
+Deno.test("once with a cursor makes no plan, and adds a column that copy would refuse", async () => {
+  await using folder = await jobFolder();
+  const { run } = sqliteTarget(join(folder.path, "shop.db"));
+  await run(`create table a (id int primary key, unitPrice int); insert into a values (1, 5);
+    create table b (id int, unit_price int)`);
+  await writeManifest(
+    folder.path,
+    `source: { sqlite: { path: shop.db, table: a, cursor: [id] } },
+    sink: { sqlite: { path: shop.db, table: b, create: true } }`,
+  );
+  const { code, err } = await once(folder.path, ["--data-dir", "state"]);
+  assert.equal(code, 0, err);
+  assert.deepEqual(await run("select id, unitPrice from b"), ["1,5"]);
 });

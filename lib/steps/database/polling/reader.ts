@@ -52,10 +52,10 @@ export class Reader {
     }
   }
 
-  /** Has the sinks of a job make their plans, as a whole read does. */
+  /** Has the sink of a copy make its plan. `once` makes none, since a refusal would end jobs that run every night. */
   async #declare(): Promise<void> {
     const { mode: { job }, pipelineId, stageId } = this.context;
-    if (job?.declare === undefined) return;
+    if (job?.increment === undefined || job.declare === undefined) return;
     const metadata = metadataOf(await this.polled.readFacts()) ?? new Map();
     const shape = await this.polled.readShape();
     await job.declare(pipelineId, stageId, { tables: [{ metadata, shape }] });
