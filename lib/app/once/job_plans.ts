@@ -10,7 +10,7 @@ import {
   PermanentError,
   type TablePlan,
 } from "../../steps/mod.ts";
-import type { JobGuard } from "./job_guard.ts";
+import type { JobGuard, Measure } from "./job_guard.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -67,15 +67,18 @@ export class JobPlans {
         stageId,
         (sink, signal) => sink.plan(traced, signal),
       );
-      const refusals = [...plan.refusals, ...guard?.findRefusals(plan.tables) ?? []];
+      const ofGuard = await guard?.findRefusals(plan.tables, this.#measureOf(pipelineId, stageId));
+      const refusals = [...plan.refusals, ...ofGuard ?? []];
       plans.push({ ...plan, refusals, pipelineId, stageId });
     }
     this.plans.push(...plans);
     this.#report(plans);
     for (const { stageId, tables } of isDryRun ? [] : plans) {
-      await guard?.onPlanned(tables).catch((error: unknown) => {
-        throw new PermanentError(messageOf(error));
-      });
+      await guard?.onPlanned(tables, this.#measureOf(pipelineId, stageId)).catch(
+        (error: unknown) => {
+          throw new PermanentError(messageOf(error));
+        },
+      );
       await this.#call(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
     }
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
@@ -90,6 +93,21 @@ export class JobPlans {
   async open(stage: string): Promise<void> {
     const sink = await this.#sinkOf(stage).promise;
     await sink.expect([], new AbortController().signal).finally(sink.close);
+  }
+
+  /** Call when the job has delivered records, and has written its outputs. It does not wait for a sink. */
+  async reportDelivery(notify: (text: string) => void): Promise<void> {
+    const stages = Map.groupBy(this.plans, ({ pipelineId, stageId }) => `${pipelineId}/${stageId}`);
+    for (const [stage, plans] of stages) {
+      const sink = await this.#sinkOf(stage).promise;
+      const measure: Measure = (request) =>
+        sink.measure(request, new AbortController().signal).catch((error: unknown) => {
+          notify(`${stage}: the end of this run is not noted in its target: ${messageOf(error)}`);
+          return undefined;
+        });
+      await this.options.guard?.onDelivered(plans.flatMap(({ tables }) => tables), measure)
+        .finally(sink.close);
+    }
   }
 
   /** Sinks that keep a source waiting in `declare`. */
@@ -116,6 +134,11 @@ export class JobPlans {
       for (const message of plan.notes) onMessage(plan, "note", message);
       for (const message of plan.warnings) onMessage(plan, "warning", message);
     }
+  }
+
+  #measureOf(pipelineId: string, stageId: string): Measure {
+    return (request) =>
+      this.#call(pipelineId, stageId, (sink, signal) => sink.measure(request, signal));
   }
 
   /** Waits while the system behind the sink is unavailable. */

@@ -111,9 +111,6 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
       : await openKeptTypes(typesDir, node.specs, input.kind === "dry_run");
     const result = await new Job(node, { ...options, notify, keys, types, replay }).run()
       .finally(() => replay?.close());
-    if (result.ledgers.values().some(({ delivered }) => delivered > 0)) {
-      await guard?.onDelivered(result.plans.flatMap(({ tables }) => tables));
-    }
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && waitingReplays === 0) await input.remove(replay?.count ?? 0);
     return { result, replay, waitingReplays };
@@ -221,6 +218,9 @@ class Job {
     const repeatedKeys = new Map(
       node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
     );
+    if (ledgers.values().some(({ delivered }) => delivered > 0)) {
+      await this.#plans.reportDelivery(notify);
+    }
     const { plans } = this.#plans;
     return { kind, errors: [...outcome.errors, ...errors], ledgers, repeatedKeys, plans, vanished };
   }

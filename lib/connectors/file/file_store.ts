@@ -44,8 +44,8 @@ export class FileStore implements ObjectStore {
     if (info?.isFile && info.size > 0) throw targetHasData(name);
   }
 
-  async hasData(name: string): Promise<boolean> {
-    return await hasData(await this.options.resolve(name));
+  async sizeOf(name: string): Promise<number> {
+    return await sizeOf(await this.options.resolve(name));
   }
 
   /** The first file gets the name, and later ones have the time in it. */
@@ -128,11 +128,15 @@ export class FileStore implements ObjectStore {
   }
 }
 
-/** Whether the file has content, or files were added beside it. */
-export async function hasData(path: string): Promise<boolean> {
-  const info = await Deno.stat(path).catch(() => undefined);
-  if (info?.isFile && info.size > 0) return true;
-  return (await rotatedFiles(path).catch(() => [])).length > 0;
+/** The bytes of the file, and of those that were added beside it. */
+export async function sizeOf(path: string): Promise<number> {
+  const added = await rotatedFiles(path).catch(() => []);
+  let size = 0;
+  for (const one of [path, ...added.map((it) => it.path)]) {
+    const info = await Deno.stat(one).catch(() => undefined);
+    if (info?.isFile) size += info.size;
+  }
+  return size;
 }
 
 /** The disk writes each part while the next one is made. */

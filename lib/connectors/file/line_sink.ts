@@ -33,7 +33,7 @@ import { withTimeLimit } from "../../steps/time_limit.ts";
 import { WriteError, writeRecords } from "../../steps/write_records.ts";
 import { checkNotUtf16 } from "./csv_dialect.ts";
 import { CsvFile, type Lines } from "./csv_file.ts";
-import { explained, hasData } from "./file_store.ts";
+import { explained, sizeOf } from "./file_store.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 type LineSinkOptions = CsvOutputOptions & {
@@ -107,8 +107,12 @@ export class LineSink implements Step {
   async plan(input: Input): Promise<LoadPlan> {
     const rules = fileRules({}, this.#csv !== undefined);
     const targets = this.layout.targetsOf(input.tables);
-    const findData = async (name: string) => hasData(await this.#resolve(name));
-    return await planFiles(input, targets, rules, this.#check.bind(this), findData);
+    const findSize = (name: string): Promise<number> => this.measure({ name });
+    return await planFiles(input, targets, rules, this.#check.bind(this), findSize);
+  }
+
+  async measure({ name }: { readonly name: string }): Promise<number> {
+    return await sizeOf(await this.#resolve(name));
   }
 
   /** Throws PermanentError for a CSV file that a job cannot append to. */

@@ -72,6 +72,7 @@ export function openStep(
     plan: (input, signal) =>
       opener.use(async (step) => opener.redactPlan(await step.plan?.(input, signal) ?? NO_PLAN)),
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
+    measure: (request, signal) => opener.use(async (step) => await step.measure?.(request, signal)),
     use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };

@@ -17,7 +17,16 @@ export type Target = {
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
   };
-  methods: Partial<Pick<JobSink, "plan" | "expect">>;
+  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure">>;
+};
+
+export type LevelRequest = {
+  /** A target of the plan. */
+  readonly name: string;
+  /** Levels with different ids cannot be compared. */
+  readonly id: string;
+  /** Whether the run writes. A sink that keeps a count then adds to it. */
+  readonly isRaised: boolean;
 };
 
 /** A sink as a job uses it, apart from delivery. */
@@ -26,6 +35,11 @@ export interface JobSink {
   plan(input: Input, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
   expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
+  /**
+   * Returns the level of a target: a number that grows with the runs, and is lower in an older copy of the target.
+   * Undefined if the sink has none. Fails as `call` does.
+   */
+  measure(request: LevelRequest, signal: AbortSignal): Promise<number | undefined>;
   close(): Promise<void>;
 }
 

@@ -37,8 +37,8 @@ export interface ObjectStore {
    * types from it. `dataSet`: a target without the values of its partitions.
    */
   readFirst?(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void>;
-  /** Whether the target has data. A store that gives each object a name of its own leaves it out. */
-  hasData?(target: string): Promise<boolean>;
+  /** The bytes that the target has. A store that gives each object a name of its own leaves it out. */
+  sizeOf?(target: string): Promise<number>;
   close?(): void;
 }
 
@@ -117,7 +117,7 @@ class ObjectSink implements JobOutput {
       layout.targetsOf(input.tables),
       rules,
       check,
-      store.hasData?.bind(store),
+      store.sizeOf?.bind(store),
     );
   }
 
@@ -338,6 +338,7 @@ export function objectStep(
     call: (records, signal) => sink.call(records, signal),
     plan: (input, signal) => sink.plan(input, signal),
     expect: (tables) => sink.expect(tables),
+    measure: async ({ name }) => await options.store.sizeOf?.(name),
     retire: () => sink.retire(),
   };
 }

@@ -5,18 +5,19 @@ import type { Input, InputTable, SinkRules, TargetFacts } from "./facts.ts";
 import type { LoadPlan } from "./plan.ts";
 import { planLoad } from "./plan_load.ts";
 
-/** `check` throws PermanentError for a target that the sink refuses. `findData` says whether one has data. */
+/** `check` throws PermanentError for a target that the sink refuses. `findSize` returns the bytes that one has. */
 export async function planFiles(
   input: Input,
   targets: ReadonlyMap<string, InputTable | undefined>,
   rules: SinkRules,
   check?: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined,
-  findData?: (name: string) => Promise<boolean>,
+  findSize?: (name: string) => Promise<number>,
 ): Promise<LoadPlan> {
   const facts: TargetFacts[] = [];
   for (const [name, table] of targets) {
     const refusal = await refusalOf(() => check?.(name, table));
-    const hasData = input.asksForData && refusal === undefined ? await findData?.(name) : undefined;
+    const size = input.asksForData && refusal === undefined ? await findSize?.(name) : undefined;
+    const hasData = size === undefined ? undefined : size > 0;
     facts.push({ input: table, name, tables: [], hasData, refusal });
   }
   return planLoad(input, facts, rules);

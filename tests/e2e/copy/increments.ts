@@ -122,6 +122,13 @@ export async function testCursor(t: Deno.TestContext, source: Target): Promise<v
     await assertCopied();
   });
 
+  await t.step("a database that lacks the note of the last run is refused", async () => {
+    await run("update conveyor_progress set content = '1' where pipeline = 'copy runs'");
+    const refused = await load();
+    assert.equal(refused.code, 1);
+    assert.match(refused.err, /table copied is in a database that lacks the last run/);
+  });
+
   await t.step("a target that was dropped is refused", async () => {
     await run("drop table copied");
     const refused = await load();

@@ -2,18 +2,22 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { FatalError, type Message } from "../../../base/mod.ts";
 import type { TablePlan } from "../../../steps/mod.ts";
-import type { JobGuard } from "../../once/mod.ts";
+import type { JobGuard, Measure } from "../../once/mod.ts";
 import {
   findRouteChange,
   findTargetRefusals,
+  type Level,
   type Route,
   type TargetRules,
+  type Targets,
   withTargets,
 } from "./increment_rules.ts";
-import { type IncrementState, readIncrementState, writeIncrementState } from "./increment_state.ts";
+import { readIncrementState, writeIncrementState } from "./increment_state.ts";
 
 export type GuardOptions = TargetRules & {
   readonly route: Route;
+  /** Differs from that of every other run. */
+  readonly runId: string;
   readonly readsFiles: boolean;
   readonly isDryRun: boolean;
 };
@@ -22,7 +26,7 @@ export class IncrementGuard implements JobGuard {
   readonly typesDir: string | undefined;
   readonly increment: JobGuard["increment"];
   readonly inputTraits: JobGuard["inputTraits"];
-  #targets: IncrementState["targets"] = [];
+  #targets: Targets = [];
   /** Files that are read again make their plans at the same time. */
   readonly #writing = new Semaphore(1);
 
@@ -35,30 +39,63 @@ export class IncrementGuard implements JobGuard {
 
   async onOpened(): Promise<void> {
     const { dataDir, route, isFromStart, isDryRun } = this.options;
-    // Before the offsets go. After a crash in between, no target passes for one that has only the rows up to them.
-    if (isFromStart) return isDryRun ? undefined : await this.#save([]);
+    if (isFromStart) return isDryRun ? undefined : await this.#save([], true);
     const earlier = await readIncrementState(dataDir);
+    if (earlier?.isRestarting) {
+      throw new FatalError(
+        `the last run in ${dataDir} has not begun to copy; add --from-start again`,
+      );
+    }
     const change = earlier && findRouteChange(earlier, route, dataDir);
     if (change !== undefined) throw new FatalError(change);
     this.#targets = earlier?.targets ?? [];
   }
 
-  findRefusals(tables: readonly TablePlan[]): readonly Message[] {
-    return findTargetRefusals(tables, this.#targets, this.options);
+  async findRefusals(tables: readonly TablePlan[], measure: Measure): Promise<readonly Message[]> {
+    const known = this.#targets;
+    const levels = new Map<string, number | undefined>();
+    for (const { name } of this.options.hasAppend ? [] : tables) {
+      const id = this.#levelOf(name)?.id;
+      if (id !== undefined) levels.set(name, await measure({ name, id, isRaised: false }));
+    }
+    return findTargetRefusals(tables, known, levels, this.options);
   }
 
-  onPlanned(tables: readonly TablePlan[]): Promise<void> {
-    return this.#save(withTargets(this.#targets, tables, () => false));
+  /** A level rises before the first row, for a run that is killed, and after the last, for a backup during the run. */
+  async onPlanned(tables: readonly TablePlan[], measure: Measure): Promise<void> {
+    const levels = await this.#raise(tables, measure);
+    await this.#save(withTargets(this.#targets, tables, false, levels));
   }
 
-  async onDelivered(tables: readonly TablePlan[]): Promise<void> {
+  async onDelivered(tables: readonly TablePlan[], measure: Measure): Promise<void> {
+    const levels = await this.#raise(tables, measure);
     // With several tables, the ledger does not say which have got rows. The plan of a later run does.
-    if (tables.length === 1) await this.#save(withTargets(this.#targets, tables, () => true));
+    await this.#save(withTargets(this.#targets, tables, tables.length === 1, levels));
   }
 
-  #save(targets: IncrementState["targets"]): Promise<void> {
+  /** `--append` accepts the targets as they are, so their levels end. */
+  async #raise(
+    tables: readonly TablePlan[],
+    measure: Measure,
+  ): Promise<ReadonlyMap<string, Level | undefined>> {
+    const levels = new Map<string, Level | undefined>();
+    for (const { name } of this.options.hasAppend ? [] : tables) {
+      const earlier = this.#levelOf(name);
+      const id = earlier?.id ?? this.options.runId;
+      const value = await measure({ name, id, isRaised: true });
+      levels.set(name, value === undefined ? earlier : { id, value });
+    }
+    return levels;
+  }
+
+  #levelOf(name: string): Level | undefined {
+    return this.#targets.find((it) => it.name === name)?.level;
+  }
+
+  #save(targets: Targets, isRestarting?: true): Promise<void> {
     this.#targets = targets;
     const { dataDir, route } = this.options;
-    return this.#writing.run(() => writeIncrementState(dataDir, { v: 1, ...route, targets }));
+    const state = { v: 1, ...route, isRestarting, targets } as const;
+    return this.#writing.run(() => writeIncrementState(dataDir, state));
   }
 }

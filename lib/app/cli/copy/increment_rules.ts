@@ -7,7 +7,8 @@ import type { CopySteps } from "./manifest.ts";
 import type { CopyRequest } from "./request.ts";
 
 export type Route = Pick<IncrementState, "from" | "to" | "pattern">;
-type Targets = IncrementState["targets"];
+export type Targets = IncrementState["targets"];
+export type Level = NonNullable<Targets[number]["level"]>;
 
 /** `hasAppend`: the user accepts whatever the targets have. */
 export type TargetRules = {
@@ -17,6 +18,9 @@ export type TargetRules = {
   readonly hasKey: boolean;
   readonly isFromStart: boolean;
 };
+
+const START_OR_APPEND =
+  "--from-start to copy everything again, or --append to write only what is new";
 
 /** Throws UsageError if such a copy could not continue. */
 export function checkIncrement(origin: Origin, target: Target, request: CopyRequest): void {
@@ -80,9 +84,11 @@ export function findRouteChange(earlier: Route, now: Route, dataDir: string): st
   }; write that as before, give this copy its own --data-dir, or add --from-start`;
 }
 
+/** `levels`: those that the targets have now, by name. */
 export function findTargetRefusals(
   plans: readonly TablePlan[],
   known: Targets,
+  levels: ReadonlyMap<string, number | undefined>,
   { dataDir, isDatabase, hasAppend, hasKey, isFromStart }: TargetRules,
 ): Message[] {
   return plans.flatMap(({ name, hasData }) => {
@@ -99,25 +105,30 @@ export function findTargetRefusals(
       const remedy = `add --append to keep it,${update} or empty it`;
       return { text: `${subject} has data that is not from the runs in ${dataDir}; ${remedy}` };
     }
-    if (!earlier?.isFilled || hasData) return [];
-    return {
-      text: `${subject} is missing or empty, although earlier runs have written to it; add ` +
-        "--from-start to copy everything again, or --append to write only what is new",
-    };
+    if (earlier?.isFilled && !hasData) {
+      const problem = "is missing or empty, although earlier runs have written to it";
+      return { text: `${subject} ${problem}; add ${START_OR_APPEND}` };
+    }
+    if ((levels.get(name) ?? Infinity) >= (earlier?.level?.value ?? 0)) return [];
+    const problem = isDatabase
+      ? "is in a database that lacks the last run, such as an older backup or another database"
+      : "is smaller than after the last run";
+    const remedy = hasKey ? "add" : "empty it and add";
+    return { text: `${subject} ${problem}, so rows can be missing; ${remedy} ${START_OR_APPEND}` };
   });
 }
 
-/** Adds the targets of a plan. `getsRows` says which of them have rows that the plan has not seen. */
+/** Adds the targets of a plan. `getsRows`: they have rows that the plan has not seen. */
 export function withTargets(
   known: Targets,
   plans: readonly TablePlan[],
-  getsRows: (plan: TablePlan) => boolean,
+  getsRows: boolean,
+  levels: ReadonlyMap<string, Level | undefined>,
 ): Targets {
   const targets = new Map(known.map((it) => [it.name, it]));
-  for (const plan of plans) {
-    const { name, hasData = false } = plan;
-    const isFilled = targets.get(name)?.isFilled || hasData || getsRows(plan);
-    targets.set(name, { name, isFilled });
+  for (const { name, hasData = false } of plans) {
+    const isFilled = targets.get(name)?.isFilled || hasData || getsRows;
+    targets.set(name, { name, isFilled, level: levels.get(name) });
   }
   return [...targets.values()];
 }

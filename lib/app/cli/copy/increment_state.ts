@@ -14,8 +14,15 @@ const STATE = z.object({
   to: z.string(),
   /** The pattern for the files of a folder, which can be empty in a later run. */
   pattern: z.string().optional(),
-  /** `isFilled`: the table or file is known to have had rows. */
-  targets: z.array(z.object({ name: z.string(), isFilled: z.boolean() })),
+  /** Set from the start of `--from-start` to its plan. Until then, the old offsets can be there without their targets. */
+  isRestarting: z.literal(true).optional(),
+  targets: z.array(z.object({
+    name: z.string(),
+    /** The table or file is known to have had rows. */
+    isFilled: z.boolean(),
+    /** The last result of `JobSink.measure`, and the id of its request. */
+    level: z.object({ id: z.string(), value: z.number() }).optional(),
+  })),
 });
 
 export type IncrementState = Readonly<z.output<typeof STATE>>;

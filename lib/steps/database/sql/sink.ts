@@ -6,6 +6,7 @@ import { OpenTargets } from "../../options/open_targets.ts";
 import {
   DONE,
   type Input,
+  type LevelRequest,
   type LoadPlan,
   PermanentError,
   type SinkContext,
@@ -23,6 +24,7 @@ import { RefusalSearch } from "./refusal_search.ts";
 import { findRefusal } from "./refusals.ts";
 import { SqlReplica } from "./replica.ts";
 import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows } from "./rows.ts";
+import { countRuns } from "./run_count.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { SqlTarget } from "./target.ts";
 import { withResults, writeTransactions } from "./transactions.ts";
@@ -97,6 +99,12 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
+  }
+
+  /** With `exactlyOnce`, the audit notices a restore. */
+  async measure(request: LevelRequest, signal: AbortSignal): Promise<number | undefined> {
+    if (this.options.exactlyOnce) return undefined;
+    return await this.#target.connection.inTurn(() => countRuns(this.#target, request, signal));
   }
 
   audit(signal: AbortSignal): Promise<void> {

@@ -1,4 +1,5 @@
 import { COPY_BATCH_LIMITS } from "../../../../base/mod.ts";
+import { randomHex } from "../../../../base/system.ts";
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
@@ -55,6 +56,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const options = {
     dataDir,
     route: routeOf(origin.place, steps),
+    runId: randomHex(16),
     readsFiles: !isDatabase,
     isDatabase: target.place.kind === "database",
     hasAppend: flagValues.has("append"),

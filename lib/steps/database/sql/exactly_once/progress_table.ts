@@ -24,10 +24,12 @@ function padded(number: bigint | number | string): string {
   return String(number).padStart(20, "0");
 }
 
+/** `subject`: what needs the table, for the message. */
 export async function createProgressTable<C extends Column>(
   dialect: Dialect<C>,
   connection: Connection<C>,
   signal: AbortSignal,
+  subject = "exactlyOnce",
 ): Promise<void> {
   const { textType: text, tableOptions } = dialect.progress;
   const create =
@@ -44,7 +46,7 @@ export async function createProgressTable<C extends Column>(
     const error = dialect.toTableError(thrown);
     if (!(error instanceof PermanentError)) throw error;
     throw new PermanentError(
-      `${error.message}; exactlyOnce needs to read and write a table: \`${create}\``,
+      `${error.message}; ${subject} needs to read and write a table: \`${create}\``,
     );
   });
 }

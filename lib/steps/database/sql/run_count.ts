@@ -1,0 +1,54 @@
+/** The level of a table: a count in `conveyor_progress`, which a restore of the database takes back. */
+import { hash } from "node:crypto";
+import { type LevelRequest, PermanentError } from "../../step.ts";
+import { PROGRESS_TABLE, type Session } from "./dialect.ts";
+import { createProgressTable } from "./exactly_once/progress_table.ts";
+import type { Column } from "./table_shape.ts";
+import type { SqlTarget } from "./target.ts";
+
+/** No pipeline can have this name, so deleting the progress of one keeps these rows. */
+const OWNER = "copy runs";
+
+/** Returns undefined, with a warning, if the role may not write the count. */
+export async function countRuns<C extends Column>(
+  { dialect, connection, context }: SqlTarget<C>,
+  { name, id, isRaised }: LevelRequest,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const list = hash("sha256", `${id} ${name}`, "hex").slice(0, 32);
+  const run = (body: (session: Session<C>, list: string) => Promise<number>): Promise<number> =>
+    connection.transaction(signal, (session) => body(session, list)).catch((error: unknown) => {
+      throw dialect.toTableError(error);
+    });
+  if (!isRaised) return await run(readIfCreated);
+  try {
+    await createProgressTable(dialect, connection, signal, "the check");
+    return await run(raise);
+  } catch (error) {
+    if (!(error instanceof PermanentError)) throw error;
+    const text = `a restore of table ${name} would not be noticed: ${error.message}`;
+    context.status.report({ kind: "warning", key: "run count", text });
+    return undefined;
+  }
+}
+
+async function readIfCreated<C extends Column>(session: Session<C>, list: string): Promise<number> {
+  const { columns } = await session.readTable(PROGRESS_TABLE, undefined, false);
+  return columns.length === 0 ? 0 : await read(session, list);
+}
+
+async function read<C extends Column>(session: Session<C>, list: string): Promise<number> {
+  const select = `select content from ${PROGRESS_TABLE} where list = ?`;
+  const [row] = await session.execute(select, [list]);
+  return Number(row?.content) || 0;
+}
+
+async function raise<C extends Column>(session: Session<C>, list: string): Promise<number> {
+  const count = await read(session, list) + 1;
+  const statement = count === 1
+    ? `insert into ${PROGRESS_TABLE} (pipeline, content, list, last_number, write_number) ` +
+      "values (?, ?, ?, '', '')"
+    : `update ${PROGRESS_TABLE} set pipeline = ?, content = ? where list = ?`;
+  await session.execute(statement, [OWNER, String(count), list]);
+  return count;
+}
