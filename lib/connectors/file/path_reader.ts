@@ -12,28 +12,27 @@ import {
 } from "../../steps/step.ts";
 import {
   decodeFilePosition,
-  decodeOrigin,
   decodePending,
   type FilePosition,
   type HeadPosition,
-  type Origin,
   TRAILING_BYTES,
 } from "./file_position.ts";
 import { FileReading, type ReadingOptions } from "./file_reading.ts";
 import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { FileWatcher } from "./file_watcher.ts";
 import { isWrittenBy } from "../../steps/files/line_file.ts";
-import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
+import { type FileState, OpenFile, readState } from "../../steps/files/open_file.ts";
 import type { FolderNames } from "./folder_names.ts";
-import { isUnreadable, RotatedFiles } from "./rotated_files.ts";
-import { findAfter, findCandidates, findSince, type Sibling } from "./rotation.ts";
+import { RotatedFiles } from "./rotated_files.ts";
+import { findCandidates } from "./rotation.ts";
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { baseNumber } from "../../steps/numbering.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { LateLines } from "./late_lines.ts";
 import { FILE_LIMITS } from "./limits.ts";
-import type { UnreadInput } from "./unread_input.ts";
+import { FileOpener } from "./file_opener.ts";
+import { FileSuccession, type SuccessionOptions } from "./file_succession.ts";
 
 /** How often a file is looked at that is no longer at the path, but may still be written. */
 const MOVED_POLL_MS: Millis = 250;
@@ -44,10 +43,8 @@ const REASONS = {
   repair: "the options of the source have changed after it had unreadable lines",
 } as const;
 
-export type PathOptions = ReadingOptions & {
+export type PathOptions = ReadingOptions & SuccessionOptions & {
   readonly partition: number;
-  /** Whether the last line is waited for, however long, and rotated files are looked for. */
-  readonly follow: boolean;
   /** Whether a pattern has found the path. Then a file that is gone is no problem. */
   readonly isMatch: boolean;
   /** Called with false while there is nothing to read until another file is at the path. */
@@ -56,13 +53,10 @@ export type PathOptions = ReadingOptions & {
   readonly isOther: (path: string) => boolean;
   /** Whether the file may stay open while it does not grow. */
   readonly mayStayOpen: () => boolean;
-  /** For a log without a position: files that were rotated after this time are read too. */
-  readonly sinceMs: Millis | undefined;
   /** The number of the last record of an earlier file in the same partition. */
   readonly after?: bigint | undefined;
   readonly folders: FolderNames;
   readonly progress: Progress | undefined;
-  readonly unread: UnreadInput;
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
 };
@@ -74,16 +68,14 @@ export class PathReader {
   #position: FilePosition | HeadPosition | undefined;
   /** A reading whose file has changed. Its unread text is lost unless it can be resumed. */
   #interrupted: FileReading | undefined;
-  /** The file that was read before, after which rotated ones may follow. */
-  #previous: Pick<FileState, "inode" | "size" | "modifiedMs"> | undefined;
-  /** The end of that file if it was followed, since it can be moved back. */
+  /** The end of the previous file if it was followed, since it can be moved back. */
   #previousEnd: FilePosition | undefined;
-  /** Set until a log has had a record. */
-  #origin: Origin | undefined;
   /** Why the next file is read from its start. */
   #reason: keyof typeof REASONS | undefined;
   readonly #lateLines: LateLines;
   readonly #rotated: RotatedFiles;
+  readonly #succession: FileSuccession;
+  readonly #opener: FileOpener;
   /** Whether the file has a successor, but may still get lines. */
   #isLeaving = false;
   /** Of the last record. */
@@ -92,8 +84,6 @@ export class PathReader {
   #hasNewBase = false;
   /** Behind records that were read before the start, and not accepted. */
   #pending: FilePosition | HeadPosition | undefined;
-  #hasOpened = false;
-  #isOriginStored = false;
   /** Bytes that an earlier run has read. */
   #readBefore = 0;
 
@@ -105,6 +95,8 @@ export class PathReader {
   ) {
     this.#lateLines = new LateLines(options.name, context);
     this.#rotated = new RotatedFiles(options, context);
+    this.#succession = new FileSuccession(options, this.#rotated, this.#lateLines);
+    this.#opener = new FileOpener(options, context, this.#rotated);
   }
 
   /** Throws when the signal is aborted. */
@@ -120,7 +112,9 @@ export class PathReader {
     const position = from && decodeFilePosition(from);
     if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
     else this.#position = position;
-    if (position === undefined && this.#pending === undefined) await this.#findOrigin(from);
+    if (position === undefined && this.#pending === undefined) {
+      await this.#succession.findOrigin(from);
+    }
     const { mode, status, clock, timers } = this.context;
     if (endsWithInput(mode)) {
       // A file that waits for its turn counts too.
@@ -132,7 +126,7 @@ export class PathReader {
     try {
       for (let deadline: Millis | undefined;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
-        this.#storeOrigin();
+        this.#succession.storeOrigin();
         if (endsWithInput(mode)) {
           deadline ??= clock.monotonic() + FILE_LIMITS.rotationMs;
           const isOverdue = clock.monotonic() >= deadline;
@@ -153,21 +147,6 @@ export class PathReader {
         if (this.signal.aborted) reportReadAgain(status, partition, undefined);
       }
     }
-  }
-
-  async #findOrigin(from: ResumePoint | undefined): Promise<void> {
-    const { name, sinceMs } = this.options;
-    if (sinceMs === undefined) return;
-    const stored = from && decodeOrigin(from.position);
-    this.#isOriginStored = stored !== undefined;
-    const { inode = -1 } = stored ?? await readState(name) ?? {};
-    this.#origin = { inode, modifiedMs: Math.min(sinceMs, stored?.modifiedMs ?? Infinity) };
-  }
-
-  #storeOrigin(): void {
-    if (this.#origin === undefined || this.#isOriginStored) return;
-    this.options.unread.onEmpty(this.#origin);
-    this.#isOriginStored = true;
   }
 
   /** A match can be removed while it waits for its turn. */
@@ -191,7 +170,7 @@ export class PathReader {
           this.#interrupt();
         });
         if (waitMs === undefined) continue;
-        if (!this.#hasOpened && !isMatch) throw new FileError("does not exist");
+        if (!this.#opener.hasOpened && !isMatch) throw new FileError("does not exist");
         return { seen, waitMs };
       }
     } catch (error) {
@@ -219,7 +198,7 @@ export class PathReader {
     const before = reading.position;
     await reading.update();
     const isBanner = before.mark.offset <= FILE_LIMITS.bannerBytes;
-    if (isBanner && await this.#findCopy(reading, before) !== undefined) {
+    if (isBanner && await this.#opener.findCopy(reading, before) !== undefined) {
       // The position must be older than the copy, to find it again.
       reading.state = before.file;
       throw new FileChangedError();
@@ -268,7 +247,7 @@ export class PathReader {
       }
       reading.file.release();
       this.#reading = undefined;
-      this.#previous = {
+      this.#succession.previous = {
         ...reading.state,
         size: Math.max(reading.state.size, reading.file.readUpTo),
       };
@@ -330,8 +309,8 @@ export class PathReader {
     if (resumed === undefined && this.#position !== undefined) this.#reason = "changed";
     [this.#position, this.#interrupted] = [undefined, undefined];
     if (resumed !== undefined) return resumed;
-    const next = await this.#findNext(path);
-    const started = await this.#tryFile(next?.path ?? path, async (file) => {
+    const next = await this.#succession.findNext(path);
+    const started = await this.#opener.tryFile(next?.path ?? path, async (file) => {
       // A rotation since the search would hide a file.
       if (follow && file.inode !== next?.inode) throw new FileChangedError();
       const end = this.#previousEnd;
@@ -359,55 +338,6 @@ export class PathReader {
     return started;
   }
 
-  /** Returns the file that was rotated after the previous one, else the one at the path. */
-  async #findNext(path: string): Promise<Sibling | undefined> {
-    const state = await readState(path);
-    const atPath = state && { ...state, path };
-    if (!this.options.follow) return atPath;
-    if (this.#previous === undefined) {
-      const origin = this.#origin;
-      if (origin === undefined) return atPath;
-      // The time of a change has whole seconds.
-      const isUntouched = state?.inode === origin.inode &&
-        state.changedMs + 1_000 < origin.modifiedMs;
-      return isUntouched ? atPath : await this.#rotated.findFirst(path, origin) ?? atPath;
-    }
-    const siblings = await this.#rotated.list(path);
-    const { inode, size, modifiedMs } = this.#previous;
-    const moved = siblings.find((it) => it.inode === inode && it.modifiedMs >= modifiedMs);
-    this.#lateLines.watch(moved && { ...moved, size });
-    const successors = moved === undefined
-      ? findSince(path, siblings, { inode: -1, modifiedMs })
-      : findAfter(path, siblings, moved);
-    return await this.#rotated.choose(successors) ?? atPath;
-  }
-
-  /** The copy that was made before the log was truncated, although it has the lines up to `position`. */
-  async #findCopy(reading: FileReading, position: FilePosition): Promise<Sibling | undefined> {
-    const { follow, name } = this.options;
-    if (!follow || position.mark.offset === 0 || isSameState(position.file, reading.state)) return;
-    const path = await this.context.files.resolve(name);
-    if ((await readState(path))?.inode !== reading.file.inode) return;
-    return await this.#rotated.findCopy(path, position, async (sibling) => {
-      const copy = await this.#resumeIn(sibling, position);
-      copy?.file.release();
-      return copy !== undefined;
-    });
-  }
-
-  async #resumeIn(
-    { path }: Sibling,
-    position: FilePosition | HeadPosition,
-  ): Promise<FileReading | undefined> {
-    try {
-      return await this.#tryFile(path, (it) => FileReading.resume(this.options, it, position));
-    } catch (error) {
-      // A file that cannot be read is not the one that was.
-      if (isUnreadable(error)) return undefined;
-      throw error;
-    }
-  }
-
   /**
    * Returns the base of the pending records if their file is still there. The committed offset can be
    * among them, and only their old numbers identify the delivered ones as duplicates.
@@ -418,7 +348,10 @@ export class PathReader {
     if (pending === undefined) return undefined;
     if (pending.base === resumed?.position.base) return this.#pending = undefined;
     if (await readState(path) === undefined) return undefined;
-    const same = await this.#tryFile(path, (it) => FileReading.resume(this.options, it, pending));
+    const same = await this.#opener.tryFile(
+      path,
+      (it) => FileReading.resume(this.options, it, pending),
+    );
     this.#pending = undefined;
     if (same !== undefined) {
       same.file.release();
@@ -457,10 +390,12 @@ export class PathReader {
     const goesByContent = this.context.mode.job?.increment !== undefined;
     const isAtPath = goesByContent || now?.inode === before.inode ||
       ("mark" in position && isCopyOf(now, position.file));
-    const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
+    const atPath = isAtPath ? await this.#opener.tryFile(path, resume) : undefined;
     // The next read opens it again.
     atPath?.file.release();
-    const copy = atPath && "mark" in position ? await this.#findCopy(atPath, position) : undefined;
+    const copy = atPath && "mark" in position
+      ? await this.#opener.findCopy(atPath, position)
+      : undefined;
     if (atPath !== undefined && copy === undefined) {
       // While the source runs, a shorter file can be one that is being written again.
       if (this.#interrupted === undefined) await this.#reportIfCut(atPath);
@@ -470,7 +405,7 @@ export class PathReader {
     const hasUnread = this.#hasUnread(position);
     const siblings = follow || hasUnread ? await this.#rotated.list(path) : [];
     for (const sibling of copy ? [copy] : findCandidates(path, siblings, before)) {
-      const reading = await this.#resumeIn(sibling, position);
+      const reading = await this.#opener.resumeIn(sibling, position);
       if (reading === undefined) continue;
       this.#lateLines.onOpened({ isCopy: sibling.inode !== before.inode });
       return reading;
@@ -480,7 +415,7 @@ export class PathReader {
     if (other === undefined && !isMatch) return null;
     // A log can have grown while the source was stopped.
     const mayHaveGrown = follow && old === undefined && !unread.file.isReported;
-    if ((hasUnread || mayHaveGrown) && !await this.#isStillThere(path, position)) {
+    if ((hasUnread || mayHaveGrown) && !await this.#opener.isStillThere(path, position)) {
       const change = other === undefined ? "removed" : "replaced";
       const when = hasUnread
         ? "before its end was read"
@@ -493,7 +428,7 @@ export class PathReader {
     }
     if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
     if (this.#pending === undefined) unread.clear();
-    if ("mark" in position) this.#previous = { ...position.file, inode: -1 };
+    if ("mark" in position) this.#succession.previous = { ...position.file, inode: -1 };
     return undefined;
   }
 
@@ -507,15 +442,6 @@ export class PathReader {
     return this.options.unread.exists && (this.#pending ?? position).base === position.base;
   }
 
-  /** Whether a copy has replaced the file, or only the path of the source has changed. */
-  async #isStillThere(path: string, position: FilePosition | HeadPosition): Promise<boolean> {
-    const { name, unread } = this.options;
-    if (await unread.isElsewhere(name)) return true;
-    const copy = await this.#tryFile(path, (it) => FileReading.resume(this.options, it, position));
-    copy?.file.release();
-    return copy !== undefined && !unread.isCutAt(copy.state.size);
-  }
-
   async #reportIfCut({ reader, state: { size } }: FileReading): Promise<void> {
     const { name, unread } = this.options;
     if (!unread.isCutAt(size)) return;
@@ -523,22 +449,6 @@ export class PathReader {
       `${name} has shrunk from ${unread.file.size} to ${size} bytes before its end was read; ` +
         `records after line ${reader.mark.lineBreaks} may be missing`,
     );
-  }
-
-  /** Closes the file unless a reading results. */
-  async #tryFile(
-    path: string,
-    read: (file: OpenFile) => Promise<FileReading | undefined>,
-  ): Promise<FileReading | undefined> {
-    const file = await OpenFile.open(await this.context.files.resolve(path));
-    let reading: FileReading | undefined;
-    try {
-      reading = file && await read(file);
-    } finally {
-      if (reading === undefined) file?.release();
-    }
-    this.#hasOpened ||= reading !== undefined;
-    return reading;
   }
 
   async #pushRest(reading: FileReading, ending: "final" | "resting" | "growing"): Promise<void> {
@@ -549,7 +459,7 @@ export class PathReader {
     this.#report(undefined);
     if (this.#hasNewBase) this.options.progress?.rebase();
     this.#hasNewBase = false;
-    this.#origin = undefined;
+    this.#succession.forgetOrigin();
     await this.push(records);
     const last = records.at(-1) as ResumePoint;
     this.#sequence = last.sequence;
