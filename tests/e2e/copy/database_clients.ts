@@ -58,6 +58,8 @@ export async function mysqlClient(server: TestMysql): Promise<DatabaseClient> {
   );
   const args = [
     "--no-defaults",
+    // MySQL logs users in with caching_sha2_password.
+    `--plugin-dir=${toolPath("mariadb/client-plugins")}`,
     "-h127.0.0.1",
     `-P${server.port}`,
     "-uloader",

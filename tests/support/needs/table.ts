@@ -88,8 +88,9 @@ export const NEEDS = {
     // The package is only unpacked, which starts no service.
     ...downloaded(
       "mariadb",
-      `apt-get download mariadb-server-core mariadb-server mariadb-client-core
-for package in *.deb; do dpkg -x "$package" .; done`,
+      `apt-get download mariadb-server-core mariadb-server mariadb-client-core libmariadb3
+for package in *.deb; do dpkg -x "$package" .; done
+cp -r usr/lib/*/libmariadb3/plugin client-plugins`,
     ),
   },
   kafka: {
