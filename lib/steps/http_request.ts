@@ -6,6 +6,8 @@ import { TimeLimitError, withTimeLimit } from "./time_limit.ts";
 /** A request may have reached the service, which has closed the connection or run out of time. */
 export class NoResponseError extends StepUnavailableError {}
 
+/** Matches the body of an error that names a rate limit. Some APIs send no header with it. */
+export const RATE_LIMITED = /rate.?limit|throttl|too many requests|quota|limit.?exceeded/i;
 /** Deno has no error codes for these. */
 const NO_CONNECTION = /client error \(Connect\)|^Fetch failed/;
 /** Time for the body of an error. */

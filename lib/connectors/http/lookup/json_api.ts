@@ -1,11 +1,12 @@
 /** Gets the answer for one URL of a lookup, through its redirects. */
-import { isUtf8 } from "node:buffer";
 import { describeJsonError, isJson } from "../../../model/record/mod.ts";
+import { RATE_LIMITED } from "../../../steps/http_request.ts";
 import { type Answer, ANSWER_BYTES, MISSING } from "../../../steps/lookup/system.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError, WriteError } from "../../../steps/write_records.ts";
 import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { findEncoding } from "../response_encoding.ts";
 import { isSuccess, StatusErrors } from "../send/statuses.ts";
 import { readBytes, type Reply, type ServiceOptions, WebService } from "../send/web_service.ts";
 
@@ -19,7 +20,7 @@ export type Doubt = {
 const ACCEPT = { accept: "application/json" };
 const MISSES: readonly number[] = [204, 404, 410];
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
-/** Replaces a body that is not UTF-8. It is not JSON either. */
+/** Replaces a body that cannot be decoded. It is not JSON either. */
 const NOT_TEXT = "\ufffd";
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
@@ -38,6 +39,9 @@ export class JsonApi {
     const { status, message, text } = await this.#follow(url, signal);
     if (MISSES.includes(status)) return MISSING;
     if (isSuccess(status)) return toAnswer(url, message, await text);
+    if (status === 403 && RATE_LIMITED.test(await text ?? "")) {
+      throw new StepUnavailableError(message);
+    }
     const error = this.#errors.toError(url, status, message);
     if (error instanceof TargetError) return { kind: "doubt", error, isRetryable: false };
     if (!(error instanceof WriteError)) throw error;
@@ -75,7 +79,12 @@ export class JsonApi {
 async function readAnswer(response: Response): Promise<string | undefined> {
   const bytes = await readBytes(response, ANSWER_BYTES);
   if (bytes === undefined) return undefined;
-  return isUtf8(bytes) ? new TextDecoder().decode(bytes).trim() : NOT_TEXT;
+  const encoding = findEncoding(bytes, response.headers.get("content-type") ?? "");
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes).trim();
+  } catch {
+    return NOT_TEXT;
+  }
 }
 
 function toAnswer(url: string, message: string, text: string | undefined): Answer | Doubt {

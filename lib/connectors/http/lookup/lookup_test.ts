@@ -199,3 +199,26 @@ Deno.test("deletes, truncates and tombstones pass a lookup unchanged", async () 
   ]);
   assert.deepEqual(results, ['{"id":1}', "{}", "", '{"k":"a","row":"a"}']);
 });
+
+Deno.test("a 403 that names a rate limit blocks the stage, although another URL is answered", async () => {
+  const headers = { "x-ratelimit-remaining": "0", "x-ratelimit-reset": "60" };
+  const refusals = [
+    [() => new Response("no", { status: 403, headers }), /waiting 60 s for its rate limit/],
+    [() => Response.json({ reason: "userRateLimitExceeded" }, { status: 403 }), /403/],
+  ] as const;
+  for (const [refuse, reason] of refusals) {
+    await using api = serve((path) => path === "1" ? Response.json(1) : refuse());
+    await using lookup = open(api);
+    assert.deepEqual(await lookup.ask("1"), ["1"]);
+    await assert.rejects(lookup.ask("2"), reason);
+  }
+});
+
+Deno.test("an answer that is not UTF-8 is read in the charset that it names", async () => {
+  const headers = { "content-type": "application/json; charset=ISO-8859-1" };
+  await using api = serve((path) =>
+    new Response(path === "1" ? Uint8Array.of(0x22, 0xe9, 0x22) : '"é"', { headers })
+  );
+  await using lookup = open(api);
+  assert.deepEqual(await lookup.ask("1", "2"), ['"é"', '"é"']);
+});

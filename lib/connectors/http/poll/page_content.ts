@@ -1,5 +1,5 @@
 /** The records in the body of a response. */
-import { Buffer, isUtf8 } from "node:buffer";
+import { Buffer } from "node:buffer";
 import { brotliDecompressSync, inflateSync } from "node:zlib";
 import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../steps/formats/body.ts";
@@ -9,7 +9,8 @@ import { ContentError, FileError, FileText } from "../../../steps/formats/file_t
 import type { CsvOptions, FormatOptions } from "../../../steps/formats/read_options.ts";
 import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
-import { PageError, type PageResponse, RATE_LIMITED } from "./page_fetch.ts";
+import { RATE_LIMITED } from "../../../steps/http_request.ts";
+import { PageError, type PageResponse } from "./page_fetch.ts";
 import {
   excerptOf,
   findError,
@@ -20,6 +21,7 @@ import {
 } from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { findEncoding } from "../response_encoding.ts";
 
 export type Item = {
   /** As it is written. */
@@ -121,11 +123,7 @@ export function readContent(response: PageResponse, options: Options, isFirst: b
 }
 
 function decode({ bytes, url }: PageResponse, type: string, given: string | undefined): string {
-  const marked = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)];
-  const named = /charset="?([\w-]+)/i.exec(type)?.[1];
-  // Servers name a charset by default, also for UTF-8.
-  const isPlain = isUtf8(bytes) && !/^utf-16/i.test(named ?? "");
-  const encoding = marked ?? given ?? (isPlain ? undefined : named) ?? "UTF-8";
+  const encoding = findEncoding(bytes, type, given);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {

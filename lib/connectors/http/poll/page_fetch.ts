@@ -8,6 +8,7 @@ import {
   answerOf,
   exchange,
   type Limit,
+  RATE_LIMITED,
   rateLimitMs,
   retryAfterMs,
 } from "../../../steps/http_request.ts";
@@ -44,8 +45,6 @@ export class PageError extends StepUnavailableError {
 export type Api = { readonly origin: string; readonly tokens: AccessTokens | undefined };
 
 type Redirection = { readonly status: number; readonly target: URL };
-
-export const RATE_LIMITED = /rate.?limit|throttl|too many requests|quota|limit.?exceeded/i;
 
 const READ_BYTES = 64 * 1024;
 const STREAM_FORMATS: ReadonlyMap<string, CompressionFormat> = new Map([

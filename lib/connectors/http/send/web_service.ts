@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
 import type { Millis } from "../../../base/mod.ts";
-import { answerOf, exchange, readStart } from "../../../steps/http_request.ts";
+import { answerOf, exchange, rateLimitMs, readStart } from "../../../steps/http_request.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { mergeHeaders } from "../headers.ts";
@@ -26,12 +26,15 @@ export type ReadBody = (response: Response) => Promise<string | undefined>;
 
 /** `isForeign`: a redirect has led to another origin, which gets no token. */
 type Request = RequestInit & { readonly headers: Headers; readonly isForeign?: boolean };
-type PausingReply = Reply & { readonly retryAfterMs: Millis };
+/** `resetMs`: the time until a rate limit that has refused the request is reset. */
+type PausingReply = Reply & { readonly retryAfterMs: Millis; readonly resetMs: Millis };
+
+const LIMITING_STATUSES: readonly number[] = [403, 429];
 
 /** Sends the requests of a sink or a lookup with its token, and none while the service has asked for a pause. */
 export class WebService {
   readonly #tokens: AccessTokens | undefined;
-  /** From `Retry-After`, on the monotonic clock. All instances of a sink share it. */
+  /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
 
   /** Without `readBody`, a reply has only the start of its body. */
@@ -70,11 +73,13 @@ export class WebService {
     };
     const tokens = init.isForeign ? undefined : this.#tokens;
     const reply = await (tokens?.authorize(limit, send) ?? send());
-    const { status, message, retryAfterMs } = reply;
+    const { status, message, retryAfterMs, resetMs } = reply;
     onStatus?.(status);
-    if (retryAfterMs === 0) return reply;
-    const until = clock.monotonic() + retryAfterMs;
-    const reason = `${message}; waiting ${Math.ceil(retryAfterMs / 1_000)} s for its Retry-After`;
+    const pauseMs = retryAfterMs || resetMs;
+    if (pauseMs === 0) return reply;
+    const until = clock.monotonic() + pauseMs;
+    const cause = retryAfterMs > 0 ? "Retry-After" : "rate limit";
+    const reason = `${message}; waiting ${Math.ceil(pauseMs / 1_000)} s for its ${cause}`;
     if (until > pause.until) Object.assign(pause, { until, reason });
     if (isOutage(status)) throw new StepUnavailableError(reason);
     return reply;
@@ -96,13 +101,17 @@ export class WebService {
       ? readStart(response, this.context, successBodyMs, successBodyBytes)
       : Promise.resolve(await this.readBody(response));
     const message = `${new URL(url).host} responded with ${status}`;
-    return { status, message, text, retryAfterMs: 0 };
+    return { status, message, text, retryAfterMs: 0, resetMs: 0 };
   }
 
   async #readError(response: Response, url: string): Promise<PausingReply> {
     const answer = await answerOf(response, url, this.context);
-    const location = response.headers.get("location") ?? undefined;
-    return { ...answer, location, text: Promise.resolve(answer.text) };
+    const { status, headers } = response;
+    const location = headers.get("location") ?? undefined;
+    const resetMs = LIMITING_STATUSES.includes(status)
+      ? rateLimitMs(status, headers, this.context.clock.wall())
+      : 0;
+    return { ...answer, location, resetMs, text: Promise.resolve(answer.text) };
   }
 }
 

@@ -35,8 +35,8 @@ writes, also through a function, blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
 keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
-For a miss, \`flatten\` gives null for each column of a database. The fields of an API are not known, so a sink with a \`key\` would keep
-their earlier values: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
+For a miss, \`flatten\` gives null for each column of a database. The fields of an API are not known, so a sink with a \`key\` keeps
+their earlier values, with a warning: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
 
 The database compares a key with its column, by the column's type and collation:
 
@@ -79,6 +79,7 @@ stays one segment. A null or empty value is a miss without a request, and one su
 | 404, 410, 204                                   | a miss                                                                               |
 | 400, 409, 413, 422; a body larger than a record | a dead letter                                                                        |
 | 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                        |
+| 403 whose headers or body name a rate limit | the stage waits, until its reset if a header has that |
 | 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits         |
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
 | 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                          |
