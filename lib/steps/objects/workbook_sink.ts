@@ -28,6 +28,7 @@ import {
 import { isTombstone, NO_ROW } from "../tombstone.ts";
 import { WriteError } from "../write_records.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
+import { findLostSheets } from "./lost_sheets.ts";
 import type { ObjectStore, Stage, Staged } from "./object_sink.ts";
 import { DEFAULT_SHEET, OpenWorkbook } from "./open_workbook.ts";
 import { Spool } from "./spool.ts";
@@ -35,7 +36,7 @@ import { Spool } from "./spool.ts";
 export type WorkbookSinkOptions = {
   readonly layout: FileLayout;
   readonly sheet: Template | undefined;
-  readonly store: Pick<ObjectStore, "check" | "close"> & { readonly stage: Stage };
+  readonly store: Pick<ObjectStore, "check" | "close" | "readFirst"> & { readonly stage: Stage };
   readonly rules: SinkRules;
 };
 
@@ -90,7 +91,7 @@ class WorkbookSink implements JobOutput {
     });
   }
 
-  plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+  async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
     const { layout, store, rules } = this.options;
     const tables = new Map<string, InputTable | undefined>();
     for (const [target, own] of layout.targetsOf(input.tables)) {
@@ -102,10 +103,15 @@ class WorkbookSink implements JobOutput {
       }
     }
     const checked = new Set<string>();
-    return planFiles(input, tables, rules, (name) => {
+    const plan = await planFiles(input, tables, rules, (name) => {
       const { target } = this.#planned.get(name) as Place;
       return checked.size < checked.add(target).size ? store.check(target, signal) : undefined;
     });
+    const warnings = [...plan.warnings];
+    for (const [target, places] of Map.groupBy(this.#planned.values(), (it) => it.target)) {
+      warnings.push(...await findLostSheets(store, target, places.map((it) => it.sheet), signal));
+    }
+    return { ...plan, warnings };
   }
 
   /** The sheets get the order of the tables, whichever has the first row. */

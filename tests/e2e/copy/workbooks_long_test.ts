@@ -15,6 +15,14 @@ Deno.test("copy writes a sheet per table, also for an empty one, and never appen
   await copy(folder.path, ["all.xlsx", "out/*.csv"]);
   assert.equal(await read(folder.path, "out/a_b.csv"), "id\n");
   assert.equal(await read(folder.path, "out/orders.csv"), "id,zip\n1,01067\n");
+  const replaced = await copy(folder.path, [
+    "shop.db",
+    "all.xlsx",
+    "--table",
+    "orders",
+    "--replace",
+  ]);
+  assert.match(replaced.err, /all.xlsx is replaced as a whole, and loses these sheets: a_b$/m);
 });
 
 Deno.test("a .json file gets a list, unless the command asks for lines", async () => {

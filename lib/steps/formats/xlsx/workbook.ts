@@ -39,9 +39,7 @@ export async function openWorkbook(
 ): Promise<Workbook> {
   await checkContainer(file);
   const archive = await Archive.open(file);
-  const read: ReadPart = async (part, handler) => {
-    for await (const _ of parseXml(part, archive.read(part, maxBytes), handler));
-  };
+  const read = partReader(archive, maxBytes);
   const main = await findMainPart(archive, read);
   const relations = await readRelations(main, read);
   const partOf = (type: string): string | undefined =>
@@ -59,6 +57,25 @@ export async function openWorkbook(
   const styles = await readStyles(partOf("styles"), read);
   const strings = await readStrings(partOf("sharedStrings"), read);
   return { archive, sheets, strings, styles, is1904, isUncalculated };
+}
+
+/** Reads no cells and no strings. Throws FileError. */
+export async function readSheetNames(file: ReadableFile): Promise<string[]> {
+  const archive = await Archive.open(file);
+  const read = partReader(archive, STEP_LIMITS.workbookMemoryBytes);
+  const names: string[] = [];
+  await read(await findMainPart(archive, read), {
+    open(name, attributes) {
+      if (name === "sheet") names.push(unescapeText(decodeXml(attributes().name ?? "")));
+    },
+  });
+  return names;
+}
+
+function partReader(archive: Archive, maxBytes: number): ReadPart {
+  return async (part, handler) => {
+    for await (const _ of parseXml(part, archive.read(part, maxBytes), handler));
+  };
 }
 
 async function checkContainer(file: ReadableFile): Promise<void> {
