@@ -5,13 +5,30 @@ import { ContentError, quote } from "../file_text.ts";
 import { DEFAULT_SEPARATOR, flattenFields } from "../flat_fields.ts";
 import type { Reshaping } from "./reshaped_objects.ts";
 
+/** The names of the fields that lead to a value. */
+export type FieldPath = readonly string[];
+
+export type FlatOptions = {
+  /** The columns of earlier runs. */
+  readonly earlier: readonly FieldPath[];
+  /** Whether a record gets null for the nested columns that it lacks. An update by key would keep their old values. */
+  readonly addsNulls: boolean;
+};
+
 /** Remembers the origin of each column of one table, so that two records cannot fill it from different fields. */
 export class FlatColumns {
   readonly #separator: string;
-  readonly #paths = new Map<string, readonly string[]>();
+  readonly #paths = new Map<string, FieldPath>();
+  /** The names of the columns, by the first field of their path. */
+  readonly #namesByField = new Map<string, string[]>();
 
-  constructor(option: true | string) {
+  constructor(option: true | string, private readonly options: FlatOptions) {
     this.#separator = option === true ? DEFAULT_SEPARATOR : option;
+    for (const path of options.earlier) this.#add(path.join(this.#separator), path);
+  }
+
+  get paths(): FieldPath[] {
+    return [...this.#paths.values()];
   }
 
   /** With a schema, only its structs are flattened: a first pass does not read the rows of such a file. */
@@ -28,7 +45,16 @@ export class FlatColumns {
   #flatten(json: string): string {
     const members = membersOf(json);
     if (members === undefined) return json;
-    return flattenFields(members, this.#separator, (...field) => this.#claim(...field));
+    const names = this.options.addsNulls ? new Set<string>() : undefined;
+    const flat = flattenFields(members, this.#separator, (name, parents, key) => {
+      this.#claim(name, parents, key);
+      names?.add(name);
+    });
+    if (names === undefined) return flat;
+    const nulls = members.flatMap(({ key }) => this.#namesByField.get(key) ?? [])
+      .filter((name) => !names.has(name))
+      .map((name) => `,${quoteString(name)}:null`);
+    return `${flat.slice(0, -1)}${nulls.join("")}}`;
   }
 
   #leavesOf(fields: readonly Field[], parents: readonly string[]): Field[] {
@@ -41,13 +67,19 @@ export class FlatColumns {
     });
   }
 
+  #add(name: string, path: FieldPath): void {
+    if (this.#paths.size >= STEP_LIMITS.typedColumns || this.#paths.has(name)) return;
+    this.#paths.set(name, path);
+    const [first = ""] = path;
+    const columns = this.#namesByField.get(first) ?? [];
+    columns.push(name);
+    this.#namesByField.set(first, columns);
+  }
+
   /** Throws FileError if another field has the name. */
   #claim(name: string, parents: readonly string[], key: string): void {
     const known = this.#paths.get(name);
-    if (known === undefined) {
-      if (this.#paths.size < STEP_LIMITS.typedColumns) this.#paths.set(name, [...parents, key]);
-      return;
-    }
+    if (known === undefined) return this.#add(name, [...parents, key]);
     if (known.length === parents.length + 1 && parents.every((it, i) => it === known[i])) return;
     const other = this.#separator === "__" ? "." : "__";
     throw new ContentError({
@@ -71,6 +103,6 @@ function valuesOf(fields: readonly Field[], json: string): string[] {
   });
 }
 
-function describe(path: readonly string[]): string {
+function describe(path: FieldPath): string {
   return path.map(quote).join(".");
 }

@@ -123,7 +123,11 @@ export class InputTables {
     const extended = fileColumn ? addFileColumn(typing, fileColumn, file, pass) : typing;
     if (!flatten) return extended;
     const key = this.#keyOf(file, undefined);
-    const columns = this.#flatColumns.get(key) ?? new FlatColumns(flatten);
+    const { mode, pipelineId } = this.context;
+    const columns = this.#flatColumns.get(key) ?? new FlatColumns(flatten, {
+      earlier: this.#kept?.tables.get(key)?.paths ?? [],
+      addsNulls: mode.job?.hasKey?.(pipelineId) === true,
+    });
     this.#flatColumns.set(key, columns);
     return reshapeObjects(extended, columns.reshape, pass);
   }
@@ -182,7 +186,8 @@ export class InputTables {
       for (const text of found.flatMap((it) => findChange(earlier.get(it.name), it) ?? [])) {
         this.context.status.report({ kind: "warning", key: `${name} ${text}`, text });
       }
-      tables.set(name, updateTable(tables.get(name), { name, dialect: survey.dialect }, found));
+      const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
+      tables.set(name, updateTable(tables.get(name), table, found));
     }
     await this.#store.save(encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets }));
   }

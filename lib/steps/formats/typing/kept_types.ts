@@ -20,6 +20,8 @@ const TABLE = z.object({
   /** See `TableSurvey.dialect`. */
   dialect: z.string(),
   columns: z.array(COLUMN),
+  /** With `flatten`: the fields that lead to each column. */
+  paths: z.array(z.array(z.string()).readonly()).optional(),
 });
 const KEPT = z.object({
   v: z.literal(1),
@@ -72,7 +74,7 @@ export function encodeKeptTypes({ tables, sharedSheets }: KeptTypes): string {
 /** Adds the findings of a run. Columns that its files lack are kept. */
 export function updateTable(
   earlier: KeptTable | undefined,
-  { name, dialect }: Omit<KeptTable, "columns">,
+  { name, dialect, paths }: Omit<KeptTable, "columns">,
   found: readonly FoundColumn[],
 ): KeptTable {
   const columns = new Map(earlier?.columns.map((it) => [it.name, it]));
@@ -85,7 +87,7 @@ export function updateTable(
       notation: shown === undefined || shown === notation ? notation : "mixed",
     });
   }
-  return { name, dialect: earlier?.dialect ?? dialect, columns: [...columns.values()] };
+  return { name, dialect: earlier?.dialect ?? dialect, columns: [...columns.values()], paths };
 }
 
 /** Gives a column the type of earlier runs, or a wider one if its values need that. */
