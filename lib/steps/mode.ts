@@ -43,7 +43,7 @@ export type JobContext = {
   /** Whether a sink of the pipeline replaces rows by their key, so that the order of files decides which row stays. */
   readonly hasKey?: (pipelineId: string) => boolean;
   /** Set for `copy --data-dir`. After its first run, a pattern that matches no file is no error. */
-  readonly increment?: { readonly readsFiles: boolean } | undefined;
+  readonly increment?: Increment | undefined;
   /** The engine calls it before it sends records to a stage or a dead-letter sink. */
   readonly onCall?: (serviceName: string, records: RecordList) => void;
   /** The engine calls it for each built-in sink that it opens. */
@@ -61,6 +61,11 @@ export type JobContext = {
   ) => Promise<readonly TablePlan[]>;
   /** A source calls it after `declare`, before it reads records. In a dry run, it throws when the job has ended. */
   readonly waitForStart?: () => Promise<void>;
+  /**
+   * The engine calls it before it sends records to a step, since those of an earlier run could hide what the target has lost.
+   * Returns undefined if they need not wait. Throws StepUnavailableError when the job has ended.
+   */
+  readonly waitForPlan?: () => Promise<void> | undefined;
   /** Whether the job delivers dead letters again. No source then declares its tables. */
   readonly isReplay?: boolean;
   /** Whether the job ends with its plans. No sink may then get a record. */
@@ -69,4 +74,13 @@ export type JobContext = {
   readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
   /** Reports that a transform or sink has thrown PermanentError. */
   readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;
+};
+
+/** What a source knows of a copy that continues. The checks throw PermanentError if the target would get rows twice. */
+export type Increment = {
+  readonly readsFiles: boolean;
+  /** A source calls it before it reads a file from its start, whose earlier content was loaded. */
+  readonly checkReplaced: (name: string) => void;
+  /** A source whose position has no names calls it before `declare`, with the version of each input by its name. */
+  readonly checkVersions: (versions: ReadonlyMap<string, number>) => void;
 };

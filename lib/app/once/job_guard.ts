@@ -1,9 +1,14 @@
 /** What `copy --data-dir` adds to a job: it compares the targets with those of its earlier runs. */
-import type { Message } from "../../base/mod.ts";
-import type { Input, JobContext, LevelRequest, TablePlan } from "../../steps/mod.ts";
+import type { Input, JobContext, LoadPlan, RunCountRequest, TablePlan } from "../../steps/mod.ts";
 
-/** Asks the sink; see `JobSink.measure`. */
-export type Measure = (request: LevelRequest) => Promise<number | undefined>;
+/** Asks the sink about its targets; see `JobSink`. */
+export type TargetProbe = {
+  readonly measure: (name: string) => Promise<number | undefined>;
+  readonly countRuns: (request: RunCountRequest) => Promise<number | undefined>;
+};
+
+/** With a refusal, the job writes nothing. */
+export type Findings = Pick<LoadPlan, "refusals" | "warnings">;
 
 export interface JobGuard {
   /** The data directory with the types of earlier runs. A dry run reads them too, although it keeps its state in memory. */
@@ -13,10 +18,9 @@ export interface JobGuard {
   readonly inputTraits: Pick<Input, "widensToText" | "asksForData">;
   /** The job has its storage, and has changed no offset yet. Throws FatalError. */
   onOpened(): Promise<void>;
-  /** With a refusal, the job writes nothing. */
-  findRefusals(tables: readonly TablePlan[], measure: Measure): Promise<readonly Message[]>;
+  check(tables: readonly TablePlan[], probe: TargetProbe): Promise<Findings>;
   /** The targets are about to get their first row. Throws FatalError. */
-  onPlanned(tables: readonly TablePlan[], measure: Measure): Promise<void>;
-  /** The job has ended, and has delivered records. Throws FatalError. */
-  onDelivered(tables: readonly TablePlan[], measure: Measure): Promise<void>;
+  onPlanned(tables: readonly TablePlan[], probe: TargetProbe): Promise<void>;
+  /** The job has ended. `probe` is undefined if it has delivered no record. Throws FatalError. */
+  onEnded(probe: TargetProbe | undefined): Promise<void>;
 }

@@ -8,9 +8,10 @@ import {
   type JobSink,
   type LoadPlan,
   PermanentError,
+  StepUnavailableError,
   type TablePlan,
 } from "../../steps/mod.ts";
-import type { JobGuard, Measure } from "./job_guard.ts";
+import type { JobGuard, TargetProbe } from "./job_guard.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -39,11 +40,15 @@ export class JobPlans {
   readonly #blockages = new Map<string, Blockage>();
   /** Aborted when the job has ended. */
   readonly #ended = new AbortController();
+  /** Set while the guard has not seen the targets. It resolves with whether records may be delivered. */
+  #hold: PromiseWithResolvers<boolean> | undefined;
 
   constructor(
     private readonly specs: readonly PipelineSpec[],
     private readonly options: PlanOptions,
-  ) {}
+  ) {
+    this.#hold = options.guard && Promise.withResolvers();
+  }
 
   addSink(pipelineId: string, stageId: string, sink: JobSink): void {
     this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);
@@ -67,21 +72,39 @@ export class JobPlans {
         stageId,
         (sink, signal) => sink.plan(traced, signal),
       );
-      const ofGuard = await guard?.findRefusals(plan.tables, this.#measureOf(pipelineId, stageId));
-      const refusals = [...plan.refusals, ...ofGuard ?? []];
-      plans.push({ ...plan, refusals, pipelineId, stageId });
+      const found = await guard?.check(plan.tables, this.#probeOf(pipelineId, stageId));
+      const refusals = [...plan.refusals, ...found?.refusals ?? []];
+      const warnings = [...plan.warnings, ...found?.warnings ?? []];
+      plans.push({ ...plan, refusals, warnings, pipelineId, stageId });
     }
     this.plans.push(...plans);
     this.#report(plans);
     for (const { stageId, tables } of isDryRun ? [] : plans) {
-      await guard?.onPlanned(tables, this.#measureOf(pipelineId, stageId)).catch(
+      await guard?.onPlanned(tables, this.#probeOf(pipelineId, stageId)).catch(
         (error: unknown) => {
           throw new PermanentError(messageOf(error));
         },
       );
       await this.#call(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
     }
+    this.releaseRecords();
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
+  }
+
+  /** See `JobContext.waitForPlan`. */
+  waitForPlan(): Promise<void> | undefined {
+    return this.#hold?.promise.then((isReleased) => {
+      if (!isReleased) throw new StepUnavailableError("the job has ended before its plan");
+    });
+  }
+
+  get holdsRecords(): boolean {
+    return this.#hold !== undefined;
+  }
+
+  releaseRecords(): void {
+    this.#hold?.resolve(true);
+    this.#hold = undefined;
   }
 
   /** See `JobContext.waitForStart`. */
@@ -95,19 +118,22 @@ export class JobPlans {
     await sink.expect([], new AbortController().signal).finally(sink.close);
   }
 
-  /** Call when the job has delivered records, and has written its outputs. It does not wait for a sink. */
-  async reportDelivery(notify: (text: string) => void): Promise<void> {
-    const stages = Map.groupBy(this.plans, ({ pipelineId, stageId }) => `${pipelineId}/${stageId}`);
-    for (const [stage, plans] of stages) {
-      const sink = await this.#sinkOf(stage).promise;
-      const measure: Measure = (request) =>
-        sink.measure(request, new AbortController().signal).catch((error: unknown) => {
-          notify(`${stage}: the end of this run is not noted in its target: ${messageOf(error)}`);
-          return undefined;
-        });
-      await this.options.guard?.onDelivered(plans.flatMap(({ tables }) => tables), measure)
-        .finally(sink.close);
-    }
+  /** Call when the job has written its outputs. It does not wait for the sink, of which a job with a guard has one. */
+  async reportEnd(hasDelivered: boolean, notify: (text: string) => void): Promise<void> {
+    const { guard } = this.options;
+    const [plan] = this.plans;
+    if (guard === undefined || plan === undefined) return;
+    const stage = `${plan.pipelineId}/${plan.stageId}`;
+    const sink = await this.#sinkOf(stage).promise;
+    const { signal } = new AbortController();
+    const warn = (error: unknown): undefined => {
+      notify(`${stage}: the end of this run is not noted in its target: ${messageOf(error)}`);
+    };
+    const probe: TargetProbe = {
+      measure: (name) => sink.measure(name, signal).catch(warn),
+      countRuns: (request) => sink.countRuns(request, signal).catch(warn),
+    };
+    await guard.onEnded(hasDelivered ? probe : undefined).finally(sink.close);
   }
 
   /** Sinks that keep a source waiting in `declare`. */
@@ -115,9 +141,10 @@ export class JobPlans {
     return [...this.#blockages.values()];
   }
 
-  /** Ends the waits of `declare`. */
+  /** Ends the waits of `declare` and `waitForPlan`. */
   stop(): void {
     this.#ended.abort();
+    this.#hold?.resolve(false);
   }
 
   /** Throws PermanentError if a plan has a refusal. */
@@ -136,9 +163,13 @@ export class JobPlans {
     }
   }
 
-  #measureOf(pipelineId: string, stageId: string): Measure {
-    return (request) =>
-      this.#call(pipelineId, stageId, (sink, signal) => sink.measure(request, signal));
+  #probeOf(pipelineId: string, stageId: string): TargetProbe {
+    return {
+      measure: (name) =>
+        this.#call(pipelineId, stageId, (sink, signal) => sink.measure(name, signal)),
+      countRuns: (request) =>
+        this.#call(pipelineId, stageId, (sink, signal) => sink.countRuns(request, signal)),
+    };
   }
 
   /** Waits while the system behind the sink is unavailable. */

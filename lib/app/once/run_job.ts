@@ -218,9 +218,7 @@ class Job {
     const repeatedKeys = new Map(
       node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
     );
-    if (ledgers.values().some(({ delivered }) => delivered > 0)) {
-      await this.#plans.reportDelivery(notify);
-    }
+    await this.#plans.reportEnd(ledgers.values().some(({ delivered }) => delivered > 0), notify);
     const { plans } = this.#plans;
     return { kind, errors: [...outcome.errors, ...errors], ledgers, repeatedKeys, plans, vanished };
   }
@@ -275,6 +273,11 @@ class Job {
       }
       const isPlanned = this.parts.input.kind === "dry_run" && this.#plans.plans.length > 0;
       if (isPlanned && this.#permanentErrors.size === 0) return { kind: "finished", errors: [] };
+      const lacksPlan = this.#plans.holdsRecords && running.every(({ hasEnded }) => hasEnded);
+      if (lacksPlan && this.#permanentErrors.size === 0) {
+        if (failures.length > 0) return { kind: "failed", errors: failures };
+        this.#plans.releaseRecords();
+      }
       const hasEnded = (): boolean => specs.every(isDone) && replay?.hasEnded !== false;
       // It can take a source back, also in a run without new records.
       if (hasEnded()) await delivery.audit();
@@ -317,6 +320,7 @@ class Job {
         return this.#plans.declare(pipelineId, stageId, input);
       },
       waitForStart: () => this.#plans.waitForStart(),
+      waitForPlan: () => this.#plans.waitForPlan(),
       isReplay: this.parts.input.kind === "replay",
       isDryRun: this.parts.input.kind === "dry_run",
       onNotice: (_, stageId, { kind, text, ...data }) => {

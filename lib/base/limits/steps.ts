@@ -75,6 +75,8 @@ export const STEP_LIMITS = {
   avroBlockBytes: 64 * MIB,
   /** Columns of a table whose types are detected. */
   typedColumns: 16_384,
+  /** Rows of its target that a copy with a data directory counts, twice in each run. */
+  countedRows: 10_000_000,
   /** Unpacked bytes of a sheet of a workbook, and of a part that stays in memory, such as its strings. */
   workbookSheetBytes: 4_096 * MIB,
   workbookMemoryBytes: 256 * MIB,

@@ -107,11 +107,10 @@ export class LineSink implements Step {
   async plan(input: Input): Promise<LoadPlan> {
     const rules = fileRules({}, this.#csv !== undefined);
     const targets = this.layout.targetsOf(input.tables);
-    const findSize = (name: string): Promise<number> => this.measure({ name });
-    return await planFiles(input, targets, rules, this.#check.bind(this), findSize);
+    return await planFiles(input, targets, rules, this.#check.bind(this), this.measure.bind(this));
   }
 
-  async measure({ name }: { readonly name: string }): Promise<number> {
+  async measure(name: string): Promise<number> {
     return await sizeOf(await this.#resolve(name));
   }
 

@@ -317,6 +317,8 @@ export class PathReader {
       const same = end?.file.inode === file.inode &&
         await FileReading.resume(this.options, file, end);
       if (same) return same;
+      const isReplaced = this.#reason === "changed" && this.#sequence > 0n;
+      if (isReplaced) this.context.mode.job?.increment?.checkReplaced(name);
       // A file at rest gets the same numbers when it is read again.
       const timeMs = follow ? clock.wall() : (await file.readState()).changedMs;
       const base = pendingBase ??

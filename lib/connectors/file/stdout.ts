@@ -81,7 +81,8 @@ a dead letter. Parquet, \`json\` and compression are for [\`once\`](../once.md);
       layout: new FileLayout({ target: parseTemplate(""), kind: "prefix", hasColumns: columns }),
       stage,
       rules: fileRules({}, columns),
-      ...{ encoders: new Encoders(output, options, toLine), store: { check: done, put: done } },
+      encoders: new Encoders(output, options, toLine),
+      store: { check: done, put: done, sizeOf: () => Promise.resolve(undefined) },
       ...{ maxBytes: Infinity, everyMs: Infinity },
     }, context);
   },

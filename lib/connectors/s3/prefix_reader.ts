@@ -127,8 +127,11 @@ export class PrefixReader {
     const isFinished = (it: Listed): boolean =>
       hasEnded && (it.timeMs <= from.pass.upToMs || from.pass.known.has(digestOf(it)));
     this.#surveyed = hasEnded ? new Set() : undefined;
+    const increment = this.run.context.mode.job?.increment;
+    const versions = new Map<string, number>();
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
       for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
+        if (increment !== undefined) versions.set(object.key, digestOf(object));
         if (isFinished(object)) continue;
         files.push(this.#toInputFile(object));
         this.#surveyed?.add(object.key);
@@ -140,6 +143,7 @@ export class PrefixReader {
         `s3://${options.bucket}/${options.prefix} has no objects that match`,
       );
     }
+    increment?.checkVersions(versions);
     await this.#inputs.survey(files, signal);
   }
 

@@ -54,6 +54,21 @@ export class S3Store implements ObjectStore {
     this.#isChecked = true;
   }
 
+  async sizeOf(prefix: string, signal: AbortSignal): Promise<number | undefined> {
+    let bytes = 0;
+    try {
+      for await (const { objects } of (await this.#open()).list(prefix, undefined, signal)) {
+        for (const { size } of objects) bytes += size;
+      }
+      return bytes;
+    } catch (error) {
+      if (!(error instanceof DeniedError)) throw error;
+      const text = `a loss of earlier objects would not be noticed: ${error.message}`;
+      this.context.status.report({ kind: "warning", key: "size", text });
+      return undefined;
+    }
+  }
+
   async put(prefix: string, content: Content, state: PutState, signal: AbortSignal): Promise<void> {
     const [bucket, { extension, contentType }] = [await this.#open(), this.options];
     for (;;) {

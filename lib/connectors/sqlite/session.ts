@@ -4,6 +4,7 @@ import { inSlices, Slices, type Work } from "../../steps/in_slices.ts";
 import {
   type Note,
   NOTES_TABLE,
+  selectCount,
   type Session,
   type TextRow,
 } from "../../steps/database/sql/dialect.ts";
@@ -59,6 +60,8 @@ export function sessionOf(
     },
     readTable: (table) => now(() => readTable(database, { ...options, table })),
     hasRows: (name) => now(() => hasRows(database, name)),
+    countRows: (name, limit) =>
+      now(() => Number(database.prepare(selectCount(quoteName(name), limit)).get()?.total)),
     readRules: (name) => now(() => readRules(database, name)),
     findValue: (table, column) =>
       now(() => {

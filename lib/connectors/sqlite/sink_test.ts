@@ -335,3 +335,22 @@ Deno.test("a warning counts the rows that SQLite skips, but not those that need 
     });
   }
 });
+
+Deno.test("a null in place of a flattened object is reported, since its columns keep their values", () =>
+  withFolder(async (folder) => {
+    const context = testContext({ folder });
+    const options = { path: `${folder}/orders.db`, table: "orders", key: ["id"], create: true };
+    await withSink(SQLITE_SINK, options, context, async (sink) => {
+      await call(sink, [
+        record({ id: 1, item_name: "a", note: "b" }),
+        record({ id: 2, note: null }),
+      ]);
+      await call(sink, [record({ id: 2, item: null, item_name: null })]);
+      assert.deepEqual((context.status as StageNotices).warnings, []);
+      await call(sink, [record({ id: 1, item: null })]);
+      assert.match(
+        `${(context.status as StageNotices).warnings}`,
+        /^1 record.* null in "item" and no field "item_name"/,
+      );
+    });
+  }));

@@ -61,6 +61,8 @@ export function openStep(
     call: (records, signal) =>
       opener.use(async (step) => {
         if (context.mode.job?.isDryRun && records.length > 0) throw new PermanentError(NOT_PLANNED);
+        const planning = records.length > 0 && context.mode.job?.waitForPlan?.();
+        if (planning) await planning;
         const results = await step.call(records, signal);
         return results.map((result) => opener.redactResult(result));
       }),
@@ -72,7 +74,9 @@ export function openStep(
     plan: (input, signal) =>
       opener.use(async (step) => opener.redactPlan(await step.plan?.(input, signal) ?? NO_PLAN)),
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
-    measure: (request, signal) => opener.use(async (step) => await step.measure?.(request, signal)),
+    measure: (name, signal) => opener.use(async (step) => await step.measure?.(name, signal)),
+    countRuns: (request, signal) =>
+      opener.use(async (step) => await step.countRuns?.(request, signal)),
     use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };

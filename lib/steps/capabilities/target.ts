@@ -17,15 +17,15 @@ export type Target = {
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
   };
-  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure">>;
+  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure" | "countRuns">>;
 };
 
-export type LevelRequest = {
+export type RunCountRequest = {
   /** A target of the plan. */
   readonly name: string;
-  /** Levels with different ids cannot be compared. */
+  /** Counts with different ids cannot be compared. */
   readonly id: string;
-  /** Whether the run writes. A sink that keeps a count then adds to it. */
+  /** Whether the sink adds 1 to the count. */
   readonly isRaised: boolean;
 };
 
@@ -35,11 +35,10 @@ export interface JobSink {
   plan(input: Input, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
   expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
-  /**
-   * Returns the level of a target: a number that grows with the runs, and is lower in an older copy of the target.
-   * Undefined if the sink has none. Fails as `call` does.
-   */
-  measure(request: LevelRequest, signal: AbortSignal): Promise<number | undefined>;
+  /** Returns the rows of a table, or the bytes of files; undefined if the sink cannot tell. Fails as `call` does. */
+  measure(name: string, signal: AbortSignal): Promise<number | undefined>;
+  /** Returns a count that a restore of the database takes back; undefined if the sink keeps none. Fails as `call` does. */
+  countRuns(request: RunCountRequest, signal: AbortSignal): Promise<number | undefined>;
   close(): Promise<void>;
 }
 

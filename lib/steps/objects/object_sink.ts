@@ -37,8 +37,8 @@ export interface ObjectStore {
    * types from it. `dataSet`: a target without the values of its partitions.
    */
   readFirst?(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void>;
-  /** The bytes that the target has. A store that gives each object a name of its own leaves it out. */
-  sizeOf?(target: string): Promise<number>;
+  /** The bytes that the target has; undefined if the store cannot tell. */
+  sizeOf(target: string, signal: AbortSignal): Promise<number | undefined>;
   close?(): void;
 }
 
@@ -117,7 +117,7 @@ class ObjectSink implements JobOutput {
       layout.targetsOf(input.tables),
       rules,
       check,
-      store.sizeOf?.bind(store),
+      (target) => store.sizeOf(target, signal),
     );
   }
 
@@ -338,7 +338,7 @@ export function objectStep(
     call: (records, signal) => sink.call(records, signal),
     plan: (input, signal) => sink.plan(input, signal),
     expect: (tables) => sink.expect(tables),
-    measure: async ({ name }) => await options.store.sizeOf?.(name),
+    measure: (name, signal) => options.store.sizeOf(name, signal),
     retire: () => sink.retire(),
   };
 }

@@ -11,7 +11,7 @@ export async function planFiles(
   targets: ReadonlyMap<string, InputTable | undefined>,
   rules: SinkRules,
   check?: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined,
-  findSize?: (name: string) => Promise<number>,
+  findSize?: (name: string) => Promise<number | undefined>,
 ): Promise<LoadPlan> {
   const facts: TargetFacts[] = [];
   for (const [name, table] of targets) {

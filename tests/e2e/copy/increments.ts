@@ -122,6 +122,13 @@ export async function testCursor(t: Deno.TestContext, source: Target): Promise<v
     await assertCopied();
   });
 
+  await t.step("rows that the target has lost are reported", async () => {
+    await run("delete from copied where id < 3");
+    const { code, err } = await load();
+    assert.equal(code, 0, err);
+    assert.match(err, /table copied has shrunk from 5 to 3 rows/);
+  });
+
   await t.step("a database that lacks the note of the last run is refused", async () => {
     await run("update conveyor_progress set content = '1' where pipeline = 'copy runs'");
     const refused = await load();

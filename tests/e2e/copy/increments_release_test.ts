@@ -84,3 +84,24 @@ Deno.test("a prefix of S3 continues with its new objects, and fetches no finishe
   assert.deepEqual(await run("select id, day from t order by id"), expected, err);
   assert.deepEqual(s3.requests.filter(({ url }) => url.includes("a.csv")), []);
 });
+
+Deno.test("in S3, an overwritten input and a lost output are refused", async () => {
+  await using s3 = new MockS3();
+  await using folder = await jobFolder();
+  const env = { AWS_ENDPOINT_URL: s3.options.endpoint };
+  const args = ["s3://lake/in/", "s3://lake/out/", "--into", "t", "--data-dir", "state"];
+  const load = () => copy(folder.path, args, { env });
+  const outputs = () => [...s3.objects.keys()].filter((key) => key.startsWith("out/"));
+  for (const name of ["a", "b"]) {
+    s3.put(`in/${name}.csv`, `id\n${name}\n`);
+    const { code, err } = await load();
+    assert.equal(code, 0, err);
+    assert.doesNotMatch(err, /warning/);
+  }
+  s3.put("in/a.csv", "id\na\nc\n");
+  assert.match((await load()).err, /in\/a.csv was replaced after it was loaded/);
+  assert.equal(outputs().length, 2);
+  s3.objects.delete("in/a.csv");
+  s3.objects.delete(outputs()[0]!);
+  assert.match((await load()).err, /out\/t\/ is smaller than after the last run/);
+});

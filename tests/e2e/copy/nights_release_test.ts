@@ -12,7 +12,8 @@ async function openInbox(files: Record<string, string>, ...flags: string[]) {
     ...folder,
     path,
     run: sqliteTarget(path("shop.db")).run,
-    load: () => copy(folder.path, ["in/", "shop.db", "--data-dir", "state", ...flags]),
+    load: (...more: string[]) =>
+      copy(folder.path, ["in/", "shop.db", "--data-dir", "state", ...flags, ...more]),
     append: (name: string, text: string) => Deno.writeTextFile(path(name), text, { append: true }),
     copy: (...args: string[]) => copy(folder.path, args),
   };
@@ -79,4 +80,73 @@ Deno.test("a data directory from a backup is refused, and repeats no row", async
   await Deno.rename(inbox.path("old"), inbox.path("state"));
   assert.match((await inbox.load()).err, /the data directory is an older copy/);
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "3"]);
+});
+
+Deno.test("a data directory that lacks one run is refused, also if its file was delivered again", async () => {
+  await using inbox = await openInbox({ "in/1.csv": "id\n1\n" }, "--into", "t");
+  await inbox.load();
+  await new Deno.Command("cp", { args: ["-a", inbox.path("state"), inbox.path("old")] }).output();
+  await inbox.append("in/2.csv", "id\n2\n");
+  await inbox.load();
+  await Deno.rename(inbox.path("in/2.csv"), inbox.path("in/2-again.csv"));
+  await Deno.remove(inbox.path("state"), { recursive: true });
+  await Deno.rename(inbox.path("old"), inbox.path("state"));
+  assert.match((await inbox.load()).err, /the data directory is an older copy/);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"]);
+});
+
+Deno.test("a replaced file is loaded only with --append, and holds up no other", async () => {
+  await using inbox = await openInbox({ "in/a.csv": "id\n1\n2\n" }, "--into", "t");
+  const ids = () => inbox.run("select id from t order by id");
+  await inbox.load();
+  await Deno.writeTextFile(inbox.path("in/a.csv"), "id\n1\n3\n");
+  await inbox.append("in/b.csv", "id\n4\n");
+  for (const { code, err } of [await inbox.load(), await inbox.load()]) {
+    assert.equal(code, 1, err);
+    assert.match(err, /in\/a.csv was replaced after it was loaded/);
+  }
+  assert.deepEqual(await ids(), ["1", "2", "4"]);
+  await Deno.remove(inbox.path("in/a.csv"));
+  assert.equal((await inbox.load()).code, 0);
+  await inbox.append("in/a.csv", "id\n5\n");
+  assert.equal((await inbox.load("--append")).code, 0);
+  assert.equal((await inbox.load()).code, 0);
+  assert.deepEqual(await ids(), ["1", "2", "4", "5"]);
+});
+
+Deno.test("the waiting records of a failed run do not hide an emptied table", async () => {
+  await using inbox = await openInbox({ "in/1.csv": "id\n1\n" }, "--into", "t", "--key", "id");
+  await inbox.load();
+  await inbox.run("create trigger broken before insert on t begin delete from absent; end");
+  await inbox.append("in/2.csv", "id\n2\n");
+  assert.match((await inbox.load("--timeout", "2s")).out, /1 waiting/);
+  await inbox.run("drop trigger broken; delete from t");
+  // A last line without a line break delays the plan.
+  await inbox.append("in/3.csv", "id\n3");
+  assert.match((await inbox.load()).err, /table t is missing or empty/);
+  await inbox.append("in/4.csv", 'id\n"4\n');
+  assert.match((await inbox.load()).err, /4.csv/);
+  assert.deepEqual(await inbox.run("select id from t"), []);
+  await Deno.remove(inbox.path("in/4.csv"));
+  assert.equal((await inbox.load("--append")).code, 0);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["2", "3"]);
+});
+
+Deno.test("flattened columns keep their fields, and an update clears those that it lacks", async () => {
+  const first = '{"id":1,"a":{"b":1,"c":2}}\n{"id":2,"a":{"b":3,"c":4}}\n';
+  await using inbox = await openInbox(
+    { "in/1.jsonl": first },
+    "--into",
+    "t",
+    "--key",
+    "id",
+    "--flatten",
+  );
+  await inbox.load();
+  await inbox.append("in/2.jsonl", '{"id":1,"a":null}\n{"id":2,"a":{"c":5}}\n');
+  assert.equal((await inbox.load()).code, 0);
+  const rows = await inbox.run("select id, quote(a_b), quote(a_c) from t order by id");
+  assert.deepEqual(rows, ["1,NULL,NULL", "2,NULL,5"]);
+  await inbox.append("in/3.jsonl", '{"id":3,"a_b":6}\n');
+  assert.match((await inbox.load()).err, /"a"."b" and "a_b" both become the column/);
 });

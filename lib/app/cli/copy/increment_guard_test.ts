@@ -12,6 +12,7 @@ function guardOf(dataDir: string, isFromStart: boolean): IncrementGuard {
     hasAppend: false,
     hasKey: true,
     readsFiles: true,
+    isReplay: false,
     isDryRun: false,
   });
 }
@@ -22,6 +23,7 @@ Deno.test("a start from the beginning that ends before its plan must be repeated
     await assert.rejects(guardOf(folder, false).onOpened(), /add --from-start again/);
     const again = guardOf(folder, true);
     await again.onOpened();
-    await again.onPlanned([], () => Promise.resolve(undefined));
+    const unknown = () => Promise.resolve(undefined);
+    await again.onPlanned([], { measure: unknown, countRuns: unknown });
     await guardOf(folder, false).onOpened();
   }));

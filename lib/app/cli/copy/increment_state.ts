@@ -7,6 +7,18 @@ import { readIfPresent } from "../../once/mod.ts";
 
 const FILE = "copy.json";
 
+const TARGET = z.object({
+  name: z.string(),
+  /** The table or file is known to have had rows. */
+  isFilled: z.boolean(),
+  /** The last result of `JobSink.measure`. */
+  size: z.number().optional(),
+  /** The last result of `JobSink.countRuns`, and the id of its request. */
+  runs: z.object({ id: z.string(), count: z.number() }).optional(),
+  /** What can have written since these results: a run that has not noted its end, or `--replay`. */
+  writer: z.enum(["run", "replay"]).optional(),
+});
+
 const STATE = z.object({
   v: z.literal(1),
   /** FROM and TO, in words without a secret. */
@@ -16,15 +28,12 @@ const STATE = z.object({
   pattern: z.string().optional(),
   /** Set from the start of `--from-start` to its plan. Until then, the old offsets can be there without their targets. */
   isRestarting: z.literal(true).optional(),
-  targets: z.array(z.object({
-    name: z.string(),
-    /** The table or file is known to have had rows. */
-    isFilled: z.boolean(),
-    /** The last result of `JobSink.measure`, and the id of its request. */
-    level: z.object({ id: z.string(), value: z.number() }).optional(),
-  })),
+  targets: z.array(TARGET),
+  /** The objects of S3 that runs without a key have begun to load, with their versions. */
+  versions: z.array(z.tuple([z.string(), z.number()])).optional(),
 });
 
+export type KnownTarget = Readonly<z.output<typeof TARGET>>;
 export type IncrementState = Readonly<z.output<typeof STATE>>;
 
 /** Undefined before the first run. Throws FatalError. */

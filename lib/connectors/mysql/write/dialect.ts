@@ -12,7 +12,7 @@ import type {
   Session,
   TextRow,
 } from "../../../steps/database/sql/dialect.ts";
-import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
+import { NOTES_TABLE, selectCount } from "../../../steps/database/sql/dialect.ts";
 import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
 import { parseDefinition } from "../../../steps/database/sql/migration.ts";
 import type { SqlOptions } from "../../../steps/database/sql/options.ts";
@@ -229,6 +229,11 @@ class MysqlSession implements Session<MysqlColumn> {
 
   hasRows(name: string): Promise<boolean> {
     return hasRows(this.client, quoteTable(name));
+  }
+
+  async countRows(name: string, limit: number): Promise<number> {
+    const [row] = await this.client.rows(selectCount(quoteTable(name), limit));
+    return Number(row?.[0]);
   }
 
   async findValue(table: string, column: string): Promise<string | null | undefined> {

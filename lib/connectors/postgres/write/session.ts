@@ -8,9 +8,11 @@ import {
   type NoteFilter,
   NOTES_TABLE,
   RepeatWrite,
+  selectCount,
   type Session,
   type TextRow,
 } from "../../../steps/database/sql/dialect.ts";
+import { quoteTable } from "../../../steps/database/sql/column_types.ts";
 import type { Row } from "../../../steps/database/sql/rows.ts";
 import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
@@ -103,6 +105,11 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   hasRows(name: string): Promise<boolean> {
     return hasAnyRows(this.query, name);
+  }
+
+  async countRows(name: string, limit: number): Promise<number> {
+    const [row] = await this.query<TextRow>(selectCount(quoteTable(name), limit));
+    return Number(row?.total);
   }
 
   findValue(table: string, column: string): Promise<string | null | undefined> {

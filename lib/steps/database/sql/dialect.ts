@@ -203,6 +203,8 @@ export interface Session<C extends Column> {
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** The table must exist. Throws PermanentError if rows can be hidden from the role. */
   hasRows(name: string): Promise<boolean>;
+  /** Counts the rows that the role sees, up to `limit`. The table must exist. */
+  countRows(name: string, limit: number): Promise<number>;
   /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
   findValue(table: string, column: string): Promise<string | null | undefined>;
   /** The table must exist. Returns undefined if its rules are not certain, as for a view. */
@@ -259,4 +261,9 @@ export function cannotAlter(table: string, statement: string, cause: unknown): P
   const text = `table ${table} cannot follow its source: \`${statement}\` fails with ` +
     `${messageOf(cause)}; change the rows or objects of the sink that are in its way`;
   return Object.assign(new PermanentError(text), { cause });
+}
+
+/** The statement of `Session.countRows`, with the column `total`. */
+export function selectCount(sqlName: string, limit: number): string {
+  return `select count(*) as total from (select 1 from ${sqlName} limit ${limit}) counted`;
 }

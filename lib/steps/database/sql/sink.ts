@@ -6,9 +6,9 @@ import { OpenTargets } from "../../options/open_targets.ts";
 import {
   DONE,
   type Input,
-  type LevelRequest,
   type LoadPlan,
   PermanentError,
+  type RunCountRequest,
   type SinkContext,
   type Step,
   type StepResult,
@@ -19,12 +19,13 @@ import { NO_PLAN } from "../../plan/plan.ts";
 import { type WriteError, writeRecords } from "../../write_records.ts";
 import { Bulk } from "./bulk.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
+import { countKeptColumns } from "./kept_columns.ts";
+import { countRows, countRuns } from "./levels.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch } from "./refusal_search.ts";
 import { findRefusal } from "./refusals.ts";
 import { SqlReplica } from "./replica.ts";
 import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows } from "./rows.ts";
-import { countRuns } from "./run_count.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 import { SqlTarget } from "./target.ts";
 import { withResults, writeTransactions } from "./transactions.ts";
@@ -89,6 +90,9 @@ export class SqlSink<C extends Column> implements Step {
       } finally {
         await this.#countKeys(found, results);
         if (!options.deletes) countIgnoredDeletes(found, context.status);
+        if (options.key.length > 0 || options.deletes) {
+          countKeptColumns(found, (name) => this.#target.knownShape(name), context.status);
+        }
       }
     });
   }
@@ -101,10 +105,12 @@ export class SqlSink<C extends Column> implements Step {
     await this.#target.job?.expect(tables, signal);
   }
 
-  /** With `exactlyOnce`, the audit notices a restore. */
-  async measure(request: LevelRequest, signal: AbortSignal): Promise<number | undefined> {
-    if (this.options.exactlyOnce) return undefined;
-    return await this.#target.connection.inTurn(() => countRuns(this.#target, request, signal));
+  measure(name: string, signal: AbortSignal): Promise<number | undefined> {
+    return this.#target.connection.inTurn(() => countRows(this.#target, name, signal));
+  }
+
+  countRuns(request: RunCountRequest, signal: AbortSignal): Promise<number | undefined> {
+    return this.#target.connection.inTurn(() => countRuns(this.#target, request, signal));
   }
 
   audit(signal: AbortSignal): Promise<void> {

@@ -60,6 +60,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     readsFiles: !isDatabase,
     isDatabase: target.place.kind === "database",
     hasAppend: flagValues.has("append"),
+    isReplay: flagValues.has("replay"),
     hasKey: flagValues.has("key"),
   };
   return await runIncrement(invocation, io, options, runCopy);

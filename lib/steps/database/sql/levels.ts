@@ -1,6 +1,7 @@
-/** The level of a table: a count in `conveyor_progress`, which a restore of the database takes back. */
+/** What a copy compares of a table between its runs: the rows, and a count in `conveyor_progress`. */
 import { hash } from "node:crypto";
-import { type LevelRequest, PermanentError } from "../../step.ts";
+import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
+import { PermanentError, type RunCountRequest } from "../../step.ts";
 import { PROGRESS_TABLE, type Session } from "./dialect.ts";
 import { createProgressTable } from "./exactly_once/progress_table.ts";
 import type { Column } from "./table_shape.ts";
@@ -9,10 +10,30 @@ import type { SqlTarget } from "./target.ts";
 /** No pipeline can have this name, so deleting the progress of one keeps these rows. */
 const OWNER = "copy runs";
 
+/** Returns undefined, with a warning, after any error: a `statement_timeout` must not stop the load. */
+export async function countRows<C extends Column>(
+  { dialect, connection, context }: SqlTarget<C>,
+  name: string,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const count = async (session: Session<C>): Promise<number> => {
+    const { columns } = await session.readTable(name, undefined, false);
+    return columns.length === 0 ? 0 : await session.countRows(name, STEP_LIMITS.countedRows);
+  };
+  try {
+    return await (connection.inspect?.(signal, count) ?? connection.transaction(signal, count));
+  } catch (error) {
+    const cause = messageOf(dialect.toTableError(error));
+    const text = `rows that table ${name} loses would not be noticed: ${cause}`;
+    context.status.report({ kind: "warning", key: "row count", text });
+    return undefined;
+  }
+}
+
 /** Returns undefined, with a warning, if the role may not write the count. */
 export async function countRuns<C extends Column>(
   { dialect, connection, context }: SqlTarget<C>,
-  { name, id, isRaised }: LevelRequest,
+  { name, id, isRaised }: RunCountRequest,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const list = hash("sha256", `${id} ${name}`, "hex").slice(0, 32);

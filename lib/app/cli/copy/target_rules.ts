@@ -1,0 +1,112 @@
+/** Compares a target of a copy that continues with what the last run has left. */
+import type { KnownTarget } from "./increment_state.ts";
+
+export type TargetRules = {
+  readonly dataDir: string;
+  readonly isDatabase: boolean;
+  readonly hasKey: boolean;
+  readonly isFromStart: boolean;
+};
+
+/** A table or file before the first row of a run. A number is undefined if the sink cannot tell it. */
+export type SeenTarget = {
+  readonly name: string;
+  readonly hasData: boolean;
+  readonly size: number | undefined;
+  readonly runCount: number | undefined;
+};
+
+export type Verdict = { readonly kind: "refusal" | "warning"; readonly text: string };
+
+const START_OR_APPEND =
+  "--from-start to copy everything again, or --append to write only what is new";
+const REBUILD = "to rebuild it from the input that is still there, empty it and add --from-start";
+
+/** Returns undefined if the copy can continue without a message. */
+export function judgeTarget(
+  seen: SeenTarget,
+  known: KnownTarget | undefined,
+  rules: TargetRules,
+): Verdict | undefined {
+  const verdict = known === undefined ? judgeNew(seen, rules) : judgeKnown(seen, known, rules);
+  const subject = rules.isDatabase ? `table ${seen.name}` : seen.name;
+  return verdict && { kind: verdict.kind, text: `${subject} ${verdict.text}` };
+}
+
+function judgeNew(
+  { hasData }: SeenTarget,
+  { dataDir, isDatabase, hasKey, isFromStart }: TargetRules,
+): Verdict | undefined {
+  if (!hasData || hasKey) return undefined;
+  if (isFromStart) {
+    return refuse("has data, to which --from-start would add all rows again; empty it first");
+  }
+  const update = isDatabase ? " --key COLUMNS to update it," : "";
+  const remedy = `add --append to keep it,${update} or empty it`;
+  return refuse(`has data that is not from the runs in ${dataDir}; ${remedy}`);
+}
+
+function judgeKnown(seen: SeenTarget, known: KnownTarget, rules: TargetRules): Verdict | undefined {
+  if (known.isFilled && !seen.hasData) {
+    const problem = "is missing or empty, although earlier runs have written to it";
+    return refuse(`${problem}; add ${START_OR_APPEND}`);
+  }
+  return rules.isDatabase ? judgeTable(seen, known, rules) : judgeFile(seen, known, rules);
+}
+
+function judgeTable(
+  seen: SeenTarget,
+  known: KnownTarget,
+  { dataDir, hasKey }: TargetRules,
+): Verdict | undefined {
+  const laterRuns = differenceOf(seen.runCount, known.runs?.count);
+  // Without a key, `exactlyOnce` reports the restore, and has the lost rows read again.
+  if (laterRuns < 0 && !hasKey) return undefined;
+  if (laterRuns < 0) {
+    return refuse(
+      "is in a database that lacks the last run, such as an older backup or another database, " +
+        `so rows can be missing; add ${START_OR_APPEND}`,
+    );
+  }
+  if (laterRuns > 0 && !hasKey && known.writer !== "run") {
+    return refuse(
+      "has had later runs, so the data directory is an older copy, and rows would arrive twice; " +
+        `restore the newest ${dataDir}, or empty the table and add --from-start`,
+    );
+  }
+  if (differenceOf(seen.size, known.size) >= 0) return undefined;
+  // Deleting rows is often intended, as for retention.
+  return warn(
+    `has shrunk from ${known.size} to ${seen.size} rows since the last run, and deleted rows are ` +
+      `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}`,
+  );
+}
+
+function judgeFile(
+  seen: SeenTarget,
+  known: KnownTarget,
+  { dataDir }: TargetRules,
+): Verdict | undefined {
+  const growth = differenceOf(seen.size, known.size);
+  if (growth < 0) {
+    const problem = "is smaller than after the last run, so rows can be missing";
+    return refuse(`${problem}; empty it and add ${START_OR_APPEND}`);
+  }
+  if (growth === 0 || known.writer === "replay") return undefined;
+  const problem = known.writer === "run"
+    ? "has rows of a run that was killed, and can get some of them twice"
+    : `has grown since the last run, and gets rows twice if ${dataDir} is an older copy`;
+  return warn(`${problem}; ${REBUILD}`);
+}
+
+function differenceOf(now: number | undefined, before: number | undefined): number {
+  return now === undefined || before === undefined ? 0 : now - before;
+}
+
+function refuse(text: string): Verdict {
+  return { kind: "refusal", text };
+}
+
+function warn(text: string): Verdict {
+  return { kind: "warning", text };
+}
