@@ -9,7 +9,7 @@ const RETRY_MS: Millis = 60_000;
 
 export type RaiseFormatOptions = {
   readonly dir: Pick<DataDir, "raiseFormat">;
-  /** That of the cluster. */
+  /** The cluster's feature version. */
   readonly featureVersion: () => number;
   readonly timers: Timers;
   readonly logger: Logger;

@@ -51,7 +51,7 @@ async function openTables(link: Link, options: SourceOptions, run: Run): Promise
   const { table } = options;
   const tables = table === undefined
     ? await findSelected(queryOf(link), options)
-    : [{ ...await findNamed(queryOf(link), table), withHeirs: true }];
+    : [{ ...await findNamed(queryOf(link), table), includesChildTables: true }];
   refuseSkipped(tables.flatMap((it) => {
     const problem = whyUnreadable(it, table === undefined);
     return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
@@ -86,7 +86,7 @@ async function openTable(
   const scanner = new PostgresScanner(link, isView || cursor.length > 0 ? COMPUTES : undefined);
   if (locksNow) await scanner.lock(table);
   // A key is not unique across inheriting tables.
-  const isUnique = !table.withHeirs || table.heirs.length === 0;
+  const isUnique = !table.includesChildTables || table.childTables.length === 0;
   return {
     name: table,
     format: await loadFormat(
@@ -217,26 +217,27 @@ async function findSelected(query: Query, selection: Selection): Promise<Table[]
   const isListed = (it: Table): boolean => oids.has(it.oid) || isExcluded(it);
   const tables: Table[] = [];
   // A partition is read with its table.
-  for (const table of selected.filter(({ wholes }) => !wholes.some((oid) => oids.has(oid)))) {
-    const heirs = await findHeirs(query, table);
-    const withHeirs = !heirs.some(isListed);
-    const leftOut = withHeirs ? undefined : heirs.find((it) => !isListed(it));
+  for (const table of selected) {
+    if (table.partitionAncestors.some((oid) => oids.has(oid))) continue;
+    const descendants = await findDescendants(query, table);
+    const includesChildTables = !descendants.some(isListed);
+    const leftOut = includesChildTables ? undefined : descendants.find((it) => !isListed(it));
     if (leftOut !== undefined) {
       throw new PermanentError(
         `${leftOut.sqlName} inherits from ${table.sqlName}, which is read without its children ` +
           "since one of them is in tables or exclude; add it to one of them too",
       );
     }
-    tables.push({ ...table, withHeirs });
+    tables.push({ ...table, includesChildTables });
   }
   return tables;
 }
 
 /** Of all generations. */
-async function findHeirs(query: Query, table: Table): Promise<Table[]> {
-  if (table.heirs.length === 0) return [];
-  const found = await lookUp(query, table.heirs.map(({ name }) => name));
-  const heirs = found.filter((it) => it !== undefined);
-  for (const heir of [...heirs]) heirs.push(...await findHeirs(query, heir));
-  return heirs;
+async function findDescendants(query: Query, table: Table): Promise<Table[]> {
+  if (table.childTables.length === 0) return [];
+  const found = await lookUp(query, table.childTables.map(({ name }) => name));
+  const descendants = found.filter((it) => it !== undefined);
+  for (const child of [...descendants]) descendants.push(...await findDescendants(query, child));
+  return descendants;
 }

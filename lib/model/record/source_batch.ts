@@ -69,9 +69,9 @@ export type Payloads = {
   readonly bulk?: BulkRows | undefined;
   /** Set if the source knows its columns. The payloads in `others` must then be valid JSON, or dead letters. */
   readonly cells?: CellReader | undefined;
-  /** Set if all ranges are JSON that fits it. */
+  /** The field layout that all ranges share, if they are JSON. */
   readonly fit?: Fit | undefined;
-  /** By index: those that are not what their range has. */
+  /** Payloads that replace their range, by index. */
   readonly others?: ReadonlyMap<number, Uint8Array> | undefined;
 };
 

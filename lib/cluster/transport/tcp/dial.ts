@@ -5,7 +5,7 @@ import { type PortContext, ResettableTimer, type SocketTracker } from "./context
 import { SendQueue } from "./send_queue.ts";
 import { parseAddress } from "./sockets.ts";
 
-/** Result of a handshake. The connection stays openSockets only after a welcome. */
+/** Result of a handshake. The connection stays open only after a welcome. */
 export type DialResult =
   | {
     readonly type: "welcome";

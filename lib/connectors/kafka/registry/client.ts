@@ -74,7 +74,9 @@ export class RegistryClient {
   async register(subject: string, schema: Schema, signal: AbortSignal): Promise<number> {
     const answer = await this.#request(`${pathOf(subject)}/versions`, schema, ID, signal);
     if (answer !== undefined) return answer.id;
-    throw new PermanentError(`${this.name} lacks a schema that the one of ${subject} refers to`);
+    throw new PermanentError(
+      `the schema of ${subject} references a schema that is not in ${this.name}; register that one first`,
+    );
   }
 
   async #request<T>(

@@ -112,7 +112,7 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
       ? loggedKey.join() === table.key.join()
       : (loggedKey.length === 0 || table.key.length > 0) &&
         table.key.every((name) => shown.some((it) => it.name === name));
-    // It may lack columns that were added since.
+    // The logged table may lack newer columns.
     const fits = isKeyCurrent && shown.every((it, i) => {
       const column = table.columns[now[i] ?? -1];
       return column !== undefined && (now[i] ?? 0) > (now[i - 1] ?? -1) && fitsIn(it, column);

@@ -74,7 +74,7 @@ export async function readCatalog(
   const tables: Table[] = [];
   for (const whole of selected) {
     const table = asPublished(whole, byName.get(whole.sqlName));
-    const problem = table.wholes.some((oid) => oids.has(oid))
+    const problem = table.partitionAncestors.some((oid) => oids.has(oid))
       ? `${table.sqlName} is a partition of another of the tables; remove it from tables`
       : whyUnreadable(table, { ...publication, isCreatedByOwner }, names, needs) ??
         whyLocked(table, locks);

@@ -121,7 +121,7 @@ function selectOf(table: Table, after: readonly string[]): string {
     where (${table.filter ?? "true"}) and ${rest} ${hasKey(table) ? `order by ${key}` : ""}`;
 }
 
-export function fromOf({ kind, sqlName, partitions, withHeirs }: Table): string {
+export function fromOf({ kind, sqlName, partitions, includesChildTables }: Table): string {
   // An unlogged table can have partitions too.
-  return kind === "p" || partitions.length > 0 || withHeirs ? sqlName : `only ${sqlName}`;
+  return kind === "p" || partitions.length > 0 || includesChildTables ? sqlName : `only ${sqlName}`;
 }

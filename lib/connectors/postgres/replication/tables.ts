@@ -38,7 +38,7 @@ export type Table = {
   /** Tables that its foreign keys refer to. */
   readonly parents: readonly number[];
   /** Tables of which it is a partition. */
-  readonly wholes: readonly number[];
+  readonly partitionAncestors: readonly number[];
   /** Those that are published. */
   readonly columns: readonly TableColumn[];
   /** The condition for the rows that are published. */
@@ -54,9 +54,9 @@ export type Table = {
   /** `id` changes when one is truncated. `isAttached`: it was not created as a partition. */
   readonly partitions: readonly { readonly id: string; readonly isAttached: boolean }[];
   /** Tables that inherit from it. */
-  readonly heirs: readonly { readonly oid: number; readonly name: string }[];
-  /** Their rows are read as its own. */
-  readonly withHeirs?: boolean;
+  readonly childTables: readonly { readonly oid: number; readonly name: string }[];
+  /** Whether the rows of its child tables are read as its own. */
+  readonly includesChildTables?: boolean;
   /** Of a primary key that is deferrable. */
   readonly deferredKey: readonly string[];
   readonly isIdentityFull: boolean;
@@ -99,7 +99,7 @@ const TABLES = `
       order by attnum) as generated,
     to_json(array(select confrelid::bigint from pg_constraint
       where conrelid = c.oid and contype = 'f' order by 1)) as parents,
-    to_json(array(select relid::oid::bigint from pg_partition_ancestors(c.oid) where relid <> c.oid)) as wholes,
+    to_json(array(select relid::oid::bigint from pg_partition_ancestors(c.oid) where relid <> c.oid)) as "partitionAncestors",
     (select coalesce(json_agg(json_build_object('name', attname, 'type', atttypid::bigint, 'modifier', atttypmod,
         'id', attnum, 'isNullable', not attnotnull, 'isGenerated', attgenerated <> '',
         'isFilled', atthasmissing or (atthasdef and relkind = 'p')) order by attnum), '[]')
@@ -117,7 +117,7 @@ const TABLES = `
         join pg_type t on t.oid = p.reltype
       where level > 0 order by p.oid)) as partitions,
     to_json(array(select json_build_object('oid', inhrelid::bigint, 'name', inhrelid::regclass::text)
-      from pg_inherits where inhparent = c.oid and c.relkind = 'r' order by inhrelid)) as heirs,
+      from pg_inherits where inhparent = c.oid and c.relkind = 'r' order by inhrelid)) as "childTables",
     array(select attname::text from pg_index join pg_attribute on attrelid = indrelid and attnum = any(${KEY_COLUMNS})
       where indrelid = c.oid and indisprimary and not indimmediate) as "deferredKey",
     c.relreplident = 'f' as "isIdentityFull", c.relreplident = 'i' as "hasWiderIdentity",

@@ -25,13 +25,15 @@ export function warnOfCatalog(
       `updates of ${names} have no old values; run \`alter table … replica identity full\``,
   );
   const oids = new Set(tables.map(({ oid }) => oid));
-  const heirs = tables.flatMap((it) => it.heirs.filter(({ oid }) => !oids.has(oid)))
+  const unread = tables.flatMap((it) => it.childTables.filter(({ oid }) => !oids.has(oid)))
     .filter(({ name }) => !skipped.some(({ sqlName }) => `.${sqlName}`.endsWith(`.${name}`)));
   warn(
-    "heirs",
-    (table) => table.heirs.some((it) => heirs.includes(it)),
+    "child tables",
+    (table) => table.childTables.some((it) => unread.includes(it)),
     (names) =>
-      `${heirs.map(({ name }) => name).join(", ")} inherit from ${names}, but their rows are not ` +
+      `${
+        unread.map(({ name }) => name).join(", ")
+      } inherit from ${names}, but their rows are not ` +
       "read; add them to tables",
   );
   const generated = tables.flatMap(({ sqlName, generated, columns }) =>

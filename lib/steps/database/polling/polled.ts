@@ -60,7 +60,7 @@ export type Inspection = {
   readonly nullCount: number;
   /** Rows have times in the future. */
   readonly isHeld: boolean;
-  /** The position has. */
+  /** The position is in the future. */
   readonly isAhead: boolean;
 };
 

@@ -149,7 +149,7 @@ export class Columns {
     return { root, source: { shape, derived, conflicts } };
   }
 
-  /** Undefined if no column has both. */
+  /** Widens the column to hold `type`; undefined if impossible. */
   #withType(column: Column, type: FieldType, path: string): Column | undefined {
     if (column === ONLY_NULL) return this.#columnOf(type, path);
     if (this.options.declared.has(path)) return column;

@@ -51,7 +51,7 @@ export async function createProgressTable<C extends Column>(
   });
 }
 
-/** Within one transaction. Its errors are never those of a record. */
+/** Reads and writes the table within one transaction. An error here never makes a dead letter. */
 export class ProgressTable<C extends Column> {
   constructor(
     private readonly dialect: Dialect<C>,
