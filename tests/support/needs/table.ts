@@ -218,6 +218,11 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
     debian: ["bind9-dnsutils"],
     isMet: hasPrograms("dig"),
   },
+  jq: {
+    description: "jq, for the commands in the manual",
+    debian: ["jq"],
+    isMet: hasPrograms("jq"),
+  },
   dnsmasq: {
     description: "dnsmasq",
     isForRelease: true,
