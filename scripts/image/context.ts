@@ -1,10 +1,12 @@
-/** The build context of the image: the program and its shared libraries. */
+/** The build context of the image: the program, its shared libraries and their licenses. */
+import { existsSync } from "node:fs";
 import { dirname, join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import { BUNDLE } from "../compile/bundle.ts";
 import { runTool } from "../compile/run_tool.ts";
 import { isSelfExtracting, UNPACKED_PACKAGE } from "../compile/self_extracting.ts";
 import { filesBelow } from "../files.ts";
+import { ROOT } from "../program.ts";
 
 /** Path of the binary in the image. */
 const PROGRAM = "conveyor-etl-router";
@@ -21,6 +23,15 @@ Deno.env.set("ROUTER_STARTED_AS", "/${PROGRAM}");
 const { main } = await import("/${UNPACKED}/${UNPACKED_PACKAGE}/${BUNDLE}/main.js");
 Deno.exit(await main());
 `;
+
+/** The source of each file in `/licenses`. The paths for the shared libraries are those of Debian and Ubuntu. */
+const LICENSE_FILES = {
+  "LICENSE": join(ROOT, "LICENSE"),
+  "glibc/copyright": "/usr/share/doc/libc6/copyright",
+  "glibc/LGPL-2.1": "/usr/share/common-licenses/LGPL-2.1",
+  "libgcc/copyright": "/usr/share/doc/libgcc-s1/copyright",
+  "libgcc/GPL-3": "/usr/share/common-licenses/GPL-3",
+} as const;
 
 /** Paths of the libraries in the output of `ldd`, including the loader. */
 export function librariesOf(ldd: string): string[] {
@@ -42,7 +53,17 @@ export async function prepareContext(context: string, binary: string): Promise<s
   const libraries = librariesOf(await runTool(".", "ldd", [executable]));
   // The binary contains the absolute path of the loader, so paths must not change.
   for (const path of libraries) await copy(path, join(root, path));
+  await writeLicenses(join(root, "licenses"), binary);
   return libraries;
+}
+
+async function writeLicenses(folder: string, binary: string): Promise<void> {
+  for (const [name, path] of Object.entries(LICENSE_FILES)) {
+    if (existsSync(path)) await copy(path, join(folder, name), 0o644);
+    else console.error(`warning: ${path} does not exist; add /licenses/${name} before you publish`);
+  }
+  const notices = await runTool(".", binary, ["licenses"]);
+  await Deno.writeTextFile(join(folder, "THIRD_PARTY_NOTICES.txt"), `${notices}\n`);
 }
 
 /** Returns the path of Deno. */
@@ -66,10 +87,10 @@ async function copyUnpacked(binary: string, root: string): Promise<string> {
   return join(root, UNPACKED, "deno");
 }
 
-async function copy(from: string, to: string): Promise<string> {
+async function copy(from: string, to: string, mode = 0o755): Promise<string> {
   await Deno.mkdir(dirname(to), { recursive: true });
   await Deno.copyFile(from, to);
-  await Deno.chmod(to, 0o755);
+  await Deno.chmod(to, mode);
   return to;
 }
 

@@ -36,6 +36,7 @@ Deno contains V8 (BSD-3-Clause), SQLite (public domain) and Rust crates, which h
 https://github.com/denoland/deno/tree/v${Deno.version.deno}
 The image also contains the shared libraries that Deno needs, unchanged from the system that built it:
 the GNU C Library (LGPL-2.1-or-later) and libgcc (GPL-3.0-or-later WITH GCC-exception-3.1).
+Their notices and license texts are in the folder /licenses of the image.
 
 Copyright the Deno authors`;
 

@@ -1,4 +1,4 @@
-// The container image, which has only the program and its libraries.
+// The container image, which has only the program, its libraries and licenses.
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
@@ -12,6 +12,15 @@ import { withTempDir } from "../support/nodes.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { registerRequest } from "../support/requests.ts";
 import { assertNotices } from "./notices.ts";
+
+const LICENSES = {
+  "LICENSE": /Apache License/,
+  "THIRD_PARTY_NOTICES.txt": /^Third-party notices/,
+  "glibc/copyright": /GNU C Library/,
+  "glibc/LGPL-2.1": /GNU LESSER GENERAL PUBLIC LICENSE/,
+  "libgcc/copyright": /GCC RUNTIME LIBRARY EXCEPTION/,
+  "libgcc/GPL-3": /GNU GENERAL PUBLIC LICENSE/,
+};
 
 /** Runs a container and waits for its end. */
 function runContainer(image: Image, data: string, args: readonly string[]): Promise<CommandResult> {
@@ -77,7 +86,7 @@ async function testContainer(image: Image): Promise<void> {
   });
 }
 
-Deno.test("the image has only the program and its libraries, and runs unprivileged with a read-only root", async () => {
+Deno.test("the image has only the program, its libraries and licenses, and runs unprivileged with a read-only root", async () => {
   await needs("containers", "mount");
   await withImage(async (image) => {
     const { config, root } = image;
@@ -88,11 +97,14 @@ Deno.test("the image has only the program and its libraries, and runs unprivileg
     assert.equal(config.Labels["org.opencontainers.image.version"], info?.version);
     assert.equal(config.Labels["org.opencontainers.image.revision"], info?.commit);
     const libraries = filesBelow(root).filter((path) =>
-      !/^(conveyor-etl-router$|deno\.json$|opt\/conveyor-etl-router\/)/.test(path)
+      !/^(conveyor-etl-router$|deno\.json$|licenses\/|opt\/conveyor-etl-router\/)/.test(path)
     );
     assert.ok(libraries.every((path) => /^(usr\/)?lib(64)?\/.*\.so/.test(path)), libraries.join());
     assert.ok(libraries.length <= 8, libraries.join());
     assert.equal((await Deno.stat(join(root, "data"))).uid, 65_532);
+    for (const [file, text] of Object.entries(LICENSES)) {
+      assert.match(await Deno.readTextFile(join(root, "licenses", file)), text, file);
+    }
     await testContainer(image);
   });
 });
