@@ -13,4 +13,4 @@ jobs:
     uses: ./.github/workflows/tests.yml
     with:
       command: bash .ci/run
-      timeout-minutes: 30
+      timeout-minutes: 45

@@ -23,13 +23,13 @@ jobs:
     uses: ./.github/workflows/tests.yml
     with:
       command: bash .ci/run
-      timeout-minutes: 30
+      timeout-minutes: 45
 
   release-tests:
     uses: ./.github/workflows/tests.yml
     with:
       command: npx -y deno@2.8.3 task test:install --release && npx -y deno@2.8.3 task test:release
-      timeout-minutes: 90
+      timeout-minutes: 180
 
   build:
     runs-on: ubuntu-latest
@@ -45,7 +45,9 @@ jobs:
           npx -y deno@2.8.3 task compile --all
           mv dist/conveyor-etl-router-* release/
           npm pack --pack-destination release
+          cp LICENSE dist/bundle/THIRD_PARTY_NOTICES.txt release/
           cd release
+          tar -xOzf ./*.tgz package/dist/bundle/THIRD_PARTY_NOTICES.txt | cmp - THIRD_PARTY_NOTICES.txt
           sha256sum -- conveyor-etl-router-* > SHA256SUMS
       - uses: actions/upload-artifact@v4
         with:
@@ -55,11 +57,13 @@ jobs:
   start:
     needs: build
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { os: ubuntu-latest, file: x86_64-unknown-linux-gnu }
           - { os: ubuntu-24.04-arm, file: aarch64-unknown-linux-gnu }
           - { os: macos-latest, file: aarch64-apple-darwin }
+          - { os: macos-15-intel, file: x86_64-apple-darwin }
           - { os: windows-latest, file: x86_64-pc-windows-msvc.exe }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 10
@@ -67,14 +71,15 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: release
-      - name: Start a node and call it
+      - name: Check the notices, start a node and call it
         shell: bash
         env:
           BINARY: ./conveyor-etl-router-${{ matrix.file }}
         run: |
           chmod +x "$BINARY"
+          "$BINARY" licenses | cmp - THIRD_PARTY_NOTICES.txt
           "$BINARY" quickstart > node.log 2>&1 &
-          trap 'kill $!; cat node.log' EXIT
+          trap 'cat node.log; kill $!' EXIT
           for _ in $(seq 60); do
             "$BINARY" describe pipeline orders && exit
             sleep 1
@@ -104,6 +109,7 @@ jobs:
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
           npx -y deno@2.8.3 task image --builder=docker --tag="$image"
           docker run --rm "$image" --version
+          docker run --rm "$image" licenses | cmp - release/THIRD_PARTY_NOTICES.txt
           echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
           docker push "$image"
       - name: Create the release

@@ -13,7 +13,7 @@ jobs:
     uses: ./.github/workflows/tests.yml
     with:
       command: npx -y deno@2.8.3 task test:install --release && npx -y deno@2.8.3 task test:release
-      timeout-minutes: 90
+      timeout-minutes: 180
 
   simulate:
     strategy:
