@@ -323,10 +323,10 @@ docs/exactly-once.md:
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/simulation/first_seeds_long_test.ts
         name: ten runs with exactlyOnce have each row once
-    standard input, `poll`:
+    standard input, `poll`, `download`:
       - file: lib/steps/database/sql/exactly_once/check_test.ts
         name: "exactlyOnce is refused with the reason"
-    "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`":
+    "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`, `sqlite`":
       - file: lib/steps/database/sql/exactly_once/sources_test.ts
         name: exactlyOnce refuses every SQL source
 

@@ -89,7 +89,8 @@ out of range, or it has no key in a compacted topic. An error that all messages 
 blocks the stage until it is repaired.
 
 With \`tombstones\`, a compacted topic keeps the current rows of [\`postgres_changes\`](postgres_changes.md). That needs
-\`replica identity full\` for tables with large values; a \`truncate\` has no key, so it becomes a dead letter.
+\`alter table TABLE replica identity full\` for tables with large values, which an update otherwise lacks if they are unchanged.
+A \`truncate\` has no key, so it becomes a dead letter.
 
 \`topic\` can be \`shop.\${record.metadata.table}\`; the topics must exist.
 ${TEMPLATE_DETAILS}`,

@@ -33,7 +33,7 @@ const OPTIONS = z.strictObject({
   oldValues: z.boolean().default(false).meta({
     since: 4,
     description:
-      "Whether an update has the old row as JSON in the metadata `old`; needs `replica identity full`",
+      "Whether an update has the old row as JSON in the metadata `old`; needs `alter table TABLE replica identity full`",
   }),
 });
 

@@ -30,6 +30,7 @@ Deno.test("exactlyOnce is refused with the reason", () => {
     const [spec, reason] of [
       [{ source: { file: "-" } }, /standard input.* new ids/],
       [{ source: { poll: { url: "http://a" } } }, /source poll get new ids/],
+      [{ source: { download: { url: "http://a/b.csv" } } }, /source download get new ids/],
       [{ source: { postgres_changes: { url, tables: ["a"] } } }, /postgres_changes get new ids/],
       [{ whenFull: "dead_letter" }, /whenFull/],
       [{ sinks: [SINK, SINK] }, /the same table/],

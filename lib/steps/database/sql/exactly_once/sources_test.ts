@@ -15,6 +15,7 @@ function assertRefused(source: object): void {
 
 Deno.test("exactlyOnce refuses every SQL source", () => {
   const url = { env: "URL" };
+  assertRefused({ sqlite: { path: "from.db", table: "a" } });
   for (const name of ["postgres", "mysql"]) {
     assertRefused({ [name]: { url, table: "a" } });
     assertRefused({ [`${name}_changes`]: { url, tables: ["a"] } });
