@@ -17,7 +17,7 @@ export const FILTER = transform({
 With \`deletes\`, a [mirror](../mirror.md) has only the rows that pass. An \`update\` or \`read\` that does not pass becomes a
 \`delete\` of its key. Deletes and truncates pass without a guard; in a table without a key, a delete is filtered as its
 row was. If an update lacks large values, the source reads its row again, which needs PostgreSQL 14;
-\`replica identity full\` avoids that. After an edit of \`where\`, \`apply\` asks you to run \`reread\`. \`verify\` cannot compare a
+\`alter table TABLE replica identity full\` avoids that. After an edit of \`where\`, \`apply\` asks you to run \`reread\`. \`verify\` cannot compare a
 table behind a filter.`,
   example: `filter: record.json.status != "cancelled"`,
   shorthand: "where",
