@@ -93,6 +93,7 @@ function toAnswer(url: string, message: string, text: string | undefined): Answe
       `the answer for ${url} is larger than ${ANSWER_BYTES} bytes; ask for fewer fields in url`;
     return { kind: "failed", error };
   }
+  if (text === "null") return MISSING;
   if (isJson(text)) return { kind: "found", json: compact(text) };
   const problem = text === NOT_TEXT ? "it is not UTF-8" : describeJsonError(text);
   // A page of maintenance or for a login has the status 200 too.

@@ -222,3 +222,9 @@ Deno.test("an answer that is not UTF-8 is read in the charset that it names", as
   await using lookup = open(api);
   assert.deepEqual(await lookup.ask("1", "2"), ['"é"', '"é"']);
 });
+
+Deno.test("the answer null is a miss", async () => {
+  await using api = serve(() => Response.json(null));
+  await using lookup = open(api, { missing: "dead_letter" });
+  assert.match(`${await lookup.ask("1")}`, /was not found/);
+});

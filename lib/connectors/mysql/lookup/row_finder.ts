@@ -5,6 +5,7 @@ import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
 import {
   findColumns,
   keepValid,
+  NO_PARAMETERS,
   ONLY_READS,
   type RowFinder,
   type Rows,
@@ -29,6 +30,8 @@ type Relation = Source & { readonly format: RowFormat; readonly type: FieldType 
 
 /** The server cannot compare a literal with its column: an invalid date, or a character that its set lacks. */
 const INVALID_LITERAL: readonly number[] = [...MISFITS, 1271];
+const DUPLICATE_COLUMN = 1060;
+const SYNTAX_ERROR = 1064;
 
 export class MysqlRowFinder implements RowFinder {
   readonly #database: Database;
@@ -58,8 +61,8 @@ export class MysqlRowFinder implements RowFinder {
       });
     } catch (error) {
       const outage = unavailable(error);
-      const isWrite = READ_ONLY.includes(errorNumber(error));
-      throw isWrite ? new PermanentError(`${outage.message}; ${ONLY_READS}`) : outage;
+      const remedy = findRemedy(errorNumber(error), outage.message);
+      throw remedy === undefined ? outage : new PermanentError(`${outage.message}; ${remedy}`);
     }
   }
 
@@ -115,6 +118,13 @@ export class MysqlRowFinder implements RowFinder {
       type: rowTypeOf(fields),
     };
   }
+}
+
+/** Returns undefined unless the query of the user has caused the error. */
+function findRemedy(number: number, message: string): string | undefined {
+  if (READ_ONLY.includes(number)) return ONLY_READS;
+  if (number === DUPLICATE_COLUMN) return "list the columns of the query, each with its own name";
+  return number === SYNTAX_ERROR && /'[?:]/.test(message) ? NO_PARAMETERS : undefined;
 }
 
 function isTimestamp({ family }: NamedColumn): boolean {

@@ -111,3 +111,36 @@ Deno.test("a lookup in SQLite neither writes nor leaves the allowed folders", ()
       "shop.db",
     ]);
   }));
+
+Deno.test("a time finds its row of SQLite in each usual notation", () =>
+  withFolder(async (folder) => {
+    const path = create(
+      folder,
+      `create table t (n int, at DATETIME, s text, clock time);
+      insert into t values (1, '2026-03-01 05:00:00', '2026-03-01 05:00:00', '05:00'),
+        (2, '2026-03-02', '2026-03-02', null), (3, '2026-03-03 05:00:00.500000+00:00', null, null),
+        (4, '2026-03-04 00:00:00.000', null, null)`,
+    );
+    const find = (column: string | string[], ...keys: unknown[]) =>
+      findNumbers({ sqlite: { path, table: "t" }, column }, keys.map((it) => JSON.stringify(it)), {
+        folder,
+      });
+    const five = "2026-03-01T05:00:00";
+    const midnight = "2026-03-02T00:00:00";
+    assert.deepEqual(await find("at", five, midnight, "2026-03-03T05:00:00.5Z", "2026-03-04"), [
+      1,
+      2,
+      3,
+      4,
+    ]);
+    assert.deepEqual(await find("at", `${five}.1`, `${five}+01:00`, "2026-03-01"), [
+      null,
+      null,
+      null,
+    ]);
+    assert.deepEqual(await find("s", five, midnight), [1, null]);
+    assert.deepEqual(await find(["at", "clock"], [five, "05:00:00"], [five, "05:00:01"]), [
+      1,
+      null,
+    ]);
+  }));

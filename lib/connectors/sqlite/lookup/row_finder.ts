@@ -20,6 +20,7 @@ import { isOfStatement, unavailable } from "../errors.ts";
 import { beginReading, isFile, openReadOnly } from "../read_only_file.ts";
 import { findTables, type SourceColumn, type SourceTable } from "../source_tables.ts";
 import { type Oversized, readRows, type Stored } from "../stored_values.ts";
+import { listNotations } from "./key_notations.ts";
 
 export class SqliteRowFinder implements RowFinder {
   rowType: FieldType | undefined;
@@ -118,13 +119,16 @@ function selectRows(
   keyColumns: readonly SourceColumn[],
   keys: readonly TableKey[],
 ): string {
-  const json = `[${keys.map((key) => `[${key.map(keepDigits)}]`)}]`;
+  const declared = keyColumns.map(({ type }) => type);
+  const lists = keys.map((key) => listNotations(key.map(keepDigits), declared));
+  const json = `[${lists.map((key) => `[${key.map((notations) => `[${notations}]`)}]`)}]`;
   const names = keyColumns.map((it) => `c${columns.indexOf(it)}`);
   const values = keyColumns.map(valueOf);
   return `with conveyor_source (${columns.map((_, i) => `c${i}`)}) as not materialized (${select}),
-    conveyor_keys as materialized (select key, value from json_each('${
-    json.replaceAll("'", "''")
-  }')),
+    conveyor_keys as materialized (
+      select e.key, ${keyColumns.map((_, i) => `n${i}.value as v${i}`)}
+      from json_each('${json.replaceAll("'", "''")}') e,
+      ${keyColumns.map((_, i) => `json_each(e.value, '$[${i}]') n${i}`)}),
     conveyor_found as materialized (
       select * from conveyor_source where (${names}) in (select ${values} from conveyor_keys k))
     select k.key, count(*), f.* from conveyor_keys k cross join conveyor_found f
@@ -133,7 +137,7 @@ function selectRows(
 
 /** Returns an expression without an affinity, so that the column's own applies to the key. */
 function valueOf({ type }: SourceColumn, position: number): string {
-  const value = `(k.value ->> ${position})`;
+  const value = `(+k.v${position})`;
   if (!/blob|binary/.test(type)) return value;
   return `coalesce(iif(${value} glob '\\x*', unhex(substr(${value}, 3)), null), ${value})`;
 }

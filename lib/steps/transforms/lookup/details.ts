@@ -48,6 +48,7 @@ The database compares a key with its column, by the column's type and collation:
 | \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                           |
 | \`char(n)\`, or a collation that pads                | with trailing blanks | found                           |
 | a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601 |
+| a time in SQLite, \`2026-03-01 12:00:00\` | with \`T\` or \`.000\` | found; with another offset, a miss |
 | without a type, in SQLite, 7                       | \`"7"\`                | a miss                          |
 
 If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
@@ -76,7 +77,7 @@ stays one segment. A null or empty value is a miss without a request, and one su
 | Response                                        | Effect                                                                               |
 | ----------------------------------------------- | ------------------------------------------------------------------------------------ |
 | 2xx with JSON                                   | \`into\` gets the JSON, numbers with all their digits                                  |
-| 404, 410, 204                                   | a miss                                                                               |
+| 404, 410, 204; the JSON \`null\`                                   | a miss                                                                               |
 | 400, 409, 413, 422; a body larger than a record | a dead letter                                                                        |
 | 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                        |
 | 403 whose headers or body name a rate limit | the stage waits, until its reset if a header has that |
