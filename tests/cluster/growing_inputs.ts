@@ -1,4 +1,4 @@
-// An input for every source of 0.4.0. Each has the records `{ n, note }`, with `n` counting from 1.
+// An input for every source that runs on a node. Each has the records `{ n, note }`, with `n` counting from 1.
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
@@ -12,7 +12,7 @@ import { pushRecords } from "../support/push_source.ts";
 import { MockS3 } from "../support/s3/mock.ts";
 import { createTopic } from "../support/shared_servers.ts";
 import { retry } from "../support/until.ts";
-import { post, range } from "./webhooks.ts";
+import { post, range, type Receiver } from "./webhooks.ts";
 
 export type InputOptions = {
   readonly folder: string;
@@ -35,6 +35,18 @@ const FIRST_FILE = 10;
 export function partitionOf(name: string, n: number): number {
   if (name === "file") return n <= FIRST_FILE ? 0 : 1;
   return name === "kafka" ? n % 2 : 0;
+}
+
+/** A pipeline for each input. */
+export function manifestOf({ specs }: Inputs, receiver: Receiver): string {
+  const apiVersion = "conveyor.etl/v1";
+  const pipelines = Object.entries(specs).map(([name, spec]) => {
+    const sink = { http: { url: receiver.url(name), batch: "json" }, batch: { maxRecords: 1 } };
+    return { apiVersion, kind: "Pipeline", metadata: { name }, spec: { ...spec, sink } };
+  });
+  const grpc = { endpoint: new URL(receiver.url("")).host };
+  const shop = { apiVersion, kind: "Source", metadata: { name: "shop" }, spec: { grpc } };
+  return [shop, ...pipelines].map((it) => JSON.stringify(it)).join("\n---\n");
 }
 
 export async function startInputs(

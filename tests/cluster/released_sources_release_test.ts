@@ -1,4 +1,4 @@
-// Follows "From 0.4.0" in docs/upgrading.md.
+// Follows "From 0.5.0" and "From 0.4.0" in docs/upgrading.md.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
@@ -7,9 +7,16 @@ import type { DeadLetter, Pipeline } from "../../lib/api/http/api/contract.ts";
 import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
-import { type Inputs, partitionOf, startInputs } from "./growing_inputs.ts";
-import { checkOut, RELEASE_0_4_0 } from "./released_program.ts";
+import { manifestOf, partitionOf, startInputs } from "./growing_inputs.ts";
+import { checkOut, RELEASE_0_4_0, RELEASE_0_5_0 } from "./released_program.ts";
 import { applyManifest, cli, pipelineWhen, range, Receiver, request } from "./webhooks.ts";
+
+/** `canRepeat`: a source that moves reads its waiting records again. */
+type Release = {
+  readonly commit: string;
+  readonly featureVersion: number;
+  readonly canRepeat: boolean;
+};
 
 /** Records by which the inputs grow: twice before the upgrade, twice per node, and once after it. */
 const STEP = 10;
@@ -17,17 +24,6 @@ const COUNT = 9 * STEP;
 /** The second is in a batch whose rest waits, so 0.4.0 may not have stored its dead letter. */
 const BAD = [3, 13];
 const LAST_BEFORE_OUTAGE = 15;
-
-function manifestOf({ specs }: Inputs, receiver: Receiver): string {
-  const apiVersion = "conveyor.etl/v1";
-  const pipelines = Object.entries(specs).map(([name, spec]) => {
-    const sink = { http: { url: receiver.url(name), batch: "json" }, batch: { maxRecords: 1 } };
-    return { apiVersion, kind: "Pipeline", metadata: { name }, spec: { ...spec, sink } };
-  });
-  const grpc = { endpoint: new URL(receiver.url("")).host };
-  const shop = { apiVersion, kind: "Source", metadata: { name: "shop" }, spec: { grpc } };
-  return [shop, ...pipelines].map((it) => JSON.stringify(it)).join("\n---\n");
-}
 
 /** What an operator waits for between two restarts. */
 async function waitForCopies(via: ClusterNode): Promise<void> {
@@ -57,15 +53,15 @@ async function listDeadLetters(node: ClusterNode, name: string): Promise<number[
   return letters.map(({ record }) => JSON.parse(record.payload.value).n).sort((a, b) => a - b);
 }
 
-Deno.test("the backlog and dead letters of every source survive a rolling upgrade from 0.4.0", (t) =>
-  withNodes({ env: { CONVEYOR_STEPS__PATHS: tmpdir() } }, async (cluster) => {
+function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
+  return withNodes({ env: { CONVEYOR_STEPS__PATHS: tmpdir() } }, async (cluster) => {
     await using stack = new AsyncDisposableStack();
     const receiver = stack.use(new Receiver());
     receiver.status = 400;
     receiver.limit = LAST_BEFORE_OUTAGE;
     const inputs = await startInputs(stack, { folder: cluster.dir, count: COUNT, bad: BAD });
     const names = Object.keys(inputs.specs);
-    const released = await checkOut(join(cluster.dir, "released"), RELEASE_0_4_0);
+    const released = await checkOut(join(cluster.dir, "released"), release.commit);
     await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
     await applyManifest(cluster, manifestOf(inputs, receiver));
     const first = cluster.node(1);
@@ -80,7 +76,7 @@ Deno.test("the backlog and dead letters of every source survive a rolling upgrad
     }
 
     for (const node of cluster.nodes) {
-      assert.equal((await node.status())?.feature_version, 4);
+      assert.equal((await node.status())?.feature_version, release.featureVersion);
       await node.stop();
       await inputs.growTo(size += STEP, cluster.others(node)[0]!);
       await node.restart();
@@ -96,7 +92,8 @@ Deno.test("the backlog and dead letters of every source survive a rolling upgrad
 
     receiver.limit = Infinity;
     const good = range(1, COUNT).filter((n) => !BAD.includes(n));
-    const arrived = (name: string) => [...new Set(receiver.numbers(name))];
+    const arrived = (name: string) =>
+      release.canRepeat ? [...new Set(receiver.numbers(name))] : receiver.numbers(name);
     for (const name of names) {
       await t.step(`${name} delivers its backlog`, async () => {
         await until("all records", () => arrived(name).length >= good.length || undefined, {
@@ -128,4 +125,11 @@ Deno.test("the backlog and dead letters of every source survive a rolling upgrad
         });
       });
     }
-  }));
+  });
+}
+
+Deno.test("the backlog and dead letters of every source survive a rolling upgrade from 0.4.0", (t) =>
+  testUpgrade(t, { commit: RELEASE_0_4_0, featureVersion: 4, canRepeat: true }));
+
+Deno.test("a rolling upgrade from 0.5.0 delivers the backlog and dead letters of every source once", (t) =>
+  testUpgrade(t, { commit: RELEASE_0_5_0, featureVersion: 5, canRepeat: false }));

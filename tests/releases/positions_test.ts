@@ -1,6 +1,8 @@
 // Positions of sources as releases store them. Never change these bytes.
 
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { join } from "@std/path";
 import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
 import { decodeFilePosition, decodePending } from "../../lib/connectors/file/file_position.ts";
 import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
@@ -10,6 +12,8 @@ import * as kafka from "../../lib/connectors/kafka/position.ts";
 import * as postgres from "../../lib/steps/database/polling/cursor.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
+import { DIR, includes, RELEASES } from "./release.ts";
+import { decodeSaved, POSITIONS_FILE, type SavedPosition } from "./released_positions.ts";
 
 const bytesOf = (text: string) => Uint8Array.from(text, (char) => char.charCodeAt(0));
 
@@ -124,3 +128,15 @@ Deno.test("a position of the poll source of 0.4.0 can be read", () => {
   assert.deepEqual([decoded.read, decoded.isDoubtful], [{ rows: 5, pages: 1 }, false]);
   assert.deepEqual(findSeen(decoded.seen, ["3", "1"].map(digestOf)), [false, true]);
 });
+
+for (const release of RELEASES.filter((it) => existsSync(join(DIR, it, POSITIONS_FILE)))) {
+  Deno.test(`the position of every source of ${release} keeps its meaning`, () => {
+    for (
+      const line of Deno.readTextFileSync(join(DIR, release, POSITIONS_FILE)).trim().split("\n")
+    ) {
+      const saved: SavedPosition = JSON.parse(line);
+      const meaning = decodeSaved(saved);
+      if (!includes(meaning, saved.meaning)) assert.deepEqual(meaning, saved.meaning, saved.name);
+    }
+  });
+}

@@ -28,3 +28,13 @@ export function programIn(cwd: string, checkout?: string): Program {
 export function runIn({ command, cwd }: Program, ...args: string[]): Promise<CommandResult> {
   return runCommand([...command, ...args], { cwd });
 }
+
+/** Whether `actual` has everything that `expected` has: later versions may add fields. */
+export function includes(actual: unknown, expected: unknown): boolean {
+  // The release did not have the field.
+  if (expected === null || String(expected).endsWith("_UNSPECIFIED")) return true;
+  if (typeof expected !== "object") return actual === expected;
+  if (typeof actual !== "object" || actual === null) return false;
+  if (Array.isArray(expected) && expected.length !== (actual as unknown[]).length) return false;
+  return Object.entries(expected).every(([key, value]) => includes(actual[key as never], value));
+}

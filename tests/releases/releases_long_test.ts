@@ -7,20 +7,11 @@ import { decodeBackup } from "../../lib/cluster/backup/mod.ts";
 import { checkDataDir } from "../../lib/app/doctor/mod.ts";
 import { readBackupFile } from "../../lib/app/restore/mod.ts";
 import { TestNode, withTempDir } from "../support/nodes.ts";
-import { DIR, programIn, RELEASES, unpack } from "./release.ts";
+import { DIR, includes, programIn, RELEASES, unpack } from "./release.ts";
+import { checkJobs, JOBS_ARCHIVE } from "./released_jobs.ts";
 import { readNode } from "./released_node.ts";
 import { checkBuiltInSourceContinues, checkRecordsAreDelivered } from "./released_records.ts";
 import { checkTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
-
-/** Whether `actual` has everything that `expected` has: later versions may add fields. */
-function includes(actual: unknown, expected: unknown): boolean {
-  // The release did not have the field.
-  if (expected === null || String(expected).endsWith("_UNSPECIFIED")) return true;
-  if (typeof expected !== "object") return actual === expected;
-  if (typeof actual !== "object" || actual === null) return false;
-  if (Array.isArray(expected) && expected.length !== (actual as unknown[]).length) return false;
-  return Object.entries(expected).every(([key, value]) => includes(actual[key as never], value));
-}
 
 for (const release of RELEASES) {
   Deno.test(`a data directory of ${release} opens whole, and its records are delivered`, () =>
@@ -57,6 +48,14 @@ for (const release of RELEASES) {
         } finally {
           await node.crash();
         }
+      }));
+  }
+
+  if (existsSync(join(DIR, release, JOBS_ARCHIVE))) {
+    Deno.test(`the jobs of ${release} continue, and repeat no row`, () =>
+      withTempDir(async (dir) => {
+        await unpack(release, dir, JOBS_ARCHIVE);
+        await checkJobs(programIn(dir));
       }));
   }
 

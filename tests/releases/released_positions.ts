@@ -1,0 +1,44 @@
+// Decodes a saved position as its source does.
+
+import assert from "node:assert/strict";
+import { decodeFilePosition } from "../../lib/connectors/file/file_position.ts";
+import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
+import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
+import * as kafka from "../../lib/connectors/kafka/position.ts";
+import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
+import * as changes from "../../lib/connectors/postgres/replication/position.ts";
+import * as s3 from "../../lib/connectors/s3/position.ts";
+import { openPosition } from "../../lib/engine/catalog/position_envelope.ts";
+import * as cursor from "../../lib/steps/database/polling/cursor.ts";
+
+/** In the folder of a release. Those before 0.5.0 have none. The position of `sqlite` is in the directory of a job. */
+export const POSITIONS_FILE = "positions.jsonl";
+
+/** `options`: those of `poll`, whose position refers to them. */
+type Stored = { readonly sequence: string; readonly base64: string; readonly options: unknown };
+
+export type SavedPosition = Stored & { readonly name: string; readonly meaning: unknown };
+
+const DECODERS: Readonly<Record<string, (state: Uint8Array, stored: Stored) => unknown>> = {
+  generate: (state) => [...state],
+  file: (position, { sequence }) => decodeFilePosition({ sequence: BigInt(sequence), position }),
+  poll: (state, { options }) =>
+    new PollStates(POLL_OPTIONS.parse(options), {} as never).decode(state),
+  kafka: (state) => kafka.decodePosition(state),
+  postgres: (state) => cursor.decodePosition(state, ["n"], []),
+  mysql: (state) => cursor.decodePosition(state, ["n"], []),
+  postgres_changes: (state) => changes.decodePosition(state),
+  mysql_changes: (state) => binlog.POSITION_FORMAT.decode(state),
+  s3: (state) => s3.decodePosition(state),
+};
+
+/** Returns plain JSON. */
+export function decodeSaved(stored: Stored): unknown {
+  const { source = "", state } = openPosition(Uint8Array.fromBase64(stored.base64));
+  const decoded = DECODERS[source]?.(state, stored);
+  assert.ok(decoded, `the position of ${source} cannot be read`);
+  return JSON.parse(JSON.stringify(decoded, (key, value) => {
+    if (typeof value === "bigint" || key === "gtids") return value?.toString();
+    return value instanceof Set || value instanceof Map ? [...value] : value;
+  }));
+}
