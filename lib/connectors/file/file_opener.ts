@@ -55,8 +55,9 @@ export class FileOpener {
     const { follow, name } = this.options;
     if (!follow || position.mark.offset === 0 || isSameState(position.file, reading.state)) return;
     const path = await this.context.files.resolve(name);
-    if ((await readState(path))?.inode !== reading.file.inode) return;
-    return await this.rotated.findCopy(path, position, async (sibling) => {
+    const { inode } = reading.file;
+    if ((await readState(path))?.inode !== inode) return;
+    return await this.rotated.findCopy({ path, inode }, position, async (sibling) => {
       const copy = await this.resumeIn(sibling, position);
       copy?.file.release();
       return copy !== undefined;

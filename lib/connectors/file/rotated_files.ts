@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { dirname } from "@std/path";
-import { OpenFile } from "../../steps/files/open_file.ts";
+import { OpenFile, readState } from "../../steps/files/open_file.ts";
 import { compressionOfBytes, type Read, unpack } from "../../steps/formats/compression.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import { timeOfBase } from "../../steps/numbering.ts";
@@ -60,7 +60,7 @@ export class RotatedFiles {
    * Returns the copy that shows this. `hasLines` tells whether a sibling starts with those lines.
    */
   async findCopy(
-    path: string,
+    { path, inode }: Pick<Sibling, "path" | "inode">,
     { file, base }: FilePosition,
     hasLines: (sibling: Sibling) => Promise<boolean>,
   ): Promise<Sibling | undefined> {
@@ -73,6 +73,8 @@ export class RotatedFiles {
         parseName(path, sibling.path) !== undefined && isReadable(sibling);
       if (!isCopy || !await hasLines(sibling)) continue;
       const length = await this.#measurePrefix(sibling, path);
+      // The log was renamed during the search, so the sibling can be the log itself, compressed.
+      if ((await readState(path))?.inode !== inode) return undefined;
       if (length === undefined && isPlain) return sibling;
       if (length !== undefined) this.#warnOfPrefix(sibling, length);
       // It can also be an older file that was compressed late.
