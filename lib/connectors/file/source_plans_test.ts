@@ -121,6 +121,10 @@ Deno.test("only a column that a sink has created gets another type", async () =>
   for (const columns of ["p text empty, zip number", "p text created, zip number"]) {
     assert.deepEqual(await targets(columns, "replace"), ["existing string", "existing string"]);
   }
+  for (const code of ["0E0", "3.10.1", "10.0.0.1"]) {
+    const codes = await load({ "a.csv": `n\n${code}\n` }, "n number created", { mode: "replace" });
+    assert.deepEqual([codes.targets, codes.rows], [["retyped string"], [`{"n":"${code}"}`]]);
+  }
   const gaps = await load({ "a.csv": "n\n1\nNA\n" }, "n number created", { mode: "replace" });
   assert.deepEqual(gaps.targets, ["existing string"]);
 });
@@ -240,4 +244,17 @@ Deno.test("the option that a first run has named corrects its column in a replac
   const setting = { mode: "replace", options: { dateOrder: "dmy" } } as const;
   const { targets } = await load(files, "d text created, zip text created", setting);
   assert.deepEqual(targets, ["retyped date", "existing string"]);
+});
+
+Deno.test("a name with other punctuation in a later file gets a warning", async () => {
+  const files = { "a.csv": "id,Province/State\n1,a\n", "b.csv": "id,Province_State\n2,b\n" };
+  assert.match(
+    `${(await readFiles(files)).warnings}`,
+    /"Province_State" where earlier files have "Province\/State"/,
+  );
+  assert.deepEqual((await readFiles(files, { snakeCase: true })).warnings, []);
+  assert.deepEqual(
+    (await readFiles({ "a.csv": "a_b\n1\n", "b.csv": "a_b,ab\n1,2\n" })).warnings,
+    [],
+  );
 });

@@ -32,6 +32,8 @@ const NOT_APPENDED: Readonly<Record<string, { readonly noun: string; readonly re
 export function readOptionsOf(name: string, given: Options): Options {
   const extension = extensionOf(name);
   if (isReadByName(name)) return READ_BY_NAME[extension] as Options;
+  // Documents such as `.geojson` and `.har` are JSON.
+  if (given.items !== undefined) return {};
   const isOpen = name === "" || /[*?\]}]$/.test(name);
   if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return {};
   throw unknownFormat(name, READ_BY_NAME, "--read format=csv");

@@ -21,6 +21,7 @@ import {
   updateTable,
 } from "./kept_types.ts";
 import { tableNameOf } from "./names.ts";
+import { findOtherColumns } from "./other_columns.ts";
 import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
 import { TableSurvey } from "./table_survey.ts";
 import { checkDeclared, TypedTable } from "./typed_table.ts";
@@ -203,9 +204,9 @@ export class InputTables {
       rows: (header) => {
         isEmpty = false;
         const survey = this.#surveyOf(name, header);
-        if (survey.hasOnlyOtherColumns(header)) {
-          const text = `${name} shares no column with the files before it, but gets their table`;
-          this.context.status.report({ kind: "warning", key: `columns of ${name}`, text });
+        const warning = findOtherColumns(name, header, survey);
+        if (warning) {
+          this.context.status.report({ kind: "warning", key: `columns of ${name}`, ...warning });
         }
         return survey.rows(header);
       },

@@ -10,6 +10,7 @@ import {
 } from "../../../model/record/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { widen } from "../../../model/values/mod.ts";
+import { lettersOf } from "../../names.ts";
 import { ContentError, FileError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
 import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
@@ -95,6 +96,19 @@ export class TableSurvey {
   hasOnlyOtherColumns({ names }: Header): boolean {
     const isKnown = (name: string): boolean => this.#foldedNames.has(name.toLowerCase());
     return this.#columns.size > 0 && !new ColumnNames(this.options).of(names).some(isKnown);
+  }
+
+  /** Returns a column that the header lacks, and a new one of the header that differs from it only in its punctuation. */
+  findRespelling(header: Header): readonly [string, string] | undefined {
+    const names = new ColumnNames(this.options).of(header.names);
+    const given = new Set(names.map((name) => name.toLowerCase()));
+    const lacking = this.#columns.keys().filter((name) => !given.has(name.toLowerCase()));
+    const byLetters = new Map(lacking.map((name) => [lettersOf(name), name]));
+    for (const name of names.filter((name) => !this.#foldedNames.has(name.toLowerCase()))) {
+      const earlier = byLetters.get(lettersOf(name));
+      if (earlier !== undefined) return [earlier, name];
+    }
+    return undefined;
   }
 
   rows({ names: originals, namedCount, delimiter }: Header): RowTyping {

@@ -26,6 +26,8 @@ export const YEAR_LAST: RegExp = /^(\d\d?)([-/.])(\d\d?)\2(\d{4}|\d\d)(?=$|,? )/
 
 const POINT = new NumberReading(".", true);
 const COMMA = new NumberReading(",", true);
+/** Codes and versions that have only the characters of a number, such as `0E0`, `3.10.1` or `10.0.0.1`. */
+const LIKE_CODE = /^\d+e\d+$|^(?!\d{1,3}(\.\d{3})+$)\d+(\.\d+){2,}$/i;
 const LIKE_NUMBER = /^[-+−]?([\d.,][\d.,\s'’]*(e[-+]?\d+)?|nan|inf(inity)?)$/i;
 const LIKE_TIME = /\d[-/.: ][\da-z]|[a-z] \d|^\d{8}$|^-?infinity$/i;
 /** The first pass looks at so many values of a column for one that decides. */
@@ -134,7 +136,7 @@ export class TextClues {
     this.#count++;
     if (looksLikeNull(text)) return;
     const isNumber = LIKE_NUMBER.test(text);
-    if (!isNumber || CODE.test(text)) this.misfits.add("number");
+    if (!isNumber || CODE.test(text) || LIKE_CODE.test(text)) this.misfits.add("number");
     if (!LIKE_TIME.test(text)) this.misfits.add("time");
     if (toBoolean(text) === undefined) this.misfits.add("boolean");
     if (isNumber) this.#addNumber(text);
