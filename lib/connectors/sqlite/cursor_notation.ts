@@ -27,7 +27,8 @@ export class CursorNotation {
     if (separator === undefined) this.#hasDates = true;
     else {
       this.#hasTimes = true;
-      this.#note(`time${separator}${zone}`, value);
+      // `Z` sorts after the point and the digits of a longer fraction.
+      this.#note(`time${separator}${zone}${zone === "Z" ? value.length : ""}`, value);
     }
   }
 

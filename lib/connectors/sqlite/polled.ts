@@ -64,6 +64,7 @@ export class SqlitePolled implements Polled {
       files: [null, null],
       isStandby: false,
       isRandom: false,
+      reusesValues: await this.#isPlainRowId(),
       lacksIndex: name !== undefined && isSorted && this.#rowCount > MANY_ROWS,
       sequence: null,
     };
@@ -149,6 +150,17 @@ export class SqlitePolled implements Polled {
       included: [],
       clock: notation.clock,
     };
+  }
+
+  async #isPlainRowId(): Promise<boolean> {
+    const { name, key, columns } = this.#table;
+    const [first] = this.relation.columns;
+    const isInteger = columns.some((it) => it.name === first && it.type === "integer");
+    if (key.length !== 1 || key[0] !== first || !isInteger) return false;
+    const counted = await this.#select(
+      "select name from sqlite_schema where sql like '%autoincrement%'",
+    );
+    return !counted.some((it) => it.name === name?.name);
   }
 
   #addToProfiles(row: readonly (Stored | Oversized)[]): void {

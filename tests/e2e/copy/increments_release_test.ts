@@ -105,3 +105,20 @@ Deno.test("in S3, an overwritten input and a lost output are refused", async () 
   s3.objects.delete(outputs()[0]!);
   assert.match((await load()).err, /out\/t\/ is smaller than after the last run/);
 });
+
+Deno.test("a cursor of SQLite that can miss rows gets a warning", async () => {
+  await using folder = await jobFolder();
+  await sqliteTarget(join(folder.path, "shop.db")).run(
+    `create table a (id INTEGER primary key, at text);
+    insert into a values (1, '2026-03-01T10:00:00Z'), (2, '2026-03-01T10:00:00.5Z');
+    create table b (id integer primary key AUTOINCREMENT)`,
+  );
+  const load = async (table: string, cursor: string) => {
+    const args = ["--table", table, "--cursor", cursor, "--data-dir", table + cursor];
+    return (await copy(folder.path, ["shop.db", "-", ...args])).err;
+  };
+  assert.match(await load("a", "id"), /lacks autoincrement/);
+  assert.doesNotMatch(await load("a", "id"), /warning/);
+  assert.doesNotMatch(await load("b", "id"), /warning/);
+  assert.match(await load("a", "at"), /does not sort by their meaning/);
+});

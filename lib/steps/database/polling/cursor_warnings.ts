@@ -29,6 +29,14 @@ export function warnByCatalog(
   };
 }
 
+/** Most tables never lose their last row, so only a first read gets this warning. */
+export function warnOfReuse(options: ReadOptions, { columns }: Relation): string {
+  return `column "${columns[0]}" of ${
+    nameOf(options)
+  } lacks autoincrement, so if its last row is deleted, ` +
+    "the next one gets the same value and is not read; if rows are deleted, use a timestamp as the cursor";
+}
+
 function warnOfOrder(
   column: string,
   { cursor }: ReadOptions,

@@ -7,7 +7,13 @@ import {
   type Position,
   readAgainRemedy,
 } from "./cursor.ts";
-import { nameOf, warnByCatalog, warnByRows, type Warnings } from "./cursor_warnings.ts";
+import {
+  nameOf,
+  warnByCatalog,
+  warnByRows,
+  type Warnings,
+  warnOfReuse,
+} from "./cursor_warnings.ts";
 import type { Facts, Polled, ReadOptions } from "./polled.ts";
 
 /** The pause after an inspection of the rows, as a multiple of its duration. */
@@ -48,6 +54,9 @@ export class CursorWatch {
     }
     this.#origin = facts;
     this.#warn(warnByCatalog(options, relation, facts, options.follow || this.#isResumed));
+    if (facts.reusesValues && !this.#isResumed) {
+      this.#warn({ reuse: warnOfReuse(options, relation) });
+    }
     const name = nameOf(options);
     if (change === "restarted" && newest !== "reached") {
       reportReadAgain(this.context.status, "table", { input: name, reason: "it was truncated" });

@@ -31,6 +31,8 @@ export type Facts = Origin & {
   readonly table?: readonly [string, string] | undefined;
   readonly isStandby: boolean;
   readonly isRandom: boolean | null;
+  /** Whether a new row gets the highest value plus 1, and so the value of a deleted last row. */
+  readonly reusesValues?: boolean;
   /** Whether a table of some size has no index that starts with the column. */
   readonly lacksIndex: boolean | null;
   /** The sequence that fills the column. */
