@@ -6,6 +6,8 @@ export type ReadAgain = {
   readonly input: string;
   /** Follows "since". */
   readonly reason: string;
+  /** Whether a sink is known to update rows by their key. */
+  readonly hasKey?: boolean | undefined;
 };
 
 /**
@@ -20,10 +22,11 @@ export function reportReadAgain(
   // Only a new warning is logged.
   status.report({ kind: "warning", key: `again ${key}`, text: undefined });
   if (decision === undefined) return;
+  const effect = decision.hasKey ? ", and overwrite newer rows with the same key" : "";
   status.report({
     kind: "warning",
     key: `again ${key}`,
     text:
-      `${decision.input} is read from its start, since ${decision.reason}; records can arrive again`,
+      `${decision.input} is read from its start, since ${decision.reason}; records can arrive again${effect}`,
   });
 }

@@ -7,6 +7,8 @@ export type TargetProbe = {
   readonly countRuns: (request: RunCountRequest) => Promise<number | undefined>;
 };
 
+export type GuardedTarget = Pick<TablePlan, "name" | "hasData">;
+
 /** With a refusal, the job writes nothing. */
 export type Findings = Pick<LoadPlan, "refusals" | "warnings">;
 
@@ -18,9 +20,11 @@ export interface JobGuard {
   readonly inputTraits: Pick<Input, "widensToText" | "asksForData">;
   /** The job has its storage, and has changed no offset yet. Throws FatalError. */
   onOpened(): Promise<void>;
-  check(tables: readonly TablePlan[], probe: TargetProbe): Promise<Findings>;
+  /** Returns the targets of earlier runs, for a replay, which makes no plan. */
+  listTargets(probe: TargetProbe): Promise<readonly GuardedTarget[]>;
+  check(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<Findings>;
   /** The targets are about to get their first row. Throws FatalError. */
-  onPlanned(tables: readonly TablePlan[], probe: TargetProbe): Promise<void>;
+  onPlanned(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<void>;
   /** The job has ended. `probe` is undefined if it has delivered no record. Throws FatalError. */
   onEnded(probe: TargetProbe | undefined): Promise<void>;
 }

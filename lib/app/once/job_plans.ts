@@ -7,6 +7,7 @@ import {
   type Input,
   type JobSink,
   type LoadPlan,
+  NO_PLAN,
   PermanentError,
   StepUnavailableError,
   type TablePlan,
@@ -91,6 +92,23 @@ export class JobPlans {
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
   }
 
+  /** Has the guard check its targets before a replay. A failure is reported as a refusal. */
+  async checkReplay(): Promise<void> {
+    const { guard, onRefusal } = this.options;
+    if (guard === undefined) return;
+    const { pipelineId, stageId } = this.#guardedSink;
+    const probe = this.#probeOf(pipelineId, stageId);
+    try {
+      const targets = await guard.listTargets(probe);
+      this.#report([{ ...NO_PLAN, ...await guard.check(targets, probe), pipelineId, stageId }]);
+      await guard.onPlanned(targets, probe);
+      this.releaseRecords();
+    } catch (error) {
+      const isReported = error instanceof PermanentError || this.#ended.signal.aborted;
+      if (!isReported) onRefusal(`${pipelineId}/${stageId}`, [messageOf(error)]);
+    }
+  }
+
   /** See `JobContext.waitForPlan`. */
   waitForPlan(): Promise<void> | undefined {
     return this.#hold?.promise.then((isReleased) => {
@@ -118,12 +136,12 @@ export class JobPlans {
     await sink.expect([], new AbortController().signal).finally(sink.close);
   }
 
-  /** Call when the job has written its outputs. It does not wait for the sink, of which a job with a guard has one. */
+  /** Call when the job has written its outputs. It does not wait for the sink. */
   async reportEnd(hasDelivered: boolean, notify: (text: string) => void): Promise<void> {
     const { guard } = this.options;
-    const [plan] = this.plans;
-    if (guard === undefined || plan === undefined) return;
-    const stage = `${plan.pipelineId}/${plan.stageId}`;
+    if (guard === undefined || this.holdsRecords) return;
+    const { pipelineId, stageId } = this.#guardedSink;
+    const stage = `${pipelineId}/${stageId}`;
     const sink = await this.#sinkOf(stage).promise;
     const { signal } = new AbortController();
     const warn = (error: unknown): undefined => {
@@ -145,6 +163,13 @@ export class JobPlans {
   stop(): void {
     this.#ended.abort();
     this.#hold?.resolve(false);
+  }
+
+  /** A job with a guard has one pipeline with one sink. */
+  get #guardedSink(): Pick<SinkPlan, "pipelineId" | "stageId"> {
+    const spec = this.specs[0] as PipelineSpec;
+    const sink = spec.stages.find(({ stageType }) => stageType === "sink");
+    return { pipelineId: spec.id, stageId: sink?.id as string };
   }
 
   /** Throws PermanentError if a plan has a refusal. */

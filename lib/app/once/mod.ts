@@ -8,7 +8,7 @@
  */
 export { findNodeNeeds } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
-export type { Findings, JobGuard, TargetProbe } from "./job_guard.ts";
+export type { Findings, GuardedTarget, JobGuard, TargetProbe } from "./job_guard.ts";
 export { createJobMemory } from "./job_node.ts";
 export type { JobProgress } from "./job_state.ts";
 export { readIfPresent } from "./kept_types.ts";

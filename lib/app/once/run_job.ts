@@ -148,7 +148,10 @@ async function takeOverEarlierRuns(
   const ids = input.kind === "from_start" ? node.specs.map(({ id }) => id) : [];
   for (const [id, count] of await resetPipelines(node, ids, timers)) {
     if (count === 0) continue;
-    notify(`${id}: the waiting records of an earlier run (${count}) are dropped, to be read again`);
+    notify(
+      `${id}: the waiting records of an earlier run (${count}) are dropped; they are read ` +
+        "again only if their input is still there",
+    );
   }
 }
 
@@ -239,8 +242,9 @@ class Job {
   async #watch(delivery: Delivery): Promise<Outcome> {
     const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
     const { specs } = node;
+    if (replay !== undefined) void this.#plans.checkReplay();
     for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
-      await replay?.feed();
+      if (!this.#plans.holdsRecords) await replay?.feed();
       await sleep(timers, pauseMs);
       await this.#storeResults(false);
       const stats = specs.map(({ id }) => delivery.stats.of(id));
@@ -274,11 +278,12 @@ class Job {
       const isPlanned = this.parts.input.kind === "dry_run" && this.#plans.plans.length > 0;
       if (isPlanned && this.#permanentErrors.size === 0) return { kind: "finished", errors: [] };
       const lacksPlan = this.#plans.holdsRecords && running.every(({ hasEnded }) => hasEnded);
-      if (lacksPlan && this.#permanentErrors.size === 0) {
+      if (lacksPlan && replay === undefined && this.#permanentErrors.size === 0) {
         if (failures.length > 0) return { kind: "failed", errors: failures };
         this.#plans.releaseRecords();
       }
-      const hasEnded = (): boolean => specs.every(isDone) && replay?.hasEnded !== false;
+      const hasEnded = (): boolean =>
+        specs.every(isDone) && replay?.hasEnded !== false && !this.#plans.holdsRecords;
       // It can take a source back, also in a run without new records.
       if (hasEnded()) await delivery.audit();
       if (hasEnded() && this.#permanentErrors.size === 0) {

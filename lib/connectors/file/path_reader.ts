@@ -328,7 +328,8 @@ export class PathReader {
     });
     if (started !== undefined) this.#previousEnd = undefined;
     if (started !== undefined && this.#reason !== undefined) {
-      const decision = { input: name, reason: REASONS[this.#reason] };
+      const hasKey = this.context.mode.job?.hasKey?.(this.context.pipelineId);
+      const decision = { input: name, reason: REASONS[this.#reason], hasKey };
       if (this.#sequence > 0n) reportReadAgain(this.context.status, partition, decision);
       this.#reason = undefined;
     }

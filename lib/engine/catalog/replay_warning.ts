@@ -7,6 +7,7 @@ export function findReplayWarning(spec: PipelineSpec): string | undefined {
   const sink = spec.stages.find((stage) =>
     isReplica(stage) ? !hasChanges : replicaOptionsOf(stage)?.hasKey
   );
-  return sink && `stage ${sink.id} updates rows by their key, so a replayed record can overwrite ` +
+  return sink &&
+    `sink "${sink.id}" updates rows by their key, so a replayed record can overwrite ` +
       "a newer row; check the rows whose key has had a later record";
 }

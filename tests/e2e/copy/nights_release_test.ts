@@ -92,7 +92,25 @@ Deno.test("a data directory that lacks one run is refused, also if its file was 
   await Deno.remove(inbox.path("state"), { recursive: true });
   await Deno.rename(inbox.path("old"), inbox.path("state"));
   assert.match((await inbox.load()).err, /the data directory is an older copy/);
+  assert.match((await inbox.load("--append")).err, /the data directory is an older copy/);
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"]);
+});
+
+Deno.test("a replay counts as a run, and a run without rows does not", async () => {
+  await using inbox = await openInbox({ "in/1.csv": "id\n1\n2\n" }, "--into", "t", "--key", "id");
+  const restore = () => Deno.copyFile(inbox.path("backup.db"), inbox.path("shop.db"));
+  await inbox.run(`create table t (id int primary key);
+    create trigger odd before insert on t when new.id = 2 begin select raise(abort, 'no'); end`);
+  assert.equal((await inbox.load()).code, 3);
+  await inbox.run(`drop trigger odd; vacuum into '${inbox.path("backup.db")}'`);
+  await inbox.load();
+  await inbox.run("delete from t");
+  assert.match((await inbox.load("--replay")).err, /table t is missing or empty/);
+  await restore();
+  const replayed = await inbox.load("--replay");
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"], replayed.err);
+  await restore();
+  assert.match((await inbox.load()).err, /lacks the last run/);
 });
 
 Deno.test("a replaced file is loaded only with --append, and holds up no other", async () => {

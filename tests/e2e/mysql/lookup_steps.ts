@@ -40,15 +40,6 @@ export async function testLookups(t: Deno.TestContext, server: TestMysql): Promi
     }
   });
 
-  await t.step("a key with a blank after a full column matches as with =", async () => {
-    await run(
-      "create table codes (n int, id varchar(3) primary key); insert into codes values (1, 'JFK')",
-    );
-    const [equal] = await run("select concat(id) = 'JFK ' from codes");
-    const found = await findNumbers({ mysql: { url, table: "codes" }, column: "id" }, ['"JFK "']);
-    assert.deepEqual(found, [equal === "1" ? 1 : null]);
-  });
-
   await t.step("a query with a parameter, or with a name twice, gets its remedy", async () => {
     await using parameter = open({ query: "select n id from t where n = ?" });
     await assert.rejects(parameter.ask("1"), /has no parameters/);

@@ -41,5 +41,5 @@ Deno.test("dead replay warns that an upsert can overwrite a newer row", () =>
       posting.node.address,
     ]);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /^warning: stage sink .* can overwrite a newer row/m);
+    assert.match(stderr, /^warning: sink "sink" .* can overwrite a newer row/m);
   }));

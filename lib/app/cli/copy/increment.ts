@@ -41,7 +41,7 @@ export async function runIncrement(
   };
   if (flagValues.has("dry-run")) return await dryRun(io);
   // A refusal after the offsets are gone would leave no way to continue.
-  if (options.isFromStart && !options.isReplay) {
+  if (options.isFromStart && !flagValues.has("replay")) {
     const messages: string[] = [];
     const code = await dryRun({ ...io, out: () => {}, err: (text) => void messages.push(text) });
     if (code !== EXIT.ok) {

@@ -1,11 +1,11 @@
 /** Keeps the state of `copy --data-dir` while its job runs, and applies the rules to each plan. */
 import { Semaphore } from "../../../base/concurrency.ts";
 import { FatalError } from "../../../base/mod.ts";
-import { PermanentError, type TablePlan } from "../../../steps/mod.ts";
-import type { Findings, JobGuard, TargetProbe } from "../../once/mod.ts";
+import { PermanentError } from "../../../steps/mod.ts";
+import type { Findings, GuardedTarget, JobGuard, TargetProbe } from "../../once/mod.ts";
 import { findRouteChange, type Route } from "./increment_rules.ts";
 import { type KnownTarget, readIncrementState, writeIncrementState } from "./increment_state.ts";
-import { judgeTarget, type TargetRules, type Verdict } from "./target_rules.ts";
+import { judgeTarget, type SeenTarget, type TargetRules, type Verdict } from "./target_rules.ts";
 
 export type GuardOptions = TargetRules & {
   readonly route: Route;
@@ -14,7 +14,6 @@ export type GuardOptions = TargetRules & {
   readonly readsFiles: boolean;
   /** The user accepts whatever the targets have, and takes all rows of a replaced file for new ones. */
   readonly hasAppend: boolean;
-  readonly isReplay: boolean;
   readonly isDryRun: boolean;
 };
 
@@ -23,10 +22,10 @@ export class IncrementGuard implements JobGuard {
   readonly increment: JobGuard["increment"];
   readonly inputTraits: JobGuard["inputTraits"];
   readonly #targets = new Map<string, KnownTarget>();
-  /** The sizes that `check` has found, by the name of their target. */
-  readonly #sizes = new Map<string, number | undefined>();
-  /** The targets of this run. A file that is read again makes another plan, after their first rows. */
-  readonly #started = new Set<string>();
+  /** What `check` has found, by the name of the target. */
+  readonly #seen = new Map<string, SeenTarget>();
+  /** The targets of this run, with the count that it continues. A file that is read again makes another plan. */
+  readonly #started = new Map<string, KnownTarget["runs"]>();
   #versions: ReadonlyMap<string, number> = new Map();
   /** Files that are read again make their plans at the same time. */
   readonly #writing = new Semaphore(1);
@@ -43,7 +42,7 @@ export class IncrementGuard implements JobGuard {
   }
 
   async onOpened(): Promise<void> {
-    const { dataDir, route, isFromStart, isReplay, isDryRun } = this.options;
+    const { dataDir, route, isFromStart, isDryRun } = this.options;
     if (isFromStart) return isDryRun ? undefined : await this.#save(true);
     const earlier = await readIncrementState(dataDir);
     if (earlier === undefined) return;
@@ -56,22 +55,28 @@ export class IncrementGuard implements JobGuard {
     if (change !== undefined) throw new FatalError(change);
     for (const target of earlier.targets) this.#targets.set(target.name, target);
     this.#versions = new Map(earlier.versions);
-    if (!isReplay || isDryRun) return;
-    for (const { name, writer = "replay" } of earlier.targets) this.#update(name, { writer });
-    await this.#save();
   }
 
-  async check(tables: readonly TablePlan[], probe: TargetProbe): Promise<Findings> {
+  async listTargets(probe: TargetProbe): Promise<readonly GuardedTarget[]> {
+    const targets: GuardedTarget[] = [];
+    for (const name of this.#targets.keys()) {
+      const size = this.options.hasAppend ? undefined : await probe.measure(name);
+      targets.push(size === undefined ? { name } : { name, hasData: size > 0 });
+    }
+    return targets;
+  }
+
+  async check(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<Findings> {
     const verdicts: Verdict[] = [];
-    for (const { name, hasData } of this.options.hasAppend ? [] : tables) {
-      if (hasData === undefined || this.#started.has(name)) continue;
+    for (const { name, hasData } of targets.filter(({ name }) => !this.#started.has(name))) {
       const known = this.#targets.get(name);
-      const size = hasData ? await probe.measure(name) : 0;
-      const runCount = known?.runs &&
-        await probe.countRuns({ name, id: known.runs.id, isRaised: false });
-      const verdict = judgeTarget({ name, hasData, size, runCount }, known, this.options);
+      const size = hasData === undefined ? undefined : hasData ? await probe.measure(name) : 0;
+      const runs = this.#countsRuns ? known?.runs : undefined;
+      const runCount = runs && await probe.countRuns({ name, id: runs.id, isRaised: false });
+      const seen = { name, hasData, size, runCount };
+      const verdict = judgeTarget(seen, known, this.options);
       if (verdict !== undefined) verdicts.push(verdict);
-      this.#sizes.set(name, size);
+      this.#seen.set(name, seen);
     }
     const { refusal = [], warning = [] } = Object.groupBy(verdicts, ({ kind }) => kind);
     return {
@@ -81,40 +86,52 @@ export class IncrementGuard implements JobGuard {
   }
 
   /** The count rises before the first row, for a run that is killed, and after the last, for a backup during the run. */
-  async onPlanned(tables: readonly TablePlan[], probe: TargetProbe): Promise<void> {
-    const { hasAppend, isDatabase } = this.options;
-    const fresh = tables.filter(({ name }) => !this.#started.has(name));
+  async onPlanned(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<void> {
+    const fresh = targets.filter(({ name }) => !this.#started.has(name));
     for (const { name, hasData = false } of fresh) {
-      const known = this.#targets.get(name);
-      this.#started.add(name);
-      this.#targets.set(name, {
-        name,
-        isFilled: known?.isFilled || hasData,
-        size: this.#sizes.get(name),
-        runs: hasAppend ? undefined : known?.runs,
-        writer: "run",
-      });
+      const { isFilled, runs: earlier } = this.#targets.get(name) ?? {};
+      const { size, runCount = 0 } = this.#seen.get(name) ?? {};
+      // After a restore, the count gets a new id. Otherwise a backup from before it could pass for a newer one.
+      const runs = runCount >= (earlier?.count ?? 0) ? earlier : undefined;
+      this.#started.set(name, runs);
+      this.#update(name, { isFilled: isFilled || hasData, size, runs, isRunning: true });
     }
-    // After a crash, `writer` explains a count that is higher than the stored one.
+    // After a crash, `isRunning` explains a count that is higher than the stored one.
     await this.#save();
-    if (hasAppend || !isDatabase) return;
+    if (!this.#countsRuns) return;
     for (const { name } of fresh) await this.#raise(name, probe);
     await this.#save();
   }
 
   async onEnded(probe: TargetProbe | undefined): Promise<void> {
-    const { hasAppend, isDatabase } = this.options;
-    for (const name of this.#started) {
-      if (probe !== undefined && this.#started.size === 1) this.#update(name, { isFilled: true });
-      if (probe !== undefined && !hasAppend) {
-        const size = await probe.measure(name);
-        if (size) this.#update(name, { size, isFilled: true });
-        const isNoted = isDatabase ? await this.#raise(name, probe) : size !== undefined;
-        if (!isNoted) continue;
-      }
-      this.#update(name, { writer: undefined });
+    for (const name of this.#started.keys()) {
+      if (probe === undefined) this.#endWithoutRows(name);
+      else await this.#endWithRows(name, probe);
     }
     if (this.#started.size > 0) await this.#save();
+  }
+
+  /** With `--append`, the count only prevents repeats, which a key does too. */
+  get #countsRuns(): boolean {
+    const { isDatabase, hasAppend, hasKey } = this.options;
+    return isDatabase && !(hasAppend && hasKey);
+  }
+
+  #endWithoutRows(name: string): void {
+    const runs = this.#targets.get(name)?.runs;
+    const written = this.#started.get(name)?.written;
+    if (runs && written !== undefined) this.#update(name, { runs: { ...runs, written } });
+    this.#update(name, { isRunning: undefined });
+  }
+
+  async #endWithRows(name: string, probe: TargetProbe): Promise<void> {
+    const size = this.options.hasAppend ? undefined : await probe.measure(name);
+    if (size !== undefined) this.#update(name, { size });
+    // With several targets, the ledger does not say which have got rows.
+    const isFilled = size === undefined ? this.#started.size === 1 : size > 0;
+    if (isFilled) this.#update(name, { isFilled });
+    const isNoted = !this.#countsRuns || await this.#raise(name, probe);
+    if (isNoted) this.#update(name, { isRunning: undefined });
   }
 
   #checkReplaced(name: string): void {
@@ -137,7 +154,7 @@ export class IncrementGuard implements JobGuard {
   async #raise(name: string, probe: TargetProbe): Promise<boolean> {
     const id = this.#targets.get(name)?.runs?.id ?? this.options.runId;
     const count = await probe.countRuns({ name, id, isRaised: true });
-    if (count !== undefined) this.#update(name, { runs: { id, count } });
+    if (count !== undefined) this.#update(name, { runs: { id, count, written: count } });
     return count !== undefined;
   }
 

@@ -12,7 +12,6 @@ function guardOf(dataDir: string, isFromStart: boolean): IncrementGuard {
     hasAppend: false,
     hasKey: true,
     readsFiles: true,
-    isReplay: false,
     isDryRun: false,
   });
 }

@@ -13,10 +13,15 @@ const TARGET = z.object({
   isFilled: z.boolean(),
   /** The last result of `JobSink.measure`. */
   size: z.number().optional(),
-  /** The last result of `JobSink.countRuns`, and the id of its request. */
-  runs: z.object({ id: z.string(), count: z.number() }).optional(),
-  /** What can have written since these results: a run that has not noted its end, or `--replay`. */
-  writer: z.enum(["run", "replay"]).optional(),
+  runs: z.object({
+    /** The id of the requests to `JobSink.countRuns`, and their last result. */
+    id: z.string(),
+    count: z.number(),
+    /** The count after the last run that may have written rows. A backup with this count lacks none. */
+    written: z.number(),
+  }).optional(),
+  /** Set until a run has noted its end. The target can then be ahead of `size` and `runs`. */
+  isRunning: z.literal(true).optional(),
 });
 
 const STATE = z.object({

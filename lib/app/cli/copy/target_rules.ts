@@ -8,10 +8,10 @@ export type TargetRules = {
   readonly isFromStart: boolean;
 };
 
-/** A table or file before the first row of a run. A number is undefined if the sink cannot tell it. */
+/** A table or file before the first row of a run. A value is undefined if the sink cannot tell it, or was not asked. */
 export type SeenTarget = {
   readonly name: string;
-  readonly hasData: boolean;
+  readonly hasData: boolean | undefined;
   readonly size: number | undefined;
   readonly runCount: number | undefined;
 };
@@ -47,7 +47,7 @@ function judgeNew(
 }
 
 function judgeKnown(seen: SeenTarget, known: KnownTarget, rules: TargetRules): Verdict | undefined {
-  if (known.isFilled && !seen.hasData) {
+  if (known.isFilled && seen.hasData === false) {
     const problem = "is missing or empty, although earlier runs have written to it";
     return refuse(`${problem}; add ${START_OR_APPEND}`);
   }
@@ -59,16 +59,16 @@ function judgeTable(
   known: KnownTarget,
   { dataDir, hasKey }: TargetRules,
 ): Verdict | undefined {
-  const laterRuns = differenceOf(seen.runCount, known.runs?.count);
+  const isRestored = differenceOf(seen.runCount, known.runs?.written) < 0;
   // Without a key, `exactlyOnce` reports the restore, and has the lost rows read again.
-  if (laterRuns < 0 && !hasKey) return undefined;
-  if (laterRuns < 0) {
+  if (isRestored && !hasKey) return undefined;
+  if (isRestored) {
     return refuse(
       "is in a database that lacks the last run, such as an older backup or another database, " +
         `so rows can be missing; add ${START_OR_APPEND}`,
     );
   }
-  if (laterRuns > 0 && !hasKey && known.writer !== "run") {
+  if (differenceOf(seen.runCount, known.runs?.count) > 0 && !hasKey && !known.isRunning) {
     return refuse(
       "has had later runs, so the data directory is an older copy, and rows would arrive twice; " +
         `restore the newest ${dataDir}, or empty the table and add --from-start`,
@@ -92,8 +92,8 @@ function judgeFile(
     const problem = "is smaller than after the last run, so rows can be missing";
     return refuse(`${problem}; empty it and add ${START_OR_APPEND}`);
   }
-  if (growth === 0 || known.writer === "replay") return undefined;
-  const problem = known.writer === "run"
+  if (growth === 0) return undefined;
+  const problem = known.isRunning
     ? "has rows of a run that was killed, and can get some of them twice"
     : `has grown since the last run, and gets rows twice if ${dataDir} is an older copy`;
   return warn(`${problem}; ${REBUILD}`);

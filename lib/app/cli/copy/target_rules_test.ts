@@ -10,7 +10,7 @@ function judge(
 ) {
   const verdict = judgeTarget(
     { name: "t", hasData: true, size: 5, runCount: 4, ...seen },
-    { name: "t", isFilled: true, size: 5, runs: { id: "a", count: 4 }, ...known },
+    { name: "t", isFilled: true, size: 5, runs: { id: "a", count: 4, written: 2 }, ...known },
     { dataDir: "state", isDatabase: true, hasKey: false, isFromStart: false, ...rules },
   );
   return verdict === undefined ? "none" : `${verdict.kind}: ${verdict.text}`;
@@ -25,15 +25,18 @@ Deno.test("a table can grow between runs, and one that shrinks gets a warning", 
 
 Deno.test("later runs in a table are refused, unless a key or a crash explains them", () => {
   assert.match(judge({ runCount: 5 }), /^refusal: .* is an older copy/);
-  assert.match(judge({ runCount: 5 }, { writer: "replay" }), /^refusal/);
-  assert.equal(judge({ runCount: 5 }, { writer: "run" }), "none");
+  assert.equal(judge({ runCount: 5 }, { isRunning: true }), "none");
   assert.equal(judge({ runCount: 5 }, {}, { hasKey: true }), "none");
 });
 
-Deno.test("a file that has grown gets a warning, unless a replay has written to it", () => {
+Deno.test("a file that has grown gets a warning", () => {
   const file = { isDatabase: false };
   assert.match(judge({ size: 6 }, {}, file), /^warning: t has grown/);
-  assert.match(judge({ size: 6 }, { writer: "run" }, file), /^warning: .* was killed/);
-  assert.equal(judge({ size: 5 }, { writer: "run" }, file), "none");
-  assert.equal(judge({ size: 6 }, { writer: "replay" }, file), "none");
+  assert.match(judge({ size: 6 }, { isRunning: true }, file), /^warning: .* was killed/);
+  assert.equal(judge({ size: 5 }, { isRunning: true }, file), "none");
+});
+
+Deno.test("a backup is refused only if it lacks a run that has written rows", () => {
+  assert.equal(judge({ runCount: 2 }, {}, { hasKey: true }), "none");
+  assert.match(judge({ runCount: 1 }, {}, { hasKey: true }), /^refusal: .* lacks the last run/);
 });

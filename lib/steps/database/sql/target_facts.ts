@@ -13,6 +13,7 @@ import type {
 import { familyOf } from "../../plan/families.ts";
 import { shapeOfPlan, type TablePlan } from "../../plan/plan.ts";
 import { refusalOf } from "../../plan/plan_files.ts";
+import { PermanentError } from "../../step.ts";
 import { findObjections, routeOf, type SourceColumn, sourceColumnsOf } from "./conversions.ts";
 import type { Dialect, Session } from "./dialect.ts";
 import type { SqlOptions } from "./options.ts";
@@ -169,8 +170,20 @@ export class TargetReader<C extends Column> {
         throw targetHasData(`table ${name}`);
       }
     });
-    const hasData = this.asksForData ? await session.hasRows(name) : undefined;
+    const hasData = this.asksForData ? await this.#hasData(name) : undefined;
     return { name, columns, hasData, refusal, rules: await session.readRules(name) };
+  }
+
+  async #hasData(name: string): Promise<boolean> {
+    try {
+      return await this.session.hasRows(name);
+    } catch (thrown) {
+      const error = this.dialect.toTableError(thrown);
+      if (thrown instanceof PermanentError || !(error instanceof PermanentError)) throw thrown;
+      throw new PermanentError(
+        `${error.message}; the check of the target reads it, so grant select, or add --append`,
+      );
+    }
   }
 }
 

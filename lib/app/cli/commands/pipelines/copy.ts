@@ -60,7 +60,6 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     readsFiles: !isDatabase,
     isDatabase: target.place.kind === "database",
     hasAppend: flagValues.has("append"),
-    isReplay: flagValues.has("replay"),
     hasKey: flagValues.has("key"),
   };
   return await runIncrement(invocation, io, options, runCopy);
