@@ -1,12 +1,14 @@
 /** What `copy --data-dir` checks of its new files, since it could not take back their rows in a later run. */
+import { crc32 } from "node:zlib";
 import { sleep } from "../../base/wait.ts";
 import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
-import { decodeFilePosition } from "./file_position.ts";
+import { decodeFilePosition, type FilePosition } from "./file_position.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 /** Reading such a file shows whether it is complete. */
 const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
+const CHUNK_BYTES = 1_024 * 1_024;
 
 /** `positions`: by partition. Throws PermanentError. */
 export async function checkNewFiles(
@@ -15,12 +17,12 @@ export async function checkNewFiles(
   context: StepContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const read = new Set(
-    positions.values().flatMap((position) => {
-      const decoded = decodeFilePosition({ sequence: 0n, position });
-      return decoded && "mark" in decoded ? [identityOf(decoded.file)] : [];
-    }),
-  );
+  const loaded = [...positions.values()].flatMap((position) => {
+    const decoded = decodeFilePosition({ sequence: 0n, position });
+    return decoded && "mark" in decoded ? [decoded] : [];
+  });
+  const read = new Set(loaded.map(({ file }) => identityOf(file)));
+  const bySize = Map.groupBy(loaded, ({ file }) => file.size);
   for (const [name, partition] of files) {
     const state = await readState(name);
     if (state === undefined) continue;
@@ -30,8 +32,31 @@ export async function checkNewFiles(
           "folder, or run touch on it if it is new",
       );
     }
+    const alike = positions.has(partition) ? undefined : bySize.get(state.size);
+    if (alike !== undefined) await warnIfCopy(name, alike, context);
     if (!HAS_OWN_END.test(name)) await waitForLastLine(name, state, context, signal);
   }
+}
+
+/** Two exports can be equal, so this is no refusal. Only for plain text does a position have the checksum of the file. */
+async function warnIfCopy(
+  name: string,
+  alike: readonly FilePosition[],
+  { files, status }: StepContext,
+): Promise<void> {
+  const file = await OpenFile.open(await files.resolve(name));
+  if (file === undefined) return;
+  let checksum = 0;
+  try {
+    for (let bytes; (bytes = await file.read(file.readUpTo, CHUNK_BYTES)).length > 0;) {
+      checksum = crc32(bytes, checksum);
+    }
+  } finally {
+    file.release();
+  }
+  if (!alike.some(({ mark }) => mark.checksum === checksum)) return;
+  const text = `${name} has the same content as a file that was loaded, and is loaded too`;
+  status.report({ kind: "warning", key: `copy ${name}`, text });
 }
 
 /** A new name changes none of these. */

@@ -168,3 +168,13 @@ Deno.test("flattened columns keep their fields, and an update clears those that 
   await inbox.append("in/3.jsonl", '{"id":3,"a_b":6}\n');
   assert.match((await inbox.load()).err, /"a"."b" and "a_b" both become the column/);
 });
+
+Deno.test("a copy of a loaded file gets a warning", async () => {
+  await using inbox = await openInbox({ "in/a.csv": "id\n1\n" }, "--into", "t");
+  await inbox.load();
+  await inbox.append("in/a (1).csv", "id\n1\n");
+  await inbox.append("in/b.csv", "id\n2\n");
+  assert.deepEqual((await inbox.load()).err.match(/in\/.* has the same content/g), [
+    "in/a (1).csv has the same content",
+  ]);
+});

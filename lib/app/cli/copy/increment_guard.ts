@@ -12,8 +12,6 @@ export type GuardOptions = TargetRules & {
   /** Differs from that of every other run. */
   readonly runId: string;
   readonly readsFiles: boolean;
-  /** The user accepts whatever the targets have, and takes all rows of a replaced file for new ones. */
-  readonly hasAppend: boolean;
   readonly isDryRun: boolean;
 };
 
@@ -71,7 +69,7 @@ export class IncrementGuard implements JobGuard {
     for (const { name, hasData } of targets.filter(({ name }) => !this.#started.has(name))) {
       const known = this.#targets.get(name);
       const size = hasData === undefined ? undefined : hasData ? await probe.measure(name) : 0;
-      const runs = this.#countsRuns ? known?.runs : undefined;
+      const runs = known?.runs;
       const runCount = runs && await probe.countRuns({ name, id: runs.id, isRaised: false });
       const seen = { name, hasData, size, runCount };
       const verdict = judgeTarget(seen, known, this.options);
@@ -98,7 +96,7 @@ export class IncrementGuard implements JobGuard {
     }
     // After a crash, `isRunning` explains a count that is higher than the stored one.
     await this.#save();
-    if (!this.#countsRuns) return;
+    if (!this.options.isDatabase) return;
     for (const { name } of fresh) await this.#raise(name, probe);
     await this.#save();
   }
@@ -109,12 +107,6 @@ export class IncrementGuard implements JobGuard {
       else await this.#endWithRows(name, probe);
     }
     if (this.#started.size > 0) await this.#save();
-  }
-
-  /** With `--append`, the count only prevents repeats, which a key does too. */
-  get #countsRuns(): boolean {
-    const { isDatabase, hasAppend, hasKey } = this.options;
-    return isDatabase && !(hasAppend && hasKey);
   }
 
   #endWithoutRows(name: string): void {
@@ -130,7 +122,7 @@ export class IncrementGuard implements JobGuard {
     // With several targets, the ledger does not say which have got rows.
     const isFilled = size === undefined ? this.#started.size === 1 : size > 0;
     if (isFilled) this.#update(name, { isFilled });
-    const isNoted = !this.#countsRuns || await this.#raise(name, probe);
+    const isNoted = !this.options.isDatabase || await this.#raise(name, probe);
     if (isNoted) this.#update(name, { isRunning: undefined });
   }
 

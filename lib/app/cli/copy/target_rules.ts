@@ -5,6 +5,8 @@ export type TargetRules = {
   readonly dataDir: string;
   readonly isDatabase: boolean;
   readonly hasKey: boolean;
+  /** The user accepts a target that has lost data, and takes all rows of a replaced file for new ones. */
+  readonly hasAppend: boolean;
   readonly isFromStart: boolean;
 };
 
@@ -57,20 +59,13 @@ function judgeKnown(seen: SeenTarget, known: KnownTarget, rules: TargetRules): V
 function judgeTable(
   seen: SeenTarget,
   known: KnownTarget,
-  { dataDir, hasKey }: TargetRules,
+  rules: TargetRules,
 ): Verdict | undefined {
-  const isRestored = differenceOf(seen.runCount, known.runs?.written) < 0;
-  // Without a key, `exactlyOnce` reports the restore, and has the lost rows read again.
-  if (isRestored && !hasKey) return undefined;
-  if (isRestored) {
-    return refuse(
-      "is in a database that lacks the last run, such as an older backup or another database, " +
-        `so rows can be missing; add ${START_OR_APPEND}`,
-    );
-  }
+  const { dataDir, hasKey } = rules;
+  if (differenceOf(seen.runCount, known.runs?.written) < 0) return judgeRestored(seen, rules);
   if (differenceOf(seen.runCount, known.runs?.count) > 0 && !hasKey && !known.isRunning) {
     return refuse(
-      "has had later runs, so the data directory is an older copy, and rows would arrive twice; " +
+      "has had later runs, so the data directory is an older copy, and rows could arrive twice; " +
         `restore the newest ${dataDir}, or empty the table and add --from-start`,
     );
   }
@@ -82,6 +77,21 @@ function judgeTable(
   );
 }
 
+function judgeRestored({ runCount }: SeenTarget, { hasKey, hasAppend }: TargetRules): Verdict {
+  const problem =
+    "is in a database that lacks the last run, such as an older backup or another database";
+  if (hasKey) {
+    const text = `${problem}, so rows can be missing`;
+    return hasAppend ? warn(text) : refuse(`${text}; add ${START_OR_APPEND}`);
+  }
+  // `exactlyOnce` has the lost rows read again. In a backup from before `--from-start`, it recognizes no row.
+  if (runCount !== 0) {
+    return warn(`${problem}; lost rows come back only from files that are still there`);
+  }
+  const text = `${problem}, so rows can be missing or arrive twice; ${REBUILD}`;
+  return hasAppend ? warn(text) : refuse(text);
+}
+
 function judgeFile(
   seen: SeenTarget,
   known: KnownTarget,
@@ -89,7 +99,8 @@ function judgeFile(
 ): Verdict | undefined {
   const growth = differenceOf(seen.size, known.size);
   if (growth < 0) {
-    const problem = "is smaller than after the last run, so rows can be missing";
+    const problem =
+      "is smaller than after the last run, with the files that were added to it, so rows can be missing";
     return refuse(`${problem}; empty it and add ${START_OR_APPEND}`);
   }
   if (growth === 0) return undefined;

@@ -11,7 +11,14 @@ function judge(
   const verdict = judgeTarget(
     { name: "t", hasData: true, size: 5, runCount: 4, ...seen },
     { name: "t", isFilled: true, size: 5, runs: { id: "a", count: 4, written: 2 }, ...known },
-    { dataDir: "state", isDatabase: true, hasKey: false, isFromStart: false, ...rules },
+    {
+      dataDir: "state",
+      isDatabase: true,
+      hasKey: false,
+      hasAppend: false,
+      isFromStart: false,
+      ...rules,
+    },
   );
   return verdict === undefined ? "none" : `${verdict.kind}: ${verdict.text}`;
 }
@@ -39,4 +46,10 @@ Deno.test("a file that has grown gets a warning", () => {
 Deno.test("a backup is refused only if it lacks a run that has written rows", () => {
   assert.equal(judge({ runCount: 2 }, {}, { hasKey: true }), "none");
   assert.match(judge({ runCount: 1 }, {}, { hasKey: true }), /^refusal: .* lacks the last run/);
+});
+
+Deno.test("without a key, a backup gets a warning, and one that has none of the runs is refused", () => {
+  assert.match(judge({ runCount: 1 }), /^warning: .* only from files that are still there/);
+  assert.match(judge({ runCount: 0 }), /^refusal: .* arrive twice/);
+  assert.match(judge({ runCount: 0 }, {}, { hasAppend: true }), /^warning: .* arrive twice/);
 });
