@@ -44,6 +44,21 @@ async function missingOf(m: TestMirror): Promise<string[]> {
 }
 
 export const CATALOG_CASES: Cases = {
+  async "rows are checked for the keys that only the target has"(m) {
+    await m.from(`create table t (id int primary key, parent int, kind int, v text);
+      insert into t values (1, 99, 7, 'a'), (2, null, null, 'a')`);
+    await m.to(`create table "Kinds" (id int primary key);
+      create table t (id int primary key, parent int references t, kind int references "Kinds", v text unique deferrable)`);
+    await m.apply({ tables: ["t"] }, WITH_SCHEMA);
+    await refused(m, /rows violate foreign key t_kind_fkey .*"kind": 7/, "--prepare");
+    await m.to(`insert into "Kinds" values (7)`);
+    await refused(m, /rows violate foreign key t_parent_fkey .* the source lacks this constraint/);
+    await m.from("update t set parent = 2");
+    await refused(m, /rows violate constraint t_v_key/);
+    await m.from("update t set v = null");
+    await cutover(m);
+  },
+
   async "after pg_dump nothing is missing, and the schemas are equal"(m) {
     await m.from(schemaFor(m.name));
     await copySchema(m);

@@ -51,7 +51,9 @@ export async function prepare(move: Move): Promise<Plan> {
   await lock(move);
   const plan = await applyPrepared(move, await catchUpAndPlan(move));
   // What would fail the last step fails now, while the application runs.
-  for (const step of stepsOf(plan, "final")) if (!step.needsRepair) await rehearse(move, step);
+  for (const step of [...plan.steps, ...plan.rechecks]) {
+    if (step.phase === "final" && !step.needsRepair) await rehearse(move, step);
+  }
   await analyze(move, plan.copies);
   await compareComputed(move, plan);
   return { ...plan, problems: describeUnaccepted(move, plan) };

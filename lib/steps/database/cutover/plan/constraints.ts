@@ -9,6 +9,7 @@ import {
 } from "./pair.ts";
 import type { Constraint, ForeignKey } from "./schema.ts";
 import { fitName, freeName, isSameSql, quoteName, quoteNames, rewrite } from "./sql.ts";
+import { selectOrphans } from "./unchecked_keys.ts";
 
 export function planConstraints(draft: Draft, pair: Pair): void {
   const { from, to, matched } = pair;
@@ -115,7 +116,9 @@ export function planForeignKeys(
       needsRepair,
       subject: `foreign key ${name} of ${pair.label}`,
       tables: [pair.from.id, parent.from.id],
-      violations: key.isValidated ? orphansOf(pair, columns, parent, parentColumns) : undefined,
+      violations: key.isValidated || present?.isValidated
+        ? selectOrphans(pair.sqlName, columns, parent.sqlName, parentColumns)
+        : undefined,
     };
     // A session of the source can turn them off, and a collation can make `a` the parent of `A`.
     if (present || step.phase === "prepare") {
@@ -158,20 +161,6 @@ function hasConstraint({ from, to }: Pair, own: ForeignKey, name: string): boole
     ...to.indexes.filter(({ constraint }) => constraint !== undefined),
   ]
     .some((it) => it !== own && fitName(it.name) === name);
-}
-
-function orphansOf(
-  child: Pair,
-  columns: readonly string[],
-  parent: Pair,
-  parentColumns: readonly string[],
-): string {
-  const own = columns.map((it) => `c.${quoteName(it)}`);
-  const matches = parentColumns.map((it, i) => `p.${quoteName(it)} = ${own[i]}`).join(" and ");
-  return `select ${own.join(", ")} from ${child.sqlName} c where ${
-    own.map((it) => `${it} is not null`).join(" and ")
-  } ` +
-    `and not exists (select from ${parent.sqlName} p where ${matches})`;
 }
 
 /** `isOnline`: the rows are checked under a lock that lets changes flow. */

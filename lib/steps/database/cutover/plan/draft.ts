@@ -58,7 +58,7 @@ export type Computed = {
 export type Plan = {
   /** In the order in which they run within their phase. */
   readonly steps: readonly PlanStep[];
-  /** Foreign keys that the target has, but has not enforced for the mirror. They have no statements. */
+  /** Keys that the target has, but has not enforced for the mirror. They have no statements. */
   readonly rechecks: readonly PlanStep[];
   /** Statements that are rolled back. If one fails, the plan has to be made again without it. */
   readonly probes: readonly string[];

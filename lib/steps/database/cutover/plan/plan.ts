@@ -12,6 +12,7 @@ import { planObjects } from "./objects.ts";
 import { missesCascades } from "./pair.ts";
 import { comparePlaces } from "./places.ts";
 import { planSequences } from "./sequences.ts";
+import { planUncheckedKeys } from "./unchecked_keys.ts";
 
 export function planCutover(input: PlanInput): Plan {
   const { source, target } = input;
@@ -32,6 +33,7 @@ export function planCutover(input: PlanInput): Plan {
     planUpdateTimes(draft, pair);
     planGaps(draft, pair);
     findSurplusConstraints(draft, pair);
+    planUncheckedKeys(draft, pair);
     if (source.isForeign) compareColumnTraits(draft, pair);
     if (pair.from.isPartitioned && !pair.to.isPartitioned) {
       const part = { topic: "partitions", what: "partitions" } as const;
