@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
+import { PostRoutes } from "./post_routes.ts";
 import type { Readiness } from "./readiness.ts";
-import { type HttpServer, startHttpServer } from "./server.ts";
+import { type HttpServer, type HttpServerOptions, startHttpServer } from "./server.ts";
 
 const READY: Readiness = { ready: true, checks: [{ name: "running", ok: true }] };
 
 async function withServer(
   body: (server: HttpServer, url: string) => Promise<void>,
   options: { getReadiness?: () => Promise<Readiness>; text?: () => Promise<string> } = {},
+  more: Partial<HttpServerOptions> = {},
 ): Promise<void> {
   const server = await startHttpServer({
     host: "127.0.0.1",
@@ -19,6 +21,7 @@ async function withServer(
       text: options.text ?? (() => Promise.resolve("up 1\n")),
     },
     logger: silentLogger(),
+    ...more,
   });
   try {
     await body(server, `http://${server.address}`);
@@ -149,3 +152,36 @@ Deno.test("stopping the server closes open connections", () =>
     assert.equal(await connection.read(new Uint8Array(1)).catch(() => null), null);
     connection.close();
   }));
+
+Deno.test("a client that leaves within its body is no error of the node", async () => {
+  const errors: string[] = [];
+  const logger = Object.assign(Object.create(silentLogger()), {
+    error: (text: string) => errors.push(text),
+  });
+  const started = Promise.withResolvers<void>();
+  const ended = Promise.withResolvers<void>();
+  const posts = new PostRoutes(() => Promise.resolve());
+  posts.add("/push/a", async ({ body }) => {
+    started.resolve();
+    await Array.fromAsync(body).finally(ended.resolve);
+    return { status: 200, body: "" };
+  }, "a");
+  await withServer(
+    async (_, url) => {
+      const connection = await Deno.connect({
+        hostname: "127.0.0.1",
+        port: Number(new URL(url).port),
+      });
+      await connection.write(
+        new TextEncoder().encode("POST /push/a HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\n{"),
+      );
+      await started.promise;
+      connection.close();
+      await ended.promise;
+      assert.equal((await get(`${url}/livez`))[0], 200);
+    },
+    {},
+    { posts, logger },
+  );
+  assert.deepEqual(errors, []);
+});

@@ -56,7 +56,7 @@ export class HttpApi {
     this.#streams = new EventStreams(options);
   }
 
-  /** Returns undefined if it has sent the response itself. */
+  /** Returns undefined if it has sent the response itself, or the client has left. */
   async handle(
     request: IncomingMessage,
     response: ServerResponse,
@@ -64,7 +64,7 @@ export class HttpApi {
     try {
       return await this.#route(request, response);
     } catch (error) {
-      return this.#toErrorResponse(error);
+      return error === request.errored ? undefined : this.#toErrorResponse(error);
     }
   }
 
