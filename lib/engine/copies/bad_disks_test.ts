@@ -149,6 +149,41 @@ for (const loss of ["node", "empty disk", "older disk"]) {
   });
 }
 
+Deno.test("finished records count as on one disk until they are committed or copied again", async () => {
+  const test = await startCluster();
+  await test.push(1, sequences(1, 3));
+  const { member, router } = test.node(1);
+  const gate = Promise.withResolvers<void>();
+  test.node(1).partition().holdsOffset = true;
+  await test.deliver(500);
+  const call = member.callMember.bind(member);
+  member.callMember = (id, request) => gate.promise.then(() => call(id, request));
+  await restart(test, 2, () => test.node(2).disk.items.clear());
+  assert.deepEqual([test.ledger.waiting, test.committedOffset], [0, 0n]);
+  assert.equal(router.copies.status.countUncopied().get("p"), 3);
+  gate.resolve();
+  await test.time.advance(1_000);
+  assert.equal(router.copies.status.countUncopied().size, 0);
+});
+
+Deno.test("finished records rely on their holder while only replays wait", async () => {
+  const test = await startCluster();
+  const node = test.node(1);
+  await test.push(1, sequences(1, 4));
+  void node.finish(node.take(1)!, STATUS.dead);
+  await test.time.advance(1_000);
+  node.partition().holdsOffset = true;
+  await test.deliver(500);
+  const all = [{ pipelineId: "p", stageId: "" }, new RecordSelection(undefined)] as const;
+  void node.router.deadLetters.replay(...all, { after: null, end: null, limit: 10 });
+  await test.time.advance(1_000);
+  assert.equal(node.ledger.waiting, 1);
+  assert.deepEqual(node.router.copies.status.reliances().get("p")?.map(({ count }) => count), [
+    3,
+    1,
+  ]);
+});
+
 Deno.test("records count as on one disk until their node can be removed without --force", async () => {
   const test = await TestCluster.start(3);
   await test.push(1, sequences(1, 3));

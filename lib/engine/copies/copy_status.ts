@@ -22,13 +22,19 @@ export type CopyStatusOptions = {
   readonly verification: Pick<Verification, "isDone">;
 };
 
+/** `hasCopies`: whether copies are turned on for their log. */
+type UncopiedParts = { readonly parts: Iterable<RunPart>; readonly hasCopies: boolean };
+
 /** Says what of this node is on one disk, by pipeline. */
 export class CopyStatus {
   constructor(private readonly options: CopyStatusOptions) {}
 
   /**
    * Counts acknowledged records that wait, and dead letters, without a copy. A pipeline whose acks wait for a
-   * copy has an entry too. Empty on a single node. Costs O(partitions + uncopied records).
+   * copy has an entry too. A pipeline with none of these counts its finished records: until their commit, the
+   * ledger and the idempotency keys survive only in their copies.
+   *
+   * Empty on a single node. Costs O(partitions + uncopied records).
    */
   countUncopied(pipelineId?: string): ReadonlyMap<string, number> {
     const { holders, placement, driver, replayed } = this.options;
@@ -38,16 +44,22 @@ export class CopyStatus {
     };
     if (holders.all.length === 0) return counts;
     driver.updateNodes();
-    for (const { run, from, to } of this.#uncopiedParts()) {
-      if (!run.isStored) continue;
-      run.audience.pipelineIds.forEach((id, slot) => {
-        add(id, () => run.awaitsCopy || run.provisional ? 0 : run.countWaiting(slot, from, to));
-      });
+    const uncommitted = new Map<string, number>();
+    for (const { parts, hasCopies } of this.#uncopiedParts()) {
+      for (const { run, from, to } of parts) {
+        if (!run.isStored) continue;
+        const isAccepted = !run.awaitsCopy && !run.provisional;
+        run.audience.pipelineIds.forEach((id, slot) => {
+          add(id, () => isAccepted ? run.countWaiting(slot, from, to) : 0);
+          if (isAccepted && hasCopies) uncommitted.set(id, (uncommitted.get(id) ?? 0) + to - from);
+        });
+      }
     }
     const letters = placement.isWanted ? replayed.withOwn.deadLetterCounts() : [];
     if (letters.length > 0 && !(placement.isOn && this.#areLettersCopied())) {
       for (const it of letters) add(it.pipelineId, () => it.count);
     }
+    for (const [id, count] of uncommitted) if (counts.get(id) === 0) counts.set(id, count);
     return counts;
   }
 
@@ -65,6 +77,10 @@ export class CopyStatus {
         found.set(id, [...found.get(id) ?? [], { holders, count }]);
       }
     };
+    const countWaiting = (id: string): number => {
+      const { waiting, replays } = buffer.peekBacklog(id);
+      return waiting - replays.waiting;
+    };
     const byPipeline = new Map<string, ReadonlySet<unknown>>();
     const uncommitted = new Map<string, number>();
     for (const source of this.#copiedSources()) {
@@ -77,7 +93,7 @@ export class CopyStatus {
       }
       const ids = pipelines.allPipelinesOf(localState, publicSourceOf(source.id));
       // Finished records need their copies until the offset is committed, which takes a leader.
-      const isFinished = places.size > 0 && ids.every((id) => buffer.peekBacklog(id).waiting === 0);
+      const isFinished = places.size > 0 && ids.every((id) => countWaiting(id) === 0);
       const finishedCount = isFinished ? countRecords(source) : 0;
       for (const id of ids) {
         uncommitted.set(id, (uncommitted.get(id) ?? 0) + finishedCount);
@@ -85,8 +101,7 @@ export class CopyStatus {
       }
     }
     for (const [id, places] of byPipeline) {
-      const { waiting, replays } = buffer.peekBacklog(id);
-      add(id, places, waiting - replays.waiting || (uncommitted.get(id) ?? 0));
+      add(id, places, countWaiting(id) || (uncommitted.get(id) ?? 0));
     }
     for (const { pipelineId, count } of replayed.withOwn.deadLetterCounts()) {
       add(pipelineId, new Set(driver.core.letters.holders), count);
@@ -111,25 +126,29 @@ export class CopyStatus {
   }
 
   /** Every status visits all partitions, so it makes no object for one that is copied. */
-  *#uncopiedParts(): Generator<RunPart> {
+  *#uncopiedParts(): Generator<UncopiedParts> {
     const { plane: { localState }, driver: { core }, placement, verification } = this.options;
     // Other nodes go on without this one only when they know that all is copied.
     const isKnown = verification.isDone && (core.letters.wasComplete || !placement.isOn);
     for (const source of this.options.buffer.sources()) {
       if (!placement.isBoundToOwner(source.id)) continue;
-      for (const { numbered } of source.partitions()) yield* numbered.parts();
+      for (const { numbered } of source.partitions()) {
+        yield { parts: numbered.parts(), hasCopies: false };
+      }
     }
     for (const source of this.#copiedSources()) {
       const offsets = localState.offsets.get(source.id);
       for (const { key, number, numbered, unnumbered } of source.partitions()) {
-        if (!unnumbered.isEmpty) yield* unnumbered.parts();
+        if (!unnumbered.isEmpty) yield { parts: unnumbered.parts(), hasCopies: false };
         if (numbered.isEmpty) continue;
         const [state, ownership] = [core.records.stateOf(key), offsets?.get(number)?.ownership];
         if (!isKnown || !state || !ownership || !isOnTwoDisks(localState, ownership)) {
-          yield* numbered.parts();
+          yield { parts: numbered.parts(), hasCopies: ownership?.copies !== undefined };
         } else if (state.phase.name !== "copied") {
           for (const { first, last, place } of state.ranges) {
-            if (typeof place !== "number") yield* numbered.partsIn(first, last);
+            if (typeof place !== "number") {
+              yield { parts: numbered.partsIn(first, last), hasCopies: true };
+            }
           }
         }
       }
