@@ -77,6 +77,12 @@ export function nextOf({ edges }: Graph, stageId: string, { n }: Item): string[]
   return leaving.filter(({ when }) => when !== (n % 2 === 0 ? "odd" : "even")).map(({ to }) => to);
 }
 
+/** The stages that lead to `stageId`, in order, from its source or from the last join. */
+export function chainBefore(graph: Graph, stageId: string): string[] {
+  const [edge, other] = graph.edges.filter(({ to }) => to === stageId);
+  return edge && !other ? [...chainBefore(graph, edge.from), edge.from] : [];
+}
+
 /** Where a record goes if no service refuses it, and where an expression fails for it. */
 export function walk(graph: Graph, record: Item): {
   reached: Set<string>;

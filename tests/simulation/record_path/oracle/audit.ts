@@ -1,5 +1,5 @@
 import type { PipelineReport } from "../../../../lib/engine/mod.ts";
-import { isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
+import { chainBefore, isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
 import { type Item, itemKey, recordKey } from "../item.ts";
 import type { Letter, PipelineHistory, SentRecord } from "./history.ts";
 import type { Promises } from "./promises.ts";
@@ -52,6 +52,35 @@ export class Audit {
     );
   }
 
+  /** An added step can also split a replay. Its parts go to the stage of the dead letter, and to no other branch. */
+  #isSplitInReplay(
+    record: SentRecord,
+    stageId: string,
+    item: Item,
+    path: readonly string[],
+  ): boolean {
+    const pipeline = this.#pipeline;
+    if (item.part > 0 || !pipeline.hasFailedAt(stageId, item)) return false;
+    if (!this.promises.mayBeReplayed(record)) return false;
+    const isFinished = ([id, ...rest]: readonly string[], part: Item): boolean => {
+      if (id === undefined) return this.#findGap(record, stageId, part, path) === undefined;
+      if (this.#isDeadAt(id, part)) return true;
+      if (isService(id) && !pipeline.wasProcessed(id, part)) return false;
+      return outputsOf(id, part)?.every((output) => isFinished(rest, output)) === true;
+    };
+    return this.promises.graphsOf(record).some((graph) =>
+      chainBefore(graph, stageId).some((id, i, chain) =>
+        (outputsOf(id, item)?.length ?? 0) > 1 && isFinished(chain.slice(i), item)
+      )
+    );
+  }
+
+  #isDeadAt(stageId: string, item: Item): boolean {
+    return (this.#letters.get(recordKey(item)) ?? []).some((letter) =>
+      letter.stageId === "" || (letter.stageId === stageId && letter.item.part === item.part)
+    );
+  }
+
   /** Follows an item from a stage on. Each stage may have routed it by another version. */
   #findGap(
     record: SentRecord,
@@ -59,12 +88,12 @@ export class Audit {
     item: Item,
     path: readonly string[] = [],
   ): string | undefined {
-    const isDead = this.#letters.get(recordKey(record))?.some((letter) =>
-      letter.stageId === "" || (letter.stageId === stageId && letter.item.part === item.part)
-    );
+    const isDead = this.#isDeadAt(stageId, item);
     if (isDead || this.#isFilteredInReplay(record, stageId, item)) return undefined;
     const missing = `${itemKey(item)} has neither passed ${stageId} nor is it a dead letter there`;
-    if (isService(stageId) && !this.#pipeline.wasProcessed(stageId, item)) return missing;
+    if (isService(stageId) && !this.#pipeline.wasProcessed(stageId, item)) {
+      return this.#isSplitInReplay(record, stageId, item, path) ? undefined : missing;
+    }
     if (kindOf(stageId) === "sink") return undefined;
     const outputs = outputsOf(stageId, item);
     // Two versions can have the same stages in opposite order.
