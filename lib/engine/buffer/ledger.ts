@@ -1,4 +1,5 @@
 import type { Revision } from "../../base/mod.ts";
+import { type InheritedCounts, InheritedDead } from "./inherited_dead.ts";
 import { type Outcome, type RecordRun, STATUS, type Status } from "./record_run.ts";
 
 export type LedgerCounts = {
@@ -24,8 +25,11 @@ export type LedgerTotals = {
   dead: number;
 };
 
-/** `createdRevision`: see `Ledger`. */
-export type StoredLedger = Readonly<LedgerTotals> & { readonly createdRevision: Revision };
+/** `createdRevision` and `inheritedDead`: see `Ledger`. */
+export type StoredLedger = Readonly<LedgerTotals> & {
+  readonly createdRevision: Revision;
+  readonly inheritedDead?: InheritedCounts;
+};
 
 const OUTCOME_NAMES = { 1: "delivered", 2: "filtered", 3: "dead" } as const;
 
@@ -43,6 +47,7 @@ export class Ledger {
   /** Replayed dead letters in the store. */
   storedReplays = 0;
   #createdRevision: Revision = 0;
+  #inheritedDead = new InheritedDead();
 
   constructor(readonly pipelineId: string) {}
 
@@ -51,16 +56,21 @@ export class Ledger {
     return this.#createdRevision;
   }
 
+  /** Stored records that `counts` leaves out. */
+  get inheritedDead(): InheritedDead {
+    return this.#inheritedDead;
+  }
+
   get waiting(): number {
     return this.#stored.waiting;
   }
 
   get counts(): LedgerCounts {
     return {
-      accepted: this.#totals.accepted,
+      accepted: this.#totals.accepted - this.#inheritedDead.count,
       delivered: this.#totals.delivered + this.#stored.delivered,
       filtered: this.#totals.filtered + this.#stored.filtered,
-      dead: this.#totals.dead + this.#stored.dead,
+      dead: this.#totals.dead + this.#stored.dead - this.#inheritedDead.count,
       waiting: this.#stored.waiting,
     };
   }
@@ -73,6 +83,7 @@ export class Ledger {
   /** Sets what the store had when the node started. */
   restoreTotals(totals: StoredLedger): void {
     this.#createdRevision = totals.createdRevision;
+    this.#inheritedDead = new InheritedDead(totals.inheritedDead);
     addTotals(this.#totals, totals, 1);
     addTotals(this.#written, totals, 1);
   }
@@ -80,6 +91,7 @@ export class Ledger {
   /** Counts a new pipeline with the same id from now on. Forgets the records that have left the store. */
   startOver(createdRevision: Revision): void {
     this.#createdRevision = createdRevision;
+    this.#inheritedDead = new InheritedDead();
     for (const name of Object.values(OUTCOME_NAMES)) {
       const count = this.#totals[name];
       this.#add(name, -count);
@@ -100,8 +112,10 @@ export class Ledger {
   }
 
   /** Counts records that the store already had. */
-  restore(run: RecordRun, slot: number): void {
+  restore(partitionKey: string, run: RecordRun, slot: number): void {
+    const { dead } = this.#stored;
     for (let i = 0; i < run.count; i++) this.#stored[statusName(run.statusOf(i, slot))]++;
+    this.#inheritedDead.restore(partitionKey, run, this.#stored.dead - dead);
   }
 
   accept(count: number): void {
@@ -159,10 +173,11 @@ export class Ledger {
   takeChange(): LedgerChange {
     const change = this.#unwritten;
     const { createdRevision } = this;
+    const inheritedDead = this.#inheritedDead.toStored();
     this.#unwritten = noTotals();
     return {
       pipelineId: this.pipelineId,
-      apply: () => ({ ...addTotals(this.#written, change, 1), createdRevision }),
+      apply: () => ({ ...addTotals(this.#written, change, 1), createdRevision, inheritedDead }),
       revert: () => void addTotals(this.#written, change, -1),
     };
   }

@@ -105,6 +105,20 @@ export class RecordBuffer {
     backlog.setLimit(limit === 0 ? this.settings.maxPerStage : limit);
     if (createdRevision <= backlog.ledger.createdRevision) return;
     this.#backlogs.set(pipelineId, backlog.succeed(createdRevision));
+    if (backlog.ledger.counts.dead > 0) this.#noteInheritedDead(backlog.ledger);
+  }
+
+  /** O(runs). A provisional run has no dead letters. */
+  #noteInheritedDead({ pipelineId, inheritedDead }: Ledger): void {
+    for (const partition of this.partitions()) {
+      for (const log of partition.logs()) {
+        for (const { run, from, to } of log.parts()) {
+          const slot = run.slotOf(pipelineId);
+          if (slot < 0 || run.provisional || run.audience.isUncounted) continue;
+          inheritedDead.add(partition.key, run, run.countStatuses(slot, from, to)[STATUS.dead]);
+        }
+      }
+    }
   }
 
   /** Ends the backlogs of deleted pipelines that have no stored records, and returns their ids. O(runs). */
@@ -194,7 +208,7 @@ export class RecordBuffer {
     this.flow.capacity.add(run.count);
     run.audience.pipelineIds.forEach((id, slot) => {
       const backlog = this.backlog(id);
-      this.#ledger(id, run.audience).restore(run, slot);
+      this.#ledger(id, run.audience).restore(partition.key, run, slot);
       const waiting = run.countWaiting(slot, 0, run.count);
       this.flow.add(backlog, waiting);
       if (!isReplay(run)) return;
@@ -268,6 +282,9 @@ export class RecordBuffer {
         if (isReplay(run)) backlog.addReplays(-waiting);
         ledger.giveAway(STATUS.waiting, waiting);
       }
+      const inherited = ledger.inheritedDead.take(run, counts[STATUS.dead]);
+      ledger.giveAway(STATUS.dead, inherited);
+      counts[STATUS.dead] -= inherited;
       for (const outcome of OUTCOMES) {
         if (isHandedOver) ledger.giveAway(outcome, counts[outcome]);
         else ledger.remove(outcome, counts[outcome]);
@@ -320,10 +337,21 @@ export class RecordBuffer {
       for (const { run, from, to } of partition.numbered.parts()) {
         const end = Math.min(to, run.countUpTo(offset));
         if (end <= from) break;
-        addOutcomes(totals, { run, from, to: end });
+        this.#addOutcomes(totals, { run, from, to: end });
       }
     }
     return totals;
+  }
+
+  #addOutcomes(totals: ReadonlyMap<string, LedgerTotals>, { run, from, to }: RunPart): void {
+    run.audience.pipelineIds.forEach((id, slot) => {
+      const sum = totals.get(id);
+      if (sum === undefined) return;
+      const [, delivered, filtered, dead] = run.countStatuses(slot, from, to);
+      sum.delivered += delivered;
+      sum.filtered += filtered;
+      sum.dead += dead - this.backlog(id).ledger.inheritedDead.countAmong(run, dead);
+    });
   }
 
   /** See `Ledger.catchUp`. */
@@ -358,17 +386,6 @@ export class RecordBuffer {
     this.flow.capacity.add(count);
     for (const id of pipelineIds) this.flow.add(this.backlog(id), count);
   }
-}
-
-function addOutcomes(totals: ReadonlyMap<string, LedgerTotals>, { run, from, to }: RunPart): void {
-  run.audience.pipelineIds.forEach((id, slot) => {
-    const sum = totals.get(id);
-    if (sum === undefined) return;
-    const [, delivered, filtered, dead] = run.countStatuses(slot, from, to);
-    sum.delivered += delivered;
-    sum.filtered += filtered;
-    sum.dead += dead;
-  });
 }
 
 function isReplay({ audience }: RecordRun): boolean {

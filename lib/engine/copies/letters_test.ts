@@ -138,6 +138,49 @@ Deno.test("dead letters from before the upgrade get a copy", async () => {
   assert.ok(test.node(2).router.copies.letterStore.isComplete(nodeId(1), 0));
 });
 
+for (const event of ["replay", "restart", "commit", "move"] as const) {
+  Deno.test(`a reused name counts an uncommitted dead record once, if a ${event} comes first`, async () => {
+    const test = await TestCluster.start(3);
+    await test.allowCopies();
+    const node = test.node(1);
+    await test.push(1, sequences(1, 3));
+    const first = node.take(1)!;
+    void node.finish(node.take()!, STATUS.dead);
+    await test.time.advance(1_000);
+    const { spec } = test.cluster.leader.state.pipelines.get("p")!;
+    await test.cluster.commit({
+      type: "delete_pipeline",
+      pipelineId: "p",
+      force: true,
+      expectedVersion: 0n,
+    });
+    await test.cluster.commit({ type: "create_pipeline", spec });
+    await test.time.advance(100);
+    await test.push(1, sequences(4, 4));
+    const none = { delivered: 0, filtered: 0, dead: 0, waiting: 0 };
+    assert.deepEqual(test.ledger, { ...none, accepted: 2, waiting: 2 });
+
+    const replay = async (): Promise<void> => {
+      void node.router.deadLetters.replay(FILTER, ALL, { after: null, end: null, limit: 10 });
+      await test.time.advance(5_000);
+    };
+    if (event === "replay") await replay();
+    if (event === "restart" || event === "move") {
+      test.kill(1);
+      node.router.copies.stop();
+      if (event === "move") await test.deliver(TAKEOVER_MS);
+      await test.return(1);
+    } else await node.finish(first);
+    await test.deliver(1_000);
+    assert.equal(test.committedOffset, 4n);
+    assert.equal(test.ledger.dead, 0);
+    await replay();
+    await test.deliver(1_000);
+    assert.deepEqual(test.ledger, { ...none, accepted: 4, delivered: 4 });
+    assert.equal(test.cluster.leader.state.finishedCounts.get("p")?.get(node.id)?.dead ?? 0, 0);
+  });
+}
+
 Deno.test("the offset does not pass a dead letter that is on one disk", async () => {
   const test = await TestCluster.start(3);
   await test.allowCopies();

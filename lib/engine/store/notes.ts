@@ -1,6 +1,6 @@
 /** Notes are small named values that the record store keeps besides the items. */
 import { Buffer } from "node:buffer";
-import type { Millis, Revision } from "../../base/mod.ts";
+import { type Millis, RECORD_LIMITS, type Revision } from "../../base/mod.ts";
 import type { PendingWatermark, StoredLedger } from "../buffer/mod.ts";
 import type { FinishedReplays, SourcePosition } from "../../cluster/state/mod.ts";
 
@@ -87,18 +87,32 @@ export function parseNoteKey(key: string): NoteKey | undefined {
   }
 }
 
-/** Only a pipeline from feature version 6 on has a `createdRevision`. */
+type LedgerNote = readonly [
+  accepted?: number,
+  delivered?: number,
+  filtered?: number,
+  dead?: number,
+  createdRevision?: Revision,
+  inheritedDead?: StoredLedger["inheritedDead"],
+];
+
+/** Only a pipeline from feature version 6 on has a `createdRevision` and `inheritedDead`. */
 export function encodeLedger(ledger: StoredLedger): Uint8Array {
-  const { accepted, delivered, filtered, dead, createdRevision } = ledger;
+  const { accepted, delivered, filtered, dead, createdRevision, inheritedDead = [] } = ledger;
   const totals = [accepted, delivered, filtered, dead];
+  // The inherited records of logs that do not fit into the note count as dead after a restart.
+  for (let count = inheritedDead.length; count > 0; count >>= 1) {
+    const value = encodeJson([...totals, createdRevision, inheritedDead.slice(0, count)]);
+    if (value.length <= RECORD_LIMITS.noteBytes) return value;
+  }
   return encodeJson(createdRevision > 0 ? [...totals, createdRevision] : totals);
 }
 
 export function decodeLedger(value: Uint8Array): StoredLedger {
-  const [accepted = 0, delivered = 0, filtered = 0, dead = 0, createdRevision = 0] = decodeJson<
-    number[]
-  >(value);
-  return { accepted, delivered, filtered, dead, createdRevision };
+  const [accepted = 0, delivered = 0, filtered = 0, dead = 0, createdRevision = 0, inheritedDead] =
+    decodeJson<LedgerNote>(value);
+  const ledger = { accepted, delivered, filtered, dead, createdRevision };
+  return inheritedDead === undefined ? ledger : { ...ledger, inheritedDead };
 }
 
 /** Position, committed offset that reaches it, seconds, nanoseconds. */

@@ -27,6 +27,16 @@ Deno.test("ledgers and watermarks keep their format on disk", () => {
   assert.deepEqual(decodeWatermarks(encodeWatermarks(watermarks)), watermarks);
 });
 
+Deno.test("a ledger keeps as many counts of inherited dead records as fit into its note", () => {
+  const totals = { accepted: 9, delivered: 0, filtered: 0, dead: 0, createdRevision: 7 };
+  const inheritedDead = Array.from({ length: 10_000 }, (_, i) => [`numbered ${i} src`, 2] as const);
+  const small = encodeLedger({ ...totals, inheritedDead: inheritedDead.slice(0, 1) });
+  assert.equal(decoder.decode(small), '[9,0,0,0,7,[["numbered 0 src",2]]]');
+  const large = encodeLedger({ ...totals, inheritedDead });
+  assert.ok(large.length <= RECORD_LIMITS.noteBytes);
+  assert.deepEqual(decodeLedger(large).inheritedDead, inheritedDead.slice(0, 2_500));
+});
+
 Deno.test("all pending watermarks of a partition fit into one note", () => {
   const timestamp = { seconds: -(2n ** 63n), nanos: 999_999_999 };
   const number = 2n ** 64n - 1n;

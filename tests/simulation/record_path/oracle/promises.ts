@@ -64,8 +64,10 @@ export class Promises {
   maxCount(record: SentRecord): number {
     // A dead letter that its node has just replayed can come back from its copy, and then counts again.
     if (this.history.hasLostWrites && this.mayBeReplayed(record)) return Infinity;
-    // A new pipeline inherits a finished record that is still stored, and counts its dead letter at the replay.
-    const inherited = Number(this.wasDeleted(record) && this.mayBeReplayed(record));
+    // A new pipeline accepts the replay of an inherited dead letter, and its record if that moves before its commit.
+    const inherited = Number(
+      this.wasDeleted(record) && this.mayBeReplayed(record) && this.#hasMoved(record),
+    );
     return inherited + (!record.isNumbered && this.#hasMoved(record) ? record.pushCount + 1 : 1);
   }
 
