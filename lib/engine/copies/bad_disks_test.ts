@@ -338,6 +338,19 @@ Deno.test("copies that are spread over two full disks are delivered piece by pie
   assert.deepEqual(test.delivered.map((it) => it.trim()), payloads(1, 9));
 });
 
+Deno.test("the idempotency keys of other nodes do not hold up an owner with a full disk", async () => {
+  for (const hasLostKeys of [false, true]) {
+    const test = await startCluster();
+    const empty = copyDisk(test.node(1));
+    await test.push(1, keyed(1, 3));
+    test.node(1).disk.hasSpace.records = false;
+    if (hasLostKeys) await test.deliver(1_000);
+    await restart(test, 1, hasLostKeys ? empty : undefined);
+    assert.deepEqual(findHeldPartitions(test.cluster.leader.state), []);
+    assert.ok(test.node(1).router.buffer.source("src").keys.has("3"));
+  }
+});
+
 Deno.test("the key of a damaged record without a copy is forgotten", async () => {
   const test = await startCluster();
   await test.push(1, keyed(1, 1));

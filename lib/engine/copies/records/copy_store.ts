@@ -14,7 +14,7 @@ import {
   type PartitionId,
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
-import type { NoteChange } from "../../../cluster/storage/mod.ts";
+import type { DiskUse, NoteChange } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import { partitionKey } from "../ownership/partition_queue.ts";
 import { toBinaryString } from "../../store/idempotency_key_log.ts";
@@ -190,9 +190,12 @@ export class CopyStore {
     return getOwnership(this.options.plane.localState, id).epoch === id.epoch;
   }
 
-  /** Remembers the idempotency keys of another node. */
+  /**
+   * Remembers the idempotency keys of another node. They can use the reserve of the disk: a gap waits for them,
+   * and only delivery frees space.
+   */
   async storeKeys(sourceId: string, keys: readonly string[]): Promise<void> {
-    this.#checkDisk(0);
+    this.#checkDisk(0, "outputs");
     if (!await this.options.writer.write({ notes: this.#addKeys(sourceId, keys) })) {
       throw stopping();
     }
@@ -266,10 +269,10 @@ export class CopyStore {
     return copies.filter(isReplaced);
   }
 
-  #checkDisk(bytes: number): void {
+  #checkDisk(bytes: number, use: DiskUse = "records"): void {
     const { store } = this.options;
     if (store.failed) throw new ConveyorError("unavailable", "records cannot be written");
-    if (store.hasDiskSpace("records", bytes)) return;
+    if (store.hasDiskSpace(use, bytes)) return;
     throw new ConveyorError("unavailable", "the disk is nearly full");
   }
 
