@@ -185,6 +185,7 @@ export class Copies {
     const letterRecovery = this.letterRecovery = new LetterRecovery({
       ...node,
       writer,
+      deadLetterIndex,
       holders,
       health,
       placement,
@@ -198,6 +199,7 @@ export class Copies {
       letterRecovery,
       recordRepair,
       copyStore,
+      driver,
     });
     const adoption = new LetterAdoption({ ...node, holders, placement, letterStore, driver });
     const letters = this.letters = new LetterCopies({

@@ -181,6 +181,31 @@ for (const event of ["replay", "restart", "commit", "move"] as const) {
   });
 }
 
+Deno.test("a dead letter that is damaged before it has a copy is replaced by its record", async () => {
+  const test = await TestCluster.start(3);
+  await test.allowCopies();
+  const node = test.node(1);
+  await test.push(1, sequences(1, 1));
+  for (const id of [2, 3]) test.node(id).disk.hasSpace.outputs = false;
+  void node.finish(node.take()!, STATUS.dead);
+  await test.time.advance(500);
+  test.kill(1);
+  node.router.copies.stop();
+  for (const id of [2, 3]) test.node(id).disk.hasSpace.outputs = true;
+  node.member.isDown = false;
+  const started = node.restart();
+  const list = node.store.listDeadLetters.bind(node.store);
+  node.store.listDeadLetters = async (query) =>
+    (await list(query)).map((it) => it.stageId === "sink" ? { ...it, payload: undefined } : it);
+  await started;
+  await test.time.advance(5_000);
+  assert.deepEqual([counts(test), test.committedOffset], [[1, 0, 0], 1n]);
+  void node.router.deadLetters.replay(FILTER, ALL, { after: null, end: null, limit: 10 });
+  await test.deliver(1_000);
+  assert.deepEqual(test.delivered, ["payload 1"]);
+  assert.deepEqual(test.ledger, { accepted: 1, delivered: 1, filtered: 0, dead: 0, waiting: 0 });
+});
+
 Deno.test("the offset does not pass a dead letter that is on one disk", async () => {
   const test = await TestCluster.start(3);
   await test.allowCopies();

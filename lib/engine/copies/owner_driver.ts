@@ -62,6 +62,8 @@ export class OwnerDriver implements Copier, Roles {
   #known: Readonly<Record<string, unknown>> = {};
   #tick: { readonly at: Millis; readonly cancel: Cancel } | undefined;
 
+  #hasRepairedLetters = false;
+
   #handlers!: EffectHandlers;
 
   constructor(private readonly options: OwnerDriverOptions) {}
@@ -189,6 +191,12 @@ export class OwnerDriver implements Copier, Roles {
     epochs.releaseOffsets();
   }
 
+  /** The dead letters that were on disk at the start need their records no more, once they have a copy. */
+  onLettersRepaired(): void {
+    this.#hasRepairedLetters = true;
+    if (!this.options.start.isStopped) this.#releaseOffsetsIfSafe();
+  }
+
   onSilences(silences: ReadonlyMap<NodeId, Millis>): void {
     this.#step({ type: "silences", silences });
   }
@@ -243,12 +251,18 @@ export class OwnerDriver implements Copier, Roles {
   }
 
   #step(input: OwnerInput): void {
-    const { clock, start, epochs } = this.options;
+    const { clock, start } = this.options;
     if (start.isStopped) return;
     this.updateNodes();
     for (const effect of this.#core.step(clock.monotonic(), input)) this.#carryOut(effect);
-    if (epochs.holdsOffsets && this.#core.letters.holders !== undefined) epochs.releaseOffsets();
+    this.#releaseOffsetsIfSafe();
     if (this.#tick?.at !== -Infinity) this.#scheduleTick(this.#core.deadline);
+  }
+
+  #releaseOffsetsIfSafe(): void {
+    const { epochs } = this.options;
+    if (!epochs.holdsOffsets || !this.#hasRepairedLetters) return;
+    if (this.#core.letters.holders !== undefined) epochs.releaseOffsets();
   }
 
   /** Not within the step, so that the entries of one write share a request. */

@@ -11,6 +11,7 @@ export type VerificationOptions = {
   readonly letterRecovery: LetterRecovery;
   readonly recordRepair: RecordRepair;
   readonly copyStore: CopyStore;
+  readonly driver: { onLettersRepaired(): void };
 };
 
 /** Finds damage by reading all that was on disk at the start, and repairs it from other disks. */
@@ -28,10 +29,11 @@ export class Verification {
   }
 
   async run(): Promise<void> {
-    const { start, logger, letterRecovery, recordRepair, copyStore } = this.options;
+    const { start, logger, letterRecovery, recordRepair, copyStore, driver } = this.options;
+    if (start.revision > 0) await letterRecovery.repair().catch(ignoreConveyorError);
+    this.#verified = "letters";
+    driver.onLettersRepaired();
     if (start.revision > 0) {
-      await letterRecovery.repair().catch(ignoreConveyorError);
-      this.#verified = "letters";
       await recordRepair.verify();
       const records = await copyStore.verify(() => start.isStopped);
       if (records > 0) {

@@ -399,11 +399,11 @@ export class RecordWriter {
   #deadLetterOf(
     partition: Partition,
     { parts, pipelineId }: Slice,
-    { record: { bytes, index, shape }, stageId, error, attempts, place }: FailedRecord,
+    { record, stageId, error, attempts, place }: FailedRecord,
     isFirstOfRecord: boolean,
   ): NewDeadLetter {
     const { nodeId, buffer, store, clock, deadLetterIndex } = this.#options;
-    const { run, at } = locate(parts, index);
+    const { run, at } = locate(parts, record.index);
     const sequence = run.first === 0n ? 0n : run.numberAt(at);
     const replayed = this.#options.mayAnnotate() ? run.letters?.[at] : undefined;
     const info = encodeDeadLetterInfo({
@@ -421,8 +421,13 @@ export class RecordWriter {
     });
     const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
     if (sequence > 0n) deadLetterIndex.add(partition, sequence, key);
+    return { ...key, info, payload: this.payloadOf(record) };
+  }
+
+  /** The record as a dead letter stores it. */
+  payloadOf({ bytes, shape }: FailedRecord["record"]): Uint8Array {
     const kept = shape && this.#options.mayAnnotate() ? withoutTable(shape) : undefined;
-    return { ...key, info, payload: withShape(bytes, kept) };
+    return withShape(bytes, kept);
   }
 }
 

@@ -10,7 +10,8 @@ import {
   type StoredDeadLetter,
 } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
-import { decodeDeadLetterInfo } from "../../store/dead_letter_info.ts";
+import type { DeadLetterIndex } from "../../store/dead_letter_index.ts";
+import { decodeDeadLetterInfo, encodeDeadLetterInfo } from "../../store/dead_letter_info.ts";
 import { encodeJson, NOTE_KEYS } from "../../store/notes.ts";
 import type { RecordWriter } from "../../store/record_writer.ts";
 import { type Holders, ignoreConveyorError } from "../nodes/holders.ts";
@@ -23,6 +24,7 @@ import { isSuperseded } from "./superseded.ts";
 
 export type LetterRecoveryOptions = NodeParts & {
   readonly writer: RecordWriter;
+  readonly deadLetterIndex: DeadLetterIndex;
   readonly holders: Holders;
   readonly health: NodeHealth;
   readonly placement: CopyPlacement;
@@ -145,26 +147,73 @@ export class LetterRecovery {
     return found;
   }
 
-  /** Replaces the dead letters with a damaged payload of which a node has a whole copy. */
+  /** Replaces the dead letters with a damaged payload by a whole copy, or else by their source record. */
   async repair(): Promise<void> {
-    const { store, holders, writer, logger } = this.options;
+    const { store } = this.options;
     for (const stage of store.deadLetterCounts().filter((it) => !originOfCopy(it.pipelineId))) {
       for await (const letters of readStage(store, stage, 0)) {
         for (const letter of letters.filter(({ payload }) => payload === undefined)) {
-          for (const id of holders.all) {
-            const [copy] =
-              await this.#list(id, stage, letter.position - 1).catch(ignoreConveyorError) ??
-                [];
-            if (copy?.position !== letter.position || copy.payload.length === 0) continue;
-            const deadLetters = [{ ...copy, position: store.nextDeadLetterPosition() }];
-            await writer.write({ deadLetters, removedDeadLetters: [letter] });
-            this.options.driver.onLettersChanged();
-            logger.warn("replaced a damaged dead letter by its copy", { holder: id });
-            break;
-          }
+          if (!await this.#repairFromCopy(letter)) await this.#repairFromRecord(letter);
         }
       }
     }
+  }
+
+  async #repairFromCopy(letter: StoredDeadLetter): Promise<boolean> {
+    const { holders, logger } = this.options;
+    for (const id of holders.all) {
+      const [copy] = await this.#list(id, letter, letter.position - 1).catch(ignoreConveyorError) ??
+        [];
+      if (copy?.position !== letter.position || copy.payload.length === 0) continue;
+      await this.#replace(letter, copy);
+      logger.warn("replaced a damaged dead letter by its copy", { holder: id });
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * A record is stored until its dead letter has a copy. It has passed no transform, so the new dead letter has
+   * no stage, and its replay starts at the source.
+   */
+  async #repairFromRecord(letter: StoredDeadLetter): Promise<void> {
+    const { buffer, writer, deadLetterIndex, logger } = this.options;
+    const { pipelineId, stageId } = letter;
+    const info = decodeDeadLetterInfo(letter.info);
+    const sequence = BigInt(info.sequence);
+    const partition = buffer.findPartition(info.sourceId, info.partition);
+    if (partition === undefined || !deadLetterIndex.has(partition, sequence)) return;
+    const loaded = await writer.load([...partition.numbered.partsIn(sequence, sequence)]);
+    const [record] = loaded.toArray();
+    if (record === undefined || record.bytes.length === 0) return;
+    const error = `restored from its source record after damage on disk; it failed in stage ${
+      JSON.stringify(stageId)
+    }: ${info.error}`;
+    await this.#replace(letter, {
+      pipelineId,
+      stageId: "",
+      info: encodeDeadLetterInfo({ ...info, error, place: undefined }),
+      payload: writer.payloadOf(record),
+    });
+    logger.warn(
+      "replaced a damaged dead letter by its source record; a replay sends it to all sinks",
+      { pipeline: pipelineId, stage: stageId },
+    );
+  }
+
+  async #replace(damaged: StoredDeadLetter, whole: Omit<NewDeadLetter, "position">): Promise<void> {
+    const { buffer, store, writer, deadLetterIndex, driver } = this.options;
+    if (deadLetterIndex.isGivenAway(damaged)) return;
+    const { pipelineId, stageId } = whole;
+    const key = { pipelineId, stageId, position: store.nextDeadLetterPosition() };
+    const info = decodeDeadLetterInfo(whole.info);
+    const sequence = BigInt(info.sequence);
+    const partition = buffer.findPartition(info.sourceId, info.partition);
+    if (partition && deadLetterIndex.has(partition, sequence)) {
+      deadLetterIndex.add(partition, sequence, key);
+    }
+    await writer.write({ deadLetters: [{ ...whole, ...key }], removedDeadLetters: [damaged] });
+    driver.onLettersChanged();
   }
 
   async #takeFrom(id: NodeId, known: number): Promise<number> {

@@ -1,6 +1,6 @@
 import type { PipelineReport } from "../../../../lib/engine/mod.ts";
 import { chainBefore, isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
-import { type Item, itemKey, recordKey } from "../item.ts";
+import { type Item, itemKey, PARTS, recordKey } from "../item.ts";
 import type { Letter, PipelineHistory, SentRecord } from "./history.ts";
 import type { Promises } from "./promises.ts";
 
@@ -177,6 +177,14 @@ export class Audit {
   #hasCause(record: SentRecord, { stageId, item, error }: Letter): boolean {
     const { promises } = this;
     const graphs = promises.graphsOf(record);
+    const [, failedIn, cause = ""] = /^restored from .*? stage "(.*?)": (.*)/s.exec(error) ?? [];
+    if (failedIn !== undefined) {
+      // A source record that replaces a damaged dead letter needs the cause of that one.
+      return promises.history.hasLostWrites &&
+        [0, ...PARTS].some((part) =>
+          this.#hasCause(record, { stageId: failedIn, item: { ...item, part }, error: cause })
+        );
+    }
     if (error.includes("was deleted")) return promises.wasDeleted(record);
     if (error.includes("pipeline is full")) return graphs.some(({ overflows }) => overflows);
     if (error.includes("stage was removed")) return promises.mayBeReplayed(record);
