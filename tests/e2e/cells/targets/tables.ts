@@ -19,7 +19,7 @@ export function tableSink(database: Database): Sink {
     const statements = `drop table if exists target; ${before}`;
     return {
       location: client.location,
-      flags: ["--into", "target", mode],
+      flags: ["--into", "target", mode, ...database === "postgres" ? declareBytes(before) : []],
       before,
       async reset() {
         // With a binary log, only an administrator of MySQL can create a trigger.
@@ -28,6 +28,12 @@ export function tableSink(database: Database): Sink {
       read: () => dialect.read(client),
     };
   };
+}
+
+/** The sink refuses the bytes of a database for a text column, unless a conversion is declared. */
+function declareBytes(definition: string): string[] {
+  const names = definition.match(/c_(bytes|mixed)(?= text)/g) ?? [];
+  return names.flatMap((name) => ["--convert", `*.${name}=none`]);
 }
 
 function chooseMode({ rng, table }: TargetRequest): Mode {
