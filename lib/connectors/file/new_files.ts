@@ -1,5 +1,6 @@
 /** What `copy --data-dir` checks of its new files, since it could not take back their rows in a later run. */
 import { crc32 } from "node:zlib";
+import { NO_BYTES } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type FileState, isSameState, OpenFile, readState } from "../../steps/files/open_file.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
@@ -8,7 +9,7 @@ import { FILE_LIMITS } from "./limits.ts";
 
 /** Reading such a file shows whether it is complete. */
 const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
-const CHUNK_BYTES = 1_024 * 1_024;
+const CHUNK_BYTES = 256 * 1_024;
 
 /** `positions`: by partition. Throws PermanentError. */
 export async function checkNewFiles(
@@ -22,7 +23,11 @@ export async function checkNewFiles(
     return decoded && "mark" in decoded ? [decoded] : [];
   });
   const read = new Set(loaded.map(({ file }) => identityOf(file)));
-  const bySize = Map.groupBy(loaded, ({ file }) => file.size);
+  const bySize = Map.groupBy(
+    loaded.sort((a, b) => a.file.size - b.file.size),
+    ({ file }) => file.size,
+  );
+  const hasKey = context.mode.job?.hasKey?.(context.pipelineId);
   for (const [name, partition] of files) {
     const state = await readState(name);
     if (state === undefined) continue;
@@ -32,31 +37,46 @@ export async function checkNewFiles(
           "folder, or run touch on it if it is new",
       );
     }
-    const alike = positions.has(partition) ? undefined : bySize.get(state.size);
-    if (alike !== undefined) await warnIfCopy(name, alike, context);
+    if (
+      !positions.has(partition) && !hasKey && await startsWithLoaded(name, state, bySize, context)
+    ) {
+      // Two exports can be equal, so this is no refusal.
+      const text = `${name} starts with all rows of a file that was loaded, so they arrive twice`;
+      context.status.report({ kind: "warning", key: `copy ${name}`, text });
+    }
     if (!HAS_OWN_END.test(name)) await waitForLastLine(name, state, context, signal);
   }
 }
 
-/** Two exports can be equal, so this is no refusal. Only for plain text does a position have the checksum of the file. */
-async function warnIfCopy(
+/** `bySize`: the smallest first. Only for plain text does a position have the checksum of its file. */
+async function startsWithLoaded(
   name: string,
-  alike: readonly FilePosition[],
-  { files, status }: StepContext,
-): Promise<void> {
+  state: FileState,
+  bySize: ReadonlyMap<number, readonly FilePosition[]>,
+  { files }: StepContext,
+): Promise<boolean> {
   const file = await OpenFile.open(await files.resolve(name));
-  if (file === undefined) return;
+  if (file === undefined) return false;
   let checksum = 0;
+  let at = 0;
+  let chunk: Uint8Array = NO_BYTES;
   try {
-    for (let bytes; (bytes = await file.read(file.readUpTo, CHUNK_BYTES)).length > 0;) {
-      checksum = crc32(bytes, checksum);
+    for (const [size, loaded] of bySize) {
+      if (size > state.size) break;
+      while (at < size) {
+        if (chunk.length === 0) chunk = await file.read(at, CHUNK_BYTES);
+        if (chunk.length === 0) return false;
+        const part = chunk.subarray(0, size - at);
+        checksum = crc32(part, checksum);
+        at += part.length;
+        chunk = chunk.subarray(part.length);
+      }
+      if (size > 0 && loaded.some(({ mark }) => mark.checksum === checksum)) return true;
     }
+    return false;
   } finally {
     file.release();
   }
-  if (!alike.some(({ mark }) => mark.checksum === checksum)) return;
-  const text = `${name} has the same content as a file that was loaded, and is loaded too`;
-  status.report({ kind: "warning", key: `copy ${name}`, text });
 }
 
 /** A new name changes none of these. */

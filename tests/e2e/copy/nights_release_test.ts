@@ -169,12 +169,16 @@ Deno.test("flattened columns keep their fields, and an update clears those that 
   assert.match((await inbox.load()).err, /"a"."b" and "a_b" both become the column/);
 });
 
-Deno.test("a copy of a loaded file gets a warning", async () => {
-  await using inbox = await openInbox({ "in/a.csv": "id\n1\n" }, "--into", "t");
+Deno.test("a copy of a loaded file gets a warning, also if it has grown", async () => {
+  await using inbox = await openInbox(
+    { "in/a.csv": "id\n111\n", "in/b.csv": "id\n2\n" },
+    "--into",
+    "t",
+  );
   await inbox.load();
-  await inbox.append("in/a (1).csv", "id\n1\n");
-  await inbox.append("in/b.csv", "id\n2\n");
-  assert.deepEqual((await inbox.load()).err.match(/in\/.* has the same content/g), [
-    "in/a (1).csv has the same content",
-  ]);
+  await inbox.append("in/copy.csv", "id\n2\n");
+  await inbox.append("in/grown.csv", "id\n111\n3\n");
+  await inbox.append("in/new.csv", "id\n444\n");
+  const { err } = await inbox.load();
+  assert.deepEqual(err.match(/\w+(?=.csv starts with all rows)/g), ["copy", "grown"]);
 });
