@@ -134,6 +134,9 @@ docs/guarantees.md:
       # Not asserted: a damaged header.
       - file: lib/engine/copies/copies_test.ts
         name: a damaged copy waits for its owner, whose removal loses only the damaged record
+    A dead letter is damaged before it has a copy:
+      - file: lib/engine/copies/letters_test.ts
+        name: a dead letter that is damaged before it has a copy is replaced by its record
     A record is damaged before it has a copy:
       # Not asserted: a repeat before the ack.
       - file: lib/engine/dispatch/dispatcher_test.ts
