@@ -40,16 +40,16 @@ their earlier values, with a warning: name them with \`set\`, as in \`item_name:
 
 The database compares a key with its column, by the column's type and collation:
 
-| Column                                             | Key                  | Result                          |
-| -------------------------------------------------- | -------------------- | ------------------------------- |
-| an integer, 7                                      | \`7\`, \`7.0\`, \`"7"\`    | found                           |
-| an integer, 7 or 0                                 | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL           |
-| text, \`7\`                                          | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss        |
-| \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                           |
-| \`char(n)\`, or a collation that pads                | with trailing blanks | found                           |
-| a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601 |
-| a time in SQLite, \`2026-03-01 12:00:00\` | with \`T\` or \`.000\` | found; with another offset, a miss |
-| without a type, in SQLite, 7                       | \`"7"\`                | a miss                          |
+| Column                                             | Key                  | Result                             |
+| -------------------------------------------------- | -------------------- | ---------------------------------- |
+| an integer, 7                                      | \`7\`, \`7.0\`, \`"7"\`    | found                              |
+| an integer, 7 or 0                                 | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL              |
+| text, \`7\`                                          | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss           |
+| \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                              |
+| \`char(n)\`, or a collation that pads                | with trailing blanks | found                              |
+| a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601    |
+| a time in SQLite, \`2026-03-01 12:00:00\`            | with \`T\` or \`.000\`   | found; with another offset, a miss |
+| without a type, in SQLite, 7                       | \`"7"\`                | a miss                             |
 
 If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
 \`missing\` is. To choose one row, give a query such as \`select distinct on (customer) * from addresses order by customer, since desc\`.
@@ -77,10 +77,10 @@ stays one segment. A null or empty value is a miss without a request, and one su
 | Response                                        | Effect                                                                               |
 | ----------------------------------------------- | ------------------------------------------------------------------------------------ |
 | 2xx with JSON                                   | \`into\` gets the JSON, numbers with all their digits                                  |
-| 404, 410, 204; the JSON \`null\`                                   | a miss                                                                               |
+| 404, 410, 204; the JSON \`null\`                  | a miss                                                                               |
 | 400, 409, 413, 422; a body larger than a record | a dead letter                                                                        |
 | 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                        |
-| 403 whose headers or body name a rate limit | the stage waits, until its reset if a header has that |
+| 403 whose headers or body name a rate limit     | the stage waits, until its reset if a header has that                                |
 | 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits         |
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
 | 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                          |
