@@ -350,7 +350,7 @@ Deno.test("a null in place of a flattened object is reported, since its columns 
       await call(sink, [record({ id: 1, item: null })]);
       assert.match(
         `${(context.status as StageNotices).warnings}`,
-        /^1 record.* null in "item" and no field "item_name"/,
+        /^1 record was written with null in "item" and no field "item_name"/,
       );
     });
   }));

@@ -28,7 +28,8 @@ export function countKeptColumns<C extends Column>(
     example ??= parent;
   }
   if (example === undefined) return;
-  const text = `with null in "${example.field}" and no field "${example.column}", so a row with ` +
+  const text =
+    `written with null in "${example.field}" and no field "${example.column}", so a row with ` +
     "the same key keeps the old value of that column; to clear it, give the record that field with null";
   status.report({ kind: "count", key: "kept columns", count, unit: "record", text });
 }

@@ -20,7 +20,7 @@ import { type WriteError, writeRecords } from "../../write_records.ts";
 import { Bulk } from "./bulk.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { countKeptColumns } from "./kept_columns.ts";
-import { countRows, countRuns } from "./levels.ts";
+import { countRows, countRuns } from "./target_counts.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch } from "./refusal_search.ts";
 import { findRefusal } from "./refusals.ts";

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
 import { PermanentError, type RunCountRequest } from "../../step.ts";
-import { PROGRESS_TABLE, type Session } from "./dialect.ts";
+import { type Connection, PROGRESS_TABLE, type Session } from "./dialect.ts";
 import { createProgressTable } from "./exactly_once/progress_table.ts";
 import type { Column } from "./table_shape.ts";
 import type { SqlTarget } from "./target.ts";
@@ -21,7 +21,7 @@ export async function countRows<C extends Column>(
     return columns.length === 0 ? 0 : await session.countRows(name, STEP_LIMITS.countedRows);
   };
   try {
-    return await (connection.inspect?.(signal, count) ?? connection.transaction(signal, count));
+    return await inspect(connection, signal, count);
   } catch (error) {
     const cause = messageOf(dialect.toTableError(error));
     const text = `rows that table ${name} loses would not be noticed: ${cause}`;
@@ -37,20 +37,30 @@ export async function countRuns<C extends Column>(
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const list = hash("sha256", `${id} ${name}`, "hex").slice(0, 32);
-  const run = (body: (session: Session<C>, list: string) => Promise<number>): Promise<number> =>
-    connection.transaction(signal, (session) => body(session, list)).catch((error: unknown) => {
-      throw dialect.toTableError(error);
-    });
-  if (!isRaised) return await run(readIfCreated);
+  const fail = (error: unknown): never => {
+    throw dialect.toTableError(error);
+  };
+  if (!isRaised) {
+    return await inspect(connection, signal, (it) => readIfCreated(it, list)).catch(fail);
+  }
   try {
     await createProgressTable(dialect, connection, signal, "the check");
-    return await run(raise);
+    return await connection.transaction(signal, (it) => raise(it, list)).catch(fail);
   } catch (error) {
     if (!(error instanceof PermanentError)) throw error;
     const text = `a restore of table ${name} would not be noticed: ${error.message}`;
     context.status.report({ kind: "warning", key: "run count", text });
     return undefined;
   }
+}
+
+/** Changes nothing, as a dry run requires. */
+function inspect<C extends Column>(
+  connection: Connection<C>,
+  signal: AbortSignal,
+  body: (session: Session<C>) => Promise<number>,
+): Promise<number> {
+  return connection.inspect?.(signal, body) ?? connection.transaction(signal, body);
 }
 
 async function readIfCreated<C extends Column>(session: Session<C>, list: string): Promise<number> {
