@@ -26,7 +26,7 @@ export const HTTP_SINK = sink({
 With fewer than three waiting records, status 500 makes dead letters of them after their retries. To wait instead, set
 \`response: { success: true, retry: status == 500 }\`; a record that always gets 500 then blocks its partition.
 
-After an error with \`Retry-After\`, or a 403 or 429 with the reset of a rate limit, the node sends no request before that time, up to a
+After an error with \`Retry-After\`, the node sends no request before that time, up to a
 [limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`batch: json\`, a payload that is not JSON becomes a
 dead letter. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#writing). \`compression\` sets \`Content-Encoding\`.
 

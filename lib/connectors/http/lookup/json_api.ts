@@ -29,7 +29,7 @@ export class JsonApi {
   readonly #errors: StatusErrors;
 
   constructor(private readonly options: ServiceOptions, context: StepContext) {
-    this.#service = new WebService(options, context, readAnswer);
+    this.#service = new WebService({ ...options, waitsForReset: true }, context, readAnswer);
     // A status such as 503 blocks the stage, and never makes a dead letter.
     this.#errors = new StatusErrors(context.clock, false);
   }

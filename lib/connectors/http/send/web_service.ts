@@ -37,9 +37,9 @@ export class WebService {
   /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
 
-  /** Without `readBody`, a reply has only the start of its body. */
+  /** Without `readBody`, a reply has only the start of its body. `waitsForReset`: a rate limit pauses all requests. */
   constructor(
-    private readonly options: ServiceOptions,
+    private readonly options: ServiceOptions & { readonly waitsForReset?: boolean },
     private readonly context: StepContext,
     private readonly readBody?: ReadBody,
   ) {
@@ -108,7 +108,7 @@ export class WebService {
     const answer = await answerOf(response, url, this.context);
     const { status, headers } = response;
     const location = headers.get("location") ?? undefined;
-    const resetMs = LIMITING_STATUSES.includes(status)
+    const resetMs = this.options.waitsForReset && LIMITING_STATUSES.includes(status)
       ? rateLimitMs(status, headers, this.context.clock.wall())
       : 0;
     return { ...answer, location, resetMs, text: Promise.resolve(answer.text) };
