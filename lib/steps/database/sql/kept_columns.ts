@@ -14,14 +14,18 @@ export function countKeptColumns<C extends Column>(
   findTable: (name: string) => TableShape<C> | undefined,
   status: StepStatus,
 ): void {
-  let last: Row | undefined;
-  let parents: readonly Parent[] = [];
+  // The rows of a mirror alternate between tables.
+  const byTable = new Map<string, { readonly row: Row; readonly parents: readonly Parent[] }>();
   let example: Parent | undefined;
   let count = 0;
   for (const row of rows) {
     if (row?.op !== "upsert" || row.shape?.isPartial) continue;
-    if (last === undefined || !row.isLike(last)) parents = findParents(row, findTable(row.table));
-    last = row;
+    let known = byTable.get(row.table);
+    if (known === undefined || !row.isLike(known.row)) {
+      known = { row, parents: findParents(row, findTable(row.table)) };
+      byTable.set(row.table, known);
+    }
+    const { parents } = known;
     if (parents.length === 0 || results[row.index]?.kind !== "done") continue;
     const parent = parents.find(({ field }) => row.object.get(field) === "null");
     if (parent !== undefined) count++;
