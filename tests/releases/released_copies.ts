@@ -19,7 +19,7 @@ import { retry, until } from "../support/until.ts";
 
 /** In the folder of a release. Those before 0.5.0 have none. */
 export const COPIES_ARCHIVE = "copies.tar.gz";
-/** Of two nodes, one is the owner, and the other has all copies. */
+/** The saved cluster has two nodes, so one is the owner and the other has all copies. */
 export const NODE_FOLDERS: readonly string[] = ["node-1", "node-2"];
 
 const SOURCES = { hooks: "{ http: {} }" };

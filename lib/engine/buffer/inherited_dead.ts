@@ -45,7 +45,7 @@ export class InheritedDead {
     return Math.min(deadCount, this.#runs.get(run)?.count ?? 0);
   }
 
-  /** As `countAmong`, for records that leave the store. */
+  /** Forgets the inherited records among `deadCount` that leave the store, and returns their number. */
   take(run: RecordRun, deadCount: number): number {
     const entry = this.#runs.get(run);
     if (entry === undefined) return 0;
