@@ -4,7 +4,7 @@
 name: conveyor
 
 x-node: &node
-  image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.5.0}
+  image: ${CONVEYOR_IMAGE:-conveyor-etl-router:0.6.0}
   restart: on-failure
   read_only: true
   cap_drop: [ALL]

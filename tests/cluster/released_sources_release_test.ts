@@ -1,4 +1,4 @@
-// Follows "From 0.5.0" and "From 0.4.0" in docs/upgrading.md.
+// Follows "From 0.5.0" in docs/upgrading.md, and "Upgrading from 0.4.0" in CHANGELOG.md.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
