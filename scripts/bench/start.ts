@@ -1,6 +1,6 @@
 /** The start of a job. `BASELINE_BUNDLE` names the bundle of another version, which runs beside it. */
 import { join } from "@std/path";
-import { PROGRAM } from "../program.ts";
+import type { Program } from "../program.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { orderOf, STEPS, writeLines } from "./pipelines/job.ts";
 import { isInstalled } from "./tools.ts";
@@ -18,9 +18,7 @@ export const start: Bench = {
     const dir = await Deno.makeTempDir({ prefix: "conveyor-bench-" });
     try {
       await writeJob(dir);
-      const programs = new Map(
-        findVersions().entries().map(([name, { command }]) => [name, command]),
-      );
+      const programs = findVersions();
       return [
         ["Deno's cache", "program", "seconds", "our time is", "peak MiB"],
         ...await compare(programs, dir, "filled", rounds),
@@ -45,19 +43,19 @@ async function writeJob(dir: string): Promise<void> {
 }
 
 async function compare(
-  programs: ReadonlyMap<string, readonly string[]>,
+  programs: ReadonlyMap<string, Program>,
   dir: string,
   cache: "filled" | "empty",
   rounds: number,
 ): Promise<string[][]> {
   const runs = new Map(Array.from(programs.keys(), (name) => [name, new Array<Run>()]));
   if (cache === "filled") {
-    for (const command of programs.values()) await runJob(command, dir, {});
+    for (const program of programs.values()) await runJob(program, dir, {});
   }
   for (let round = 0; round < rounds; round++) {
-    for (const [name, command] of programs) {
+    for (const [name, program] of programs) {
       const env = cache === "empty" ? { DENO_DIR: await Deno.makeTempDir({ dir }) } : {};
-      runs.get(name)?.push(await runJob(command, dir, env));
+      runs.get(name)?.push(await runJob(program, dir, env));
     }
   }
   const median = (all: readonly Run[], key: keyof Run) =>
@@ -73,14 +71,14 @@ async function compare(
 }
 
 async function runJob(
-  program: readonly string[],
+  { command: program, cwd }: Program,
   dir: string,
   env: Record<string, string>,
 ): Promise<Run> {
   const timer = isInstalled(TIME) ? [TIME, "--format=peak %M"] : [];
   const [command = "", ...args] = [...timer, ...program, "once", "-f", join(dir, "job.yaml")];
   const startedAt = performance.now();
-  const { success, stderr } = await new Deno.Command(command, { args, env, cwd: PROGRAM.cwd })
+  const { success, stderr } = await new Deno.Command(command, { args, env, cwd })
     .output();
   const seconds = (performance.now() - startedAt) / 1_000;
   const errors = new TextDecoder().decode(stderr);

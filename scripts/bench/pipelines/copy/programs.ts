@@ -10,7 +10,9 @@ export type Contender = readonly [name: string, run: () => Promise<Run>];
 
 /** `copy` of the program under test, and of the baseline if it is set. `variant` is added to their names. */
 export function conveyorCopy(args: readonly string[], variant = ""): Contender[] {
-  return eachVersion(({ command }) => () => runMeasured([...command, "copy", ...args]))
+  return eachVersion(({ command, cwd }) => () =>
+    runMeasured([...command, "copy", ...args], { cwd })
+  )
     .map(([name, run]) => [name + variant, run]);
 }
 
@@ -38,7 +40,7 @@ export function sling(dir: string, source: SlingEnd, target: SlingEnd): Contende
     : ["--tgt-conn", target.url, "--tgt-object", target.table];
   const command = ["sling", "run", ...from, ...to, "--mode", "full-refresh"];
   const env = slingEnv(dir);
-  return [["sling", () => runMeasured(command, env)]];
+  return [["sling", () => runMeasured(command, { env })]];
 }
 
 function slingEnv(dir: string): Env {
