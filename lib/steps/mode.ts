@@ -83,4 +83,15 @@ export type Increment = {
   readonly checkReplaced: (name: string) => void;
   /** A source whose position has no names calls it before `declare`, with the version of each input by its name. */
   readonly checkVersions: (versions: ReadonlyMap<string, number>) => void;
+  /** A source calls it before `declare`, for each new input. */
+  readonly addContent: (input: InputContent) => void;
+  /** Returns the name of an earlier input with the same content; undefined if there is none, or the target has a key. */
+  readonly findOriginal: (name: string) => string | undefined;
+};
+
+export type InputContent = {
+  readonly name: string;
+  /** Set if the source reads a name again whenever it is written. */
+  readonly version?: number | undefined;
+  readonly digest: string;
 };

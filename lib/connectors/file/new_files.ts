@@ -1,4 +1,5 @@
 /** What `copy --data-dir` checks of its new files, since it could not take back their rows in a later run. */
+import { createHash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import { NO_BYTES } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
@@ -37,46 +38,63 @@ export async function checkNewFiles(
           "folder, or run touch on it if it is new",
       );
     }
-    if (
-      !positions.has(partition) && !hasKey && await startsWithLoaded(name, state, bySize, context)
-    ) {
-      // Two exports can be equal, so this is no refusal.
-      const text = `${name} starts with all rows of a file that was loaded, so they arrive twice`;
-      context.status.report({ kind: "warning", key: `copy ${name}`, text });
-    }
+    if (!positions.has(partition) && !hasKey) await compareContent(name, state, bySize, context);
     if (!HAS_OWN_END.test(name)) await waitForLastLine(name, state, context, signal);
   }
 }
 
-/** `bySize`: the smallest first. Only for plain text does a position have the checksum of its file. */
-async function startsWithLoaded(
+/** Two exports can be equal, so a copy is not refused. */
+async function compareContent(
   name: string,
   state: FileState,
   bySize: ReadonlyMap<number, readonly FilePosition[]>,
-  { files }: StepContext,
-): Promise<boolean> {
+  { files, status, mode }: StepContext,
+): Promise<void> {
   const file = await OpenFile.open(await files.resolve(name));
-  if (file === undefined) return false;
-  let checksum = 0;
-  let at = 0;
-  let chunk: Uint8Array = NO_BYTES;
+  if (file === undefined) return;
   try {
-    for (const [size, loaded] of bySize) {
-      if (size > state.size) break;
-      while (at < size) {
-        if (chunk.length === 0) chunk = await file.read(at, CHUNK_BYTES);
-        if (chunk.length === 0) return false;
-        const part = chunk.subarray(0, size - at);
-        checksum = crc32(part, checksum);
-        at += part.length;
-        chunk = chunk.subarray(part.length);
-      }
-      if (size > 0 && loaded.some(({ mark }) => mark.checksum === checksum)) return true;
-    }
-    return false;
+    if (await startsWithLoaded(file, state, bySize)) {
+      const text = `${name} starts with all rows of a file that was loaded, so they arrive twice`;
+      status.report({ kind: "warning", key: `copy ${name}`, text });
+    } else mode.job?.increment?.addContent({ name, digest: await readDigest(file, state) });
   } finally {
     file.release();
   }
+}
+
+async function readDigest(file: OpenFile, { size }: FileState): Promise<string> {
+  const hash = createHash("sha256");
+  for (let at = 0; at < size;) {
+    const chunk = await file.read(at, CHUNK_BYTES);
+    if (chunk.length === 0) break;
+    hash.update(chunk);
+    at += chunk.length;
+  }
+  return hash.digest("base64url");
+}
+
+/** `bySize`: the smallest first. Only for plain text does a position have the checksum of its file. */
+async function startsWithLoaded(
+  file: OpenFile,
+  state: FileState,
+  bySize: ReadonlyMap<number, readonly FilePosition[]>,
+): Promise<boolean> {
+  let checksum = 0;
+  let at = 0;
+  let chunk: Uint8Array = NO_BYTES;
+  for (const [size, loaded] of bySize) {
+    if (size > state.size) break;
+    while (at < size) {
+      if (chunk.length === 0) chunk = await file.read(at, CHUNK_BYTES);
+      if (chunk.length === 0) return false;
+      const part = chunk.subarray(0, size - at);
+      checksum = crc32(part, checksum);
+      at += part.length;
+      chunk = chunk.subarray(part.length);
+    }
+    if (size > 0 && loaded.some(({ mark }) => mark.checksum === checksum)) return true;
+  }
+  return false;
 }
 
 /** A new name changes none of these. */

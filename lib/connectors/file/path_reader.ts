@@ -28,7 +28,7 @@ import { findCandidates } from "./rotation.ts";
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { baseNumber } from "../../steps/numbering.ts";
-import { reportReadAgain } from "../../steps/read_again.ts";
+import { reportEqualContent, reportReadAgain } from "../../steps/read_again.ts";
 import { LateLines } from "./late_lines.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { FileOpener } from "./file_opener.ts";
@@ -460,6 +460,7 @@ export class PathReader {
 
   async #push(records: SourceRecords): Promise<void> {
     this.#report(undefined);
+    if (this.#sequence === 0n) reportEqualContent(this.context, this.options.name);
     if (this.#hasNewBase) this.options.progress?.rebase();
     this.#hasNewBase = false;
     this.#succession.forgetOrigin();

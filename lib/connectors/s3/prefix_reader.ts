@@ -10,6 +10,7 @@ import { noticesFor } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping, type Typing } from "../../steps/formats/typing/typing.ts";
+import { reportEqualContent } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -133,7 +134,10 @@ export class PrefixReader {
       for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
         if (increment !== undefined) versions.set(object.key, digestOf(object));
         if (isFinished(object)) continue;
-        files.push(this.#toInputFile(object));
+        const file = this.#toInputFile(object);
+        files.push(file);
+        const { timeMs: version, etag: digest } = object;
+        if (digest !== "") increment?.addContent({ name: file.name, version, digest });
         this.#surveyed?.add(object.key);
       }
     }
@@ -277,6 +281,7 @@ export class PrefixReader {
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
       for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {
+        if (!isStarted) reportEqualContent(this.run.context, name);
         const { detected = "", mark } = reader;
         const positionAt = positionsIn({ scope, pass }, { object, detected }, knownCount);
         const read = extend(

@@ -106,6 +106,24 @@ Deno.test("in S3, an overwritten input and a lost output are refused", async () 
   assert.match((await load()).err, /out\/t\/ is smaller than after the last run/);
 });
 
+Deno.test("in S3, a copied object and one that comes back get a warning", async () => {
+  await using s3 = new MockS3();
+  await using folder = await jobFolder();
+  const env = { AWS_ENDPOINT_URL: s3.options.endpoint };
+  const args = ["s3://lake/in/", "shop.db", "--into", "t", "--data-dir", "state"];
+  const load = async () => (await copy(folder.path, args, { env })).err;
+  s3.put("in/a.csv", "id\n1\n", Date.now() - 3_600_000);
+  assert.doesNotMatch(await load(), /warning/);
+  s3.objects.delete("in/a.csv");
+  s3.put("in/b.csv", "id\n1\n");
+  assert.match(await load(), /b.csv has the same content as s3:\/\/lake\/in\/a.csv/);
+  assert.doesNotMatch(await load(), /warning/);
+  s3.put("in/a.csv", "id\n1\n");
+  assert.match(await load(), /a.csv has the same content as its earlier upload/);
+  const { run } = sqliteTarget(join(folder.path, "shop.db"));
+  assert.deepEqual(await run("select id from t"), ["1", "1", "1"]);
+});
+
 Deno.test("a cursor of SQLite that can miss rows gets a warning", async () => {
   await using folder = await jobFolder();
   await sqliteTarget(join(folder.path, "shop.db")).run(

@@ -182,3 +182,26 @@ Deno.test("a copy of a loaded file gets a warning, also if it has grown", async 
   const { err } = await inbox.load();
   assert.deepEqual(err.match(/\w+(?=.csv starts with all rows)/g), ["copy", "grown"]);
 });
+
+Deno.test("equal files get a warning in any format, unless they have no rows", async () => {
+  await using folder = await jobFolder({ "rows.csv": "id\n1\n", "more.csv": "id\n2\n" });
+  const path = (name: string) => join(folder.path, name);
+  const load = async (ending: string) => {
+    const args = [`in-*.${ending}`, `${ending}.db`, "--into", "t", "--data-dir", ending];
+    const { code, err } = await copy(folder.path, args);
+    assert.equal(code, 0, err);
+    return err.match(/\S+ has the same content as [^,]+/g);
+  };
+  for (const ending of ["parquet", "xlsx", "json", "csv.gz"]) {
+    await copy(folder.path, ["rows.csv", `in-a.${ending}`]);
+    assert.equal(await load(ending), null);
+    await Deno.copyFile(path(`in-a.${ending}`), path(`in-b.${ending}`));
+    await copy(folder.path, ["more.csv", `in-c.${ending}`]);
+    await Deno.remove(path(`in-a.${ending}`));
+    assert.deepEqual(await load(ending), [`in-b.${ending} has the same content as in-a.${ending}`]);
+    assert.equal(await load(ending), null);
+  }
+  for (const name of ["a", "b"]) await Deno.copyFile(path("rows.csv"), path(`in-${name}.csv`));
+  for (const name of ["c", "d"]) await Deno.writeTextFile(path(`in-${name}.csv`), "id\n");
+  assert.deepEqual(await load("csv"), ["in-b.csv has the same content as in-a.csv"]);
+});

@@ -5,6 +5,7 @@ import { PermanentError } from "../../../steps/mod.ts";
 import type { Findings, GuardedTarget, JobGuard, TargetProbe } from "../../once/mod.ts";
 import { findRouteChange, type Route } from "./increment_rules.ts";
 import { type KnownTarget, readIncrementState, writeIncrementState } from "./increment_state.ts";
+import { LoadedContents } from "./loaded_contents.ts";
 import { judgeTarget, type SeenTarget, type TargetRules, type Verdict } from "./target_rules.ts";
 
 export type GuardOptions = TargetRules & {
@@ -25,16 +26,19 @@ export class IncrementGuard implements JobGuard {
   /** The targets of this run, with the count that it continues. A file that is read again makes another plan. */
   readonly #started = new Map<string, KnownTarget["runs"]>();
   #versions: ReadonlyMap<string, number> = new Map();
+  #contents = new LoadedContents();
   /** Files that are read again make their plans at the same time. */
   readonly #writing = new Semaphore(1);
 
   constructor(private readonly options: GuardOptions) {
-    const { dataDir, readsFiles, hasAppend, isFromStart, isDryRun } = options;
+    const { dataDir, readsFiles, hasKey, hasAppend, isFromStart, isDryRun } = options;
     this.typesDir = isFromStart && isDryRun ? undefined : dataDir;
     this.increment = {
       readsFiles,
       checkReplaced: (name) => this.#checkReplaced(name),
       checkVersions: (versions) => this.#checkVersions(versions),
+      addContent: (input) => hasKey ? undefined : this.#contents.add(input),
+      findOriginal: (name) => this.#contents.findOriginal(name),
     };
     this.inputTraits = { widensToText: true, asksForData: !hasAppend };
   }
@@ -53,6 +57,7 @@ export class IncrementGuard implements JobGuard {
     if (change !== undefined) throw new FatalError(change);
     for (const target of earlier.targets) this.#targets.set(target.name, target);
     this.#versions = new Map(earlier.versions);
+    this.#contents = new LoadedContents(earlier.contents);
   }
 
   async listTargets(probe: TargetProbe): Promise<readonly GuardedTarget[]> {
@@ -157,7 +162,9 @@ export class IncrementGuard implements JobGuard {
   #save(isRestarting?: true): Promise<void> {
     const { dataDir, route } = this.options;
     const targets = [...this.#targets.values()];
-    const state = { v: 1 as const, ...route, isRestarting, targets, versions: [...this.#versions] };
+    const versions = [...this.#versions];
+    const contents = this.#contents.list();
+    const state = { v: 1 as const, ...route, isRestarting, targets, versions, contents };
     return this.#writing.run(() => writeIncrementState(dataDir, state));
   }
 }

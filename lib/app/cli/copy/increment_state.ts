@@ -24,6 +24,8 @@ const TARGET = z.object({
   isRunning: z.literal(true).optional(),
 });
 
+const CONTENT = z.object({ name: z.string(), version: z.number().optional(), digest: z.string() });
+
 const STATE = z.object({
   v: z.literal(1),
   /** FROM and TO, in words without a secret. */
@@ -36,6 +38,8 @@ const STATE = z.object({
   targets: z.array(TARGET),
   /** The objects of S3 that runs without a key have begun to load, with their versions. */
   versions: z.array(z.tuple([z.string(), z.number()])).optional(),
+  /** The files and objects that runs without a key have begun to load, also those that are gone. */
+  contents: z.array(CONTENT).optional(),
 });
 
 export type KnownTarget = Readonly<z.output<typeof TARGET>>;
