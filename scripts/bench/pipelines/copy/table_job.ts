@@ -1,5 +1,7 @@
 import { join } from "@std/path";
 import pg from "pg";
+import type { Program } from "../../../program.ts";
+import { eachVersion } from "../../versions.ts";
 import { writeCsv } from "../csv_to_sql.ts";
 import { type Job, type Run, runNode } from "../job.ts";
 import { runMeasured } from "./measure.ts";
@@ -24,17 +26,18 @@ export const tableJob: Job = {
     const targetUrl = url.replace("/postgres?", "/target?");
     const target = stack.adopt(new pg.Client(targetUrl), (it) => it.end());
     await target.connect();
-    const mirror = async (): Promise<Run> => {
+    const mirror = async (program: Program): Promise<Run> => {
       const sink = { url: targetUrl, table: "orders", create: true, deletes: true };
       const source = { postgres_changes: { url, tables: ["orders"] } };
-      const run = await runNode(dir, { source, sink: { postgres: sink } }, count);
+      const run = await runNode(dir, { source, sink: { postgres: sink } }, count, program);
       await client.query("select pg_drop_replication_slot(slot_name) from pg_replication_slots");
       return run;
     };
     const runs = new Map([
       ...checked(postgresTarget(target), count, [
         ...conveyorCopy([url, targetUrl, "--table", "orders"]),
-        ["conveyor, mirror on a node", mirror],
+        ...eachVersion((program) => () => mirror(program))
+          .map(([name, run]) => [`${name}, mirror on a node`, run] as const),
         ...sling(dir, { url, table: "public.orders" }, { url: targetUrl, table: "public.orders" }),
       ]),
       ...checked(postgresTarget(target, KEYED_TABLE), count, [
