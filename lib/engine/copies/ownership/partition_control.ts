@@ -1,4 +1,5 @@
 import { ConveyorError, type Millis, type NodeId } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { CallOptions } from "../../../cluster/node/api.ts";
 import {
@@ -29,6 +30,9 @@ export type PartitionControlOptions = NodeParts & {
 
 /** A node that is silent for so long gets no partitions of built-in sources. */
 const ABSENCE_MS: Millis = 10_000;
+/** A reset or a release waits so long for the commit of finished records. */
+const COMMIT_WAIT_MS: Millis = 1_000;
+const POLL_MS: Millis = 20;
 
 /** Takes and gives up partitions on request: for built-in sources, for resets, and before a removal. */
 export class PartitionControl {
@@ -185,8 +189,17 @@ export class PartitionControl {
   async #prepare(ids: readonly PartitionId[]): Promise<void> {
     // After a restart, partitions without records aren't known yet.
     await this.options.claims.findOwners(ids, () => false);
+    await this.#waitForCommits(ids);
     // An idle node lets its lease expire.
     await this.options.lease.renewIfExpired();
+  }
+
+  async #waitForCommits(ids: readonly PartitionId[]): Promise<void> {
+    const { buffer, timers } = this.options;
+    const partitions = ids.flatMap((id) => buffer.findPartition(id.sourceId, id.partition) ?? []);
+    for (let ms = 0; ms < COMMIT_WAIT_MS && partitions.some(awaitsCommit); ms += POLL_MS) {
+      await sleep(timers, POLL_MS);
+    }
   }
 
   /** The epoch of an own partition without records. */
@@ -197,8 +210,18 @@ export class PartitionControl {
       throw new ConveyorError("unavailable", `${name} gets another owner; try again`);
     }
     if (partition.isEmpty) return { sourceId, partition: number, epoch: partition.epoch };
+    if (awaitsCommit(partition)) {
+      throw new ConveyorError("unavailable", `${name} is committing its offset; try again`);
+    }
     const message = `${name} has records that are not finished on node ${this.options.nodeId}; ` +
       "wait for them, or delete the pipelines that they wait for";
     throw new ConveyorError("failed_precondition", message);
   }
+}
+
+/** Whether all records of the partition are finished, and stay only until their offset is committed. */
+function awaitsCommit(partition: Partition): boolean {
+  const { numbered, unnumbered } = partition;
+  if (numbered.isEmpty || !unnumbered.isEmpty) return false;
+  return partition.finishedOffset() >= numbered.lastNumber;
 }
