@@ -83,7 +83,7 @@ export type Increment = {
   readonly checkReplaced: (name: string) => void;
   /** A source whose position has no names calls it before `declare`, with the version of each input by its name. */
   readonly checkVersions: (versions: ReadonlyMap<string, number>) => void;
-  /** A source calls it before `declare`, for each new input. */
+  /** A source calls it before `declare`, for each new or changed input. */
   readonly addContent: (input: InputContent) => void;
   /** Returns the name of an earlier input with the same content; undefined if there is none, or the target has a key. */
   readonly findOriginal: (name: string) => string | undefined;

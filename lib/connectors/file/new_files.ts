@@ -38,7 +38,9 @@ export async function checkNewFiles(
           "folder, or run touch on it if it is new",
       );
     }
-    if (!positions.has(partition) && !hasKey) await compareContent(name, state, bySize, context);
+    // A file with a position can start with its own loaded rows, which are not read again.
+    const starts: typeof bySize = positions.has(partition) ? new Map() : bySize;
+    if (!hasKey) await compareContent(name, state, starts, context);
     if (!HAS_OWN_END.test(name)) await waitForLastLine(name, state, context, signal);
   }
 }

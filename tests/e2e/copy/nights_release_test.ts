@@ -205,3 +205,13 @@ Deno.test("equal files get a warning in any format, unless they have no rows", a
   for (const name of ["c", "d"]) await Deno.writeTextFile(path(`in-${name}.csv`), "id\n");
   assert.deepEqual(await load("csv"), ["in-b.csv has the same content as in-a.csv"]);
 });
+
+Deno.test("a copy of a file that has replaced a loaded one gets a warning", async () => {
+  await using inbox = await openInbox({ "in/a.json": '[{"id":1}]' }, "--into", "t", "--append");
+  await inbox.load();
+  await Deno.writeTextFile(inbox.path("in/a.json"), '[{"id":2}]');
+  assert.doesNotMatch((await inbox.load()).err, /same content/);
+  await inbox.append("in/b.json", '[{"id":2}]');
+  assert.match((await inbox.load()).err, /b.json has the same content as in\/a.json/);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "2"]);
+});
