@@ -77,6 +77,19 @@ function testMessages(test: Test): void {
     assert.deepEqual(received.map(({ message }) => message), messages);
   });
 
+  test("a received entry keeps only its own bytes in memory", async (lab) => {
+    const [one, two] = await pair(lab);
+    const sizes = [1, 100, 3_000, 20_000];
+    const entries = sizes.map((size, at) =>
+      ({ index: at + 1, term: 1, kind: "command", data: new Uint8Array(size) }) as const
+    );
+    const prev = { index: 0, term: 0 };
+    one.transport.send(two.id, { type: "append", term: 1, prev, entries, commit: 0, round: 0 });
+    const { message } = await two.received.next();
+    assert.ok(message.type === "append");
+    assert.deepEqual(message.entries.map(({ data }) => data.buffer.byteLength), sizes);
+  });
+
   test("several nodes can send to each other at the same time", async (lab) => {
     const nodes = await lab.cluster(3);
     const links = nodes.flatMap((from) =>

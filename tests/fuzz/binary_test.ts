@@ -61,7 +61,7 @@ const FRAMES = ([
 fuzz("bodies of frames", {
   samples: FRAMES.map((frame) => frame.subarray(HEADER_BYTES)),
   errors: [FormatError],
-  parse: (input) => codec.decode(input, (view) => view),
+  parse: (input) => codec.decode(input),
 });
 
 fuzz("streams of frames", {

@@ -104,8 +104,6 @@ export const TRANSPORT_LIMITS = {
   fragmentBytes: 64 * KIB,
   /** Approximate bytes per write to the socket. */
   batchBytes: 256 * KIB,
-  /** Small received payloads share buffers of this size. */
-  slabBytes: 16 * KIB,
   connectMs: 1_000,
   /** Time for each step of the proof of `cluster.secret`. */
   proofMs: 500,

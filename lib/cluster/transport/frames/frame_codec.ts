@@ -28,7 +28,6 @@ import {
 } from "./frame.ts";
 import { fillHeader } from "./frame_reader.ts";
 import {
-  type CopyPayload,
   readCluster,
   readMessage,
   readNodeId,
@@ -76,10 +75,10 @@ export interface FrameCodec {
   /** Returns the whole frame, including its header. */
   encode(frame: Frame): Uint8Array;
   /**
-   * Decodes the body of a frame. Payloads are passed through `copy`, so that the buffer of `body`
-   * can be reused. Throws FormatError if the body is invalid.
+   * Decodes the body of a frame. Payloads are copied, so that the buffer of `body` can be reused.
+   * Throws FormatError if the body is invalid.
    */
-  decode(body: Uint8Array, copy: CopyPayload): Frame;
+  decode(body: Uint8Array): Frame;
 }
 
 /** Reads `proto/raft.proto`. Throws if the file is missing or invalid. */
@@ -92,7 +91,7 @@ export function loadFrameCodec(): FrameCodec {
       const writer = protobuf.Writer.create().fixed32(0).fixed32(0);
       return fillHeader(type.encode(toWireFrame(frame), writer).finish());
     },
-    decode: (body, copy) => readFrame(parse(type, body), copy),
+    decode: (body) => readFrame(parse(type, body)),
   };
 }
 
@@ -136,15 +135,15 @@ function toWireFrame(frame: Frame): WireFrame {
   }
 }
 
-function readFrame(wire: WireFrame, copy: CopyPayload): Frame {
+function readFrame(wire: WireFrame): Frame {
   const { kind } = wire;
   switch (kind) {
     case "message":
-      return { type: "message", message: readMessage(required(wire.message), copy) };
+      return { type: "message", message: readMessage(required(wire.message)) };
     case "request":
     case "answer": {
       const { id, data, more } = required(wire[kind]);
-      return { type: kind, id: readInteger(id), data: copy(readBytes(data)), more: more === true };
+      return { type: kind, id: readInteger(id), data: readBytes(data), more: more === true };
     }
     case "failure":
       return readFailure(required(wire.failure));

@@ -11,13 +11,11 @@ import {
 import { type Frame, PROTOCOL_VERSION } from "./frame.ts";
 import { loadFrameCodec } from "./frame_codec.ts";
 import { HEADER_BYTES } from "./frame_reader.ts";
-import { PayloadAllocator } from "./payload_allocator.ts";
 import { FormatError } from "./wire_values.ts";
 
 const codec = loadFrameCodec();
-const copy = (view: Uint8Array) => new Uint8Array(view);
 const bodyOf = (frame: Frame) => codec.encode(frame).slice(HEADER_BYTES);
-const roundTrip = (frame: Frame) => codec.decode(bodyOf(frame), copy);
+const roundTrip = (frame: Frame) => codec.decode(bodyOf(frame));
 
 const helloOf = (id: NodeId): Frame => {
   const own = { clusterId: "c" as ClusterId, nodeId: id, incarnation: "i" as Incarnation };
@@ -80,7 +78,7 @@ Deno.test("a hello with a wrong magic number is rejected", () => {
   const bytes = bodyOf({ type: "hello", version: 99, purpose: undefined });
   // Frame.hello is field 1, Hello.magic its first field: tag, length, tag, then four bytes.
   bytes[3]! ^= 1;
-  assert.throws(() => codec.decode(bytes, copy), FormatError);
+  assert.throws(() => codec.decode(bytes), FormatError);
 });
 
 Deno.test("an invalid frame throws FormatError", () => {
@@ -99,7 +97,7 @@ Deno.test("an invalid frame throws FormatError", () => {
     ["length beyond the end", raw(0x2a, 127, 1)],
   ];
   for (const [what, bytes] of bad) {
-    assert.throws(() => codec.decode(bytes, copy), FormatError, what);
+    assert.throws(() => codec.decode(bytes), FormatError, what);
   }
 });
 
@@ -117,7 +115,7 @@ Deno.test("random input is either decoded or throws FormatError", () => {
   fc.assert(
     fc.property(garbage, (bytes) => {
       try {
-        assert.equal(typeof codec.decode(bytes, copy).type, "string");
+        assert.equal(typeof codec.decode(bytes).type, "string");
       } catch (error) {
         assert.ok(error instanceof FormatError, String(error));
       }
@@ -129,26 +127,8 @@ Deno.test("random input is either decoded or throws FormatError", () => {
 Deno.test("a decoded frame does not share memory with the input", () => {
   fc.assert(fc.property(anyFrame, (frame) => {
     const bytes = bodyOf(frame);
-    const decoded = codec.decode(bytes, copy);
+    const decoded = codec.decode(bytes);
     bytes.fill(0xff);
     assert.deepEqual(decoded, frame);
   }));
-});
-
-Deno.test("a small payload keeps at most one slab in memory", () => {
-  const payloads = new PayloadAllocator(1_024);
-  const kept = [1, 100, 256, 257, 5_000].map((size) =>
-    payloads.copy(new Uint8Array(size).fill(size))
-  );
-  for (const payload of kept) {
-    assert.ok(payload.buffer.byteLength <= Math.max(1_024, payload.length));
-    assert.ok(payload.every((byte) => byte === (payload.length & 255)));
-  }
-});
-
-Deno.test("small payloads share slabs without overlapping", () => {
-  const payloads = new PayloadAllocator(1_024);
-  const kept = Array.from({ length: 300 }, (_, i) => payloads.copy(new Uint8Array(i % 60).fill(i)));
-  kept.forEach((payload, i) => assert.deepEqual(payload, new Uint8Array(i % 60).fill(i)));
-  assert.ok(new Set(kept.map(({ buffer }) => buffer)).size < 20);
 });

@@ -16,9 +16,6 @@ import type {
 } from "../../raft/mod.ts";
 import { FormatError, readBytes, readInteger, readString, required } from "./wire_values.ts";
 
-/** Copies a payload out of the read buffer. */
-export type CopyPayload = (view: Uint8Array) => Uint8Array;
-
 const KIND_NUMBERS = { noop: 1, command: 2, membership: 3 } as const satisfies Record<
   EntryKind,
   number
@@ -67,13 +64,13 @@ type Name = Message["type"];
 /** Without those that all messages have. */
 type Fields<N extends Name> = Omit<MessageOf<N>, "type" | "term">;
 type Readers = {
-  readonly [N in Name]: (wire: NonNullable<WireMessage[N]>, copy: CopyPayload) => Fields<N>;
+  readonly [N in Name]: (wire: NonNullable<WireMessage[N]>) => Fields<N>;
 };
 
 const READERS: Readers = {
-  append: (wire, copy) => ({
+  append: (wire) => ({
     prev: readPosition(wire.prev),
-    entries: (wire.entries ?? []).map((entry) => readEntry(entry, copy)),
+    entries: (wire.entries ?? []).map(readEntry),
     commit: readInteger(wire.commit),
     round: readInteger(wire.round),
   }),
@@ -95,26 +92,26 @@ const READERS: Readers = {
   vote: (wire) => ({ last: readPosition(wire.last), transfer: wire.transfer === true }),
   vote_reply: (wire) => ({ granted: wire.granted === true }),
   timeout_now: () => ({}),
-  snapshot_chunk: (wire, copy) => ({
+  snapshot_chunk: (wire) => ({
     snapshot: readMeta(required(wire.snapshot)),
     sequence: readInteger(wire.sequence),
     count: readInteger(wire.count),
     checksum: readInteger(wire.checksum),
-    data: copy(readBytes(wire.data)),
+    data: readBytes(wire.data),
   }),
   snapshot_ack: (wire) => ({ position: readPosition(wire.position), next: readInteger(wire.next) }),
 };
 
 /** Throws FormatError if the message is invalid. */
-export function readMessage(wire: WireMessage, copy: CopyPayload): Message {
+export function readMessage(wire: WireMessage): Message {
   const name = wire.kind;
   if (name === undefined) throw new FormatError("message without a kind");
   const term = readInteger(required(wire[name]).term);
-  return { type: name, term, ...readFields(name, wire, copy) } as Message;
+  return { type: name, term, ...readFields(name, wire) } as Message;
 }
 
-function readFields<N extends Name>(name: N, wire: WireMessage, copy: CopyPayload): Fields<N> {
-  return READERS[name](required(wire[name]), copy);
+function readFields<N extends Name>(name: N, wire: WireMessage): Fields<N> {
+  return READERS[name](required(wire[name]));
 }
 
 function readPosition(wire: WirePosition | null | undefined): LogPosition {
@@ -122,14 +119,14 @@ function readPosition(wire: WirePosition | null | undefined): LogPosition {
   return { index: readInteger(index), term: readInteger(term) };
 }
 
-function readEntry(wire: WireEntry, copy: CopyPayload): Entry {
+function readEntry(wire: WireEntry): Entry {
   const kind = typeof wire.kind === "number" ? KINDS[wire.kind] : undefined;
   if (kind === undefined) throw new FormatError("log entry of an unknown kind");
   return {
     index: readInteger(wire.index),
     term: readInteger(wire.term),
     kind,
-    data: copy(readBytes(wire.data)),
+    data: readBytes(wire.data),
   };
 }
 

@@ -23,9 +23,10 @@ export function readString(value: string | undefined): string {
   return value;
 }
 
+/** Returns a copy. The log's cache keeps entries for long, and a view would keep its whole buffer. */
 export function readBytes(value: Uint8Array | string | undefined): Uint8Array {
   if (typeof value !== "object") throw new FormatError("missing bytes");
-  return value;
+  return new Uint8Array(value);
 }
 
 export function required<T>(value: T): NonNullable<T> {

@@ -2,7 +2,6 @@ import type { Cancel, Clock, Millis, Timers, TransportLimits } from "../../../ba
 import type { Frame } from "../frames/frame.ts";
 import type { FrameCodec } from "../frames/frame_codec.ts";
 import { type FrameError, FrameReader } from "../frames/frame_reader.ts";
-import { PayloadAllocator } from "../frames/payload_allocator.ts";
 import { FormatError } from "../frames/wire_values.ts";
 import type { SendQueue } from "./send_queue.ts";
 import type { Socket } from "./sockets.ts";
@@ -60,7 +59,6 @@ export class Connection {
   readonly #options: ConnectionOptions;
   #queue: SendQueue;
   readonly #reader: FrameReader;
-  readonly #payloads: PayloadAllocator;
   #handler: ConnectionHandler;
   #isClosed = false;
   #isFlushScheduled = false;
@@ -82,7 +80,6 @@ export class Connection {
     this.#queue = queue;
     this.#handler = handler;
     this.#options = options;
-    this.#payloads = new PayloadAllocator(options.limits.slabBytes);
     this.#reader = new FrameReader(options.limits.helloBytes, (body) => this.#onBody(body));
     this.#lastReceivedAt = this.#lastCheckedAt = options.clock.monotonic();
     socket.on("data", (chunk: Uint8Array) => this.#onData(chunk));
@@ -165,7 +162,7 @@ export class Connection {
   #onBody(body: Uint8Array): boolean {
     let frame: Frame;
     try {
-      frame = this.#options.codec.decode(body, (view) => this.#payloads.copy(view));
+      frame = this.#options.codec.decode(body);
     } catch (error) {
       if (!(error instanceof FormatError)) throw error;
       this.close("garbage", error.message);

@@ -26,7 +26,7 @@ const appendOf = (size: number): Message => ({
 function framesIn(batch: Uint8Array | undefined): Frame[] {
   const frames: Frame[] = [];
   const reader = new FrameReader(TRANSPORT_LIMITS.frameBytes, (body) => {
-    frames.push(codec.decode(body, (view) => new Uint8Array(view)));
+    frames.push(codec.decode(body));
     return true;
   });
   assert.equal(reader.push(batch ?? new Uint8Array(0)), undefined);

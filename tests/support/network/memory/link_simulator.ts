@@ -10,7 +10,6 @@ import type { Message } from "../../../../lib/cluster/raft/mod.ts";
 import type { Frame } from "../../../../lib/cluster/transport/frames/frame.ts";
 import type { FrameCodec } from "../../../../lib/cluster/transport/frames/frame_codec.ts";
 import { HEADER_BYTES } from "../../../../lib/cluster/transport/frames/frame_reader.ts";
-import { PayloadAllocator } from "../../../../lib/cluster/transport/frames/payload_allocator.ts";
 import { type Delivery, type LinkFaults, Links } from "./links.ts";
 
 export type LinkSimulatorOptions = {
@@ -58,7 +57,6 @@ export class LinkSimulator {
   readonly counts: NetworkCounts = { sent: 0, delivered: 0, lost: 0, duplicated: 0, reordered: 0 };
   readonly limits: TransportLimits;
   readonly #options: LinkSimulatorOptions;
-  readonly #payloads: PayloadAllocator;
   readonly #links = new Links();
   /** Deliveries that arrived at paused nodes. */
   readonly #held = new Map<NodeId, HeldDelivery[]>();
@@ -68,7 +66,6 @@ export class LinkSimulator {
   constructor(options: LinkSimulatorOptions) {
     this.#options = options;
     this.limits = options.limits;
-    this.#payloads = new PayloadAllocator(options.limits.slabBytes);
     this.#faults = options.faults;
   }
 
@@ -178,7 +175,7 @@ export class LinkSimulator {
   /** Decodes a frame, so that the recipient shares no memory with the sender. */
   decode(frame: Uint8Array): Frame {
     const body = frame.subarray(HEADER_BYTES);
-    return this.#options.codec.decode(body, (view) => this.#payloads.copy(view));
+    return this.#options.codec.decode(body);
   }
 
   #deliver(
