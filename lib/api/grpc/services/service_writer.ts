@@ -2,7 +2,7 @@
  * Encodes services for lists, discovery and watches without the generated types: a list may have 200,000
  * services, and protobufjs would take several times as long.
  */
-import type { Buffer } from "node:buffer";
+import { Buffer } from "node:buffer";
 import type { Millis, Revision } from "../../../base/mod.ts";
 import type { ServiceEventKind } from "../../../cluster/state/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
@@ -88,7 +88,9 @@ export function encodeServiceEvent(
   writer.number(1, EVENT_TYPE_NUMBERS[kind]);
   if (service !== undefined) writer.message(2, () => writeService(writer, service));
   writer.number(50, revision);
-  return writer.finish();
+  const event = writer.finish();
+  // Events are cached, and a view would keep a whole buffer of Node's pool in memory.
+  return event.length < event.buffer.byteLength ? Buffer.from(event) : event;
 }
 
 /** `registry.RegisteredService`. */

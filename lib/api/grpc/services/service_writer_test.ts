@@ -150,3 +150,14 @@ Deno.test("an endpoint has the partitions of one group, or of all groups", () =>
     }]);
   }
 });
+
+Deno.test("an event keeps only its own bytes in memory", () => {
+  const state = new ReplicatedState();
+  state.apply({ at: AT, command: { type: "register", service: FULL_SPEC } }, 1);
+  const full = plainService(state.services.get(FULL_SPEC.serviceId)!);
+  for (const length of [10, 700, 3_000]) {
+    const service = { ...full, addressHash: 0, memoryBytes: 0, version: "v".repeat(length) };
+    const event = encodeServiceEvent("added", 1, { service, lastHeartbeat: AT });
+    assert.equal(event.buffer.byteLength, event.length);
+  }
+});
