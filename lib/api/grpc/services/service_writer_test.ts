@@ -159,5 +159,9 @@ Deno.test("an event keeps only its own bytes in memory", () => {
     const service = { ...full, addressHash: 0, memoryBytes: 0, version: "v".repeat(length) };
     const event = encodeServiceEvent("added", 1, { service, lastHeartbeat: AT });
     assert.equal(event.buffer.byteLength, event.length);
+    assert.deepEqual(
+      plain(WatchServices.responseDeserialize(event).service),
+      plain(expectedService({ service, lastHeartbeat: AT })),
+    );
   }
 });
