@@ -174,7 +174,11 @@ export class Decoder {
     }
     const seed = transactions.current?.lsn ?? 0n;
     const migration = planMigration(effects, tables, options, cursor().position.aliases, seed);
-    if (migration !== undefined) yield { type: "schema", index, names, ...migration };
+    if (migration !== undefined) {
+      // The list of tables lacks a new name until its statement has committed.
+      yield database.waitUntilVisible();
+      yield { type: "schema", index, names, ...migration };
+    }
     const emptied = effects.flatMap((it) => it.kind === "truncate" && tables.named(it.table) || []);
     if (emptied.length > 0) yield { type: "truncate", index, tables: emptied };
   }

@@ -26,6 +26,7 @@ import {
   startSnapshot,
   takeSnapshot,
   Unlogged,
+  waitUntilCommitted,
 } from "./server.ts";
 import { Transactions } from "./transactions.ts";
 import { checkCatalog, warnOfLostGtids } from "./warnings.ts";
@@ -93,6 +94,7 @@ export class MysqlLog implements ChangeLog<Table, Position> {
     const scanner = cleanUp.use(await this.database.openScanner());
     const { lsn, gtids, isExact } = await startSnapshot(scanner.client, this.#settings.hasGtids);
     const place = { lsn, gtids, start: await this.#resumption.startAt(lsn) };
+    if (!isExact) await waitUntilCommitted(scanner.client, place, this.ports.run);
     // Afterwards, since the log has no statement for a table that is created before.
     await readCatalog();
     if (!isExact) return { place, snapshot: undefined };
