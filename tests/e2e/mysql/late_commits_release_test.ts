@@ -9,27 +9,36 @@ import { testMirrors } from "./mirror_steps.ts";
 
 const SEMISYNCHRONOUS = [
   "--plugin-load=semisync_source.so",
-  "--rpl-semi-sync-source-timeout=3000",
+  "--rpl-semi-sync-source-timeout=600000",
 ];
 const MODES = ["ON", "OFF"];
+const WAITS = /has logged a transaction and not committed it yet/;
 
-/** No replica answers, so the statement commits after the timeout. */
-async function commitLate(m: MysqlMirror, statement: string): Promise<void> {
-  await m.from(`set global rpl_semi_sync_source_enabled = 1; ${statement};
-    set global rpl_semi_sync_source_enabled = 0`);
+/** No replica answers, so the statement commits only after the source has said that it waits. */
+async function commitLate(
+  m: MysqlMirror,
+  statement: string,
+  whileLogged?: () => Promise<void>,
+): Promise<void> {
+  const committed = m.from(`set global rpl_semi_sync_source_enabled = 1; ${statement}`);
+  try {
+    await until("the statement in the log", async () => {
+      const [status] = await m.from("show status like 'Rpl_semi_sync_source_wait_sessions'");
+      return status?.endsWith(",1") || undefined;
+    });
+    await whileLogged?.();
+    await m.says(WAITS);
+  } finally {
+    await m.from("set global rpl_semi_sync_source_enabled = 0");
+    await committed;
+  }
+  await until("the end of the wait", async () => !WAITS.test(await m.status()) || undefined);
 }
 
 async function createDuringStart(m: MysqlMirror): Promise<void> {
-  let hasCommitted = false;
-  const created = commitLate(m, "create table early (id int primary key)")
-    .then(() => hasCommitted = true);
-  await until("the statement in the log", async () => {
-    const [status] = await m.from("show status like 'Rpl_semi_sync_source_wait_sessions'");
-    return hasCommitted || status?.endsWith(",1") || undefined;
-  });
   // A first read would end with another look at the catalog.
-  await m.apply({ tables: undefined, snapshot: false });
-  await created;
+  const start = () => m.apply({ tables: undefined, snapshot: false });
+  await commitLate(m, "create table early (id int primary key)", start);
   await until("the start of the source", async () => {
     return (await m.from("show processlist")).find((it) => it.includes("Binlog Dump"));
   });

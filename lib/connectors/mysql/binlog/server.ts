@@ -45,6 +45,10 @@ const NAMES = [
   ...["log_slave_updates", "log_replica_updates", "binlog_row_value_options"],
 ];
 const POLL_MS = 5;
+/** A commit that takes less time does not count as a blockage. */
+const LATE_COMMIT_MS = 1_000;
+const LATE_COMMIT = "the server has logged a transaction and not committed it yet; " +
+  "`show processlist` says what it waits for, such as a semisynchronous replica";
 const SNAPSHOT_TRIES = 100;
 /** The largest timeout of a server on Windows. */
 const PATIENCE_S = 2_147_483;
@@ -232,7 +236,17 @@ export async function waitUntilCommitted(
     [left, open] = [Math.min(left - Math.max(0, open - now), now), now];
     return left <= 0;
   };
-  while (!await isSeen()) await sleep(context.timers, POLL_MS, signal);
+  const { clock, timers, status } = context;
+  const key = Symbol();
+  const lateAt = clock.monotonic() + LATE_COMMIT_MS;
+  try {
+    while (!await isSeen()) {
+      if (clock.monotonic() >= lateAt) status.report({ kind: "wait", key, text: LATE_COMMIT });
+      await sleep(timers, POLL_MS, signal);
+    }
+  } finally {
+    status.report({ kind: "wait", key, text: undefined });
+  }
 }
 
 /** By the ids of their collations. */
