@@ -38,6 +38,7 @@ export class MissingFields {
           kind: "warning",
           key,
           text: `the field ${path} was in no record so far${hint}`,
+          isProvisional: true,
         });
       }
     }

@@ -14,7 +14,11 @@ export type Notice =
   /** The stage is blocked for this reason. */
   | Standing & { readonly kind: "wait" }
   /** The stage works, but its results may not be what the user expects. */
-  | Standing & { readonly kind: "warning" }
+  | Standing & {
+    readonly kind: "warning";
+    /** A later record can disprove it, so a job does not print it at once. */
+    readonly isProvisional?: true;
+  }
   /** A source cannot read `count` records any more. The count is the total for the key. */
   | Standing & { readonly kind: "skipped"; readonly count: number }
   /** A warning with a running total. With the unit `value` and the text "rounded", it reads "3 values were rounded". */

@@ -24,6 +24,8 @@ export type NoticeListener = {
   readonly store?: StoreNotice;
 };
 
+type Warning = { readonly text: string; readonly isProvisional: boolean };
+
 type CountNotice = Notice & { readonly kind: "count" };
 
 const NOTICES_SINCE = 5;
@@ -42,7 +44,7 @@ const KEPT_COUNTS = 1_000;
 /** What the built-in step of one stage has reported on this node. */
 export class StageNotices implements StepStatus {
   readonly #waits = new Map<NoticeKey, Wait>();
-  readonly #warnings = new Map<NoticeKey, string>();
+  readonly #warnings = new Map<NoticeKey, Warning>();
   readonly #skipped = new Map<
     NoticeKey,
     { readonly count: number; readonly reason: string | undefined }
@@ -65,7 +67,7 @@ export class StageNotices implements StepStatus {
       case "wait":
         return this.#setWait(notice.key, notice.text);
       case "warning":
-        return this.#setWarning(notice.key, notice.text);
+        return this.#setWarning(notice.key, notice.text, notice.isProvisional);
       case "skipped":
         return this.#setSkipped(notice.key, notice.count, notice.text);
       case "count":
@@ -83,10 +85,10 @@ export class StageNotices implements StepStatus {
     this.#waits.set(key, { reason, since: this.#waits.get(key)?.since ?? this.clock.wall() });
   }
 
-  #setWarning(key: NoticeKey, text: string | undefined): void {
+  #setWarning(key: NoticeKey, text: string | undefined, isProvisional: boolean = false): void {
     if (text === undefined) return void this.#warnings.delete(key);
     if (!this.#warnings.has(key)) this.listener.onWarning?.(text);
-    this.#warnings.set(key, text);
+    this.#warnings.set(key, { text, isProvisional });
   }
 
   #setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {
@@ -171,12 +173,17 @@ export class StageNotices implements StepStatus {
     return [...new Set(this.#counts.values().map(formatTotal))];
   }
 
+  /** The warnings that a later record can disprove. */
+  get provisional(): string[] {
+    return [...this.#warnings.values().filter((it) => it.isProvisional).map(({ text }) => text)];
+  }
+
   /** All warnings: the reasons why records were skipped, the plain ones, and `totals`. */
   get warnings(): string[] {
     const reasons = this.#skipped.values().flatMap(({ reason }) =>
       reason === undefined ? [] : [reason]
     );
-    const plain = [...new Set([...reasons, ...this.#warnings.values()])];
+    const plain = [...new Set([...reasons, ...this.#warnings.values().map(({ text }) => text)])];
     const { totals } = this;
     const shown = [...plain.slice(0, SHOWN_WARNINGS), ...totals.slice(0, SHOWN_COUNTS)];
     const hiddenCount = plain.length + totals.length - shown.length;

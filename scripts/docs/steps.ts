@@ -56,7 +56,8 @@ const REFERENCES = `## Errors and warnings
 | a step names a field that was in no record                | a warning                                                     |
 | a stored pipeline has options that \`validate\` now refuses | it runs, with a warning                                       |
 
-\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample.
+\`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample. A job warns of a missing
+field at its end or after 10 seconds, since a later record can have it.
 
 ## Passwords and other secrets
 

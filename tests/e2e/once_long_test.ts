@@ -120,6 +120,29 @@ Deno.test("standard input is delivered while it is open, and Ctrl-C names a line
     assert.match(out, /2 accepted: 2 delivered/);
   }));
 
+Deno.test("a job warns of a field that no record has, and not of one that comes late", () =>
+  withTempDir(async (folder) => {
+    const steps = "[{ dedupe: { key: record.json.id, within: 1h } }, { remove: [late, absent] }]";
+    await writeManifest(
+      folder,
+      `source: { file: '-' }, steps: ${steps}, sink: { file: out.jsonl }`,
+    );
+    const job = start(folder, ["--rejects", "rejects.jsonl"]);
+    const send = async (line: string, file: string, text: string) => {
+      await job.write(`${line}\n`);
+      await until(text, async () => (await read(folder, file)).includes(text) || undefined);
+    };
+    await send('{"id":""}', "out.jsonl", "id");
+    // Between two writes of dead letters, the job has looked at its warnings.
+    await send("oops", "rejects.jsonl", "stdin:2:");
+    await send("oops", "rejects.jsonl", "stdin:3:");
+    await job.write('{"id":2,"late":1}\n');
+    await job.close();
+    const { code, err } = await job.ended;
+    assert.equal(code, 3, err);
+    assert.deepEqual(err.match(/the .* so far/g), ["the field absent was in no record so far"]);
+  }));
+
 Deno.test("a large compressed input on a pipe comes out whole, without the ledger", () =>
   withTempDir(async (folder) => {
     await writeManifest(folder, "source: { file: '-' }, sink: { stdout: {} }");

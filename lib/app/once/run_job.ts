@@ -1,4 +1,3 @@
-import type { StageStats } from "../../engine/mod.ts";
 import type { Clock, Message, Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
@@ -24,6 +23,7 @@ import {
 } from "./job_state.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
 import { JobPlans, type SinkPlan } from "./job_plans.ts";
+import { JobWarnings } from "./job_warnings.ts";
 import { openKeptTypes } from "./kept_types.ts";
 import type { Origin } from "./origin.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
@@ -173,8 +173,7 @@ class Job {
   /** Of transforms and sinks, by `PIPELINE/STAGE`. */
   readonly #permanentErrors = new Map<string, readonly string[]>();
   readonly #plans: JobPlans;
-  /** Warnings with a count, by `PIPELINE/STAGE`. They are printed at the end, with their totals. */
-  readonly #totals = new Map<string, readonly string[]>();
+  readonly #warnings = new JobWarnings();
 
   constructor(private readonly node: JobNode, private readonly parts: JobParts) {
     const { buffer } = node.records;
@@ -232,7 +231,7 @@ class Job {
       this.#plans.stop();
       return node.finish();
     });
-    for (const [stage, totals] of this.#totals) for (const it of totals) notify(`${stage}: ${it}`);
+    this.#warnings.standing.forEach(notify);
     const { progressError } = node.records;
     if (progressError !== undefined) notify(progressError);
     await this.#storeResults(true);
@@ -251,7 +250,10 @@ class Job {
       const inputs = [...node.records.sourceNotices.values()].map(({ progress }) => progress);
       listener.onProgress(progressOf([...this.#readLedgers().values()], inputs));
       for (const { pipelineId, stages } of stats) {
-        for (const stage of stages) this.#warn(`${pipelineId}/${stage.stageId}`, stage);
+        for (const stage of stages) {
+          const name = `${pipelineId}/${stage.stageId}`;
+          this.#warnings.update(name, stage, clock.monotonic()).forEach(notify);
+        }
       }
       const running = [...delivery.sources?.running.values() ?? []];
       const hasRead = (id: string) =>
@@ -301,12 +303,6 @@ class Job {
         notify(`${stage} is blocked: ${reason}`);
       }
     }
-  }
-
-  #warn(stage: string, { warnings, totals }: StageStats): void {
-    const plain = new Set(warnings).difference(new Set(totals));
-    for (const warning of plain) this.parts.notify(`${stage}: ${warning}`);
-    this.#totals.set(stage, warnings.filter((it) => !plain.has(it)));
   }
 
   #context(outputs: JobOutputs): JobContext {

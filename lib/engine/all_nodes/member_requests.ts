@@ -139,7 +139,10 @@ export class MemberRequestHandler {
       manifestFile: this.options.manifestFileOf?.(pipelineId),
       ...this.#readCopies()(pipelineId),
       stages: Object.fromEntries(
-        stages.map(({ stageId, totals: _, isPaused: __, ...progress }) => [stageId, progress]),
+        stages.map((stage) => {
+          const { stageId, totals: _, provisional: __, isPaused: ___, ...progress } = stage;
+          return [stageId, progress];
+        }),
       ),
     };
   }

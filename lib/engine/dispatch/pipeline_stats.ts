@@ -19,6 +19,8 @@ export type StageStats = StageProgress & {
   readonly warnings: readonly string[];
   /** The warnings whose counts can still rise. A job prints them at its end. */
   readonly totals: readonly string[];
+  /** The warnings that a later record can disprove. */
+  readonly provisional: readonly string[];
   /** Whether `blockedBy` names a pause. */
   readonly isPaused: boolean;
 };
@@ -268,6 +270,7 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
       ofDlq(ofDeadLetters?.totals),
       ofEngine,
     ),
+    provisional: (notices?.provisional ?? []).concat(ofDlq(ofDeadLetters?.provisional)),
     isPaused: status?.blockage?.kind === "paused",
     skipped: 0,
     ...notices?.cacheUse &&

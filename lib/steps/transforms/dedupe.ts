@@ -130,7 +130,8 @@ class Dedupe {
     });
     status.report({ kind: "warning", key: "unknown", text: this.#unknown?.warningAt(this.#nowMs) });
     if (this.#hasRecords) {
-      status.report({ kind: "warning", key: "key", text: this.#hasKeys ? undefined : NO_KEY });
+      const text = this.#hasKeys ? undefined : NO_KEY;
+      status.report({ kind: "warning", key: "key", text, isProvisional: true });
     }
     return outcome;
   }
