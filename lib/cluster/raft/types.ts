@@ -28,6 +28,8 @@ export type Member = {
   readonly incarnation: Incarnation;
   /** False for a learner, which receives the log but does not vote. */
   readonly voter: boolean;
+  /** Set for a learner that is never promoted, and whose disk may vanish. */
+  readonly worker?: true;
 };
 
 /** The members of the cluster from the entry at `index` on. */

@@ -44,6 +44,7 @@ export {
   SAFE_REMOVALS_VERSION,
   STAMPS_VERSION,
   UNSTARTED_VERSION,
+  WORKERS_VERSION,
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";

@@ -21,8 +21,9 @@ import type { Command, CommandType } from "../command.ts";
  * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
+ * 7: workers.
  */
-export const FEATURE_VERSION = 6;
+export const FEATURE_VERSION = 7;
 
 export const COPIES_VERSION = 3;
 
@@ -76,6 +77,9 @@ export const CREATION_REVISIONS_VERSION = 6;
 
 /** Commands can name a registration, and members of a group can have a revoke timeout. */
 export const FENCING_VERSION = 6;
+
+/** Members can be workers. */
+export const WORKERS_VERSION = 7;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;
