@@ -14,9 +14,22 @@ export const systemClock: Clock = {
  */
 const IO_TURNS = 64;
 
+/** Running time passes in so many timers, one after another. A pause of any length ends only one of them. */
+const RUNNING_SLICES = 10;
+
 export const systemTimers: Timers = {
   after(delay, callback) {
     const handle = setTimeout(callback, delay);
+    return () => clearTimeout(handle);
+  },
+  afterRunning(delay, callback) {
+    let slices = 0;
+    const next = (): void => {
+      if (++slices === RUNNING_SLICES) return callback();
+      handle = setTimeout(next, sliceMs);
+    };
+    const sliceMs = Math.ceil(delay / RUNNING_SLICES);
+    let handle = setTimeout(next, sliceMs);
     return () => clearTimeout(handle);
   },
   afterIo(callback) {

@@ -17,6 +17,8 @@ export type Cancel = () => void;
 export interface Timers {
   /** Calls `callback` once, after at least `delay` milliseconds. */
   after(delay: Millis, callback: () => void): Cancel;
+  /** As `after`, without the time in which the process stands still. See `startTimeLimit`. */
+  afterRunning?(delay: Millis, callback: () => void): Cancel;
   /** Calls `callback` once the sockets have been read. Timers without it have no sockets to wait for. */
   afterIo?(callback: () => void): void;
 }

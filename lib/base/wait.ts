@@ -1,6 +1,6 @@
 /** Promises with a time limit. Separate from `mod.ts`, since pure folders may not wait. */
 import { ConveyorError } from "./errors.ts";
-import type { Millis, Timers } from "./time.ts";
+import type { Cancel, Millis, Timers } from "./time.ts";
 
 /** Resolves after `ms`. Rejects with `cancelled` when `signal` is aborted. */
 export function sleep(timers: Timers, ms: Millis, signal?: AbortSignal): Promise<void> {
@@ -16,6 +16,14 @@ export function sleep(timers: Timers, ms: Millis, signal?: AbortSignal): Promise
     });
     signal?.addEventListener("abort", abort, { once: true });
   });
+}
+
+/**
+ * Limits the wait for another system. After a pause of this process, a plain timer would fire before the
+ * response is read, and the call would be repeated.
+ */
+export function startTimeLimit(timers: Timers, limitMs: Millis, onLimit: () => void): Cancel {
+  return timers.afterRunning?.(limitMs, onLimit) ?? timers.after(limitMs, onLimit);
 }
 
 export type WaitOptions = {

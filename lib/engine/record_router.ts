@@ -178,6 +178,7 @@ export class RecordRouter {
         : prepareCall(plane, "push", push)(owner);
     const ownerTimeoutMs = options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs;
     const lease = this.#lease = new OwnerLease({
+      nodeId,
       plane,
       timers,
       clock,

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { messageOf, type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { startTimeLimit } from "../base/wait.ts";
 import { type StepContext, StepUnavailableError } from "./step.ts";
 import { TimeLimitError, withTimeLimit } from "./time_limit.ts";
 
@@ -129,7 +130,7 @@ export async function readStart(
   if (body === null) return "";
   const reader = body.getReader();
   const stop = () => void reader.cancel().catch(() => {});
-  const cancelTimer = timers.after(limitMs, stop);
+  const cancelTimer = startTimeLimit(timers, limitMs, stop);
   const parts: Uint8Array[] = [];
   for (let length = 0; length < maxBytes;) {
     // The status is known, so that the rest does not matter.

@@ -1,4 +1,5 @@
 import { type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { startTimeLimit } from "../base/wait.ts";
 import { type Reporter, type StepContext, StepUnavailableError } from "./step.ts";
 
 /** An outside system has not answered in time. The outcome of the call is unknown. */
@@ -36,11 +37,12 @@ export async function withTimeLimit<T>(
   };
   const onAbort = () => abort(signal.reason);
   const key = Symbol();
-  const cancelNotice = timers.after(
+  const cancelNotice = startTimeLimit(
+    timers,
     slowMs ?? STEP_LIMITS.slowCallMs,
     () => status.report({ kind: "wait", key, text: `waiting for ${waitsFor}` }),
   );
-  const cancelLimit = limitMs === Infinity ? () => {} : timers.after(limitMs, () => {
+  const cancelLimit = limitMs === Infinity ? () => {} : startTimeLimit(timers, limitMs, () => {
     abort(new TimeLimitError(`no answer from ${waitsFor} within ${limitMs / 1_000} s`));
   });
   signal.addEventListener("abort", onAbort);

@@ -181,6 +181,7 @@ export class Node {
     this.#sidecars = new SidecarManager({ ...managerOptions, time: this.#leases.time });
     const { ownerTimeoutMs = OWNER_TIMEOUT_MS } = options;
     this.#owners = new OwnerActivity({
+      voters: () => core.membership?.members.filter((it) => it.voter).map((it) => it.id) ?? [],
       ...{ ...managerOptions, ownerTimeoutMs },
       members: () => startedMembers(core.membership),
     });

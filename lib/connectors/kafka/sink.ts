@@ -274,6 +274,8 @@ class KafkaSink implements Step {
     return this.#producer ??= loadKafka().then((kafka) =>
       createBatchProducer(kafka, {
         ...clientOptions(this.options),
+        // `callBrokers` limits each request. The client's own timer would count a pause of the process.
+        requestTimeout: 2 ** 31 - 1,
         // The client would repeat a whole request, with the partitions that have succeeded.
         retries: 0,
         repeatOnStaleMetadata: false,

@@ -1,8 +1,9 @@
 import "./patch_http2_connect.ts";
 import { Buffer } from "node:buffer";
 import { Client, connectivityState, Metadata, type ServiceError } from "@grpc/grpc-js";
-import type { Endpoint } from "../../base/mod.ts";
-import { systemClock } from "../../base/system.ts";
+import type { Endpoint, Millis } from "../../base/mod.ts";
+import { systemClock, systemTimers } from "../../base/system.ts";
+import { startTimeLimit } from "../../base/wait.ts";
 import { proxyOptions, serviceChannel } from "../../base/credentials/channel.ts";
 import { addressOf, type GrpcConnectionOptions, type ServiceConnection } from "./connection.ts";
 import { ServiceCallError } from "./service_call_error.ts";
@@ -27,8 +28,8 @@ export class GrpcConnection implements ServiceConnection {
     signal: AbortSignal,
     serviceIds: readonly string[],
   ): Promise<Buffer> {
-    // grpc-js compares it with the time of the system.
-    const options = { deadline: systemClock.wall() + this.options.limits.callTimeoutMs };
+    const { callTimeoutMs } = this.options.limits;
+    const deadline = systemClock.monotonic() + callTimeoutMs;
     return new Promise<Buffer>((resolve, reject) => {
       if (signal.aborted) {
         return reject(new ServiceCallError(Code.CANCELLED, "the node is stopping"));
@@ -36,10 +37,15 @@ export class GrpcConnection implements ServiceConnection {
       const cancel = () => call.cancel();
       const onResponse = (error: ServiceError | null, response?: Buffer) => {
         signal.removeEventListener("abort", cancel);
-        if (error !== null) reject(error);
-        else resolve(response ?? Buffer.alloc(0));
+        cancelLimit();
+        if (error === null) return resolve(response ?? Buffer.alloc(0));
+        // Servers end a call at its deadline with various codes.
+        const isLate = !signal.aborted && systemClock.monotonic() >= deadline;
+        reject(isLate ? deadlineExceeded(callTimeoutMs) : error);
       };
       const metadata = new Metadata();
+      // The `deadline` of grpc-js would drop a response that arrives while this process stands still.
+      metadata.set("grpc-timeout", `${callTimeoutMs}m`);
       if (serviceIds.length > 0) metadata.set(SERVICE_ID_KEY, serviceIds.map(escapeId).join());
       const call = this.#client.makeUnaryRequest(
         path,
@@ -47,9 +53,12 @@ export class GrpcConnection implements ServiceConnection {
         identity,
         request,
         metadata,
-        options,
         onResponse,
       );
+      const cancelLimit = startTimeLimit(systemTimers, callTimeoutMs, () => {
+        reject(deadlineExceeded(callTimeoutMs));
+        cancel();
+      });
       signal.addEventListener("abort", cancel);
     });
   }
@@ -57,6 +66,10 @@ export class GrpcConnection implements ServiceConnection {
   close(): void {
     this.#client.close();
   }
+}
+
+function deadlineExceeded(timeoutMs: Millis): ServiceCallError {
+  return new ServiceCallError(Code.DEADLINE_EXCEEDED, `no answer within ${timeoutMs / 1_000} s`);
 }
 
 function createClient(

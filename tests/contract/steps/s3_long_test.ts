@@ -1,5 +1,13 @@
 import { MockS3, s3Error } from "../../support/s3/mock.ts";
-import { type Fault, payloadOf, testSink, testSource } from "./contract.ts";
+import {
+  type Fault,
+  type Open,
+  payloadOf,
+  type SinkSystem,
+  testSink,
+  testSource,
+} from "./contract.ts";
+import { assertPauseRepeatsNothing } from "./pause.ts";
 
 function open() {
   const s3 = new MockS3();
@@ -17,11 +25,16 @@ function open() {
   };
 }
 
-await testSink("s3", () => {
+const openSink: Open<SinkSystem> = () => {
   const { s3, ...system } = open();
   const read = () => Promise.resolve(s3.lines());
   return Promise.resolve({ ...system, options: s3.options, read, badPayload: "two\nlines" });
-}, Deno.test);
+};
+
+await testSink("s3", openSink, Deno.test);
+
+Deno.test("sink s3: a pause repeats nothing", () =>
+  assertPauseRepeatsNothing("s3", openSink, { maxBytes: 2_000 }));
 
 await testSource("s3", () => {
   const { s3, ...system } = open();

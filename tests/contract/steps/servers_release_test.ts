@@ -10,6 +10,7 @@ import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
 import { AMOUNT, type Fault, payloadOf, testSink, testSource, TEXT } from "./contract.ts";
+import { assertPauseRepeatsNothing } from "./pause.ts";
 import { createTopics } from "../../support/kafka/topics.ts";
 import { ON_NODE } from "../../../lib/steps/mod.ts";
 
@@ -39,7 +40,7 @@ Deno.test("the contract of the postgres steps", async (t) => {
     return { table, options, outage, hang, close: () => proxy.close() };
   };
   try {
-    await testSink("postgres", async () => {
+    const openSink = async () => {
       const system = await open();
       const read = async () => {
         const rows = await sql.unsafe(
@@ -53,7 +54,12 @@ Deno.test("the contract of the postgres steps", async (t) => {
         read,
         badPayload: payloadOf(-1),
       };
-    }, (name, body) => t.step(name, body));
+    };
+    await testSink("postgres", openSink, (name, body) => t.step(name, body));
+    await t.step(
+      "sink postgres: a pause repeats nothing",
+      () => assertPauseRepeatsNothing("postgres", openSink, { key: undefined }),
+    );
     const openWithRows = async () => {
       const system = await open();
       const add = async (ids: readonly (number | "bad")[]) => {
@@ -121,16 +127,24 @@ Deno.test("the contract of the kafka steps", async (t) => {
     await run.waitFor(count);
     return run;
   };
-  await testSink("kafka", async () => {
+  const openSink = async () => {
     const system = await open(20_000);
+    const ends: string[] = [];
     const read = async () => {
-      await produce(system.topic, ["end"]);
+      const end = `end ${ends.length}`;
+      ends.push(end);
+      await produce(system.topic, [end]);
       const run = await readTopic(system.topic, 1);
-      await until("the end of the topic", () => run.payloads.includes("end") || undefined);
-      return (await run.stop()).slice(0, -1);
+      await until("the end of the topic", () => run.payloads.includes(end) || undefined);
+      return (await run.stop()).filter((payload) => !ends.includes(payload));
     };
     return { ...system, read, badPayload: `"${"x".repeat(30_000)}"` };
-  }, (name, body) => t.step(name, body));
+  };
+  await testSink("kafka", openSink, (name, body) => t.step(name, body));
+  await t.step(
+    "sink kafka: a pause repeats nothing",
+    () => assertPauseRepeatsNothing("kafka", openSink),
+  );
   await testSource("kafka", async () => {
     const system = await open(20 << 20);
     const add = (ids: readonly (number | "bad")[]) =>

@@ -12,6 +12,7 @@ import {
   testSource,
   TEXT,
 } from "../../contract/steps/contract.ts";
+import { assertPauseRepeatsNothing } from "../../contract/steps/pause.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";
 import { until } from "../../support/until.ts";
@@ -40,12 +41,17 @@ export async function testContract(t: Deno.TestContext, server: TestMysql): Prom
     const url = `mysql://root@127.0.0.1:${at.port}/contract`;
     return { table, url, outage, hang, close: () => proxy.close() };
   };
-  await testSink("mysql", async () => {
+  const openSink = async () => {
     const { table, url, ...system } = await open("int unsigned");
     const json = `concat('{"id":', id, ',"text":', json_quote(text), ',"amount":', amount, '}')`;
     const read = () => session.run(`select ${json} from ${table} order by id`);
     return { ...system, options: { url, table, key: ["id"] }, read, badPayload: payloadOf(-1) };
-  }, register);
+  };
+  await testSink("mysql", openSink, register);
+  await t.step(
+    "sink mysql: a pause repeats nothing",
+    () => assertPauseRepeatsNothing("mysql", openSink, { key: undefined }),
+  );
   const openWithRows = async () => {
     const system = await open("int auto_increment");
     const add = async (ids: readonly (number | "bad")[]) => {

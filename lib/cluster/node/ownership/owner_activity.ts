@@ -15,6 +15,8 @@ export type OwnerActivityOptions = {
   readonly confirmLeadership: () => Promise<void>;
   /** Those that can hold copies. */
   readonly members?: () => readonly NodeId[];
+  /** The voters of the newest membership in the log. */
+  readonly voters?: () => readonly NodeId[];
   /** An owner that was not confirmed for this long can be replaced. */
   readonly ownerTimeoutMs: Millis;
 };
@@ -26,11 +28,15 @@ type Term = {
   readonly askedAt: Map<NodeId, Millis>;
   /** Claims that were let through and have no outcome yet. */
   readonly claims: Set<Promise<unknown>>;
+  /** The only voter at the last check. */
+  soleVoter?: NodeId | undefined;
 };
 
 /**
  * The leader's part of record ownership: it confirms owners, and lets no node claim the partitions of
  * an owner that it has confirmed within the timeout. A confirmation is valid for half of that.
+ *
+ * A cluster's only voter does not renew its confirmation, so it counts as confirmed until there is a second voter.
  */
 export class OwnerActivity {
   readonly #options: OwnerActivityOptions;
@@ -48,6 +54,7 @@ export class OwnerActivity {
   start(): void {
     const startedAt = this.#options.clock.monotonic();
     this.#term ??= { startedAt, askedAt: new Map(), claims: new Set() };
+    this.#confirmSoleVoter(this.#term, startedAt);
   }
 
   /** Call when this node stops being the leader. */
@@ -64,7 +71,9 @@ export class OwnerActivity {
     const term = this.#term;
     if (term === undefined) return undefined;
     // First, so that no later claim is let through.
-    term.askedAt.set(owner, this.#options.clock.monotonic());
+    const now = this.#options.clock.monotonic();
+    term.askedAt.set(owner, now);
+    this.#confirmSoleVoter(term, now);
     await Promise.all([this.#options.confirmLeadership(), ...term.claims]);
     return this.#term === term ? this.#options.applier.index : undefined;
   }
@@ -109,8 +118,18 @@ export class OwnerActivity {
 
   #isAbsent(owner: NodeId, now: Millis): boolean {
     if (this.#term === undefined) return false;
+    this.#confirmSoleVoter(this.#term, now);
     const { askedAt, startedAt } = this.#term;
     return now - (askedAt.get(owner) ?? startedAt) >= this.#options.ownerTimeoutMs;
+  }
+
+  #confirmSoleVoter(term: Term, now: Millis): void {
+    const voters = this.#options.voters?.() ?? [];
+    const current = voters.length === 1 ? voters[0] : undefined;
+    // The second voter can have been added at any time since the last check.
+    const confirmed = current ?? term.soleVoter;
+    if (confirmed !== undefined) term.askedAt.set(confirmed, now);
+    term.soleVoter = current;
   }
 
   #track<T>(claim: Promise<T>): Promise<T> {

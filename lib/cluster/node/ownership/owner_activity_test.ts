@@ -20,10 +20,12 @@ class Leader {
   readonly time = new VirtualTime();
   readonly state = new ReplicatedState();
   index = 0;
+  voters = [ONE, TWO];
   leadership = Promise.resolve();
   #log: (() => void)[] = [];
   readonly owners = new OwnerActivity({
     applier: this,
+    voters: () => this.voters,
     clock: this.time,
     confirmLeadership: () => this.leadership,
     ownerTimeoutMs: TIMEOUT,
@@ -132,4 +134,31 @@ Deno.test("a leader confirms no owner once a majority does not follow it", async
   assert.deepEqual([confirmation.state, confirmation.value], ["resolved", undefined]);
   leader.owners.stop();
   assert.equal(await leader.owners.confirm(ONE), undefined);
+});
+
+Deno.test("the only voter keeps its partitions until a timeout after a second one is added", async () => {
+  const leader = new Leader();
+  leader.voters = [ONE];
+  await leader.claim(ONE, 0);
+  await leader.claim(TWO, 1);
+  leader.time.stall(10 * TIMEOUT);
+  assert.deepEqual(await leader.claim(TWO, 0), [false]);
+  // A worker has a lease, and can be replaced.
+  assert.deepEqual(await leader.claim(ONE, 1), [true]);
+  leader.time.stall(10 * TIMEOUT);
+  leader.voters = [ONE, TWO];
+  assert.deepEqual(await leader.claim(TWO, 0), [false]);
+  await leader.time.advance(TIMEOUT - 1);
+  assert.deepEqual(await leader.claim(TWO, 0), [false]);
+  await leader.time.advance(1);
+  assert.deepEqual(await leader.claim(TWO, 0), [true]);
+});
+
+Deno.test("a worker gets a partition that the only voter has released", async () => {
+  const leader = new Leader();
+  leader.voters = [ONE];
+  await leader.claim(ONE, 0);
+  const partitions = [{ sourceId: "s", partition: 0, epoch: leader.index }];
+  leader.apply({ type: "release_partitions", nodeId: ONE, partitions });
+  assert.deepEqual(await leader.claim(TWO, 0), [true]);
 });

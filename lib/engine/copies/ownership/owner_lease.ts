@@ -1,9 +1,11 @@
-import type { Clock, Millis, Timers } from "../../../base/mod.ts";
+import type { Clock, Millis, NodeId, Timers } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import type { ControlPlane, OwnerConfirmation } from "../../../cluster/node/api.ts";
+import { SoleVoterConfirmation } from "./sole_voter_confirmation.ts";
 
 export type OwnerLeaseOptions = {
-  readonly plane: Pick<ControlPlane, "confirmOwner">;
+  readonly nodeId: NodeId;
+  readonly plane: Pick<ControlPlane, "confirmOwner" | "localMembers">;
   readonly timers: Timers;
   readonly clock: Clock;
   readonly ownerTimeoutMs: Millis;
@@ -25,7 +27,8 @@ const RETRY_INTERVAL_MS: Millis = 200;
 
 /**
  * Tells whether this node may accept and deliver records of the partitions that it owns: only while the
- * leader has confirmed that no other node can have taken over. Idle nodes don't renew.
+ * leader has confirmed that no other node can have taken over. Idle nodes don't renew. The lease of a
+ * cluster's only voter, and so of a job, does not expire.
  */
 export class OwnerLease {
   #confirmation: OwnerConfirmation | undefined;
@@ -34,7 +37,7 @@ export class OwnerLease {
   #renewal: Promise<void> | undefined;
   #hasRefusedCall = false;
   #isStopped = false;
-  /** When the last confirmation was requested. */
+  /** When the time of the last confirmation began to run. */
   #requestedAt = { wall: 0, monotonic: 0 };
   #suspensionCount = 0;
   #cancelTimer = () => {};
@@ -97,6 +100,7 @@ export class OwnerLease {
     const { timers, isNeeded } = this.options;
     const remaining = confirmation.remainingMs();
     if (this.#isStopped || remaining === Infinity) return;
+    if (remaining === confirmation.validMs) this.#requestedAt = this.#now();
     const beforeRenewal = remaining - RENEW_BELOW * confirmation.validMs;
     if (beforeRenewal <= 0 && isNeeded()) void this.#renew();
     if (remaining <= 0) return this.#reportEnd();
@@ -115,8 +119,29 @@ export class OwnerLease {
     this.options.onExpired();
   }
 
+  #now(): { wall: Millis; monotonic: Millis } {
+    const { clock } = this.options;
+    return { wall: clock.wall(), monotonic: clock.monotonic() };
+  }
+
+  #isSoleVoter(): boolean {
+    const { nodeId, plane: { localMembers } } = this.options;
+    return localMembers.some(({ voter }) => voter) &&
+      localMembers.every(({ id, voter }) => !voter || id === nodeId);
+  }
+
+  async #request(): Promise<OwnerConfirmation> {
+    const { plane, clock } = this.options;
+    const wasSoleVoter = this.#isSoleVoter();
+    const confirmation = await plane.confirmOwner();
+    if (!wasSoleVoter || !this.#isSoleVoter() || confirmation.remainingMs() <= 0) {
+      return confirmation;
+    }
+    return new SoleVoterConfirmation(confirmation.validMs, clock, () => this.#isSoleVoter());
+  }
+
   async #confirm(): Promise<void> {
-    const { plane, clock, timers, onRenewed } = this.options;
+    const { timers, onRenewed } = this.options;
     if (this.#isStopped) return;
     const started = this.options.whenStarted?.() ?? true;
     if (started !== true) {
@@ -125,8 +150,8 @@ export class OwnerLease {
       if (!await Promise.race([started, pause])) return await pause.then(() => {});
     }
     try {
-      const requestedAt = { wall: clock.wall(), monotonic: clock.monotonic() };
-      const confirmation = await plane.confirmOwner();
+      const requestedAt = this.#now();
+      const confirmation = await this.#request();
       // Its time runs from the request on.
       if (confirmation.remainingMs() > 0) {
         // The last one may have ended during the request.

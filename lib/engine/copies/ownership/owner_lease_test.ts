@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ConveyorError } from "../../../base/mod.ts";
-import type { OwnerConfirmation } from "../../../cluster/node/api.ts";
+import { ConveyorError, type Incarnation, nodeId } from "../../../base/mod.ts";
+import type { ControlPlane, OwnerConfirmation } from "../../../cluster/node/api.ts";
 import { MeasuredConfirmation } from "../../../cluster/node/ownership/owner_confirmation.ts";
 import { collectPayloads, UserService } from "../../../../tests/support/user_services.ts";
 import { eventually } from "../../../../tests/support/eventually.ts";
@@ -12,6 +12,16 @@ import { OwnerLease } from "./owner_lease.ts";
 
 const OWNER_TIMEOUT_MS = 4_000;
 
+/** Three members, of which these vote. */
+function withVoters(...voters: number[]): ControlPlane["localMembers"] {
+  return [1, 2, 3].map((id) => ({
+    id: nodeId(id),
+    address: "",
+    incarnation: "a" as Incarnation,
+    voter: voters.includes(id),
+  }));
+}
+
 /** A lease of 2 seconds from a leader that responds after `delayMs`, or not at all. */
 class TestLease {
   readonly time = new VirtualTime();
@@ -20,8 +30,10 @@ class TestLease {
   requests = 0;
   hasLeader = true;
   isNeeded = true;
+  readonly plane = { confirmOwner: () => this.#confirm(), localMembers: withVoters(1, 2, 3) };
   readonly lease = new OwnerLease({
-    plane: { confirmOwner: () => this.#confirm() },
+    nodeId: nodeId(1),
+    plane: this.plane,
     timers: this.time,
     clock: this.time,
     ownerTimeoutMs: OWNER_TIMEOUT_MS,
@@ -30,8 +42,9 @@ class TestLease {
     onExpired: () => void this.events.push("expired"),
   });
 
-  static async start(): Promise<TestLease> {
+  static async start(members = withVoters(1, 2, 3)): Promise<TestLease> {
     const test = new TestLease();
+    test.plane.localMembers = members;
     assert.equal(test.lease.isValid, false);
     await test.time.advance(0);
     assert.deepEqual(test.events.splice(0), ["renewed"]);
@@ -112,6 +125,40 @@ Deno.test("an idle node doesn't renew its lease", async () => {
   await test.time.advance(60_000);
   assert.deepEqual(test.events, ["expired"]);
   assert.equal(test.time.next, undefined);
+});
+
+Deno.test("a pause ends the lease of a worker, but not that of the only voter", async () => {
+  for (const [voter, events] of [[1, []], [2, ["expired", "renewed"]]] as const) {
+    const test = await TestLease.start(withVoters(voter));
+    test.time.stall(10 * OWNER_TIMEOUT_MS);
+    assert.equal(test.lease.allowsCall, voter === 1);
+    await test.time.advance(1_000);
+    assert.deepEqual(test.events, events);
+  }
+});
+
+Deno.test("a second voter comes and goes without a cancelled call", async () => {
+  const test = await TestLease.start(withVoters(1));
+  await test.time.advance(60_000);
+  assert.equal(test.requests, 1);
+  for (const voters of [[1, 2], [1]]) {
+    test.plane.localMembers = withVoters(...voters);
+    await test.time.advance(OWNER_TIMEOUT_MS);
+  }
+  test.time.stall(10 * OWNER_TIMEOUT_MS);
+  await test.time.advance(1_000);
+  assert.deepEqual(test.events, []);
+});
+
+Deno.test("with a second voter the lease runs out, and only a new confirmation renews it", async () => {
+  const test = await TestLease.start(withVoters(1));
+  await test.time.advance(60_000);
+  test.hasLeader = false;
+  test.plane.localMembers = withVoters(1, 2);
+  await test.time.advance(OWNER_TIMEOUT_MS / 2);
+  assert.deepEqual([test.events, test.lease.suspensionCount], [["expired"], 0]);
+  test.plane.localMembers = withVoters(1);
+  assert.equal(test.lease.isValid, false);
 });
 
 /** The lease ends when `remainingMs` is 0; a renewal takes until `respond`. */
