@@ -8,6 +8,11 @@ node:
   # Allowed: an integer from 1 to 9007199254740991
   # id: 1
 
+  # Join the cluster at peers as a worker, which never votes and needs no id (--worker). By default,
+  # a worker selects free ports for listen_addr and raft_addr, and uses ./worker-data.
+  # Allowed: true or false
+  worker: false
+
   # Address for gRPC clients (--listen-addr).
   # Allowed: host:port, such as 127.0.0.1:50051 or [::1]:50051; port 0 selects a free port
   listen_addr: 127.0.0.1:50051

@@ -32,6 +32,8 @@ export type NodeAccess = {
   readonly httpTls: TlsServerOptions | undefined;
   /** For connections between the nodes. */
   readonly sockets: Sockets;
+  /** Undefined if authentication is off. */
+  readonly adminTokenHash: () => string | undefined;
   /** For connections to services. */
   readonly serviceCertificates: NodeCredentials["tls"]["grpc"];
   readonly certificateExpiries: NodeCredentials["expiries"];
@@ -124,6 +126,7 @@ export function openNodeAccess(
     sockets: cluster.secret === undefined
       ? plainOrTls
       : secretSockets(plainOrTls, cluster.secret, systemTimers),
+    adminTokenHash: () => credentials.adminTokenHash?.current,
     serviceCertificates: credentials.tls.grpc,
     certificateExpiries: credentials.expiries,
     audit,

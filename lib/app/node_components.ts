@@ -1,7 +1,7 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join } from "@std/path";
-import { FatalError, type Incarnation, STOP_GRACE_MS } from "../base/mod.ts";
-import { randomHex, systemClock, systemRng, systemTimers } from "../base/system.ts";
+import { type FatalError, STOP_GRACE_MS } from "../base/mod.ts";
+import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import { Descriptors, Ports } from "../base/ports/mod.ts";
@@ -9,6 +9,7 @@ import {
   cleanUpSource,
   ClusterRecords,
   deleteAbandonedOffsets,
+  departWorker,
   Dispatcher,
   findMissingRecords,
   PipelineStatsReader,
@@ -25,13 +26,11 @@ import {
   MemoryGuard,
   Metrics,
   readNodeUsage,
-  timedLogStore,
 } from "../api/metrics/mod.ts";
 import { startGrpcServer } from "../api/grpc/mod.ts";
-import { openMigratedDataDir, raiseFormatWithCluster } from "./migration/mod.ts";
+import { raiseFormatWithCluster } from "./migration/mod.ts";
 import {
   ClockMonitor,
-  startNode,
   warnOfClocks,
   warnOfFutureTokens,
   warnOfStateSize,
@@ -39,16 +38,12 @@ import {
 import type { Components } from "./components.ts";
 import { openNodeAccess } from "./node_access.ts";
 import { startHttp } from "./node_http.ts";
+import { startMember } from "./node_member.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
-import { findRestoredBackup } from "./restore/mod.ts";
 import { AllowedFiles, ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
 import { FILE_NAMES } from "../cluster/storage/mod.ts";
-import { type Logger, openTracing, rateLimited, type Tracing } from "../base/telemetry/mod.ts";
-import { openRaftPort } from "../cluster/transport/mod.ts";
-
-/** Any client can cause these events on the Raft port. */
-const TRANSPORT_LOG_INTERVAL_MS = 10_000;
+import { type Logger, openTracing, type Tracing } from "../base/telemetry/mod.ts";
 
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 
@@ -95,7 +90,7 @@ export async function start(
   onFatal: (error: FatalError) => void,
   onRemoved: (message: string) => void,
 ): Promise<void> {
-  const { node, cluster, buffer, grpc } = config;
+  const { node, buffer, grpc } = config;
   const { version, commit = "" } = info;
   const metrics = new Metrics({ ...system, build: { version, commit } });
   components.metrics = metrics;
@@ -119,63 +114,32 @@ export async function start(
     posts,
     ports,
   });
-  const backup = await findRestoredBackup(node.dataDir);
-  const dir = await openMigratedDataDir(
-    node.dataDir,
-    node.id,
-    () => randomHex(8) as Incarnation,
-    logger,
-  );
-  components.dir = dir;
-  // If the directory is in use, that is the reason for both.
-  if (warning !== undefined) logger.warn(warning);
-  const historyFiles = new HistoryFiles(join(dir.path, FILE_NAMES.history), logger);
-  const savedHistory = await historyFiles.load();
-  const transportLogger = rateLimited(logger, {
-    clock: systemClock,
-    intervalMs: TRANSPORT_LOG_INTERVAL_MS,
-  });
-  const { nodeId, incarnation } = dir.identity.get();
-  const port = await openRaftPort({
-    ...system,
-    listen: node.raftAddr.hostPort,
-    advertise: node.raftAdvertiseAddr?.hostPort,
-    nodeId,
-    incarnation,
-    sockets: access.sockets,
-    portShare: ports.share("raft"),
-    log: transportLogger,
-    metrics: metrics.peers,
-    onFailure: (error) =>
-      onFatal(error instanceof FatalError ? error : new FatalError(`unexpected error: ${error}`)),
-  });
-  components.port = port;
   const tracing = await createTracing(info, logger);
-  components.node = await startNode({
-    ...system,
-    stores: { ...dir, log: timedLogStore(dir.log, systemClock, (took) => metrics.onCommit(took)) },
-    port,
-    peers: node.peers.map(({ hostPort }) => hostPort),
-    backup,
-    settings: {
-      electionTimeout: cluster.electionTimeoutMs,
-      heartbeatInterval: cluster.heartbeatIntervalMs,
-      snapshotInterval: cluster.snapshotInterval,
-    },
+  const { dir, member } = await startMember(config, components, {
     logger,
+    access,
+    metrics,
+    portShare: ports.share("raft"),
+    tracing,
+    stopping,
     onFatal,
     onRemoved,
-    signal: stopping,
-    maxStateBytes: config.limits.maxStateBytes,
-    retention: config.retention,
-    ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
-    tracing,
+    // If the directory is in use, that is the reason for both.
+    onDirOpened: () => warning !== undefined && logger.warn(warning),
   });
+  components.node = member;
+  const { nodeId } = dir.identity.get();
+  const historyFiles = new HistoryFiles(join(dir.path, FILE_NAMES.history), logger);
+  const savedHistory = await historyFiles.load();
   metrics.attach({ node: components.node });
   const plane = components.node.controlPlane;
   const clocks = components.clocks = new ClockMonitor({
     ...system,
-    peers: () => plane.localMembers.map(({ id }) => id).filter((id) => id !== nodeId),
+    // Workers would ask each other in numbers that grow with their square.
+    peers: () =>
+      plane.localMembers.filter(({ id, worker }) =>
+        id !== nodeId && !(worker && node.id === undefined)
+      ).map(({ id }) => id),
     askClock: (peer) => plane.askClock(peer),
   });
   metrics.attach({ clocks });
@@ -332,11 +296,11 @@ function httpUrlOf({ http, tls }: Config, { http: server }: Components): string 
 export function logAddresses(
   { node, tls, security }: Config,
   logger: Logger,
-  { grpc, port, http, dns }: Components,
+  { dir, grpc, port, http, dns }: Components,
 ): void {
   const data = Deno.realPathSync(node.dataDir);
   logger.info("serving", {
-    node: node.id,
+    node: dir?.identity.get().nodeId,
     grpc: grpc?.address ?? "",
     raft: port?.address ?? "",
     http: http?.address ?? "",
@@ -348,7 +312,7 @@ export function logAddresses(
   logger.info(`try it: ${commandLine(`status --server ${grpc?.address}`)}`);
 }
 
-export async function stop(components: Components, logger: Logger): Promise<void> {
+async function stopDelivery(components: Components): Promise<void> {
   components.ports?.stop();
   components.pipelineFiles?.stop();
   components.stopDeletingOffsets?.();
@@ -358,6 +322,20 @@ export async function stop(components: Components, logger: Logger): Promise<void
   await components.dispatcher?.stop(STOP_GRACE_MS);
   await components.history?.stop();
   await components.records?.stop();
+}
+
+export async function stop(components: Components, logger: Logger): Promise<void> {
+  const { dir, node, records } = components;
+  if (dir?.identity.get().isWorker && node && records) {
+    const options = {
+      ...system,
+      nodeId: records.nodeId,
+      plane: node.controlPlane,
+      records,
+      logger,
+    };
+    await departWorker(options, () => stopDelivery(components));
+  } else await stopDelivery(components);
   await components.stopRaisingFormat?.();
   components.clocks?.stop();
   await components.node?.stop();

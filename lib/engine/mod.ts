@@ -64,3 +64,4 @@ export { SourceManager } from "./sources/source_manager.ts";
 export { RecordRouter, type RecordRouterOptions } from "./record_router.ts";
 export { decodeBatch, type RecordBatch } from "./wire/record_batch.ts";
 export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/record/mod.ts";
+export { departWorker } from "./all_nodes/worker_departure.ts";

@@ -120,6 +120,10 @@ import type {
   Welcome as _conveyor_etl_raft_Welcome,
   Welcome__Output as _conveyor_etl_raft_Welcome__Output,
 } from "./conveyor_etl/raft/Welcome.ts";
+import type {
+  WorkerIntroduction as _conveyor_etl_raft_WorkerIntroduction,
+  WorkerIntroduction__Output as _conveyor_etl_raft_WorkerIntroduction__Output,
+} from "./conveyor_etl/raft/WorkerIntroduction.ts";
 
 export interface ProtoGrpcType {
   conveyor_etl: {
@@ -222,6 +226,10 @@ export interface ProtoGrpcType {
       Welcome: MessageTypeDefinition<
         _conveyor_etl_raft_Welcome,
         _conveyor_etl_raft_Welcome__Output
+      >;
+      WorkerIntroduction: MessageTypeDefinition<
+        _conveyor_etl_raft_WorkerIntroduction,
+        _conveyor_etl_raft_WorkerIntroduction__Output
       >;
     };
   };

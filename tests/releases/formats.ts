@@ -226,6 +226,8 @@ const OTHER_COMMANDS: readonly Command[] = [
   { type: "age_state", elapsedMs: 5, groupOffsetsMs: 60_000, expiredTokensMs: 0 },
   { type: "delete_group_offsets", groupId: "g", sourceId: "s" },
   retire("forget", 0),
+  { type: "enroll_worker", incarnation: "a", members: [nodeId(1)] },
+  { type: "confirm_worker", nodeId: nodeId(1_000_001), uncopiedSince: 7 },
 ];
 
 function retire(change: "gone" | "forget", partition: number): Command {
@@ -255,6 +257,18 @@ const RETENTION_HISTORY: readonly Command[] = [
   { type: "age_state", elapsedMs: 5, groupOffsetsMs: 60_000, expiredTokensMs: 60_000 },
 ];
 
+/** Leads to every record of workers. */
+const WORKER_HISTORY: readonly Command[] = [
+  { type: "raise_feature_version", version: FEATURE_VERSION },
+  { type: "enroll_worker", incarnation: "a", members: [nodeId(1)] },
+  {
+    type: "claim_partitions",
+    nodeId: nodeId(1_000_001),
+    partitions: [{ sourceId: "s", partition: 0, epoch: 0 }],
+    copies: { isWanted: true, members: [nodeId(1)] },
+  },
+];
+
 /** Fields that the generators leave out. */
 const NEWER_FIELDS: readonly Command[] = [
   { type: "forget_node", nodeId: nodeId(4), members: [], isUnstarted: false, keepsRecords: true },
@@ -280,6 +294,7 @@ function sampleSnapshots(): string[] {
   const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
     .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
   histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }], RETENTION_HISTORY);
+  histories.push(WORKER_HISTORY);
   return histories.flatMap((history) => {
     const state = new ReplicatedState();
     history.forEach((command, i) => state.apply({ at: 1_000 + i, command }, i + 1));

@@ -67,6 +67,10 @@ export function identify(command: Command): string {
       return `${command.type} ${describe([command])} ${command.offset}`;
     case "report_presence":
       return `${command.type} ${command.nodeId} ${command.event}`;
+    case "enroll_worker":
+      return `${command.type} ${command.incarnation}`;
+    case "confirm_worker":
+      return `${command.type} ${command.nodeId} ${command.uncopiedSince}`;
     case "stamp_disk":
       return `${command.type} ${command.nodeId} ${command.stamp}`;
     case "forget_node":

@@ -128,7 +128,7 @@ export class PipelineFiles {
     if (change === undefined) return;
     const { command, spec, stored } = change;
     const { members } = await plane.status();
-    const [error] = validateNode(spec, members.map(({ nodeId }) => nodeId));
+    const [error] = validateNode(spec, members);
     const refusal = error
       ? `spec.node: ${error.message}`
       : validateForNodes(spec)[0]?.message ?? this.#findPathConflict({ spec });

@@ -53,6 +53,12 @@ async function whyNoCopies(stores: StateStores): Promise<string | undefined> {
   if ((recovered.raft.memberships.at(-1)?.members.length ?? 1) <= 1) {
     return "is the only node of its cluster, so there are no copies to refill it from";
   }
+  const { nodeId } = stores.identity.get();
+  if (
+    recovered.raft.memberships.at(-1)?.members.every(({ id, worker }) => worker || id === nodeId)
+  ) {
+    return "is the only voter of its cluster, and workers have no copies to refill it from";
+  }
   if (applyUncommitted(recovered).featureVersion >= PRESENCE_VERSION) return undefined;
   return "cannot be refilled before all nodes are upgraded; leave it stopped, and replace it";
 }

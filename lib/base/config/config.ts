@@ -29,7 +29,8 @@ export type DnsConfig = {
 /** Validated configuration of a node, deeply frozen. schema.ts describes the settings. */
 export type Config = {
   readonly node: {
-    readonly id: NodeId;
+    /** Undefined for a worker, which gets its id from the cluster. */
+    readonly id: NodeId | undefined;
     readonly listenAddr: Address;
     readonly raftAddr: Address;
     readonly raftAdvertiseAddr: Address | undefined;
@@ -123,7 +124,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
   const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
   return deepFreeze({
     node: {
-      id: nodeId(node.id),
+      id: node.worker ? undefined : nodeId(node.id),
       listenAddr: node.listen_addr,
       raftAddr: node.raft_addr,
       raftAdvertiseAddr: node.raft_advertise_addr,
@@ -144,7 +145,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     },
     records: {
       ownerTimeoutSecs: records.owner_timeout_secs,
-      copies: records.copies,
+      copies: node.worker ? 2 : records.copies,
       maxDeadLetterBytes: records.max_dead_letter_bytes,
       maxDeadLettersInARow: records.max_dead_letters_in_a_row,
     },

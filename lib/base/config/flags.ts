@@ -27,6 +27,7 @@ export const FLAGS: readonly Flag[] = [
     help: `Settings file (default ${DEFAULT_CONFIG_FILE}, if it exists)`,
   },
   settingFlag("node.id", { name: "node-id", short: "n", value: "N" }),
+  settingFlag("node.worker", { name: "worker" }),
   settingFlag("node.listen_addr", { name: "listen-addr", short: "l", value: "HOST:PORT" }),
   settingFlag("node.raft_addr", { name: "raft-addr", value: "HOST:PORT" }),
   settingFlag("node.raft_advertise_addr", { name: "raft-advertise-addr", value: "HOST:PORT" }),

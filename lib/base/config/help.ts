@@ -59,6 +59,7 @@ export function runHelp(): string {
 
 Usage:
   ${PROGRAM} [run] --node-id N [flags]
+  ${PROGRAM} [run] --worker --peers HOST:PORT [flags]
 
 ${EXAMPLES}
 

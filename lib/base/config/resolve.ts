@@ -24,6 +24,14 @@ export type Resolution =
   | { readonly kind: "version" }
   | { readonly kind: "invalid"; readonly errors: readonly ConfigError[] };
 
+/** With these, a worker starts beside a node that has the defaults. `id` only satisfies the schema. */
+const WORKER_DEFAULTS = {
+  id: 1,
+  listen_addr: "127.0.0.1:0",
+  raft_addr: "127.0.0.1:0",
+  data_dir: "./worker-data",
+} as const;
+
 /**
  * Resolves the configuration of a node. Flags override environment variables, which override the
  * file, which overrides the defaults; overridden values are not validated. Never throws.
@@ -35,7 +43,14 @@ export function resolveConfig({ args, env, readFile }: ConfigInput): Resolution 
   const environment = readEnv(env);
   const file = readFileOf(flags, readFile);
   const values = new Map([...file.values, ...environment.values, ...flags.values]);
-  const parsed = configSchema.safeParse(bySection(values));
+  const isWorker = values.get("node.worker")?.value === true;
+  // The generated settings file spells out the defaults of a voter.
+  for (const [path, raw] of isWorker ? file.values : []) {
+    if (values.get(path) === raw && raw.value === findSetting(path)?.default) values.delete(path);
+  }
+  const sections = bySection(values);
+  if (isWorker) sections["node"] = { ...WORKER_DEFAULTS, ...sections["node"] };
+  const parsed = configSchema.safeParse(sections);
   const errors = [
     ...flags.errors,
     ...environment.errors,
@@ -43,7 +58,25 @@ export function resolveConfig({ args, env, readFile }: ConfigInput): Resolution 
     ...(parsed.success ? [] : toConfigErrors(parsed.error.issues, values)),
   ];
   if (!parsed.success || errors.length > 0) return { kind: "invalid", errors };
-  return { kind: "run", config: toConfig(parsed.data, flags.configFile ?? DEFAULT_CONFIG_FILE) };
+  const config = toConfig(parsed.data, flags.configFile ?? DEFAULT_CONFIG_FILE);
+  if (isWorker) errors.push(...checkWorker(config, flags));
+  return errors.length > 0 ? { kind: "invalid", errors } : { kind: "run", config };
+}
+
+/** An id in the file or the environment is ignored, since voters can share these with workers. */
+function checkWorker({ node }: Config, flags: CommandLine): ConfigError[] {
+  const errors: ConfigError[] = [];
+  if (flags.values.has("node.id")) {
+    errors.push({
+      path: "--node-id",
+      message: "a worker gets its id from the cluster; leave it out",
+    });
+  }
+  if (node.peers.length === 0) {
+    const message = "a worker needs the Raft address of another node; set --peers HOST:PORT";
+    errors.push({ path: "node.peers", message });
+  }
+  return errors;
 }
 
 function readFileOf(flags: CommandLine, readFile: ConfigInput["readFile"]): RawSettings {

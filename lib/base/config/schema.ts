@@ -99,6 +99,11 @@ export const RULE = { rule: true } as const;
 
 const node = z.strictObject({
   id: integer(CONFIG_LIMITS.nodeId).meta({ description: "Unique id of this node in the cluster" }),
+  worker: allows(z.boolean(), "true or false").default(false).meta({
+    description: "Join the cluster at peers as a worker, which never votes and needs no id",
+    details:
+      "By default, a worker selects free ports for listen_addr and raft_addr, and uses ./worker-data.",
+  }),
   listen_addr: listenAddress().prefault("127.0.0.1:50051").meta({
     description: "Address for gRPC clients",
   }),

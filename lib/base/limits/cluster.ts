@@ -121,3 +121,20 @@ export const TRANSPORT_LIMITS = {
 
 /** Transport limits of one node. Tests use smaller ones. */
 export type TransportLimits = { readonly [Name in keyof typeof TRANSPORT_LIMITS]: number };
+
+export const WORKER_LIMITS = {
+  /** Workers in a cluster. Every node has a connection to each of them. */
+  count: 200,
+  /** The ids of workers follow this one, unless a voter has one of them. */
+  baseId: 1_000_000,
+  /** Ids that are reserved for workers. */
+  idCount: 1_000_000_000,
+  /** A worker is removed after a silence of this many owner timeouts. */
+  silentTimeouts: 3,
+  /** How long a worker that stops tries to hand over. Kubernetes kills it after 30 seconds. */
+  handOverMs: 20_000,
+  /** Removed workers whose replayed and adopted dead letters are remembered. */
+  rememberedLetterOrigins: 200,
+  /** Removed workers of which a partition remembers the last offset. */
+  rememberedEpochEnds: 4,
+} as const;

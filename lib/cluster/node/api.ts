@@ -148,7 +148,14 @@ export interface WatchListener {
 }
 
 /** `awaited`: the node was added, but has not started yet. */
-export type Role = "leader" | "follower" | "candidate" | "learner" | "awaited" | "unknown";
+export type Role =
+  | "leader"
+  | "follower"
+  | "candidate"
+  | "learner"
+  | "worker"
+  | "awaited"
+  | "unknown";
 
 export type MemberStatus = {
   readonly nodeId: NodeId;

@@ -29,10 +29,10 @@ export function clusterStatus(
       lastContact: peerHealth.lastContact(id),
     };
   };
-  const ownStatus = ({ id, address }: Member): MemberStatus => ({
+  const ownStatus = ({ id, address, worker }: Member): MemberStatus => ({
     nodeId: id,
     address,
-    role: ownRole(core),
+    role: worker ? "worker" : ownRole(core),
     healthy: true,
     matchIndex: core.persistedIndex,
     lastContact: clock.wall(),
@@ -63,9 +63,9 @@ function ownRole({ status }: CoreView): Role {
 }
 
 /** Without a known leader, another voter may have any role. */
-function peerRole({ id, voter, incarnation }: Member, { status }: CoreView): Role {
+function peerRole({ id, voter, worker, incarnation }: Member, { status }: CoreView): Role {
   if (incarnation === AWAITED) return "awaited";
-  if (!voter) return "learner";
+  if (!voter) return worker ? "worker" : "learner";
   if (status.leader === undefined) return "unknown";
   return status.leader === id ? "leader" : "follower";
 }

@@ -17,3 +17,4 @@ export { applyUncommitted, type RecoveredNode, recoverNode } from "./recovery.ts
 export { startNode } from "./start_node.ts";
 export * from "./state_warnings.ts";
 export type * from "./stats.ts";
+export { enrollWorker, RemovedWorkerError, UNENROLLED } from "./worker_join.ts";

@@ -46,6 +46,7 @@ import { WatchHub } from "./watches/watch_hub.ts";
 import { QuorumMonitor } from "./watches/quorum_monitor.ts";
 import { Watches } from "./watches/watches.ts";
 import { SidecarHub } from "./watches/sidecar_hub.ts";
+import { VanishedWorkers } from "./members/vanished_workers.ts";
 
 const OWNER_TIMEOUT_MS: Millis = 10_000;
 
@@ -70,6 +71,8 @@ export class Node {
   readonly #sidecars: SidecarManager;
   readonly #owners: OwnerActivity;
   readonly #memberManager: MemberManager;
+  readonly #vanishedWorkers: VanishedWorkers;
+  readonly #peerHealth: PeerHealth;
   readonly #ownershipWatches = new OwnershipHub();
   readonly #stateListeners = new Set<() => void>();
   readonly #snapshots: NodeSnapshots;
@@ -101,7 +104,7 @@ export class Node {
       clock.monotonic(),
     );
     const members = core.membership?.members ?? [];
-    const peerHealth = new PeerHealth(clock, settings.electionTimeout);
+    const peerHealth = this.#peerHealth = new PeerHealth(clock, settings.electionTimeout);
     const admitted = admittedNodes(core, recovered.state, recovered.position.index);
     this.#wasVoter = members.some(({ id, voter }) => id === identity.nodeId && voter);
     this.#transport = options.port.join({ clusterId: identity.clusterId!, ...admitted }, {
@@ -194,6 +197,17 @@ export class Node {
       isHealthy: (id) => peerHealth.isHealthy(id),
       isActiveOwner: (id) => this.#owners.isActive(id),
     });
+    this.#vanishedWorkers = new VanishedWorkers({
+      ...managerOptions,
+      logger: options.logger,
+      ownerTimeoutMs,
+      isHealthy: (id) => peerHealth.isHealthy(id),
+      otherVoters: () =>
+        this.members().filter(({ id, voter }) => voter && id !== identity.nodeId).map(({ id }) =>
+          id
+        ),
+      remove: (id) => this.#memberManager.change({ type: "remove", id, keepsRecords: true }),
+    });
     const { maxStateBytes = Infinity } = options;
     this.#stats = new StatsCollector({
       maxStateBytes,
@@ -275,6 +289,7 @@ export class Node {
       this.#proposals.onApplied(entry, result);
       this.#snapshots.taker.onApplied(entry);
       this.#memberManager.onApplied(entry);
+      this.#vanishedWorkers.schedule();
       if (entry.kind === "membership") this.#updateTransport();
     });
     this.#leadership.onChange((status, previous) => {
@@ -321,6 +336,7 @@ export class Node {
       this.#sidecars,
       this.#owners,
       this.#memberManager,
+      this.#vanishedWorkers,
     ];
   }
 
@@ -331,6 +347,8 @@ export class Node {
     const { state, index } = this.#applier;
     const { members, removed } = admittedNodes(this.#driver.core, state, index);
     this.#connections.update(members, removed);
+    this.#peerHealth.forget(removed);
+    this.#stats.roundTrips.forget(removed);
   }
 
   #isVoter(): boolean {
@@ -399,6 +417,14 @@ export class Node {
     return core.membershipAt(core.commitIndex)?.members ?? [];
   }
 
+  get isRemoved(): boolean {
+    return this.#isRemoved;
+  }
+
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
   get hasLeader(): boolean {
     return this.#leadership.status.leader !== undefined;
   }
@@ -409,7 +435,8 @@ export class Node {
 
   /** Transfers leadership if possible, finishes writes and closes all connections, but no stores. */
   async stop(): Promise<void> {
-    if (this.#leadership.status.role === "leader" && this.members().length > 1) {
+    const mayHaveSuccessor = this.members().filter(({ worker }) => !worker).length > 1;
+    if (this.#leadership.status.role === "leader" && mayHaveSuccessor) {
       this.#driver.step({ type: "transfer_leadership" });
       await this.#leadershipTransferred();
     }
@@ -423,6 +450,7 @@ export class Node {
     this.#retention.stop();
     this.#sidecars.stop();
     this.#memberManager.stop();
+    this.#vanishedWorkers.stop();
     this.#connections.stop();
     this.#snapshots.sender.stop();
     await this.#snapshots.taker.stop();

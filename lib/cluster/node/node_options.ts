@@ -23,6 +23,8 @@ export type NodeOptions = {
   readonly port: RaftPort;
   /** Raft addresses of the other members, for a node that does not belong to a cluster yet. */
   readonly peers: readonly string[];
+  /** A worker shows that it has the same admin token. Undefined if authentication is off. */
+  readonly adminTokenHash?: () => string | undefined;
   /** For a data directory that was restored from a backup. */
   readonly backup?: ClusterBackup | undefined;
   readonly settings: ClusterSettings;

@@ -5,6 +5,8 @@ import { formCluster } from "./formation/formation.ts";
 import { Node } from "./node.ts";
 import type { NodeOptions } from "./node_options.ts";
 import { recoverNode } from "./recovery.ts";
+import { awaitOwnEntry, joinAsWorker } from "./worker_join.ts";
+import { WorkerAdmission } from "./worker_admission.ts";
 
 /**
  * Starts a node: forms or joins its cluster, recovers the stored state and takes part in consensus.
@@ -12,13 +14,17 @@ import { recoverNode } from "./recovery.ts";
  */
 export async function startNode(options: NodeOptions): Promise<Node> {
   const { stores, port, logger, limits = NODE_LIMITS } = options;
-  await formCluster({ ...options, ...stores });
+  const { isWorker } = stores.identity.get();
+  if (!isWorker) await formCluster({ ...options, ...stores });
   await options.backup?.remove();
   const recovered = await recoverNode(stores, stores.identity.get(), limits);
   const { lastIndex, hardState, memberships } = recovered.raft;
   const membership = memberships.at(-1);
-  checkAddress(port.address, stores.identity.get().nodeId, membership);
-  warnAboutIgnoredPeers(options, membership);
+  if (isWorker) await joinAsWorker(options, membership?.members ?? []);
+  else {
+    checkAddress(port.address, stores.identity.get().nodeId, membership);
+    warnAboutIgnoredPeers(options, membership);
+  }
   logger.info("recovered", {
     term: hardState.term,
     last_index: lastIndex,
@@ -27,12 +33,20 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     services: recovered.state.services.size,
   });
   const node = new Node(options, recovered);
+  if (isWorker) {
+    await awaitOwnEntry(options, node).catch(async (error: unknown) => {
+      if (!node.isStopping) await node.stop();
+      throw error;
+    });
+  }
   answerIntroductions(options, node);
   return node;
 }
 
 /** Lets nodes join that were added, or that were down while the cluster was formed. */
-function answerIntroductions({ port, stores }: NodeOptions, node: Node): void {
+function answerIntroductions(options: NodeOptions, node: Node): void {
+  const { port, stores } = options;
+  const workers = new WorkerAdmission(options, node);
   const starting = new Set<NodeId>();
   const onStarted = async ({ nodeId: id, address, incarnation }: Introduction) => {
     const member = node.members().find((member) => member.id === id);
@@ -46,14 +60,23 @@ function answerIntroductions({ port, stores }: NodeOptions, node: Node): void {
   };
   port.onIntroduction((other) => {
     const { addresses } = other;
-    void onStarted(other);
+    const worker = other.worker && workers.answer(other, other.worker);
+    if (worker === undefined) void onStarted(other);
     const { nodeId, incarnation, clusterId } = stores.identity.get();
     if (clusterId === undefined) {
       throw new ConveyorError("unavailable", "this node is starting; try again");
     }
     const { address } = port;
     const cluster = { clusterId, members: reportedMembers(node) };
-    return { nodeId, address, incarnation, addresses, agreed: clusterId, cluster };
+    return {
+      nodeId,
+      address,
+      incarnation,
+      addresses,
+      agreed: clusterId,
+      cluster,
+      ...(worker && { worker }),
+    };
   });
 }
 
@@ -64,14 +87,14 @@ function answerIntroductions({ port, stores }: NodeOptions, node: Node): void {
 function reportedMembers(node: Node): readonly Member[] {
   const committed = node.committedMembers();
   return node.members().map((member) => {
-    const { incarnation = AWAITED } = committed.find(({ id }) => id === member.id) ?? {};
-    return { ...member, incarnation };
+    const known = committed.find(({ id }) => id === member.id);
+    return known?.worker ? known : { ...member, incarnation: known?.incarnation ?? AWAITED };
   });
 }
 
 /** The other members connect to the address in the membership, so the node must listen there. */
 function checkAddress(address: string, id: NodeId, membership: Membership | undefined): void {
-  const members = membership?.members ?? [];
+  const members = membership?.members.filter(({ worker }) => !worker) ?? [];
   const own = members.find((member) => member.id === id);
   if (own === undefined || own.address === address || members.length === 1) return;
   throw new FatalError(

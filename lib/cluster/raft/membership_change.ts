@@ -13,6 +13,15 @@ export type MembershipChange =
     readonly address: string;
     readonly incarnation: Incarnation;
   }
+  /** Adds a worker, or changes its address. */
+  | {
+    readonly type: "join";
+    readonly id: NodeId;
+    readonly address: string;
+    readonly incarnation: Incarnation;
+  }
+  /** Removes a worker that has stopped delivering, unless it may have the only copy of a record. */
+  | { readonly type: "leave"; readonly id: NodeId }
   /** A learner has caught up. */
   | { readonly type: "promote"; readonly id: NodeId }
   /** With `keepsRecords`, the removal waits while the node may have the only copy of a record. */
@@ -37,9 +46,19 @@ export function changeMembers(
         : checkSameAddress(member, change.address);
     case "start":
       return startMember(members, member, change);
+    case "join": {
+      // A vanished worker can have the same address; the handshake tells them apart.
+      const { id, address, incarnation } = change;
+      const worker: Member = { id, address, incarnation, voter: false, worker: true };
+      if (member === undefined) return [...members, worker];
+      return member.worker && member.address !== address ? replace(members, worker) : undefined;
+    }
     case "promote":
-      if (member === undefined || member.voter || isAwaited(member)) return undefined;
+      if (member === undefined || member.voter || member.worker || isAwaited(member)) {
+        return undefined;
+      }
       return replace(members, { ...member, voter: true });
+    case "leave":
     case "remove": {
       if (member === undefined) return undefined;
       const rest = members.filter(({ id }) => id !== change.id);

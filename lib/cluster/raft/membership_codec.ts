@@ -11,16 +11,17 @@ export function encodeMembership(membership: Membership): Uint8Array {
 export function decodeMembership(entry: Pick<Entry, "index" | "data">): Membership {
   const parsed = JSON.parse(new TextDecoder().decode(entry.data)) as {
     clusterId: string;
-    members: { id: number; address: string; incarnation: string; voter: boolean }[];
+    members: { id: number; address: string; incarnation: string; voter: boolean; worker?: true }[];
   };
   return {
     clusterId: parsed.clusterId as ClusterId,
     index: entry.index,
-    members: parsed.members.map(({ id, address, incarnation, voter }) => ({
+    members: parsed.members.map(({ id, address, incarnation, voter, worker }) => ({
       id: nodeId(id),
       address,
       incarnation: incarnation as Incarnation,
       voter,
+      ...(worker && { worker }),
     })),
   };
 }

@@ -2,7 +2,7 @@ import type { NodeId } from "../../base/mod.ts";
 import { quorumValue } from "./membership.ts";
 import type { Leader, Raft } from "./raft.ts";
 import type { PendingRead } from "./read_index.ts";
-import { broadcastHeartbeat } from "./replication.ts";
+import { sendReadHeartbeats } from "./replication.ts";
 
 /** Queues a linearizable read of this node, or of a follower that forwarded it. */
 export function addRead(raft: Raft, role: Leader, read: PendingRead): void {
@@ -14,7 +14,7 @@ export function addRead(raft: Raft, role: Leader, read: PendingRead): void {
 export function startReadRound(raft: Raft, role: Leader): void {
   if (raft.log.commitIndex < role.termStartIndex) return;
   if (!role.reads.startRound(raft.log.commitIndex)) return;
-  broadcastHeartbeat(raft, role);
+  sendReadHeartbeats(raft, role);
   completeReadRound(raft, role);
 }
 

@@ -108,6 +108,16 @@ export function broadcastHeartbeat(raft: Raft, role: Leader): void {
   for (const progress of role.progress.values()) sendHeartbeat(raft, role, progress);
 }
 
+/** Workers confirm no read, so they get only the regular heartbeats. */
+export function sendReadHeartbeats(raft: Raft, role: Leader): void {
+  const members = raft.membership?.members ?? [];
+  if (!members.some(({ worker }) => worker)) return broadcastHeartbeat(raft, role);
+  for (const { id, worker } of members) {
+    const progress = worker ? undefined : role.progress.get(id);
+    if (progress !== undefined) sendHeartbeat(raft, role, progress);
+  }
+}
+
 export function sendHeartbeat(raft: Raft, role: Leader, progress: Progress): void {
   const commit = Math.min(progress.matchIndex, raft.log.commitIndex);
   progress.sentCommitIndex = commit;

@@ -32,6 +32,7 @@ import { reportPresence } from "./sources/presence_rules.ts";
 import * as sources from "./sources/rules.ts";
 import type { CreateToken } from "./tokens/commands.ts";
 import * as tokens from "./tokens/rules.ts";
+import { confirmWorker, enrollWorker } from "./sources/worker_rules.ts";
 
 /** The outcome of one command, and what it changed. */
 export type ApplyResult = {
@@ -231,6 +232,10 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       if (changed) parts.diskStamps.set(nodeId, stamp);
       return { outcome: { ok: true, result: { changed } } };
     }
+    case "enroll_worker":
+      return { outcome: enrollWorker(parts, command) };
+    case "confirm_worker":
+      return { outcome: confirmWorker(parts, command) };
     case "set_copies":
       return sources.setCopies(sourceTables(parts), command);
     case "clear_lost":

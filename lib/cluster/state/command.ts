@@ -97,6 +97,8 @@ const RESULT_FIELDS = {
   set_copies: "applied",
   report_presence: "changed",
   stamp_disk: "changed",
+  enroll_worker: "changed",
+  confirm_worker: "changed",
   delete_offsets: "deletedPartitions",
   delete_checkpoint: "changed",
   pause_pipeline: "changed",

@@ -75,6 +75,8 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   add_notice: 42,
   dismiss_notices: 43,
   stamp_disk: 44,
+  enroll_worker: 45,
+  confirm_worker: 46,
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,

@@ -116,3 +116,12 @@ export { type FrozenState, ReplicatedState } from "./state.ts";
 export * as codec from "./encoding/codec.ts";
 export { DecodeError, FieldReader } from "./encoding/record_codec.ts";
 export { NODE } from "./sources/codec.ts";
+export {
+  countRemovedWorkers,
+  findWorker,
+  hasHadWorkers,
+  isRemovedWorker,
+  isReservedId,
+  isWorker,
+} from "./sources/workers.ts";
+export { wouldLoseRecords } from "./sources/rules.ts";

@@ -171,6 +171,8 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
     change: "forget",
     partitions: [{ sourceId: "s", partition: 3, epoch: 4, offset: 8n }],
   },
+  enroll_worker: { type: "enroll_worker", incarnation: "a", members: [nodeId(2)] },
+  confirm_worker: { type: "confirm_worker", nodeId: nodeId(2), uncopiedSince: 7 },
   stamp_disk: { type: "stamp_disk", nodeId: nodeId(2), stamp: 7 },
   report_presence: {
     type: "report_presence",
@@ -247,6 +249,8 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   age_state: "9450010203",
   delete_group_offsets: "9351a167c0",
   retire_partitions: "9452020292a173930304cf0000000000000008",
+  enroll_worker: "932da1619102",
+  confirm_worker: "932e0207",
   stamp_disk: "932c0207",
   report_presence: "9529020307920102",
   clear_lost: "922292a173920302",

@@ -118,7 +118,7 @@ export async function openDataDir(
 }
 
 /** Two processes on the same files would damage them. */
-function lockDirectory(path: string): Deno.FsFile {
+export function lockDirectory(path: string): Deno.FsFile {
   let lock: Deno.FsFile;
   try {
     Deno.mkdirSync(path, { recursive: true, mode: 0o700 });
@@ -171,6 +171,11 @@ function openIdentity(
     return IdentityFile.create(file, nodeId, freshIncarnation());
   }
   const identity = loaded.get();
+  if (identity.isWorker && identity.nodeId !== nodeId) {
+    throw new FatalError(
+      `data directory ${path} belongs to a worker: start with --worker or use another --data-dir`,
+    );
+  }
   if (identity.nodeId !== nodeId) {
     throw new FatalError(
       `data directory ${path} belongs to node ${identity.nodeId}, not to node ${nodeId}: ` +

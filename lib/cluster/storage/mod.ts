@@ -28,3 +28,4 @@ export * from "./records/record_store.ts";
 export * from "./snapshots/kv_snapshot_store.ts";
 export * from "./snapshots/snapshot_store.ts";
 export { copiedPipelineId, originOfCopy, REPLAYED } from "./records/copied_letters.ts";
+export { prepareWorkerDir } from "./worker_dir.ts";

@@ -13,12 +13,13 @@ import {
   type Refusal,
   type RefusalReason,
 } from "./frames/frame.ts";
+import type { RemovedIds } from "./transport.ts";
 
 export type Cluster = {
   readonly clusterId: ClusterId;
   readonly members: readonly Member[];
   /** Former members; none by default. */
-  readonly removed?: ReadonlySet<NodeId>;
+  readonly removed?: RemovedIds;
 };
 
 /** The identity of this node. */

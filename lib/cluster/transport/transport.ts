@@ -31,12 +31,14 @@ export interface Transport {
   close(): Promise<void>;
 }
 
+export type RemovedIds = Pick<ReadonlySet<NodeId>, "has" | "size">;
+
 export interface ClusterTransport extends Transport {
   /**
    * Connects to new members. Disconnects from members that were removed or replaced, and refuses those
    * in `removed`. Members that are newer than this node's log are connected while they call it.
    */
-  setMembers(members: readonly Member[], removed?: ReadonlySet<NodeId>): void;
+  setMembers(members: readonly Member[], removed?: RemovedIds): void;
 }
 
 /** Describes a node to the others before a cluster exists. */
@@ -57,6 +59,17 @@ export type Introduction = {
   readonly cluster:
     | { readonly clusterId: ClusterId; readonly members: readonly Member[] }
     | undefined;
+  /** Set by a worker, and in the answer to one. Nodes that know no workers leave it out. */
+  readonly worker?: WorkerIntroduction;
+};
+
+export type WorkerIntroduction = {
+  /** 0 until the cluster has given the worker an id. */
+  readonly id: number;
+  /** Shows that the worker has the admin token; empty without one, and in an answer. */
+  readonly proof: string;
+  /** In an answer: the id is not valid any more. */
+  readonly isRemoved: boolean;
 };
 
 /**
@@ -80,7 +93,7 @@ export interface RaftPort {
     cluster: {
       readonly clusterId: ClusterId;
       readonly members: readonly Member[];
-      readonly removed?: ReadonlySet<NodeId>;
+      readonly removed?: RemovedIds;
     },
     handler: TransportHandler,
   ): ClusterTransport;

@@ -4,6 +4,7 @@
  */
 import { COPY_LIMITS, type NodeId } from "../../base/mod.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
+import { isWorker } from "../../cluster/state/mod.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
 import type { DeadLetterPage } from "../dead_letters/dead_letter_reader.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -15,12 +16,13 @@ type Holder = CopiedLetters & { readonly nodeId: NodeId };
 /** What the nodes that respond have of `origin`. */
 export async function findHolders(
   calls: MemberCalls,
-  { copies: { placement } }: RecordRouter,
+  { copies: { placement }, state }: RecordRouter,
   origin: NodeId,
   absent: readonly NodeId[],
 ): Promise<{ readonly holders: readonly Holder[]; readonly haveAllResponded: boolean }> {
   if (!placement.isPossible) return { holders: [], haveAllResponded: false };
-  const all = (await calls.nodeIds(false)).filter((id) => id !== origin);
+  const all = (await calls.nodeIds(false))
+    .filter((id) => id !== origin && !isWorker(state.removedNodes.workers, id));
   const asked = all.filter((id) => !absent.includes(id));
   const { responses, responders } = await calls.callAll("copied_letters", { origin }, asked);
   return {

@@ -2,6 +2,7 @@ import type { NodeId } from "../../base/mod.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
 import {
   canSpare,
+  findWorker,
   getOwnedPartitions,
   getOwnership,
   getUnsettledPartitions,
@@ -43,9 +44,11 @@ export async function isDispensable(
         (owner === id || owner === other || earlier.includes(other));
       return canSpare(state, ownership, id) && (excused.includes(id) || !silent.some(mayHold));
     };
-    return holders.some((it) =>
-      it.isComplete && it.removalCount === state.removedNodes.removalCount
-    ) &&
+    // A worker can vanish before a holder has learned that it has no dead letters.
+    const worker = findWorker(state.removedNodes.workers, id);
+    const hasLetterCopies = (worker?.uncopiedSince === 0 && silent.length === 0) ||
+      holders.some((it) => it.isComplete && it.removalCount === state.removedNodes.removalCount);
+    return hasLetterCopies &&
       [...getOwnedPartitions(state, id), ...getUnsettledPartitions(state, id)].every(hasCopies);
   }, { ...options, consistency: "linearizable" });
 }

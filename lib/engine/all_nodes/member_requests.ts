@@ -104,7 +104,7 @@ export class MemberRequestHandler {
     await records.partitions.retire(successors);
     // The copy of a finished replay would become a dead letter again.
     const replays = stats.all().reduce((sum, { replays }) => sum + replays.waiting, 0) ||
-      records.copies.letters.staleCount;
+      records.copies.letters.staleCount || Number(records.copies.letters.isAdopting);
     // Dead letters count once they are on disk.
     await records.writer.write({});
     return { deadLetters: this.#deadLetterCount(), replays };

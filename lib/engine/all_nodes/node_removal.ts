@@ -48,13 +48,21 @@ export class NodeRemoval {
     }
     if (!force && member.role !== "awaited") {
       const successors = members.filter(({ nodeId, healthy, role }) =>
-        nodeId !== id && healthy && role !== "learner"
+        nodeId !== id && healthy && role !== "learner" && role !== "worker"
       );
       if (successors.length === 0) {
         throw new ConveyorError(
           "failed_precondition",
           `node ${id} is the only voter that responds and cannot be removed; add a node or start the ` +
             "others first",
+        );
+      }
+      const silent = members.find(({ role, healthy }) => role === "worker" && !healthy);
+      if (silent !== undefined && member.role !== "worker") {
+        throw new ConveyorError(
+          "failed_precondition",
+          `worker ${silent.nodeId} does not respond, and node ${id} may have the only copy of its ` +
+            "records: wait until the worker is back or removed, or use --force if both are gone for good",
         );
       }
       const pending = await this.#handOver(id, successors.map(({ nodeId }) => nodeId), options);

@@ -82,9 +82,18 @@ export function validateForNodes({ stages }: PipelineSpec): FieldError[] {
   });
 }
 
-/** Errors of the node to which a pipeline belongs, in a cluster of `nodeIds`. */
-export function validateNode(spec: PipelineSpec, nodeIds: readonly number[]): FieldError[] {
+/** Errors of the node to which a pipeline belongs. Workers come and go, so none is such a node. */
+export function validateNode(
+  spec: PipelineSpec,
+  members: readonly { readonly nodeId: number; readonly role: string }[],
+): FieldError[] {
   const path = "config.node_id";
+  const nodeIds = members.filter(({ role }) => role !== "worker").map(({ nodeId }) => nodeId);
+  if (members.some(({ nodeId, role }) => nodeId === spec.nodeId && role === "worker")) {
+    const message = `node ${spec.nodeId} is a worker, whose id ends when it stops; name a voter: ` +
+      nodeIds.join(", ");
+    return [{ path, message }];
+  }
   if (spec.nodeId > 0) {
     if (nodeIds.includes(spec.nodeId)) return [];
     const message = `node ${spec.nodeId} is not a member of the cluster, which has the nodes ` +

@@ -56,7 +56,8 @@ Deno.test("in a cluster, a pipeline with files has to name one of the nodes", ()
   const errors = (nodeId: number, nodeIds: readonly number[], builtin = "sqlite") => {
     const spec = pipelineOf("p", [["src", "sink"]]);
     const stages = spec.stages.map((stage) => stage.id === "sink" ? { ...stage, builtin } : stage);
-    return validateNode({ ...spec, stages, nodeId }, nodeIds).map(({ message }) => message);
+    const members = nodeIds.map((nodeId) => ({ nodeId, role: "follower" }));
+    return validateNode({ ...spec, stages, nodeId }, members).map(({ message }) => message);
   };
   assert.deepEqual(errors(0, [1]), []);
   assert.match(errors(0, [1, 2]).join(), /^is missing; the step sqlite uses files of one machine/);

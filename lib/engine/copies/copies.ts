@@ -213,6 +213,7 @@ export class Copies {
     });
 
     const upkeep = this.#upkeep = new Upkeep({
+      nodeId,
       plane,
       timers,
       ownerTimeoutMs,

@@ -42,7 +42,7 @@ export class CopyStatus {
     const add = (id: string, count: () => number) => {
       if ((pipelineId ?? id) === id) counts.set(id, (counts.get(id) ?? 0) + count());
     };
-    if (holders.all.length === 0) return counts;
+    if (holders.all.length === 0 && !placement.hasWorkers) return counts;
     driver.updateNodes();
     const uncommitted = new Map<string, number>();
     for (const { parts, hasCopies } of this.#uncopiedParts()) {

@@ -3,12 +3,15 @@ import type { Partition } from "../buffer/mod.ts";
 import type { LogId, OwnerEffect, View } from "./core/mod.ts";
 import {
   committedOffsetsOf,
+  findPresence,
   GENERATION_SHIFT,
   getOwnership,
   hasEndedEpoch,
+  hasHadWorkers,
   isGapOpen,
   isInternalSource,
   isOnTwoDisks,
+  isWorker,
   type PartitionId,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
@@ -94,7 +97,8 @@ export class Epochs {
   }
 
   own({ log, epoch, isNew, mayLack, isRenumbering }: Extract<OwnerEffect, { type: "own" }>): void {
-    const { plane: { localState }, nodeId, buffer, writer, start, onOwned } = this.options;
+    const { plane: { localState }, nodeId, buffer, writer, start, placement, onOwned } =
+      this.options;
     const id = idOf(log);
     const partition = buffer.source(id.sourceId).partition(id.partition);
     const { generation = 0, firstGeneration = 0 } = getOwnership(localState, id);
@@ -123,6 +127,10 @@ export class Epochs {
     const options = { isNew: restarts, countedUpTo: restarts ? countedUpTo : offset };
     void writer.beginEpoch(partition, epoch, offset, options).then(() => onOwned(partition));
     this.#renewKeys(partition);
+    // The only voter accepts records without a copy, also those that it has restored.
+    if (!placement.hasHolder && hasHadWorkers(localState.removedNodes.workers)) {
+      partition.copiedUpTo = partition.numbered.lastNumber;
+    }
   }
 
   /** An earlier owner can hand over, under another number, a record that its source has repeated here. */
@@ -202,14 +210,21 @@ export class Epochs {
     const { owner, epoch, earlier, copies } = ownership;
     const partition = buffer.findPartition(id.sourceId, id.partition);
     const isOwner = owner === nodeId;
+    const { workers } = state.removedNodes;
+    // The start of the copies tells the only voter which dead letters of a removed worker count.
+    const keepsCopies = copies !== undefined && hasHadWorkers(workers) && !placement.hasHolder;
+    const absentWorkers = earlier.filter((id) =>
+      isWorker(workers, id) && findPresence(state.presences, id)?.isAway
+    );
     return {
       log: partitionKey(id),
       epoch,
       standing: isOwner ? "owner" : earlier.includes(nodeId) ? "earlier" : "none",
       gap: isGapOpen(state, ownership) ? "open" : earlier.length > 0 ? "closed" : "none",
       copies: copies === undefined ? "off" : isOnTwoDisks(state, ownership) ? "marked" : "started",
-      wantsCopies,
+      wantsCopies: wantsCopies || keepsCopies,
       excused: copies?.excused ?? NO_NODES,
+      ...(absentWorkers.length > 0 && { absentWorkers }),
       last: partition?.numbered.lastNumber ?? 0n,
       hasRecords: isOwner
         ? partition?.unnumbered.isEmpty === false &&

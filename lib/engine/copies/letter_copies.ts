@@ -69,6 +69,11 @@ export class LetterCopies {
     return replayed.count + (state.holders?.length === 1 ? this.#removed.length : 0);
   }
 
+  /** Whether this node has dead letters of a removed one that are not its own yet. */
+  get isAdopting(): boolean {
+    return this.options.adoption.isPending;
+  }
+
   async whileNew<T>(
     letters: readonly NewDeadLetter[],
     work: (span: Span) => Promise<T>,

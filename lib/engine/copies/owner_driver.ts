@@ -11,6 +11,7 @@ import {
   type Range,
 } from "./core/mod.ts";
 import {
+  countRemovedWorkers,
   getOwnedPartitions,
   getOwnership,
   getUnsettledPartitions,
@@ -206,12 +207,22 @@ export class OwnerDriver implements Copier, Roles {
     const { plane: { localMembers, localState }, holders, start } = this.options;
     const { presences, featureVersion, removedNodes } = localState;
     const known = this.#known;
-    const { removalCount } = removedNodes;
-    const isSameCluster = localMembers === known.localMembers &&
+    const { removalCount, workers } = removedNodes;
+    const isUnchanged = localMembers === known.localMembers && workers === known.workers;
+    const members = isUnchanged ? known.members : this.#describeMembers();
+    const isSameCluster = members === known.members &&
       featureVersion === known.featureVersion &&
       removedNodes === known.removedNodes && removalCount === known.removalCount;
-    if (!start.isRunning || (isSameCluster && presences === known.presences)) return;
-    this.#known = { localMembers, featureVersion, removedNodes, removalCount, presences };
+    if (!start.isRunning || (isUnchanged && isSameCluster && presences === known.presences)) return;
+    this.#known = {
+      localMembers,
+      workers,
+      members,
+      featureVersion,
+      removedNodes,
+      removalCount,
+      presences,
+    };
     this.#step({
       type: "peers",
       peers: holders.peers,
@@ -221,6 +232,19 @@ export class OwnerDriver implements Copier, Roles {
     if (isSameCluster) return;
     this.onLettersChanged();
     this.syncAll();
+  }
+
+  /**
+   * What a comparison of all copies depends on. Workers come and go often, and hold none; but a voter adopts the
+   * dead letters of a removed one.
+   */
+  #describeMembers(): string {
+    const { plane: { localMembers, localState }, placement } = this.options;
+    return JSON.stringify([
+      localMembers.filter(({ worker }) => !worker),
+      placement.hasWorkers,
+      placement.isWorker ? 0 : countRemovedWorkers(localState.removedNodes.workers),
+    ]);
   }
 
   /** Call when `start` has stopped. */

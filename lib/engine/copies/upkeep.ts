@@ -1,6 +1,13 @@
-import { appendTo, type Cancel, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
+import {
+  appendTo,
+  type Cancel,
+  type Millis,
+  type NodeId,
+  type Revision,
+  type Timers,
+} from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
+import { findWorker, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { Claims } from "./ownership/claims.ts";
 import type { StoredCopy } from "../store/recovery.ts";
 import {
@@ -24,6 +31,7 @@ import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
 
 export type UpkeepOptions = {
+  readonly nodeId: NodeId;
   readonly plane: ControlPlane;
   readonly timers: Timers;
   readonly ownerTimeoutMs: Millis;
@@ -53,7 +61,8 @@ export class Upkeep {
     const { start, health, driver, copyStore, adoption, replayed, placement } = options;
     this.#needs = {
       hasChores: () =>
-        !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn,
+        !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn ||
+        this.#uncopiedSince > 0,
       dependsOnOthers: () =>
         !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
         driver.hasRecords(),
@@ -93,6 +102,7 @@ export class Upkeep {
     if (!start.isRunning) return void await health.check();
     driver.updateNodes();
     if (start.mustReturn) await start.reportReturn();
+    if (this.#uncopiedSince > 0) await this.#confirmLetters();
     // Both wait while the disk cannot be written.
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);
@@ -105,9 +115,22 @@ export class Upkeep {
     for (const id of findOverdue(silences, ownerTimeoutMs)) await this.#claim(id, stalled.get(id));
   }
 
+  /** See `EnrolledWorker`. 0 on a voter. */
+  get #uncopiedSince(): Revision {
+    const { nodeId, plane } = this.options;
+    return findWorker(plane.localState.removedNodes.workers, nodeId)?.uncopiedSince ?? 0;
+  }
+
+  async #confirmLetters(): Promise<void> {
+    const { nodeId, plane, driver } = this.options;
+    if (!driver.core.letters.isComplete) return;
+    await plane.propose({ type: "confirm_worker", nodeId, uncopiedSince: this.#uncopiedSince });
+  }
+
   /** Deletes finished copies. Returns the partitions whose copies are stalled, by their owners. */
   async #sweep(): Promise<ReadonlyMap<NodeId | undefined, PartitionId[]>> {
     const { plane, copyStore } = this.options;
+    copyStore.forgetRemovedOwners();
     const stalled = new Map<NodeId | undefined, PartitionId[]>();
     const seenPosition = this.#seenPosition;
     const removed: StoredCopy[][] = [];

@@ -52,6 +52,7 @@ export const ROOT_FILES: readonly string[] = [
   "lib/app/components.ts",
   "lib/app/node_components.ts",
   "lib/app/node_http.ts",
+  "lib/app/node_member.ts",
   "lib/app/serve.ts",
 ];
 

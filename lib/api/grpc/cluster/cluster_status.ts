@@ -17,6 +17,8 @@ const NODE_ROLES = {
   follower: "NODE_ROLE_FOLLOWER",
   candidate: "NODE_ROLE_CANDIDATE",
   learner: "NODE_ROLE_LEARNER",
+  // Older clients count every other role as a voter.
+  worker: "NODE_ROLE_LEARNER",
   awaited: "NODE_ROLE_AWAITED",
   unknown: "NODE_ROLE_UNSPECIFIED",
 } as const satisfies Record<Role, string>;
@@ -62,8 +64,8 @@ export function addClusterStatus(
       is_insecure: node?.isInsecure ?? false,
       held: held.slice(0, LISTED_HELD_PARTITIONS).map(toHeldPartition),
       next_node_id: Math.max(
-        status.nodeId,
-        ...status.members.map((it) => it.nodeId),
+        status.members.length === 0 ? status.nodeId : 0,
+        ...status.members.filter(({ role }) => role !== "worker").map((it) => it.nodeId),
         ...removedIds,
       ) + 1,
     };
@@ -75,6 +77,7 @@ function toNodeStatus(member: MemberStatus): NodeStatus {
     node_id: member.nodeId,
     address: member.address,
     role: NODE_ROLES[member.role],
+    is_worker: member.role === "worker",
     healthy: member.healthy,
     match_index: member.matchIndex,
     last_contact: member.lastContact === undefined ? null : toTimestamp(member.lastContact),
@@ -99,7 +102,7 @@ function toUsage(usage: NodeUsage | undefined): Partial<NodeStatus> {
  */
 export function clusterHealth({ leaderId, members: all }: ClusterStatus): ClusterHealth {
   const members = all.filter(({ role }) => role !== "awaited");
-  const voters = members.filter((member) => member.role !== "learner");
+  const voters = members.filter(({ role }) => role !== "learner" && role !== "worker");
   const healthyCount = voters.filter((member) => member.healthy).length;
   if (leaderId === undefined || healthyCount * 2 <= voters.length) {
     return "CLUSTER_HEALTH_UNHEALTHY";

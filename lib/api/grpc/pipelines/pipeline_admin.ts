@@ -196,7 +196,7 @@ async function checkInCluster(
   { signal }: Call,
 ): Promise<void> {
   const { members } = await plane.status();
-  const errors = validateNode(spec, members.map(({ nodeId }) => nodeId));
+  const errors = validateNode(spec, members);
   errors.push(...validateForNodes(spec));
   if (hasPushPath(spec)) {
     const validate = ({ pipelines }: ReplicatedState) =>

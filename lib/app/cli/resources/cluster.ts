@@ -13,10 +13,10 @@ export async function getCluster(client: ClusterClient): Promise<ResourceList> {
 export function formatNodes({ nodes }: GetClusterStatusResponse__Output): string {
   return formatTable(
     ["NODE", "ADDRESS", "ROLE", "HEALTHY", "MATCH INDEX"],
-    nodes.map(({ node_id, address, role, healthy, match_index }) => [
+    nodes.map(({ node_id, address, role, is_worker, healthy, match_index }) => [
       node_id,
       address,
-      formatEnum(role, "NODE_ROLE_"),
+      is_worker ? "worker" : formatEnum(role, "NODE_ROLE_"),
       healthy ? "yes" : "no",
       match_index,
     ]),

@@ -1,4 +1,5 @@
 import type { Clock, Millis, NodeId } from "../../../base/mod.ts";
+import type { RemovedIds } from "../../transport/mod.ts";
 
 /** A healthy member sends something in this many election timeouts, whatever its role. */
 const TIMEOUT_ELECTIONS = 3;
@@ -19,6 +20,12 @@ export class PeerHealth {
 
   onMessage(from: NodeId): void {
     this.#lastMessageAt.set(from, this.#clock.monotonic());
+  }
+
+  forget(removed: RemovedIds): void {
+    for (const id of this.#lastMessageAt.keys()) {
+      if (removed.has(id)) this.#lastMessageAt.delete(id);
+    }
   }
 
   /** Wall-clock time of the last message; undefined if there was none. */

@@ -1,5 +1,6 @@
 import type { Clock, Millis, NodeId } from "../../../base/mod.ts";
 import type { Message } from "../../raft/mod.ts";
+import type { RemovedIds } from "../../transport/mod.ts";
 
 type Measurement = {
   /** The heartbeat that is being measured. */
@@ -36,6 +37,10 @@ export class RoundTrips {
   /** The last measured round trip. */
   lastMs(member: NodeId): Millis | undefined {
     return this.#measurements.get(member)?.lastMs;
+  }
+
+  forget(removed: RemovedIds): void {
+    for (const id of this.#measurements.keys()) if (removed.has(id)) this.#measurements.delete(id);
   }
 
   /** Drops all measurements when this node stops being the leader. */

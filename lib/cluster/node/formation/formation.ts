@@ -179,6 +179,7 @@ class Formation {
 
   /** Answers another node's introduction. Throws to reject it. */
   #onIntroduction(other: Introduction): Introduction {
+    if (other.worker) throw new ConveyorError("unavailable", "the cluster is not formed yet");
     if (this.#joining !== undefined) {
       throw new ConveyorError("unavailable", "this node is joining its cluster; try again");
     }

@@ -135,7 +135,7 @@ type FlatChange = Pick<MembershipChange, "type" | "id"> & {
 export const MEMBERSHIP_CHANGE: Message<MembershipChange> = message(
   c.converted(
     c.inline<FlatChange>({
-      type: name(["add", "start", "promote", "remove"]),
+      type: name(["add", "start", "promote", "remove", "join", "leave"]),
       id: NODE,
       address: string,
       incarnation: string,
@@ -143,7 +143,9 @@ export const MEMBERSHIP_CHANGE: Message<MembershipChange> = message(
     }),
     (change: MembershipChange) => ({ address: "", incarnation: "", ...change }),
     ({ type, id, address, incarnation, keepsRecords }): MembershipChange => {
-      if (type === "start") return { type, id, address, incarnation: incarnation as Incarnation };
+      if (type === "start" || type === "join") {
+        return { type, id, address, incarnation: incarnation as Incarnation };
+      }
       if (type === "remove" && keepsRecords) return { type, id, keepsRecords };
       return type === "add" ? { type, id, address } : { type, id };
     },

@@ -6,12 +6,13 @@ import {
   type Revision,
 } from "../../../base/mod.ts";
 import {
+  type ClaimPartitions,
   type Command,
   decodeProposal,
   FEATURE_VERSION,
   type RegisterService,
 } from "../../state/mod.ts";
-import type { MembershipChange } from "../../raft/mod.ts";
+import type { MembershipChange, RaftCore } from "../../raft/mod.ts";
 import type { Span, Tracing } from "../../../base/telemetry/mod.ts";
 import type {
   ClusterStatus,
@@ -38,6 +39,7 @@ import {
 } from "./request_codec.ts";
 
 export type RequestHandlerOptions = {
+  readonly core: Pick<RaftCore, "membership">;
   readonly leadership: Leadership;
   readonly proposals: ProposalQueue;
   readonly leases: LeaseManager;
@@ -106,7 +108,19 @@ export class RequestHandler {
     const { proposals, owners } = this.#options;
     if (command.type === "register") return this.#register(command, encoded, span);
     if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
-    return owners.claim(command, (allowed) => proposals.submit(allowed, span));
+    return owners.claim(
+      this.#withPossibleCopies(command),
+      (allowed) => proposals.submit(allowed, span),
+    );
+  }
+
+  /** A worker can claim for the only voter, which has no holder. */
+  #withPossibleCopies(claim: ClaimPartitions): ClaimPartitions {
+    const members = this.#options.core.membership?.members ?? [];
+    const lacksHolder = members.some(({ worker }) => worker) &&
+      !members.some(({ id, voter }) => voter && id !== claim.nodeId);
+    if (!lacksHolder || claim.copies === undefined) return claim;
+    return { ...claim, copies: { ...claim.copies, isWanted: false } };
   }
 
   /** A revision has one event at most, so each suspension is a command of its own. */

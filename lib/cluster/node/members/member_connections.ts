@@ -1,6 +1,6 @@
-import type { Cancel, Millis, NodeId, Timers } from "../../../base/mod.ts";
+import type { Cancel, Millis, Timers } from "../../../base/mod.ts";
 import type { Member } from "../../raft/mod.ts";
-import type { ClusterTransport } from "../../transport/mod.ts";
+import type { ClusterTransport, RemovedIds } from "../../transport/mod.ts";
 
 /** Time for a removed node to receive the responses to its requests. */
 const DISCONNECT_DELAY_MS: Millis = 500;
@@ -16,7 +16,7 @@ export class MemberConnections {
     private removedCount: number,
   ) {}
 
-  update(members: readonly Member[], removed: ReadonlySet<NodeId>): void {
+  update(members: readonly Member[], removed: RemovedIds): void {
     const hasRemoved = removed.size > this.removedCount;
     this.removedCount = removed.size;
     this.#cancelDisconnect();

@@ -17,7 +17,13 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import { COPIES_VERSION, UNSTARTED_VERSION } from "../../state/mod.ts";
+import {
+  COPIES_VERSION,
+  findWorker,
+  isReservedId,
+  isWorker,
+  UNSTARTED_VERSION,
+} from "../../state/mod.ts";
 import type { Command, ForgetNode } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
@@ -38,6 +44,8 @@ export type MemberManagerOptions = {
   /** Whether the node may still deliver records of its partitions. */
   readonly isActiveOwner: (id: NodeId) => boolean;
 };
+
+type Removal = Extract<MembershipChange, { readonly type: "remove" | "leave" }>;
 
 type PendingChange = {
   readonly term: Term;
@@ -100,27 +108,50 @@ export class MemberManager {
     }
     // Its removal may say that it never started.
     if (change.type === "start" && this.#isBeingRemoved(change.id)) throw notNow();
-    if (change.type !== "remove") return await this.#propose(change);
+    if (change.type === "join") this.#checkEnrolled(change.id, change.incarnation);
+    if (change.type !== "remove" && change.type !== "leave") return await this.#propose(change);
+    if (isWorker(applier.state.removedNodes.workers, change.id)) {
+      return await this.#removeWorker(change, membership);
+    }
     if (this.#plan(change) === undefined) return this.#confirmUnchanged();
-    const { offsets, removedNodes } = applier.state;
+    const { removedNodes } = applier.state;
     // A leader that is being removed starts no other removal: no voter might remain.
     if (change.id === nodeId || (removedNodes.has(nodeId) && !removedNodes.has(change.id))) {
       this.#options.driver.step({ type: "transfer_leadership" });
       throw new ConveyorError("unavailable", `node ${nodeId} hands over the lead first; try again`);
     }
-    if (offsets.ownedCount(change.id) > 0 && this.#options.isActiveOwner(change.id)) {
-      const message = `node ${change.id} may still deliver records; try again in some seconds`;
-      throw new ConveyorError("unavailable", message);
-    }
+    this.#checkInactive(change.id);
     // If this node fails in between, the next leader finds a removed node among the members.
     if (!removedNodes.has(change.id)) await this.#forget(change, membership);
     return await this.#propose(change);
   }
 
-  async #forget(
-    { id: nodeId, keepsRecords }: MembershipChange & { type: "remove" },
-    membership: Membership,
-  ): Promise<void> {
+  /** Also removes a worker that has got its id, but has never joined. */
+  async #removeWorker(change: Removal, membership: Membership): Promise<LogIndex> {
+    if (change.type === "remove") this.#checkInactive(change.id);
+    const { removedNodes } = this.#options.applier.state;
+    if (!removedNodes.has(change.id)) await this.#forget(change, membership);
+    // Many workers can leave at once, and only one change of members is possible at a time.
+    this.#scheduleCheck();
+    return await this.#propose(change);
+  }
+
+  #checkInactive(id: NodeId): void {
+    const { applier, isActiveOwner } = this.#options;
+    if (applier.state.offsets.ownedCount(id) === 0 || !isActiveOwner(id)) return;
+    const message = `node ${id} may still deliver records; try again in some seconds`;
+    throw new ConveyorError("unavailable", message);
+  }
+
+  #checkEnrolled(id: NodeId, incarnation: string): void {
+    const { workers } = this.#options.applier.state.removedNodes;
+    if (findWorker(workers, id)?.incarnation === incarnation) return;
+    throw new ConveyorError("failed_precondition", `node ${id} is not a worker of this cluster`);
+  }
+
+  async #forget(change: Removal, membership: Membership): Promise<void> {
+    const nodeId = change.id;
+    const keepsRecords = change.type === "leave" || change.keepsRecords;
     const { featureVersion } = this.#options.applier.state;
     const members = startedMembers(membership);
     const isUnstarted = featureVersion >= UNSTARTED_VERSION && !members.includes(nodeId);
@@ -180,6 +211,11 @@ export class MemberManager {
 
   #checkAdded(id: NodeId, address: string, { members }: Membership): void {
     const { applier, address: ownAddress } = this.#options;
+    const { workers } = applier.state.removedNodes;
+    if (isReservedId(workers, id)) {
+      const message = `the id ${id} is reserved for workers: choose one below ${workers.baseId}`;
+      throw new ConveyorError("failed_precondition", message);
+    }
     if (applier.state.removedNodes.has(id)) {
       const message = `node ${id} was removed, and its id is not used again: choose another id`;
       throw new ConveyorError("failed_precondition", message);
@@ -239,7 +275,9 @@ export class MemberManager {
   #check(): void {
     const { driver: { core }, applier, clock } = this.#options;
     const { members } = this.#membership();
-    const learners = members.filter((member) => !member.voter && !isAwaited(member));
+    const learners = members.filter((member) =>
+      !member.voter && !member.worker && !isAwaited(member)
+    );
     const removed = members.filter(({ id }) => applier.state.removedNodes.has(id));
     if (learners.length + removed.length > 0) this.#scheduleCheck();
     const matches = new Map(core.peers().map(({ id, matchIndex }) => [id, matchIndex]));
@@ -256,7 +294,7 @@ export class MemberManager {
   }
 }
 
-function isLoopback(address: string): boolean {
+export function isLoopback(address: string): boolean {
   return /^(127\.|localhost:|\[::1\])/.test(address);
 }
 

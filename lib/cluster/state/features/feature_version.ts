@@ -89,6 +89,8 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   set_copies: COPIES_VERSION,
   report_presence: PRESENCE_VERSION,
   stamp_disk: STAMPS_VERSION,
+  enroll_worker: WORKERS_VERSION,
+  confirm_worker: WORKERS_VERSION,
   add_notice: NOTICES_VERSION,
   dismiss_notices: NOTICES_VERSION,
   age_state: RETENTION_VERSION,

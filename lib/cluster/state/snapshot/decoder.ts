@@ -24,6 +24,7 @@ import {
   POSITION,
   REPLAYS,
   STORED_PRESENCE,
+  STORED_WORKERS,
 } from "../sources/codec.ts";
 import type { Presence } from "../sources/presence.ts";
 import type { SourceOffset } from "../sources/source_offset_table.ts";
@@ -175,7 +176,10 @@ export class SnapshotDecoder {
       case KIND.EPOCH_ENDS:
         return this.#readEpochEnds(fields);
       case KIND.COPIES:
-        return this.#readCopies(fields);
+      case KIND.VOTER_MARK:
+        return this.#readCopies(kind, fields);
+      case KIND.WORKERS:
+        return void (removedNodes.workers = STORED_WORKERS.read(fields));
       case KIND.REMOVED_NODE:
         return removedNodes.add(NODE.read(fields));
       case KIND.REMOVED_UNSTARTED_NODE:
@@ -275,13 +279,15 @@ export class SnapshotDecoder {
     offsets.put(sourceId, partition, { ...offset, goneAt: fields.number() });
   }
 
-  #readCopies(fields: FieldReader): void {
+  #readCopies(kind: number, fields: FieldReader): void {
     const { offsets } = this.#parts;
     const sourceId = fields.string();
     const partition = fields.integer();
     const offset = offsets.get(sourceId)?.get(partition);
     if (offset?.ownership === undefined) throw new DecodeError("copies of an unknown partition");
-    const ownership = this.#ownerships.withCopies(offset.ownership, fields);
+    const ownership = kind === KIND.COPIES
+      ? this.#ownerships.withCopies(offset.ownership, fields)
+      : this.#ownerships.withVoterMark(offset.ownership, fields.integer());
     offsets.put(sourceId, partition, { ...offset, ownership });
   }
 

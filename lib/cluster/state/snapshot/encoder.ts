@@ -33,9 +33,11 @@ import {
   POSITION,
   REPLAYS,
   STORED_PRESENCE,
+  STORED_WORKERS,
 } from "../sources/codec.ts";
 import { STORED_TOKEN } from "../tokens/codec.ts";
 import type { FrozenState } from "../state.ts";
+import { NO_WORKERS } from "../sources/workers.ts";
 import { type EventHistory, packEvents } from "./event_history.ts";
 import { KIND, LENGTH_BYTES, SNAPSHOT_VERSION } from "./record_format.ts";
 
@@ -94,6 +96,8 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
     if (epochEnds !== undefined) yield packed(ENDS, epochEnds, KIND.EPOCH_ENDS, ...key);
     const copies = packCopies(ownership);
     if (copies !== undefined) yield [KIND.COPIES, ...key, ...copies];
+    const onVotersAt = ownership?.copies?.onVotersAt;
+    if (onVotersAt !== undefined) yield [KIND.VOTER_MARK, ...key, packInteger(onVotersAt)];
     if (goneAt !== undefined) yield [KIND.GONE_INPUT, ...key, packNumber(goneAt)];
   }
   for (const nodeId of frozen.removedNodes.nodeIds) {
@@ -104,6 +108,8 @@ function* packState(frozen: FrozenState, history?: EventHistory): Generator<Pack
     const key = [packString(sourceId), packInteger(partition)];
     yield packed(LOSSES, losses, KIND.LOST_RECORDS, ...key);
   }
+  const { workers } = frozen.removedNodes;
+  if (workers.lastId > NO_WORKERS.lastId) yield packed(STORED_WORKERS, workers, KIND.WORKERS);
   for (const presence of frozen.presences) yield packed(STORED_PRESENCE, presence, KIND.PRESENCE);
   for (const [nodeId, stamp] of frozen.diskStamps) {
     yield [KIND.DISK_STAMP, packInteger(nodeId), packInteger(stamp)];

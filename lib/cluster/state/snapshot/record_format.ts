@@ -47,6 +47,9 @@ export const KIND = {
   /** Replaces REMOVED_NODE for a node that never started. */
   REMOVED_UNSTARTED_NODE: 24,
   DISK_STAMP: 25,
+  WORKERS: 26,
+  /** Follows COPIES. */
+  VOTER_MARK: 27,
   TOKEN: 30,
   /** Before everything else, unless it is the first one. */
   FEATURES: 40,

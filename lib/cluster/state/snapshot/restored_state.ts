@@ -109,5 +109,7 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
   const lost: FrozenSource<readonly LostRecords[]>[] = [...losses]
     .map(([sourceId, partitions]) => ({ sourceId, partitions: [...partitions] }))
     .sort((a, b) => a.sourceId < b.sourceId ? -1 : 1);
-  return { nodeIds: [], unstartedIds: [], lost };
+  // Restored copies of dead letters name the old workers, so new ones get other ids.
+  const { lastId } = state.removedNodes.workers;
+  return { nodeIds: [], unstartedIds: [], lost, workers: { baseId: lastId, lastId, current: [] } };
 }

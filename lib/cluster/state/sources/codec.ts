@@ -9,6 +9,7 @@ import {
   packList,
   packString,
 } from "../encoding/record_codec.ts";
+import type { EnrolledWorker, Workers } from "./workers.ts";
 import type { PartitionEpoch, PartitionId, PartitionOffset, SourceCommand } from "./commands.ts";
 import type { FinishedCounts } from "./finished_counts.ts";
 import { COPIES_CHANGES, NEVER_OWNED, type Ownership, withExcused } from "./ownership.ts";
@@ -47,6 +48,14 @@ export const STORED_PRESENCE: c.Codec<Presence> = c.inline({
   startedAt: c.integer,
   since: c.integer,
   isAway: c.boolean,
+});
+
+export const STORED_WORKERS: c.Codec<Workers> = c.inline({
+  baseId: c.integer,
+  lastId: c.integer,
+  current: c.list(
+    c.inline<EnrolledWorker>({ nodeId: NODE, incarnation: c.string, uncopiedSince: c.integer }),
+  ),
 });
 
 export const ENDS: c.Codec<readonly EpochEnd[]> = c.rest(
@@ -106,6 +115,8 @@ export const SOURCE_COMMANDS: c.CommandCodecs<SourceCommand> = c.byType<SourceCo
     members,
   },
   stamp_disk: { nodeId: NODE, stamp: c.integer },
+  enroll_worker: { incarnation: c.string, members },
+  confirm_worker: { nodeId: NODE, uncopiedSince: c.integer },
   settle_partitions: PARTITIONS,
   release_partitions: PARTITIONS,
   commit_partition_offsets: commit,
@@ -186,6 +197,7 @@ export function packOwnership(ownership: Ownership | undefined): Packed {
 /** Returns the same object for partitions that share their ownership. */
 export class OwnershipReader {
   readonly #known = new Map<string, Ownership>();
+  readonly #marked = new Map<Ownership, Ownership>();
 
   read(fields: FieldReader): Ownership | undefined {
     const record = fields.optionalRecord();
@@ -204,6 +216,15 @@ export class OwnershipReader {
       this.#known.set(key, ownership);
     }
     return ownership;
+  }
+
+  withVoterMark(ownership: Ownership, onVotersAt: number): Ownership {
+    const copies = ownership.copies ?? c.invalid("a partition without copies has a mark");
+    const known = this.#marked.get(ownership);
+    if (known?.copies?.onVotersAt === onVotersAt) return known;
+    const marked = { ...ownership, copies: { ...copies, onVotersAt } };
+    this.#marked.set(ownership, marked);
+    return marked;
   }
 
   /** Adds what `packCopies` has written. */

@@ -68,6 +68,21 @@ export type StampDisk = {
   readonly stamp: number;
 };
 
+/** Gives a new worker its id. Changes nothing if it has one, or if the cluster has its limit of workers. */
+export type EnrollWorker = {
+  readonly type: "enroll_worker";
+  readonly incarnation: string;
+  /** The ids of workers avoid these. */
+  readonly members: readonly NodeId[];
+};
+
+/** The dead letters of the worker are on a voter again. Refused unless it names the last loss of a disk. */
+export type ConfirmWorker = {
+  readonly type: "confirm_worker";
+  readonly nodeId: NodeId;
+  readonly uncopiedSince: Revision;
+};
+
 /** Commits offsets of the owner's epochs. A lower offset than the committed one changes nothing. */
 export type CommitPartitionOffsets = {
   readonly type: "commit_partition_offsets";
@@ -165,6 +180,8 @@ export type SourceCommand =
   | SetCopies
   | ReportPresence
   | StampDisk
+  | EnrollWorker
+  | ConfirmWorker
   | DeleteOffsets;
 
 /** Whether each entry of the command was applied, in order. */

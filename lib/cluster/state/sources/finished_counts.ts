@@ -34,6 +34,25 @@ export class FinishedCountTable implements ReadonlyFinishedCountTable {
     this.#sorted.put(record);
   }
 
+  /** Adds the counts of the nodes that match to those of `target`, and drops them. */
+  merge(matches: (id: NodeId) => boolean, target: NodeId): void {
+    for (const { pipelineId, byNode } of this.#byPipeline.values()) {
+      const merged = [...byNode].filter(([id]) => id === target || matches(id));
+      if (merged.every(([id]) => id === target)) continue;
+      const sum = { pipelineId, delivered: 0, filtered: 0, dead: 0 };
+      const rest = new Map(byNode);
+      for (const [id, { delivered, filtered, dead }] of merged) {
+        sum.delivered += delivered;
+        sum.filtered += filtered;
+        sum.dead += dead;
+        rest.delete(id);
+      }
+      const record = { pipelineId, byNode: rest.set(target, sum) };
+      this.#byPipeline.set(pipelineId, record);
+      this.#sorted.put(record);
+    }
+  }
+
   remove(pipelineId: string): void {
     if (this.#byPipeline.delete(pipelineId)) this.#sorted.remove(pipelineId);
   }

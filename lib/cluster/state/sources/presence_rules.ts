@@ -1,5 +1,7 @@
 /** How the starts and stops of nodes change the owners of source partitions. */
 import type { ApplyContext } from "../command.ts";
+import { possibleHolders, withoutWorkerDisk } from "./worker_ownership.ts";
+import { hasHadWorkers, isWorker, withoutCopies } from "./workers.ts";
 import type { ReportPresence } from "./commands.ts";
 import { changeCopies, endExcuse, type Ownership, reopenReleased } from "./ownership.ts";
 import { findPresence, lastStart, type Presences, withEvent } from "./presence.ts";
@@ -31,25 +33,36 @@ export function reportPresence(
     const ownershipChanges = findPartitions(offsets, ({ earlier }) => earlier.includes(nodeId));
     return { outcome, ownershipChanges, presences };
   }
+  const { workers } = removedNodes;
+  const voters = possibleHolders(removedNodes, members);
+  const isOnlyVoter = hasHadWorkers(workers) && voters.length === 1 && voters[0] === nodeId;
+  if (event === "empty_start" && !isWorker(workers, nodeId)) {
+    removedNodes.workers = withoutCopies(workers, context.revision);
+  }
   const hadOnlyDisk = ({ owner, earlier, copies }: Ownership) =>
-    event === "empty_start" && copies === undefined &&
+    event === "empty_start" && (copies === undefined || isOnlyVoter) &&
     (owner === nodeId || earlier.includes(nodeId));
   for (const { sourceId, partition, offset } of findPartitions(offsets, hadOnlyDisk)) {
     removedNodes.removeLoss(sourceId, partition, nodeId);
     removedNodes.addLoss(sourceId, partition, { nodeId, afterOffset: offset });
   }
-  // The disk that is known to be empty may have been the second one of any partition.
-  const changeMark = (current: Ownership) =>
-    event === "empty_start"
-      ? changeCopies(current, "unmark", 0) ?? current
-      : endExcuse(current, nodeId);
-  const holders = event !== "return" && tables.reopensReleased
-    ? members.filter((id) => !removedNodes.has(id))
-    : [];
+  const changeMark = (current: Ownership): Ownership => {
+    if (event !== "empty_start") return endExcuse(current, nodeId);
+    if (isWorker(workers, nodeId)) return withoutWorkerDisk(removedNodes, current, nodeId);
+    // The disk that is known to be empty may have been the second one of any partition.
+    return changeCopies(current, "unmark", 0) ?? current;
+  };
+  const holders = event !== "return" && tables.reopensReleased ? voters : [];
   const change = share((current) => reopenReleased(changeMark(current), nodeId, holders));
   const isClaimed = ({ owner, copies }: Ownership) =>
     event !== "return" && owner === nodeId && copies !== undefined;
-  const changed = findPartitions(offsets, (it) => isClaimed(it) || change(it) !== it);
+  // Their owners have to stop asking to excuse the worker.
+  const listsWorker = ({ earlier }: Ownership): boolean =>
+    isWorker(workers, nodeId) && earlier.includes(nodeId);
+  const changed = findPartitions(
+    offsets,
+    (it) => isClaimed(it) || listsWorker(it) || change(it) !== it,
+  );
   for (const entry of changed) setOwnership(tables, entry, change(entry.ownership));
   const partitions = changed.filter(({ ownership }) => isClaimed(ownership))
     .map(({ sourceId, partition, ownership: { epoch } }) => ({ sourceId, partition, epoch }));

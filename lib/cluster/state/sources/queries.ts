@@ -3,8 +3,9 @@ import { HELD_PARTITIONS_PER_SOURCE, type NodeId, type Revision } from "../../..
 import { selectPartitions } from "../checkpoints/partition_table.ts";
 import { PRESENCE_VERSION } from "../features/feature_version.ts";
 import type { ReplicatedState } from "../state.ts";
+import { lacksOnlyWorkers, survivesLoss } from "./worker_ownership.ts";
 import type { PartitionEpoch, PartitionId } from "./commands.ts";
-import { hasGap, isDispensable, isMarked, isVacant, type Ownership } from "./ownership.ts";
+import { hasGap, isMarked, isVacant, type Ownership } from "./ownership.ts";
 import { isAbsent } from "./presence.ts";
 import type { LostRecords } from "./removed_nodes.ts";
 import { findPartitions, type SourceOffset, type SourcePartition } from "./source_offset_table.ts";
@@ -26,16 +27,16 @@ export function isOnTwoDisks({ removedNodes }: ReplicatedState, ownership: Owner
 /** Whether the owner has to wait for nodes in `earlier`. */
 export function isGapOpen(state: ReplicatedState, ownership: Ownership): boolean {
   const { removedNodes, presences, featureVersion } = state;
-  return ownership.earlier.length > 0 && hasGap(
-    ownership,
-    removedNodes.removalCount,
-    (id) => featureVersion < PRESENCE_VERSION || isAbsent(presences, id),
-  );
+  if (ownership.earlier.length === 0) return false;
+  const isAway = (id: NodeId): boolean =>
+    featureVersion < PRESENCE_VERSION || isAbsent(presences, id);
+  return hasGap(ownership, removedNodes.removalCount, isAway) &&
+    !lacksOnlyWorkers(removedNodes, ownership, isAway);
 }
 
 /** Whether the partition loses no acknowledged record with the disk of the node. */
 export function canSpare(state: ReplicatedState, ownership: Ownership, id: NodeId): boolean {
-  return isDispensable(ownership, id, state.removedNodes.removalCount);
+  return survivesLoss(state.removedNodes, ownership, id);
 }
 
 /** Copies of `epoch` are needed above this offset. Undefined if they are void. */

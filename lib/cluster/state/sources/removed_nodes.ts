@@ -4,6 +4,7 @@ import {
   PartitionTable,
   type ReadonlyPartitionTable,
 } from "../checkpoints/partition_table.ts";
+import { isRemovedWorker, isWorker, NO_WORKERS, type Workers } from "./workers.ts";
 
 /** Records that only a removed node had, if any. */
 export type LostRecords = {
@@ -13,8 +14,10 @@ export type LostRecords = {
 };
 
 export interface ReadonlyRemovedNodes {
+  /** Without workers. */
   readonly ids: ReadonlySet<NodeId>;
-  /** Removals that may have taken a disk away. What is known about copies holds until it rises. */
+  readonly workers: Workers;
+  /** Removals that may have taken a voter's disk away. What is known about copies holds until it rises. */
   readonly removalCount: number;
   has(nodeId: NodeId): boolean;
   /** The losses of each partition, in the order of removal. */
@@ -25,6 +28,7 @@ export type FrozenRemovedNodes = {
   readonly nodeIds: readonly NodeId[];
   /** The subset of `nodeIds` that never started. */
   readonly unstartedIds: readonly NodeId[];
+  readonly workers: Workers;
   readonly lost: readonly FrozenSource<readonly LostRecords[]>[];
 };
 
@@ -33,6 +37,7 @@ export class RemovedNodes implements ReadonlyRemovedNodes {
   readonly #nodeIds = new Set<NodeId>();
   readonly #unstartedIds = new Set<NodeId>();
   readonly lost = new PartitionTable<readonly LostRecords[]>();
+  workers: Workers = NO_WORKERS;
 
   get ids(): ReadonlySet<NodeId> {
     return this.#nodeIds;
@@ -43,12 +48,17 @@ export class RemovedNodes implements ReadonlyRemovedNodes {
   }
 
   has(nodeId: NodeId): boolean {
-    return this.#nodeIds.has(nodeId);
+    return this.#nodeIds.has(nodeId) || isRemovedWorker(this.workers, nodeId);
   }
 
   add(nodeId: NodeId, isUnstarted = false): void {
     // A repeated removal must not lower the count.
     if (this.has(nodeId)) return;
+    if (isWorker(this.workers, nodeId)) {
+      const current = this.workers.current.filter((it) => it.nodeId !== nodeId);
+      this.workers = { ...this.workers, current };
+      return;
+    }
     if (isUnstarted) this.#unstartedIds.add(nodeId);
     this.#nodeIds.add(nodeId);
   }
@@ -73,6 +83,6 @@ export class RemovedNodes implements ReadonlyRemovedNodes {
   freeze(): FrozenRemovedNodes {
     const nodeIds = [...this.#nodeIds].sort((a, b) => a - b);
     const unstartedIds = nodeIds.filter((id) => this.#unstartedIds.has(id));
-    return { nodeIds, unstartedIds, lost: this.lost.freeze() };
+    return { nodeIds, unstartedIds, workers: this.workers, lost: this.lost.freeze() };
   }
 }

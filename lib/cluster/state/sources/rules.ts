@@ -1,5 +1,5 @@
 /** How commands change the owners and offsets of source partitions. */
-import type { NodeId } from "../../../base/mod.ts";
+import { type NodeId, WORKER_LIMITS } from "../../../base/mod.ts";
 import type { CommitOffset } from "../checkpoints/commands.ts";
 import { newCommittedOffset } from "../checkpoints/offset_table.ts";
 import * as checkpoints from "../checkpoints/rules.ts";
@@ -12,6 +12,14 @@ import {
   refuse,
 } from "../command.ts";
 import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
+import {
+  claimAmongWorkers,
+  possibleHolders,
+  survivesLoss,
+  withoutWorkerDisk,
+} from "./worker_ownership.ts";
+import { compactRemovedWorkers } from "./worker_rules.ts";
+import { findWorker, isRemovedWorker, isWorker, withoutCopies, type Workers } from "./workers.ts";
 import type {
   ClaimPartitions,
   ClearLost,
@@ -29,9 +37,7 @@ import type {
 import type { FinishedCountTable } from "./finished_counts.ts";
 import {
   changeCopies,
-  claimOwnership,
   forgetOwner,
-  isDispensable,
   NEVER_OWNED,
   type Ownership,
   releaseOwnership,
@@ -39,10 +45,11 @@ import {
 } from "./ownership.ts";
 import type { Presences } from "./presence.ts";
 import type { Tombstones } from "./tombstones.ts";
-import type { RemovedNodes } from "./removed_nodes.ts";
+import type { ReadonlyRemovedNodes, RemovedNodes } from "./removed_nodes.ts";
 import {
   type EpochEnd,
   findPartitions,
+  type ReadonlySourceOffsetTable,
   type SourceOffset,
   type SourceOffsetTable,
 } from "./source_offset_table.ts";
@@ -81,14 +88,14 @@ export function claimPartitions(
   const { offsets, removedNodes } = tables;
   const context = {
     epoch,
-    members: copies?.members.filter((id) => !removedNodes.has(id)) ?? [],
+    members: possibleHolders(removedNodes, copies?.members ?? []),
     wantsCopies: copies?.isWanted ?? false,
     removalCount: removedNodes.removalCount,
   };
   const effect = changeOwnerships(tables, partitions, (current) => {
     const cannotAskAll = current.copies !== undefined && context.members.length === 0;
     if (removedNodes.has(nodeId) || cannotAskAll) return undefined;
-    return claimOwnership(current, nodeId, context);
+    return claimAmongWorkers(removedNodes, current, nodeId, context);
   });
   for (const { sourceId, partition, epoch: replaced } of tables.keepsResets ? partitions : []) {
     const entry = offsets.get(sourceId)?.get(partition);
@@ -103,7 +110,13 @@ export function claimPartitions(
       entry.ownership.generation ?? 0,
       Number(entry.offset >> GENERATION_SHIFT),
     );
-    const ownership = { ...entry.ownership, generation: last + 1 };
+    // A voter has idempotency keys also from the time when it made no copies.
+    const asksVoters = isWorker(removedNodes.workers, nodeId) &&
+      entry.ownership.earlier.length === 0;
+    const earlier = asksVoters
+      ? context.members.toSorted((a, b) => a - b)
+      : entry.ownership.earlier;
+    const ownership = { ...entry.ownership, earlier, generation: last + 1 };
     offsets.put(sourceId, partition, { ...entry, ownership });
   }
   return effect;
@@ -118,8 +131,11 @@ export function setCopies(
     presences.every(({ since }) => since <= knownRevision);
   const away = presences.filter(({ isAway }) => isAway).map(({ nodeId }) => nodeId);
   const effect = changeOwnerships(tables, partitions, (current) => {
+    const excused = away.filter((id) =>
+      !isWorker(removedNodes.workers, id) || current.earlier.includes(id)
+    );
     return (current.owner === nodeId && knowsNodes) || change === "unmark"
-      ? changeCopies(current, change, removalCount, away)
+      ? changeCopies(current, change, removalCount, excused)
       : undefined;
   });
   for (const { sourceId, partition } of change === "unmark" ? effect.ownershipChanges : []) {
@@ -149,7 +165,8 @@ export function settlePartitions(
 }
 
 export function commitPartitionOffsets(
-  { offsets: table, finishedCounts, tombstones, pipelines, keepsResets }: SourceTables,
+  { offsets: table, finishedCounts, tombstones, pipelines, keepsResets, removedNodes }:
+    SourceTables,
   { nodeId, offsets, counts = [], replays = [], knownRevision = Infinity }: CommitPartitionOffsets,
 ): Outcome<CommitPartitionOffsets> {
   const applied = offsets.map(({ sourceId, partition, epoch, offset, position }) => {
@@ -168,7 +185,8 @@ export function commitPartitionOffsets(
     }
     return true;
   });
-  if (!applied.includes(false)) {
+  // The ledger of a removed worker may be part of a sum already.
+  if (!applied.includes(false) && !isRemovedWorker(removedNodes.workers, nodeId)) {
     for (const one of counts) {
       const pipeline = pipelines.get(one.pipelineId);
       const isKnown = pipeline !== undefined && (pipeline.createdRevision ?? 0) <= knownRevision;
@@ -218,13 +236,17 @@ export function commitSourceOffset(
 
 /** Whether the node may have the only copy of a record. Each claim and each start can make it so. */
 export function wouldLoseRecords(
-  { offsets, removedNodes: { removalCount } }: Pick<SourceTables, "offsets" | "removedNodes">,
+  { offsets, removedNodes }: {
+    readonly offsets: ReadonlySourceOffsetTable;
+    readonly removedNodes: ReadonlyRemovedNodes;
+  },
   nodeId: NodeId,
 ): boolean {
+  if (findWorker(removedNodes.workers, nodeId)?.uncopiedSince) return true;
   return findPartitions(offsets, (ownership) => {
     const { owner, earlier, copies } = ownership;
     return copies !== undefined && (owner === nodeId || earlier.includes(nodeId)) &&
-      !isDispensable(ownership, nodeId, removalCount);
+      !survivesLoss(removedNodes, ownership, nodeId);
   }).length > 0;
 }
 
@@ -236,16 +258,24 @@ export function forgetNode(
 ): SourceEffect<ForgetNode> {
   const { offsets, removedNodes } = tables;
   const isNew = !removedNodes.has(nodeId);
-  const { removalCount } = removedNodes;
+  const before = { removalCount: removedNodes.removalCount, workers: removedNodes.workers };
+  const wasWorker = isWorker(before.workers, nodeId);
   removedNodes.add(nodeId, isUnstarted);
-  const others = members.filter((id) => !removedNodes.has(id));
+  if (wasWorker) compactRemovedWorkers(tables, members);
+  if (removedNodes.removalCount > before.removalCount) {
+    removedNodes.workers = withoutCopies(before.workers, revision);
+  }
+  const others = possibleHolders(removedNodes, members);
   const affected = findPartitions(
     offsets,
     ({ owner, earlier }) => owner === nodeId || earlier.includes(nodeId),
   );
-  const forget = share((current) => forgetOwner(current, nodeId, revision, others));
+  const forget = share((current) => {
+    const left = wasWorker ? withoutWorkerDisk(before, current, nodeId) : current;
+    return forgetOwner(left, nodeId, revision, others);
+  });
   for (const { sourceId, partition, ownership, offset } of affected) {
-    if (!isDispensable(ownership, nodeId, removalCount)) {
+    if (!survivesLoss(before, ownership, nodeId)) {
       removedNodes.addLoss(sourceId, partition, { nodeId, afterOffset: offset });
     }
     const removed = members.length > 0 ? nodeId : undefined;
@@ -330,7 +360,7 @@ function changeOwnerships(
 
 /** Removes partitions of which nothing is known: no offset, no owner, no records anywhere. */
 export function setOwnership(
-  { offsets, pipelines }: SourceTables,
+  { offsets, pipelines, removedNodes }: SourceTables,
   { sourceId, partition }: PartitionId,
   ownership: Ownership,
   removed?: NodeId,
@@ -342,7 +372,7 @@ export function setOwnership(
   if (isUnknown) offsets.remove(sourceId, partition);
   else {
     const { epochEnds: _, ...committed } = current;
-    const ends = withEpochEnds(endEpoch(current, ownership, removed));
+    const ends = withEpochEnds(endEpoch(current, ownership, removed, removedNodes.workers));
     offsets.put(sourceId, partition, { ...committed, ownership, ...ends });
   }
 }
@@ -355,6 +385,7 @@ function endEpoch(
   { ownership: current = NEVER_OWNED, offset, epochEnds = [] }: SourceOffset,
   next: Ownership,
   removed: NodeId | undefined,
+  workers: Workers,
 ): readonly EpochEnd[] {
   const { owner } = current;
   const isKnown = owner === undefined || epochEnds.some(({ nodeId }) => nodeId === owner);
@@ -362,8 +393,13 @@ function endEpoch(
     ? epochEnds
     : [...epochEnds, { nodeId: owner, offset }];
   const isIn = ({ owner, earlier }: Ownership, id: NodeId) => id === owner || earlier.includes(id);
+  // Several workers can be removed before the dead letters of the first are taken over.
+  const recent = removed !== undefined && isWorker(workers, removed)
+    ? ends.filter(({ nodeId }) => !isIn(next, nodeId)).slice(-WORKER_LIMITS.rememberedEpochEnds)
+    : [];
   return ends.filter(({ nodeId }) =>
-    isIn(next, nodeId) || (removed === undefined ? !isIn(current, nodeId) : nodeId === removed)
+    isIn(next, nodeId) || recent.some((end) => end.nodeId === nodeId) ||
+    (removed === undefined ? !isIn(current, nodeId) : nodeId === removed)
   );
 }
 

@@ -63,6 +63,13 @@ export class Tombstones implements ReadonlyTombstones {
     this.#replays.set(nodeId, mergeReplays([...this.replaysOf(nodeId), ...replays]));
   }
 
+  /** Of the nodes that match, keeps the replays of the last `count`. */
+  limitReplays(matches: (id: NodeId) => boolean, count: number): void {
+    for (const id of [...this.#replays.keys()].filter(matches).slice(0, -count)) {
+      this.#replays.delete(id);
+    }
+  }
+
   freeze(): FrozenTombstones {
     return { offsets: [...this.#offsets.values()], replays: [...this.#replays] };
   }

@@ -45,7 +45,12 @@ export class IdentityFile implements IdentityStore {
     return new IdentityFile(path, { ...rest, clusterId, agreed }, format);
   }
 
-  static create(path: string, nodeId: NodeId, incarnation: Incarnation): IdentityFile {
+  static create(
+    path: string,
+    nodeId: NodeId,
+    incarnation: Incarnation,
+    role: Pick<Identity, "isWorker"> = {},
+  ): IdentityFile {
     const file = new IdentityFile(path, {
       nodeId,
       incarnation,
@@ -53,7 +58,7 @@ export class IdentityFile implements IdentityStore {
       agreed: undefined,
       term: 0,
     });
-    file.update({});
+    file.update(role);
     return file;
   }
 

@@ -11,6 +11,8 @@ export type Identity = {
   readonly agreed: string | undefined;
   /** The highest term that this node has taken part in. */
   readonly term: Term;
+  /** Set if the directory belongs to a worker. */
+  readonly isWorker?: true;
 };
 
 export interface IdentityStore {

@@ -241,7 +241,7 @@ function readWelcome({ member, introduction }: WireWelcome): WelcomePurpose {
 }
 
 function toWireIntroduction(introduction: Introduction): WireIntroduction {
-  const { nodeId, address, incarnation, addresses, agreed, cluster } = introduction;
+  const { nodeId, address, incarnation, addresses, agreed, cluster, worker } = introduction;
   return {
     node_id: nodeId,
     address,
@@ -249,6 +249,7 @@ function toWireIntroduction(introduction: Introduction): WireIntroduction {
     addresses: [...addresses],
     ...(agreed === undefined ? {} : { agreed }),
     ...(cluster === undefined ? {} : { cluster: toWireCluster(cluster) }),
+    ...(worker && { worker: { id: worker.id, proof: worker.proof, is_removed: worker.isRemoved } }),
   };
 }
 
@@ -260,6 +261,13 @@ function readIntroduction(wire: WireIntroduction): Introduction {
     addresses: wire.addresses ?? [],
     agreed: Object.hasOwn(wire, "agreed") ? wire.agreed : undefined,
     cluster: wire.cluster ? readCluster(wire.cluster) : undefined,
+    ...(wire.worker && {
+      worker: {
+        id: readInteger(wire.worker.id),
+        proof: readString(wire.worker.proof),
+        isRemoved: wire.worker.is_removed === true,
+      },
+    }),
   };
 }
 

@@ -51,11 +51,12 @@ export function toWireCluster(
 ): WireCluster {
   return {
     cluster_id: cluster.clusterId,
-    members: cluster.members.map(({ id, address, incarnation, voter }) => ({
+    members: cluster.members.map(({ id, address, incarnation, voter, worker }) => ({
       node_id: id,
       address,
       incarnation,
       voter,
+      ...(worker && { worker }),
     })),
   };
 }
@@ -146,6 +147,7 @@ export function readCluster(wire: WireCluster): { clusterId: ClusterId; members:
       address: readString(member.address),
       incarnation: readString(member.incarnation) as Incarnation,
       voter: member.voter === true,
+      ...(member.worker === true && { worker: true }),
     })),
   };
 }

@@ -92,7 +92,8 @@ class PendingHandshake {
 
   #onHello({ purpose }: HelloFrame): void {
     if (!this.#hasNodeCertificate(purpose)) {
-      const message = "the caller's certificate is not valid for the address of any member";
+      const address = workerAddressOf(purpose) ?? "the address of any member";
+      const message = `the caller's certificate is not valid for ${address}`;
       return this.#refuse({ reason: "not_member", message });
     }
     switch (purpose?.type) {
@@ -118,6 +119,11 @@ class PendingHandshake {
     const { sockets, localNode } = this.#context;
     const members = this.#callbacks.transport()?.members;
     if (sockets.isValidFor === undefined || members === undefined) return true;
+    // A worker gets an answer only with the credentials that adding a node needs.
+    const worker = workerAddressOf(purpose);
+    if (worker !== undefined) {
+      return isAddress(worker) && sockets.isValidFor(this.#socket, parseAddress(worker));
+    }
     const addresses = members.map(({ address }) => address);
     const isMember = purpose?.type === "member" &&
       purpose.peer.incarnation === localNode.incarnation;
@@ -170,6 +176,11 @@ class PendingHandshake {
   #report(reason: RejectReason, detail: string | undefined): void {
     reportRejected(this.#context, reason, { from: this.#connection.remoteAddress, detail });
   }
+}
+
+function workerAddressOf(purpose: HelloFrame["purpose"]): string | undefined {
+  if (purpose?.type !== "introduction") return undefined;
+  return purpose.introduction.worker && purpose.introduction.address;
 }
 
 const REJECTIONS = ["silent", "crowded", "oversized", "checksum", "garbage"] as const;

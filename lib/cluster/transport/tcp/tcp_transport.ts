@@ -2,7 +2,7 @@ import { ConveyorError, type NodeId } from "../../../base/mod.ts";
 import { isAwaited, type Member, type Message } from "../../raft/mod.ts";
 import { checkCaller, type Cluster } from "../admission.ts";
 import type { MemberHello, MemberIdentity, Refusal } from "../frames/frame.ts";
-import type { ClusterTransport, TransportHandler } from "../transport.ts";
+import type { ClusterTransport, RemovedIds, TransportHandler } from "../transport.ts";
 import type { Connection } from "./connection.ts";
 import { type PortContext, SocketTracker } from "./context.ts";
 import { InboundPeer } from "./inbound_peer.ts";
@@ -65,11 +65,16 @@ export class TcpTransport implements ClusterTransport {
     return Promise.reject(new ConveyorError("unavailable", reason));
   }
 
-  setMembers(members: readonly Member[], removed: ReadonlySet<NodeId> = new Set()): void {
+  setMembers(members: readonly Member[], removed: RemovedIds = new Set()): void {
     if (this.#isClosed) return;
     this.#cluster = { clusterId: this.#cluster.clusterId, members, removed };
-    for (const member of members) if (!isAwaited(member)) this.#newer.delete(member.id);
-    for (const id of removed) this.#newer.delete(id);
+    for (const [id, caller] of this.#newer) {
+      const member = members.find((it) => it.id === id && !isAwaited(it));
+      // A node that catches up passes the address that a single node had at its first start.
+      const hasMoved = member?.incarnation === caller.incarnation &&
+        member.address !== caller.address;
+      if (removed.has(id) || (member !== undefined && !hasMoved)) this.#newer.delete(id);
+    }
     this.#updatePeers();
   }
 
@@ -122,6 +127,12 @@ export class TcpTransport implements ClusterTransport {
     this.#openSockets.add(socket);
     // The peer reconnects only if its old connection no longer works.
     this.#inbound.get(from)?.close("replaced");
+    const known = this.#peers.get(from)?.member;
+    // A worker, and the only voter, can start at another address.
+    if (known !== undefined && known.address !== address && this.#mayMove(known)) {
+      this.#newer.set(from, { ...known, address });
+      this.#updatePeers();
+    }
     const inbound: InboundPeer = new InboundPeer({
       from,
       connection,
@@ -140,6 +151,10 @@ export class TcpTransport implements ClusterTransport {
       this.#updatePeers();
     }
     this.#peers.get(from)?.reconnectNow();
+  }
+
+  #mayMove({ id, worker }: Member): boolean {
+    return worker ?? this.#cluster.members.every((it) => it.id === id || it.worker);
   }
 
   async close(): Promise<void> {

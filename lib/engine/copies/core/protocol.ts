@@ -31,6 +31,8 @@ export type View = LogEpoch & {
   readonly copies: "off" | "started" | "marked";
   readonly wantsCopies: boolean;
   readonly excused: readonly NodeId[];
+  /** The earlier nodes that are workers, and away. */
+  readonly absentWorkers?: readonly NodeId[];
   /** The highest number on disk; 0 without records. */
   readonly last: bigint;
   /** Whether it has records to hand over. Those of an owner have no numbers, and move to the internal source. */

@@ -91,6 +91,7 @@ function changesOf({ name, view }: OwnerRole, protection: Protection): Task[] {
   if (name !== "owning") return [];
   if (!view.wantsCopies) return view.gap === "none" ? ["end"] : [];
   if (view.copies === "started") return protection.isCopied() ? ["mark"] : [];
-  const hasExcusedAll = protection.excusable.every((id) => view.excused.includes(id));
+  const excusable = [...protection.excusable, ...view.absentWorkers ?? []];
+  const hasExcusedAll = excusable.every((id) => view.excused.includes(id));
   return !hasExcusedAll && protection.isOnPresentNodes() ? ["excuse"] : [];
 }

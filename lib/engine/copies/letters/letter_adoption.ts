@@ -1,5 +1,5 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
-import { ADOPTIONS_VERSION, isInSpans } from "../../../cluster/state/mod.ts";
+import { ADOPTIONS_VERSION, isInSpans, isWorker } from "../../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
@@ -65,6 +65,8 @@ export class LetterAdoption {
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
         driver.onLettersChanged();
       }
+      const { workers } = plane.localState.removedNodes;
+      await letterStore.limitAdoptions((id) => isWorker(workers, id));
       this.#silentSince.clear();
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
@@ -79,6 +81,14 @@ export class LetterAdoption {
     return letterStore.origins().filter((origin) =>
       origin === nodeId || plane.localState.removedNodes.has(origin) ||
       !plane.localMembers.some(({ id }) => id === origin)
+    );
+  }
+
+  /** They hold no copies, but can have got the same records as new owners. */
+  #presentWorkers(): NodeId[] {
+    const { presences, removedNodes: { workers } } = this.options.plane.localState;
+    return presences.filter((it) => !it.isAway && isWorker(workers, it.nodeId)).map((it) =>
+      it.nodeId
     );
   }
 
@@ -158,7 +168,7 @@ export class LetterAdoption {
         }
       }
     }
-    for (const id of [nodeId, ...holders.all]) {
+    for (const id of [nodeId, ...holders.all, ...this.#presentWorkers()]) {
       for (let after: number | null = 0; after !== null && missing.size > 0;) {
         const request: RequestOf<"letters/digests"> = { origin, stage, after };
         const page = await this.#ask(id, "letters/digests", request);

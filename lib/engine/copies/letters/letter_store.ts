@@ -6,6 +6,7 @@ import {
   NO_BYTES,
   type NodeId,
   nodeId,
+  WORKER_LIMITS,
 } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { type FinishedReplays, mergeReplays } from "../../../cluster/state/mod.ts";
@@ -162,6 +163,15 @@ export class LetterStore {
         removedDeadLetters: letters.map((letter) => asCopy(origin, letter)),
       });
       if (remembers) this.#adopted.set(origin, adopted);
+    }
+  }
+
+  /** Forgets what was adopted from the oldest workers. */
+  async limitAdoptions(isWorker: (id: number) => boolean): Promise<void> {
+    const workers = [...this.#adopted.keys()].filter(isWorker);
+    for (const origin of workers.slice(0, -WORKER_LIMITS.rememberedLetterOrigins)) {
+      await this.#write({ notes: [{ key: NOTE_KEYS.adoptedLetters(origin), value: undefined }] });
+      this.#adopted.delete(origin);
     }
   }
 

@@ -5,6 +5,7 @@ import {
   COPIES_VERSION,
   internalSourceOf,
   isInternalSource,
+  isWorker,
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
@@ -27,8 +28,21 @@ export class CopyPlacement implements Placement {
 
   constructor(private readonly options: CopyPlacementOptions) {}
 
-  /** Whether there is another node, and all know copies. */
+  /** Whether any node makes copies. The only voter has no holder, but is that of its workers. */
   get isPossible(): boolean {
+    return this.hasHolder || this.hasWorkers;
+  }
+
+  get hasWorkers(): boolean {
+    return this.options.plane.localState.removedNodes.workers.current.length > 0;
+  }
+
+  get isWorker(): boolean {
+    return isWorker(this.options.plane.localState.removedNodes.workers, this.options.nodeId);
+  }
+
+  /** Whether there is another voter, and all nodes know copies. */
+  get hasHolder(): boolean {
     const { plane, holders } = this.options;
     return plane.localState.featureVersion >= COPIES_VERSION && holders.all.length > 0;
   }
@@ -39,14 +53,15 @@ export class CopyPlacement implements Placement {
   }
 
   get isOn(): boolean {
-    return this.isWanted && this.isPossible;
+    return this.isWanted && this.hasHolder;
   }
 
   /** Undefined if not all nodes know copies. */
   wantsCopies(sourceId: string): boolean | undefined {
     if (this.options.plane.localState.featureVersion < COPIES_VERSION) return undefined;
+    if (this.isWorker) return true;
     // Copies cost a built-in source nothing while its records flow, and without them it could not move.
-    return this.isPushed(sourceId) ? this.isOn : this.isPossible && this.needsCopies(sourceId);
+    return this.isPushed(sourceId) ? this.isOn : this.hasHolder && this.needsCopies(sourceId);
   }
 
   /** False for a built-in source that the next owner reads again from its committed position. */
@@ -60,6 +75,11 @@ export class CopyPlacement implements Placement {
   /** Whether it is a built-in source whose accepted records can get no copy. */
   isBoundToOwner(sourceId: string): boolean {
     return this.#specsOf(sourceId).some(staysWithOwner) && !this.isPushed(sourceId);
+  }
+
+  /** Whether a pipeline of the source uses the files of a voter, without naming that node. */
+  needsVoter(sourceId: string): boolean {
+    return this.#specsOf(publicSourceOf(sourceId)).some(staysWithOwner);
   }
 
   #specsOf(sourceId: string): PipelineSpec[] {
@@ -101,6 +121,7 @@ export class CopyPlacement implements Placement {
     const { pipelines, plane: { localState: state } } = this.options;
     const internal = internalSourceOf(sourceId);
     const needsNumbers = state.offsets.get(internal) !== undefined || this.isOn ||
+      this.hasWorkers ||
       pipelines.allPipelinesOf(state, sourceId).some((id) => pipelines.get(id)?.hasExactlyOnce);
     return needsNumbers ? internal : sourceId;
   }

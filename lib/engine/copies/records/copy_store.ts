@@ -151,6 +151,11 @@ export class CopyStore {
     return { token, spans: listed.map((copies) => groupCopies(copies).map(packSpan)) };
   }
 
+  forgetRemovedOwners(): void {
+    const { removedNodes } = this.options.plane.localState;
+    for (const id of this.#listings.keys()) if (removedNodes.has(id)) this.#listings.delete(id);
+  }
+
   /** A request that comes late must not delete what the owner has counted since. */
   async drop(origin: NodeId, token: string, partitions: readonly PartitionSpans[]): Promise<void> {
     const listing = this.#listings.get(origin);

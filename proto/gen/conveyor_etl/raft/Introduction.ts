@@ -4,6 +4,10 @@ import type {
   Cluster as _conveyor_etl_raft_Cluster,
   Cluster__Output as _conveyor_etl_raft_Cluster__Output,
 } from "../../conveyor_etl/raft/Cluster.ts";
+import type {
+  WorkerIntroduction as _conveyor_etl_raft_WorkerIntroduction,
+  WorkerIntroduction__Output as _conveyor_etl_raft_WorkerIntroduction__Output,
+} from "../../conveyor_etl/raft/WorkerIntroduction.ts";
 import type { Long } from "@grpc/proto-loader";
 
 export interface Introduction {
@@ -22,6 +26,10 @@ export interface Introduction {
    * Set if the node is already a member of a cluster.
    */
   "cluster"?: _conveyor_etl_raft_Cluster | null;
+  /**
+   * Set by a worker, and in the answer to one.
+   */
+  "worker"?: _conveyor_etl_raft_WorkerIntroduction | null;
   "_agreed"?: "agreed";
 }
 
@@ -41,5 +49,9 @@ export interface Introduction__Output {
    * Set if the node is already a member of a cluster.
    */
   "cluster": _conveyor_etl_raft_Cluster__Output | null;
+  /**
+   * Set by a worker, and in the answer to one.
+   */
+  "worker": _conveyor_etl_raft_WorkerIntroduction__Output | null;
   "_agreed"?: "agreed";
 }

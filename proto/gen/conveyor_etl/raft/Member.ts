@@ -7,6 +7,7 @@ export interface Member {
   "address"?: string;
   "incarnation"?: string;
   "voter"?: boolean;
+  "worker"?: boolean;
 }
 
 export interface Member__Output {
@@ -14,4 +15,5 @@ export interface Member__Output {
   "address": string;
   "incarnation": string;
   "voter": boolean;
+  "worker": boolean;
 }

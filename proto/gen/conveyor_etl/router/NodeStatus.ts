@@ -48,6 +48,10 @@ export interface NodeStatus {
    * Dead letters that the node stores.
    */
   "dead_letters"?: number | string | Long;
+  /**
+   * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
+   */
+  "is_worker"?: boolean;
 }
 
 export interface NodeStatus__Output {
@@ -88,4 +92,8 @@ export interface NodeStatus__Output {
    * Dead letters that the node stores.
    */
   "dead_letters": string;
+  /**
+   * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
+   */
+  "is_worker": boolean;
 }

@@ -8,6 +8,7 @@ import {
 } from "../../../../lib/cluster/transport/admission.ts";
 import type { MemberIdentity, Refusal } from "../../../../lib/cluster/transport/frames/frame.ts";
 import { checkMessageSize } from "../../../../lib/cluster/transport/frames/message_size.ts";
+import type { RemovedIds } from "../../../../lib/cluster/transport/mod.ts";
 import type {
   ClusterTransport,
   TransportHandler,
@@ -135,9 +136,9 @@ export class MemoryTransport implements ClusterTransport {
     this.#newer.set(member.id, member);
   }
 
-  setMembers(members: readonly Member[], removed: ReadonlySet<NodeId> = new Set()): void {
+  setMembers(members: readonly Member[], removed: RemovedIds = new Set()): void {
     this.#cluster = { clusterId: this.#cluster.clusterId, members, removed };
-    for (const id of removed) this.#newer.delete(id);
+    for (const id of this.#newer.keys()) if (removed.has(id)) this.#newer.delete(id);
     const isRemoved = (id: NodeId) => this.#otherMember(id) === undefined;
     for (const pending of [...this.#pending]) {
       if (isRemoved(pending.to)) this.#abandon(pending);

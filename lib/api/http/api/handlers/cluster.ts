@@ -28,7 +28,7 @@ function toNode(node: NodeStatus__Output): ClusterNode {
   return {
     id: Number(node.node_id),
     address: node.address,
-    role: toEnum(node.role, "NODE_ROLE_"),
+    role: node.is_worker ? "worker" : toEnum(node.role, "NODE_ROLE_"),
     is_healthy: node.healthy,
     last_contact: toTime(node.last_contact),
     match_index: Number(node.match_index),

@@ -5,7 +5,7 @@ import { heldPartition } from "./pipelines.ts";
 export const node = z.object({
   id: count,
   address: z.string(),
-  role: z.enum(["leader", "follower", "candidate", "learner", "awaited", "unspecified"]),
+  role: z.enum(["leader", "follower", "candidate", "learner", "worker", "awaited", "unspecified"]),
   is_healthy: z.boolean(),
   last_contact: time.nullable(),
   match_index: count.describe("Only the leader knows that of other nodes"),

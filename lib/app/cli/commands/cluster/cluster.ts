@@ -35,7 +35,7 @@ async function add(
   await client.call(loadProtos().admin.AddNode, { node_id, raft_address });
   const nodes = await listNodes(client);
   const peers = nodes.filter((node) =>
-    node.node_id !== String(node_id) && node.role !== "NODE_ROLE_AWAITED"
+    node.node_id !== String(node_id) && node.role !== "NODE_ROLE_AWAITED" && !node.is_worker
   )
     .map(({ address }) => address);
   printResult(

@@ -82,7 +82,7 @@ function statusData(status: ClusterStatus): StatusData {
     nodes: status.nodes.map((node) => ({
       id: Number(node.node_id),
       address: node.address,
-      role: formatEnum(node.role, "NODE_ROLE_"),
+      role: node.is_worker ? "worker" : formatEnum(node.role, "NODE_ROLE_"),
       healthy: node.healthy,
       match_index: Number(node.match_index),
     })),

@@ -29,10 +29,19 @@ export function ClusterPage(): JSX.Element {
 
 type Props = { readonly cluster: Cluster };
 
+function isVoter({ role }: Cluster["nodes"][number]): boolean {
+  return role !== "learner" && role !== "worker";
+}
+
+/** An absent worker needs no operator, and is no risk to the majority. */
+function isMissed({ role, is_healthy }: Cluster["nodes"][number]): boolean {
+  return !is_healthy && role !== "worker";
+}
+
 function Panels({ cluster }: Props): JSX.Element {
   const { nodes, leader_id: leader, term, revision, version, warnings, held } = cluster;
-  const voters = nodes.filter(({ role }) => role !== "learner");
-  const absent = nodes.filter((node) => !node.is_healthy);
+  const voters = nodes.filter(isVoter);
+  const absent = nodes.filter(isMissed);
   const [first] = absent;
   return (
     <>
@@ -77,8 +86,8 @@ function Panels({ cluster }: Props): JSX.Element {
 }
 
 function ClusterNotice({ cluster: { nodes, leader_id: leader } }: Props): JSX.Element | null {
-  const absent = nodes.filter((node) => !node.is_healthy);
-  const voters = nodes.filter(({ role }) => role !== "learner").length;
+  const absent = nodes.filter(isMissed);
+  const voters = nodes.filter(isVoter).length;
   const spare = Math.ceil(voters / 2) - 1 - absent.length;
   if (leader === null) {
     return (
