@@ -13,6 +13,7 @@ export type SimulationView = {
   readonly time: Clock & Timers;
   readonly now: Millis;
   readonly machines: readonly Machine[];
+  machineOf(id: number): Machine | undefined;
   /** Processes that clients can call. */
   readonly servingProcesses: readonly NodeProcess[];
   readonly network: SimulatedNetwork;

@@ -1,6 +1,6 @@
 /** Starts, crashes and stops the real node on simulated machines. */
 import { ConveyorError, FatalError } from "../../lib/base/mod.ts";
-import { startNode } from "../../lib/cluster/node/mod.ts";
+import { RemovedWorkerError, startNode } from "../../lib/cluster/node/mod.ts";
 import type { Logger } from "../../lib/base/telemetry/mod.ts";
 import { DiskSession } from "./disk.ts";
 import { type Machine, NodeProcess } from "./machine.ts";
@@ -125,11 +125,15 @@ function onRemoved(world: World, process: NodeProcess): void {
   if (!process.isAlive) return;
   world.membershipChanges.onRemoved(process);
   process.machine.isOff = true;
-  if (!process.isStopping) void stopProcess(world, process);
+  if (process.isStopping) return;
+  if (process.machine.isWorker) crashProcess(world, process, "removed");
+  else void stopProcess(world, process);
 }
 
 function onFatal(world: World, process: NodeProcess, error: unknown): void {
   if (!process.isAlive) return;
+  // The real program goes on as a new worker.
+  if (error instanceof RemovedWorkerError) return switchOff(world, process.machine);
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   world.trace.note(`${process.name} fails: ${message}`);
   process.fatalError = error instanceof FatalError ? error : new FatalError(message);

@@ -45,9 +45,14 @@ export class Machine {
     readonly nodeId: NodeId,
     readonly skew: Skew,
     readonly diskConditions: DiskConditions,
+    private readonly workerIncarnation?: Incarnation,
   ) {
     this.address = `machine-${nodeId}:7000`;
     this.#format();
+  }
+
+  get isWorker(): boolean {
+    return this.workerIncarnation !== undefined;
   }
 
   get isRunning(): boolean {
@@ -84,12 +89,14 @@ export class Machine {
   }
 
   #format(): void {
-    this.incarnation = `incarnation-${this.nodeId}-${this.diskLosses}` as Incarnation;
+    this.incarnation = this.workerIncarnation ??
+      `incarnation-${this.nodeId}-${this.diskLosses}` as Incarnation;
     this.log = new MemoryLogDisk();
     this.snapshots = new MemorySnapshotDisk();
     this.recordDisk = new MemoryRecordDisk();
     const { nodeId, incarnation } = this;
     this.identity = new MemoryIdentityStore({ nodeId, incarnation });
+    if (this.isWorker) this.identity.update({ isWorker: true });
   }
 
   /** Whether the entry is on this disk or on a lost one. */
@@ -108,6 +115,7 @@ export type RunningRecords = {
   readonly router: RecordRouter;
   readonly cluster: ClusterRecords;
   readonly stats: PipelineStatsReader;
+  /** A worker hands over first, and leaves the cluster. */
   readonly stop: () => Promise<void>;
 };
 

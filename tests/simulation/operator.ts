@@ -82,9 +82,9 @@ export class Operator {
   }
 
   #peersFor(machine: Machine): Machine[] {
-    const { activeMachines, ledger } = this.#world;
+    const { activeVoters, ledger } = this.#world;
     const started = ledger.members.filter((member) => !isAwaited(member)).map(({ id }) => id);
-    return activeMachines.filter((other) => other !== machine && started.includes(other.nodeId));
+    return activeVoters.filter((other) => other !== machine && started.includes(other.nodeId));
   }
 
   /** Returns whether an attempt has succeeded. */

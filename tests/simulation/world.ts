@@ -54,8 +54,9 @@ export class World implements SimulationView {
   readonly trace = new Trace(() => this.time.monotonic());
   readonly ledger: Ledger;
   readonly coverage = new Coverage();
-  /** By node id, including those that are switched off. */
+  /** In the order of their creation, including those that are switched off. */
   readonly machines: Machine[] = [];
+  readonly #machinesById = new Map<number, Machine>();
   readonly network: SimulatedNetwork;
   readonly formation = new ClusterFormation(this);
   readonly electionSafety = new ElectionSafety(this);
@@ -136,17 +137,28 @@ export class World implements SimulationView {
     this.#notify((invariant) => invariant.onStart?.());
   }
 
-  addMachine(): Machine {
+  /** `addWorker` passes the identity that the cluster has given a worker. */
+  addMachine(worker?: Pick<Machine, "nodeId" | "incarnation">): Machine {
     const { drift, disk } = this.settings;
-    const id = nodeId(this.machines.length + 1);
+    const id = worker?.nodeId ?? nodeId(this.machines.filter((it) => !it.isWorker).length + 1);
     const random = this.random(`machine ${id}`);
     const skew = {
       rate: 1 + random.between(-drift, drift),
       wallError: drift === 0 ? 0 : random.between(-60_000, 60_000),
     };
-    const machine = new Machine(id, skew, { ...disk });
+    const machine = new Machine(id, skew, { ...disk }, worker?.incarnation);
+    this.#machinesById.set(id, machine);
     this.machines.push(machine);
     return machine;
+  }
+
+  machineOf(id: number): Machine | undefined {
+    return this.#machinesById.get(id);
+  }
+
+  /** As `activeMachines`, without workers. */
+  get activeVoters(): Machine[] {
+    return this.activeMachines.filter(({ isWorker }) => !isWorker);
   }
 
   /** Machines that are switched on. */
@@ -168,7 +180,7 @@ export class World implements SimulationView {
   }
 
   processOf(id: NodeId): NodeProcess | undefined {
-    return this.machines[id - 1]?.process;
+    return this.machineOf(id)?.process;
   }
 
   /** Running processes. */

@@ -13,12 +13,12 @@ export function addNode({ ledger: { members } }: World, _: Random, operator: Ope
 
 /** Prefers the leader. Also requests removals that the cluster must refuse. */
 export function removeNode(world: World, random: Random, operator: Operator): boolean {
-  const { ledger: { members }, leader, machines } = world;
+  const { ledger: { members }, leader } = world;
   if (members.length < 2) return false;
   const id = leader !== undefined && random.chance(0.3) ? leader.nodeId : random.pick(members).id;
   // The leader notices only after a while that a node is gone.
   const isOtherLost = members.some((other) =>
-    other.id !== id && machines[other.id - 1]!.diskLosses > 0
+    other.id !== id && world.machineOf(other.id)!.diskLosses > 0
   );
   if (isOtherLost && operator.remainingVoters.length <= VOTERS_FOR_LOST_DISK) return false;
   if (id === leader?.nodeId) world.coverage.count("removals of the leader");

@@ -20,12 +20,14 @@ export class MembershipChanges implements Invariant {
     if (effect.type !== "persist" || process.status.role !== "leader") return;
     const change = effect.entries.find(({ kind }) => kind === "membership");
     if (change?.term !== process.status.term) return;
-    const { ledger, machines } = this.world;
+    const { ledger } = this.world;
     const log = ledger.shadow(process);
     for (const previous of log.membershipsAfter(log.applied)) {
       const { index } = previous;
       if (index <= ledger.index) continue;
-      if (isQuorum(previous, (id) => machines[id - 1]!.hasEntry(index, log.termAt(index)!))) {
+      if (
+        isQuorum(previous, (id) => this.world.machineOf(id)!.hasEntry(index, log.termAt(index)!))
+      ) {
         continue;
       }
       this.#fail(`${process.name} appends change ${change.index} before ${index} is committed`);
@@ -49,12 +51,13 @@ export class MembershipChanges implements Invariant {
 
   #checkNew(member: Member, index: LogIndex): void {
     if (isAwaited(member)) return;
-    const { ledger, machines, coverage } = this.world;
+    const { ledger, coverage } = this.world;
     const since = this.#learnerSince.get(member.id) ?? index;
     this.#learnerSince.set(member.id, since);
     if (!member.voter) return;
+    if (this.world.machineOf(member.id)?.isWorker) this.#fail(`worker ${member.id} votes`);
     coverage.count("learners promoted");
-    if (machines[member.id - 1]!.hasEntry(since, ledger.at(since)!.entry.term)) return;
+    if (this.world.machineOf(member.id)!.hasEntry(since, ledger.at(since)!.entry.term)) return;
     this.#fail(`n${member.id} votes from ${index} on, but lacks entry ${since}`);
   }
 

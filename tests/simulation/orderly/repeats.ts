@@ -83,7 +83,7 @@ export class Repeats implements Invariant {
       }
       if (before === undefined || before === owner) continue;
       // A stop is no reason to give up a partition whose records would be repeated.
-      const isStopping = world.machines[before - 1]?.process?.isStopping;
+      const isStopping = world.machineOf(before)?.process?.isStopping;
       if (owner === undefined && isStopping && !this.removedNodes.has(before)) continue;
       this.#lostAt.set(before, Math.max(world.now, this.#lostAt.get(before) ?? 0));
     }

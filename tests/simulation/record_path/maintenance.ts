@@ -37,7 +37,9 @@ export class Maintenance extends ClusterClient {
 
   async #changeMembers(): Promise<void> {
     const { members } = this.world.ledger;
-    if (members.length < MAX_MEMBERS && this.random.chance(0.5)) return await this.operator.add();
+    if (members.filter(({ worker }) => !worker).length < MAX_MEMBERS && this.random.chance(0.5)) {
+      return await this.operator.add();
+    }
     // The node of a pipeline has to stay.
     const first = this.scenario.features.has("fixed nodes") ? this.scenario.settings.nodes + 1 : 1;
     const removable = members.filter(({ id }) => id >= first);

@@ -52,9 +52,9 @@ export class PipelineOperator extends ClusterClient {
     const { world, scenario, history: { pipelines: [pipeline] } } = this;
     const { id, current: { graph } } = pipeline!;
     if (!scenario.features.has("lost nodes") || graph === undefined) return;
-    if (world.machines[graph.nodeId - 1]?.isOff !== true) return;
+    if (world.machineOf(graph.nodeId)?.isOff !== true) return;
     const expectedVersion = BigInt(world.ledger.reference.pipelines.get(id)!.version);
-    const { nodeId } = this.random.pick(world.activeMachines);
+    const { nodeId } = this.random.pick(world.activeVoters);
     const spec = this.#specOf(id, { ...graph, nodeId: this.random.pick([0, nodeId]) });
     await this.write(process, { type: "update_pipeline", spec, expectedVersion });
     world.coverage.count("pipelines moved from a lost node");

@@ -24,7 +24,7 @@ export class Survivor {
     const { id } = world.random("survivor").pick(voters);
     this.oldCluster = new OldCluster(world.ledger, id);
     [this.history, this.lostAt] = [history, world.now];
-    this.#putDisk = disks.copy(world.machines[id - 1]!);
+    this.#putDisk = disks.copy(world.machineOf(id)!);
     for (const machine of world.machines) switchOff(world, machine);
     const stored = twoDisks.keysOn(id, ["item"]);
     const possible = twoDisks.keysOn(id, ["item", "unknown"]);

@@ -23,6 +23,7 @@ import { Survivor } from "./restore.ts";
 import type { Scenario } from "./scenario.ts";
 import { Source } from "./source.ts";
 import { Surroundings } from "./surroundings.ts";
+import { WorkerChurn } from "./worker_churn.ts";
 
 const START_MS: Millis = 60_000;
 const DRAIN_MS: Millis = 120_000;
@@ -54,6 +55,7 @@ class Run {
   readonly #letterOperator: DeadLetterOperator;
   readonly #status: StatusWatcher;
   readonly #destroyer: Destroyer | undefined;
+  readonly #workers: WorkerChurn | undefined;
   readonly #badDisks: BadDisks | undefined;
 
   constructor(readonly scenario: Scenario, survivor?: Survivor) {
@@ -69,6 +71,7 @@ class Run {
     if (scenario.features.has("lost nodes")) {
       this.#destroyer = new Destroyer(world, this.#surroundings);
     }
+    if (scenario.features.has("workers")) this.#workers = new WorkerChurn(world, scenario);
     if (scenario.features.has("bad disks")) {
       this.#badDisks = new BadDisks(world, this.#surroundings);
     }
@@ -120,6 +123,7 @@ class Run {
     let isProtected = this.#destroyer === undefined;
     void this.#destroyer?.waitForProtection().then(() => isProtected = true);
     await this.#waitForDestroyer(() => isProtected);
+    if (this.#workers) await this.#await(this.#workers.addFirst());
     // Until then the oracle would allow for nodes that do not know the pipelines.
     await this.#wait(this.scenario.settings.ownerTimeout + 500);
   }
@@ -136,9 +140,11 @@ class Run {
     }
     this.#destroyer?.start();
     this.#badDisks?.start();
+    this.#workers?.start();
     await this.#wait(this.scenario.stormMs);
     await this.loop.runUntil(() => this.#destroyer?.isDone ?? true, this.scenario.stormMs);
     this.#badDisks?.stop();
+    this.#workers?.stop();
     faults.stop();
     maintenance.stop();
   }
@@ -284,7 +290,7 @@ class Run {
     // Twice in a row, since the nodes do not answer at the same time.
     for (let idleCount = 0; idleCount < 2 && world.violation === undefined;) {
       await this.#wait(300);
-      let work = this.#findClusterWork();
+      let work = this.#findClusterWork() ?? this.#workers?.findWork();
       for (const pipeline of this.#pipelines) {
         work ??= this.#findWork(pipeline, await this.#await(this.#status.describe(pipeline.id)));
       }

@@ -48,10 +48,18 @@ export const FEATURES = [
   "small disks",
   /** All nodes are lost, and a new cluster is restored from the folder of one. */
   "restores",
+  /** Workers join, stop, and are destroyed with their disks. */
+  "workers",
 ] as const;
 
 /** Drawn apart from the others. */
-const DISK_FEATURES: readonly Feature[] = ["lost nodes", "bad disks", "small disks", "restores"];
+const DISK_FEATURES: readonly Feature[] = [
+  "lost nodes",
+  "bad disks",
+  "small disks",
+  "restores",
+  "workers",
+];
 
 export type Feature = (typeof FEATURES)[number];
 
@@ -87,6 +95,12 @@ const FAULTS: readonly FaultKind[] = [
   "transfer_leadership",
 ];
 
+/** The guarantee covers the loss of workers while the disks of the voters are whole. */
+export function drawsWorkers(seed: number, features: readonly Feature[]): boolean {
+  const losesVoters = features.some((it) => ["lost nodes", "bad disks", "restores"].includes(it));
+  return !losesVoters && new Random(seed, "has workers").chance(0.5);
+}
+
 /** Derives a scenario from its seed. Each has only some features, because one can hide another. */
 export function drawScenario(seed: number, overrides: ScenarioOverrides = {}): Scenario {
   const random = new Random(seed, "scenario");
@@ -121,6 +135,11 @@ export function drawScenario(seed: number, overrides: ScenarioOverrides = {}): S
     // Only `BadDisks` makes nodes absent, and the status of a deleted pipeline shows nothing.
     faults = faults.filter((it) => it === "transfer_leadership" || it === "wall_clock_jump");
     for (const it of ["members", "disk faults", "deletions"] as const) features.delete(it);
+  }
+  if (overrides.features === undefined && drawsWorkers(seed, [...features])) {
+    features.add("workers");
+    // Most runs with three nodes lose one of them.
+    if (disks.chance(0.4)) nodes = 3;
   }
   const kvScale = random.pick([0.03, 0.03, 1]);
   const maxPerStage = random.pick([15, 60, 400]);

@@ -23,6 +23,7 @@ const REQUIRED = [
   "nodes removed",
   "nodes replaced before a loss",
   "offsets reset",
+  "owning workers destroyed",
   "partitions moved",
   "pipelines deleted",
   "pipelines moved from a lost node",
@@ -38,6 +39,7 @@ const REQUIRED = [
   "service is unreachable",
   "tap events",
   "unstarted nodes removed after a loss",
+  "workers that have left",
 ];
 
 const RUNS_FOR_FULL_COVERAGE = 50;

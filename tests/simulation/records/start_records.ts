@@ -2,6 +2,7 @@
 import { type Clock, ConveyorError, type Millis, type Timers } from "../../../lib/base/mod.ts";
 import {
   ClusterRecords,
+  departWorker,
   Dispatcher,
   PipelineStatsReader,
   RecordRouter,
@@ -80,11 +81,17 @@ export async function startRecords(
   const stats = new PipelineStatsReader(records, dispatcher);
   const readUsage = () => Promise.reject(new ConveyorError("unimplemented", "not simulated"));
   const cluster = new ClusterRecords({ ...system, records, dispatcher, stats, readUsage });
-  const stop = async () => {
+  const stopDelivery = async () => {
     if (sources !== undefined) await sources.stop();
     await dispatcher.stop(STOP_GRACE_MS);
     await records.stop();
   };
+  const depart = async (): Promise<void> => {
+    if (!await departWorker(parts, stopDelivery)) return;
+    world.coverage.count("workers that have left");
+    process.machine.isOff = true;
+  };
+  const stop = process.machine.isWorker ? depart : stopDelivery;
   process.records = { router: records, cluster, stats, stop };
 }
 

@@ -37,7 +37,7 @@ export class Editor extends ClusterClient {
       if (this.isEditing && random.chance(0.5)) return undefined;
       return { type: "set_pipeline_enabled", pipelineId, enabled: true };
     }
-    if (world.machines[stored.spec.nodeId - 1]?.isOff) return this.#edit("node", stored.version);
+    if (world.machineOf(stored.spec.nodeId)?.isOff) return this.#edit("node", stored.version);
     if (!this.isEditing) return undefined;
     if (plan.features.has("deletions") && random.chance(0.1)) {
       return { type: "set_pipeline_enabled", pipelineId, enabled: false };
@@ -64,7 +64,7 @@ export class Editor extends ClusterClient {
     const { random, world, plan: { input, features } } = this;
     const isFixed = input === "file" || (features.has("fixed nodes") && random.chance(0.5));
     return {
-      node: isFixed ? random.pick(world.activeMachines).nodeId : 0,
+      node: isFixed ? random.pick(world.activeVoters).nodeId : 0,
       batch: random.integer(1, 20),
       withinHours: random.integer(1, 100),
       sinkVersion: random.integer(1, 100),

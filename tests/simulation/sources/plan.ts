@@ -1,6 +1,11 @@
 import type { FaultKind } from "../faults/kinds.ts";
 import { Random } from "../random.ts";
-import { drawScenario, type Feature, type Scenario } from "../record_path/scenario.ts";
+import {
+  drawScenario,
+  drawsWorkers,
+  type Feature,
+  type Scenario,
+} from "../record_path/scenario.ts";
 
 export type InputName = "file" | "table" | "log";
 
@@ -52,6 +57,7 @@ export function drawPlan(seed: number): Plan {
   const features = FEATURES.filter(() => random.chance(0.7));
   features.push(...RARE_FEATURES.filter(() => random.chance(0.25)));
   if (nodes > 1 && random.chance(0.25)) features.push("lost nodes");
+  if (drawsWorkers(seed, features)) features.push("workers");
   const scenario = drawScenario(seed, {
     nodes,
     features,

@@ -12,6 +12,7 @@ import { Destroyer } from "../record_path/destroyer.ts";
 import { Maintenance } from "../record_path/maintenance.ts";
 import { RecordDisks, scaleStorageLimits } from "../record_path/record_disks.ts";
 import type { DeadLetter } from "../record_path/wire.ts";
+import { WorkerChurn } from "../record_path/worker_churn.ts";
 import { healAll } from "../recovery/recovery_check.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
 import { Supervisor } from "../supervisor.ts";
@@ -76,6 +77,7 @@ class Run {
   readonly #editor: Editor;
   readonly #operator: LetterOperator;
   readonly #status: StatusReader;
+  readonly #workers: WorkerChurn | undefined;
   readonly #destroyer: Destroyer | undefined;
 
   constructor(readonly plan: Plan) {
@@ -88,6 +90,7 @@ class Run {
     this.#operator = new LetterOperator(world, this.target);
     this.#status = new StatusReader(world, this.readings);
     if (plan.features.has("lost nodes")) this.#destroyer = new Destroyer(world, { scenario: plan });
+    if (plan.features.has("workers")) this.#workers = new WorkerChurn(world, plan);
     world.recordEnvironment = {
       buffer: plan.buffer,
       limits: plan.limits,
@@ -117,6 +120,7 @@ class Run {
     const { ledger } = this.world;
     this.#supervisor.startImmediately();
     await this.#waitOut(() => ledger.reference.featureVersion < FEATURE_VERSION && "no cluster");
+    await this.#workers?.addFirst();
     this.#editor.start();
     await this.#waitOut(() => ledger.reference.offsets.size === 0 && "no partition is claimed");
     await this.#waitForDestroyer(this.#destroyer?.waitForProtection());
@@ -133,13 +137,13 @@ class Run {
     this.#editor.isEditing = true;
     if (plan.settings.faults.size > 0) faults.start();
     if (plan.features.has("outages")) target.start();
-    for (const client of [...clients, this.#status, destroyer]) client?.start();
+    for (const client of [...clients, this.#status, destroyer, this.#workers]) client?.start();
     for (const end = world.now + plan.stormMs; world.now < end;) {
       await sleep(world.time, target.random.between(500, 2_000));
       if (plan.features.has("disk faults")) this.#disks.injectFault();
       if (plan.hasOwnerFaults && !plan.settings.isOrderly) ownerFaults.arm();
     }
-    for (const client of [...clients, faults, target]) client.stop();
+    for (const client of [...clients, faults, target, this.#workers]) client?.stop();
     this.#editor.isEditing = false;
     healAll(world, this.#supervisor);
     await this.#waitOut(() => destroyer?.isDone === false && `${destroyer.waitsFor}`);
@@ -157,7 +161,8 @@ class Run {
     let letters: DeadLetter[] | undefined;
     let idleCount = 0;
     await this.#waitOut(async () => {
-      const work = this.#findWork() || findWaiting(report = await this.#status.describe());
+      const work = this.#findWork() || this.#workers?.findWork() ||
+        findWaiting(report = await this.#status.describe());
       idleCount = work ? 0 : idleCount + 1;
       // Twice in a row, since the nodes do not answer at the same time.
       if (idleCount < 2) return work || "the pipeline does not stay idle";

@@ -79,8 +79,10 @@ export class Promises {
 
   /** The list has the last dead letters of an absent node, although the next owner has their records. */
   isDeadIfListed(record: SentRecord): boolean {
-    const { machines, ledger: { members } } = this.history.world;
-    const hasLostMember = members.some(({ id, voter }) => voter && machines[id - 1]!.isOff);
+    const { world } = this.history;
+    const hasLostMember = world.ledger.members.some(({ id, voter }) =>
+      voter && world.machineOf(id)!.isOff
+    );
     return this.maxCount(record) === 1 && !hasLostMember;
   }
 

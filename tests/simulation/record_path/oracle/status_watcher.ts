@@ -94,7 +94,7 @@ export class StatusWatcher extends ClusterClient {
     if (waiting > 0 && blocked.length > 0) this.world.coverage.count("reasons shown");
     // Built-in sources have no copies.
     const isWrong = ledger.held.some(({ sourceId, nodeId }) =>
-      !sourceId.endsWith(GENERATE) || !this.world.machines[nodeId - 1]!.isOff
+      !sourceId.endsWith(GENERATE) || !this.world.machineOf(nodeId)!.isOff
     );
     if (isWrong) found.push([CHECKS.status, "partitions are held without a cause"]);
     for (const [stageId, { blockedBy = "" }] of blocked) {

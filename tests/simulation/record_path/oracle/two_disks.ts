@@ -1,8 +1,9 @@
-import { appendTo } from "../../../../lib/base/mod.ts";
+import { appendTo, nodeId } from "../../../../lib/base/mod.ts";
 import { decodeCopyHead } from "../../../../lib/engine/mod.ts";
 import { decodeItemHead } from "../../../../lib/engine/store/item_head.ts";
 import {
   getOwnership,
+  hasHadWorkers,
   internalSourceOf,
   isOnTwoDisks,
   type PartitionId,
@@ -99,6 +100,7 @@ export class TwoDisks implements Invariant {
 
   check(): void {
     if (!this.isActive) return;
+    this.#checkWorkers();
     const { world } = this.history;
     const { reference: state, members } = world.ledger;
     let disks: ReadonlySet<string>[] | undefined;
@@ -108,6 +110,33 @@ export class TwoDisks implements Invariant {
       for (const key of records.map(recordKey)) {
         const count = disks.filter((keys) => keys.has(key)).length;
         if (count < 2) return world.fail(this.name, `${key} is on ${count}`);
+      }
+    }
+  }
+
+  /** Models the loss of all workers at this moment. A worker that is excused counts as no disk. */
+  #checkWorkers(): void {
+    const { world } = this.history;
+    const { reference: state } = world.ledger;
+    if (!hasHadWorkers(state.removedNodes.workers)) return;
+    const isWorker = (id: number): boolean => world.machineOf(id)?.isWorker === true;
+    const disks = this.#memberIds().map((id) => ({
+      id,
+      keys: this.keysOn(id, ["item", "unknown"]),
+    }));
+    for (const [partition, records] of this.unfinished()) {
+      const ownership = getOwnership(state, partition);
+      const excused: number[] = ownership.copies?.excused?.filter(isWorker) ?? [];
+      const isMarked = isOnTwoDisks(state, ownership);
+      if (state.removedNodes.removalCount > 0 && !isMarked) continue;
+      for (const key of records.map(recordKey)) {
+        const ids = disks.filter(({ id, keys }) => keys.has(key) && !excused.includes(id)).map((
+          { id },
+        ) => id);
+        if (ids.every(isWorker)) return world.fail(this.name, `${key} is on no voter`);
+        if (isMarked && excused.length > 0 && ids.length < 2) {
+          return world.fail(this.name, `${key} needs the excused worker ${excused}`);
+        }
       }
     }
   }
@@ -163,8 +192,8 @@ export class TwoDisks implements Invariant {
 
   /** The mark counts a removed node until the state has forgotten it. */
   #memberIds(): number[] {
-    const { ids } = this.history.world.ledger.reference.removedNodes;
-    return [...this.#disks.keys()].filter((id) => !ids.values().some((other) => other === id));
+    const { removedNodes } = this.history.world.ledger.reference;
+    return [...this.#disks.keys()].filter((id) => !removedNodes.has(nodeId(id)));
   }
 }
 

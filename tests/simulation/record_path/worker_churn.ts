@@ -1,0 +1,66 @@
+import { sleep } from "../../../lib/base/wait.ts";
+import { Client } from "../clients/client.ts";
+import { stopProcess } from "../lifecycle.ts";
+import type { Machine } from "../machine.ts";
+import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
+import type { World } from "../world.ts";
+import type { Scenario } from "./scenario.ts";
+
+const MAX_WORKERS = 4;
+
+/** Adds and stops workers, and destroys any number of them at once. No operator removes one. */
+export class WorkerChurn extends Client {
+  constructor(world: World, readonly scenario: Scenario) {
+    super(world, 0, "workers");
+  }
+
+  protected override get meanPause(): number {
+    return 900;
+  }
+
+  /** So that workers claim the first partitions too. */
+  async addFirst(): Promise<void> {
+    const { world, random } = this;
+    const machines = await Promise.all(
+      Array.from({ length: random.pick([0, 2, 3]) }, () => addWorker(world)),
+    );
+    while (machines.some(({ isOff, process }) => !isOff && !process?.records)) {
+      await sleep(world.time, 50);
+    }
+  }
+
+  /** What the cluster still has to do about its workers. */
+  findWork(): string | undefined {
+    const { world } = this;
+    const gone = world.ledger.members.find(({ id, worker }) =>
+      worker && world.machineOf(id)?.isOff
+    );
+    if (gone !== undefined) return `worker ${gone.id} is gone, and is not removed`;
+    return this.isBusy ? "a worker gets no id" : undefined;
+  }
+
+  protected async runOnce(): Promise<void> {
+    const { world, random, scenario } = this;
+    const workers = world.activeMachines.filter(({ isWorker }) => isWorker);
+    if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
+    const chosen = random.shuffle(workers).slice(0, random.pick([1, 1, 2, MAX_WORKERS]));
+    // After the removal of a voter, a worker can have the only disk of a record for a moment.
+    const mayVanish = !scenario.settings.isOrderly && !scenario.features.has("members");
+    if (mayVanish && random.chance(0.6)) return this.#destroy(chosen);
+    for (const machine of chosen) {
+      const { process } = machine;
+      if (!process?.isServing || process.records === undefined) continue;
+      void (mayVanish ? stopWorker(world, machine) : stopProcess(world, process));
+    }
+  }
+
+  #destroy(machines: readonly Machine[]): void {
+    const { world } = this;
+    const owners = machines.filter(({ nodeId }) =>
+      world.ledger.reference.offsets.ownedCount(nodeId) > 0
+    );
+    if (owners.length > 0) world.coverage.count("owning workers destroyed");
+    if (owners.length > 1) world.coverage.count("owning workers destroyed together");
+    for (const machine of machines) destroyWorker(world, machine);
+  }
+}
