@@ -8,6 +8,7 @@ import { needs } from "../support/needs/mod.ts";
 
 export const RELEASE_0_4_0 = "112db96";
 export const RELEASE_0_5_0 = "74a8556";
+export const RELEASE_0_6_0 = "d1dce35c";
 
 /** With today's packages and one more: its own would include a browser. */
 export async function checkOut(dir: string, release: string): Promise<Program> {

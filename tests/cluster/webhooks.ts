@@ -96,7 +96,7 @@ spec: { grpc: { endpoint: "${new URL(receiver.url("")).host}" } }
 }
 
 export async function request(
-  node: ClusterNode,
+  node: Pick<ClusterNode, "process">,
   path: string,
   init?: RequestInit,
 ): Promise<{ readonly status: number; readonly text: string }> {
@@ -107,7 +107,7 @@ export async function request(
 
 /** Posts record `n` with a key of its own. Waits until the node serves the path. */
 export function tryPost(
-  node: ClusterNode,
+  node: Pick<ClusterNode, "process">,
   n: number,
   { name = "hooks", note = "" } = {},
 ): ReturnType<typeof request> {

@@ -6,6 +6,7 @@ import { PROGRAM, type Program } from "../../scripts/program.ts";
 import type { GetClusterStatusResponse__Output } from "../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import { NodeClient } from "./node_client.ts";
 import { freeAddress } from "../../scripts/ports.ts";
+import { TestWorker } from "./test_worker.ts";
 import { until, withTimeout } from "./until.ts";
 
 export const PROTOS = loadProtos();
@@ -139,6 +140,7 @@ export type ClusterOptions = {
 export class TestCluster {
   readonly env: Readonly<Record<string, string>>;
   readonly #nodes: ClusterNode[];
+  readonly #workers: TestWorker[] = [];
 
   private constructor(readonly dir: string, options: ClusterOptions) {
     const { size = 3, env = {} } = options;
@@ -178,6 +180,18 @@ export class TestCluster {
     await node.process.event("caught up; this node votes now");
   }
 
+  /** Prepares a worker, without starting it. It is not one of `nodes`. */
+  createWorker(): TestWorker {
+    const peers = this.nodes.map(({ addresses }) => addresses.raft);
+    const worker = new TestWorker(
+      `${this.dir}/worker-${this.#workers.length + 1}`,
+      peers,
+      this.env,
+    );
+    this.#workers.push(worker);
+    return worker;
+  }
+
   get running(): ClusterNode[] {
     return this.nodes.filter((node) => node.isRunning);
   }
@@ -212,7 +226,9 @@ export class TestCluster {
       const supporters = statuses.filter((status) =>
         status?.leader_id === candidate.leader_id && status.term === candidate.term
       );
-      const voters = candidate.nodes.filter(({ role }) => role !== "NODE_ROLE_AWAITED");
+      const voters = candidate.nodes.filter(({ role, is_worker }) =>
+        role !== "NODE_ROLE_AWAITED" && !is_worker
+      );
       if (supporters.length * 2 > voters.length) return this.node(Number(candidate.node_id));
     }
     return undefined;
@@ -225,7 +241,7 @@ export class TestCluster {
 
   /** Returns the end of each node's log. */
   describe(): string {
-    return this.nodes.map((node) => {
+    return [...this.nodes, ...this.#workers].map((node) => {
       try {
         const lines = node.process.describe().split("\n").slice(-40).join("\n");
         return `--- node ${node.id}, process ${node.process.pid}\n${lines}`;
@@ -236,7 +252,7 @@ export class TestCluster {
   }
 
   async dispose(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.dispose()));
+    await Promise.all([...this.nodes, ...this.#workers].map((node) => node.dispose()));
     await Deno.remove(this.dir, { recursive: true });
   }
 }

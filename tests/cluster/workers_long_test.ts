@@ -1,0 +1,3 @@
+import { loseWorkers } from "./workers.ts";
+
+Deno.test("workers of one voter stop and are destroyed, and nothing is lost", () => loseWorkers(1));
