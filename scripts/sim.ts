@@ -8,6 +8,7 @@
 //   --exactly-once                           the same, with a SQL sink that may repeat no row
 //   --sources                                built-in sources whose input changes while records wait
 //   --routing                                pushes right after changes; addresses that are reused
+//   --balance                                nodes that join, stop, return and pause: the work evens out
 //   --orderly                                with --records to --sources: stops only, and no repeat
 
 import { parseArgs } from "@std/cli";
@@ -18,12 +19,14 @@ import {
   ORDERLY_RUNS,
   type RunResult,
   simulate,
+  simulateBalance,
   simulateEdits,
   simulateExactlyOnce,
   simulateRecords,
   simulateRouting,
   simulateSources,
   sweep,
+  sweepBalance,
   sweepEdits,
   sweepExactlyOnce,
   sweepOrderly,
@@ -37,7 +40,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -106,13 +109,15 @@ function findOrderly(flags: Readonly<Record<string, unknown>>): Simulator {
 await runProgram(async (args) => {
   const flags = parseArgs([...args], {
     string: ["seed", "seeds", "steps", "trace"],
-    boolean: ["records", "edits", "exactly-once", "sources", "routing", "orderly"],
+    boolean: ["records", "edits", "exactly-once", "sources", "routing", "balance", "orderly"],
   });
   const { seed, seeds, steps, trace, records, edits, sources, "exactly-once": once } = flags;
   if ((seed === undefined) === (seeds === undefined)) throw new UsageError(USAGE);
   const stepCount = parseNumber("steps", steps, DEFAULT_STEPS);
   const simulator: Simulator = flags.orderly
     ? findOrderly(flags)
+    : flags.balance
+    ? { run: simulateBalance, sweep: sweepBalance }
     : flags.routing
     ? { run: simulateRouting, sweep: sweepRouting }
     : once
