@@ -94,6 +94,12 @@ records:
   # Allowed: an integer from 1 to 2
   copies: 2
 
+  # Move partitions between running nodes until all have an equal share. With false, a partition
+  # moves only when its node stops, fails or is removed. The leader's value counts, so set it on all
+  # voters.
+  # Allowed: true or false
+  balance: true
+
   # Maximum size of the dead letters on this node. Above it, stages with new dead letters wait until
   # some are replayed or discarded.
   # Allowed: an integer from 1048576 to 1099511627776

@@ -8,7 +8,13 @@ import type { ClockMonitor, Node } from "../cluster/node/mod.ts";
 import type { DataDir } from "../cluster/storage/mod.ts";
 import type { RaftPort } from "../cluster/transport/mod.ts";
 import type { HistoryRecorder } from "../engine/history/mod.ts";
-import type { ClusterRecords, Dispatcher, RecordRouter, SourceManager } from "../engine/mod.ts";
+import type {
+  Balancer,
+  ClusterRecords,
+  Dispatcher,
+  RecordRouter,
+  SourceManager,
+} from "../engine/mod.ts";
 import type { NodeTrials } from "../engine/trial/mod.ts";
 import type { NodeAccess } from "./node_access.ts";
 import type { PipelineFiles } from "./pipeline_files/mod.ts";
@@ -26,6 +32,7 @@ export type Components = {
   records?: RecordRouter;
   dispatcher?: Dispatcher;
   sources?: SourceManager;
+  balancer?: Balancer;
   stopDeletingOffsets?: () => void;
   history?: HistoryRecorder;
   clusterRecords?: ClusterRecords;

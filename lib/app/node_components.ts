@@ -6,6 +6,7 @@ import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import { Descriptors, Ports } from "../base/ports/mod.ts";
 import {
+  Balancer,
   cleanUpSource,
   ClusterRecords,
   deleteAbandonedOffsets,
@@ -197,6 +198,14 @@ export async function start(
     held: dispatcher.held,
     retention: { nodeId, retentionMs: config.retention.filesMs },
   });
+  const balancer = components.balancer = Balancer.start({
+    ...system,
+    plane,
+    records,
+    sources: components.sources,
+    logger,
+    movesPartitions: config.records.balance,
+  });
   const stats = new PipelineStatsReader(records, dispatcher);
   const { buffer: recordBuffer, intake } = records;
   metrics.attach({
@@ -221,6 +230,7 @@ export async function start(
     nodeId,
     records,
     dispatcher,
+    balancer,
     stats,
     history,
     manifestFileOf: (id) => components.pipelineFiles?.fileOf(id),
@@ -316,6 +326,7 @@ async function stopDelivery(components: Components): Promise<void> {
   components.ports?.stop();
   components.pipelineFiles?.stop();
   components.stopDeletingOffsets?.();
+  components.balancer?.stop();
   await components.dns?.stop();
   await components.grpc?.stop(STOP_GRACE_MS);
   await components.sources?.stop();

@@ -7,6 +7,7 @@ import { decodeNodePage, encodeNodePage } from "./all_nodes/dead_letter_pages.ts
 import type * as all from "./all_nodes/messages.ts";
 import type { RetireResponse } from "./all_nodes/node_removal.ts";
 import type { PipelineProgress, PipelineSummary } from "./all_nodes/pipeline_progress.ts";
+import type * as balance from "./balance/messages.ts";
 import type { LetterDigests } from "./copies/letters/letter_digests.ts";
 import * as copies from "./copies/nodes/messages.ts";
 import { PUSH, PUSH_RESULT } from "./copies/ownership/remote_push.ts";
@@ -66,7 +67,17 @@ const COPY_ROWS = {
   presence: row(c.fields(c.encodeWithParts), c.json<Revision | null>()),
 };
 
+/** Only sent from `BALANCE_VERSION` on. */
+const BALANCE_ROWS = {
+  /** To the leader. Returns its term. */
+  "balance/report": row(c.fields<balance.WorkloadReport>(), c.json<number>()),
+  "balance/assign": row(c.fields<balance.AssignRequest>(), c.EMPTY),
+  "balance/move": row(c.fields<balance.MoveRequest>(), c.EMPTY),
+  "balance/takes_work": row(c.fields(), c.json<boolean>()),
+};
+
 const ROWS = {
+  ...BALANCE_ROWS,
   ...COPY_ROWS,
   push: row(PUSH, PUSH_RESULT),
   progress: row(c.fields<{ pipelineId: string }>(), c.json<PipelineProgress>()),
@@ -110,6 +121,7 @@ const ROWS = {
 
 export type RequestType = keyof typeof ROWS;
 export type CopyRequestType = keyof typeof COPY_ROWS;
+export type BalanceRequestType = keyof typeof BALANCE_ROWS;
 export type RequestOf<T extends RequestType> = ReturnType<typeof ROWS[T]["request"]["decode"]>;
 export type ResponseOf<T extends RequestType> = ReturnType<typeof ROWS[T]["response"]["decode"]>;
 

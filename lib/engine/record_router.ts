@@ -24,6 +24,8 @@ import { NodeStart } from "./copies/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
 import { Intake } from "./intake/intake.ts";
+import type { DeliveryState } from "./balance/core/mod.ts";
+import { Departures } from "./copies/ownership/departures.ts";
 import { OwnerLease } from "./copies/ownership/owner_lease.ts";
 import { PartitionControl } from "./copies/ownership/partition_control.ts";
 import { PushRouter } from "./copies/ownership/push_router.ts";
@@ -87,6 +89,9 @@ export interface RecordsListener {
   onResumed(): void;
   onDeadLetterSpace(): void;
   hasRunner(pipelineId: string): boolean;
+  deliveryOf(partition: Partition): DeliveryState;
+  /** Called repeatedly while the partition gets ready for another owner. */
+  onDeparting(partition: Partition): void;
 }
 
 /** Composes what accepts, stores, copies and hands over the records of one node. */
@@ -100,6 +105,8 @@ export class RecordRouter {
   readonly copies: Copies;
   readonly nodeStart: NodeStart;
   readonly partitions: PartitionControl;
+  readonly departures: Departures;
+  readonly ownerTimeoutMs: Millis;
   readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
   /** These three serve built-in sources. */
   readonly reads: ReadIntake;
@@ -176,7 +183,7 @@ export class RecordRouter {
       owner === nodeId
         ? this.pushes.acceptForwarded(push)
         : prepareCall(plane, "push", push)(owner);
-    const ownerTimeoutMs = options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs;
+    const ownerTimeoutMs = this.ownerTimeoutMs = options.ownerTimeoutMs ?? COPY_LIMITS.absenceMs;
     const lease = this.#lease = new OwnerLease({
       nodeId,
       plane,
@@ -237,7 +244,19 @@ export class RecordRouter {
       onFull: (pipelineIds) => this.#listener?.onFull(pipelineIds),
     });
     this.pushes = new PushRouter({ ...options, intake, claims, losses, lease, placement, pushTo });
+    const departures = this.departures = new Departures({
+      ...node,
+      start,
+      placement,
+      positions,
+      deliveryOf: (partition) => this.#listener?.deliveryOf(partition) ?? "idle",
+      wake: (partition) => {
+        onStored(partition, partition.pipelineIds());
+        if (partition.departure !== undefined) this.#listener?.onDeparting(partition);
+      },
+    });
     this.partitions = new PartitionControl({
+      departures,
       ...{ ...common, claims, lease, roles: copies.driver },
       storeRead: async () => await lateWrites?.flush(),
       abortCalls: () => this.#cancelCalls("a partition moves to another node"),
@@ -373,6 +392,11 @@ export class RecordRouter {
   /** Whether this node may call services with its records. */
   get mayCall(): boolean {
     return this.#lease.allowsCall;
+  }
+
+  /** Renews the lease in the background. Returns whether it is valid. */
+  keepLease(): boolean {
+    return this.#lease.isValid;
   }
 
   /** See `OwnerLease`. */

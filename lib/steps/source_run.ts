@@ -46,4 +46,6 @@ export interface Progress {
   rebase(): void;
   /** Asks for a commit. Sinks that collect records for a file or an object write them now, if nothing else waits. */
   flush?(): void;
+  /** Keeps the partition from moving for balance while `condition` holds: a new run would repeat records. */
+  stayWhile?(condition: () => boolean): void;
 }

@@ -85,11 +85,14 @@ export type SinkKind<Options = unknown> =
 /** The declaration of any step, as the catalog lists it. */
 export type StepKind = SourceKind | TransformKind | SinkKind;
 
+/** The partitions of a source that will never have others. The engine then stops asking for them. */
+export const ONLY_PARTITION: readonly number[] = [0];
+
 /** The source of one stage on one node. After a method has thrown, the engine creates a new source. */
 export interface SourceStep {
   /** Reads one partition. Returns when its signal is aborted, or when there is nothing more to read. */
   run(read: PartitionRead): Promise<void>;
-  /** Returns the numbers of the partitions; a later call can return more. By default there is only partition 0. */
+  /** Returns the numbers of the partitions; a later call can return more. The default is `ONLY_PARTITION`. */
   partitions?(signal: AbortSignal): Promise<readonly number[]>;
 }
 

@@ -101,5 +101,18 @@ export const PEER_SAMPLES: Samples = {
   tap: [{ id: "1-1", filter: { ...stage, recordsPerSecond: 5 } }, [bytes, bytes]],
   release: [{ sourceId: "a", partitions: [1] }, undefined],
   retire: [{ successors: [origin] }, { deadLetters: 2, replays: 1 }],
+  "balance/report": [{
+    nodeId: origin,
+    takesWork: true,
+    ended: [["a", [0, 2]]],
+    moving: [{ ...partition, target: origin }],
+    staying: [id],
+  }, 4],
+  "balance/assign": [{ partitions: [partition], minRevision: 9 }, undefined],
+  "balance/move": [
+    { moves: [{ ...partition, target: origin }], absentVoters: [origin] },
+    undefined,
+  ],
+  "balance/takes_work": [{}, true],
   reset_offset: [{ ...id, offset: `${largest}` }, 12],
 };

@@ -5,6 +5,7 @@ import {
   explain,
   simulateFormation,
   sweep,
+  sweepBalance,
   sweepEdits,
   sweepExactlyOnce,
   sweepOrderly,
@@ -50,6 +51,11 @@ Deno.test("ten runs with a changing input lose no accepted record", async () => 
 
 Deno.test("ten runs route by the latest changes, and only to the right service", async () => {
   const { failures } = await sweepRouting(SEEDS);
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
+Deno.test("four clusters even out their work, without a repeat or a refused push", async () => {
+  const { failures } = await sweepBalance({ from: 4, to: 7 });
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
 

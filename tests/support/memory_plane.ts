@@ -54,6 +54,7 @@ export class MemoryPlane implements ControlPlane {
   readonly #stateListeners = new Set<() => void>();
   #isInstalling = false;
   localMembers: readonly Member[] = [];
+  leadership: ControlPlane["leadership"] = { leader: undefined, term: 1 };
   /** Remaining time of all owner confirmations. */
   confirmedMs = Infinity;
   /** Options of all reads. */

@@ -40,6 +40,7 @@ Deno.test("only the node id is required", () => {
     buffer: { maxTotalRecords: 100_000, maxPerStage: 10_000, backpressureThreshold: 0.8 },
     records: {
       ownerTimeoutSecs: 10,
+      balance: true,
       copies: 2,
       maxDeadLetterBytes: 1_073_741_824,
       maxDeadLettersInARow: 1_000,

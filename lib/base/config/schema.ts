@@ -227,6 +227,11 @@ const records = z.strictObject({
       "With 1, the records that wait on a node are lost with its disk. Should be the same on " +
       "all nodes.",
   }),
+  balance: allows(z.boolean(), "true or false").default(true).meta({
+    description: "Move partitions between running nodes until all have an equal share",
+    details: "With false, a partition moves only when its node stops, fails or is removed. " +
+      "The leader's value counts, so set it on all voters.",
+  }),
   max_dead_letter_bytes: integer(CONFIG_LIMITS.maxDeadLetterBytes).default(1_073_741_824).meta({
     description: "Maximum size of the dead letters on this node",
     details: "Above it, stages with new dead letters wait until some are replayed or discarded.",

@@ -2,6 +2,7 @@
 export * from "./access.ts";
 export * from "./api.ts";
 export * from "./backup.ts";
+export * from "./balance.ts";
 export * from "./cli.ts";
 export * from "./cluster.ts";
 export * from "./dns.ts";

@@ -208,7 +208,7 @@ export interface ControlPlane {
    * been applied), `resource_exhausted` or `cancelled`.
    *
    * Of `claim_partitions`, the leader refuses entries whose owner it has confirmed within
-   * `records.owner_timeout_secs`.
+   * `records.owner_timeout_secs`, unless that owner proposes the claim.
    */
   propose<C extends Command>(command: C, options?: CallOptions): Promise<Committed<C>>;
 
@@ -260,6 +260,9 @@ export interface ControlPlane {
    * `unavailable` if there is no leader with a quorum.
    */
   confirmOwner(options?: CallOptions): Promise<OwnerConfirmation>;
+
+  /** The leader and the term, as far as this node knows. */
+  readonly leadership: { readonly leader: NodeId | undefined; readonly term: Term };
 
   /** The newest members in this node's log. Another object after each change. */
   readonly localMembers: readonly Member[];

@@ -147,6 +147,10 @@ export class NodeControlPlane implements ControlPlane {
     return this.#options.applier.state;
   }
 
+  get leadership(): ControlPlane["leadership"] {
+    return this.#options.leadership.status;
+  }
+
   get localMembers(): readonly Member[] {
     return this.#options.core.membership?.members ?? NO_MEMBERS;
   }
@@ -160,7 +164,8 @@ export class NodeControlPlane implements ControlPlane {
       command.type,
       (span) =>
         this.#leader.execute({
-          executeLocally: () => this.#handler.propose(command, encoded, span),
+          executeLocally: () =>
+            this.#handler.propose(command, encoded, this.#options.identity.nodeId, span),
           request: { type: "propose", command: encoded, traceparent: span?.traceparent },
           decodeResponse: decodeProposalResult,
         }, options.signal),

@@ -29,6 +29,7 @@ export type * from "./features/commands.ts";
 export {
   ADOPTIONS_VERSION,
   ANNOTATIONS_VERSION,
+  BALANCE_VERSION,
   checkFeature,
   COPIES_VERSION,
   CREATION_REVISIONS_VERSION,

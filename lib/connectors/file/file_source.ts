@@ -24,6 +24,7 @@ import { readStandardInput } from "./read_standard_input.ts";
 import { isStandardInput } from "../../steps/files/standard_input.ts";
 import {
   endsWithInput,
+  ONLY_PARTITION,
   type PartitionRead,
   PermanentError,
   type SourceContext,
@@ -38,7 +39,6 @@ import type { SourceOptions } from "./source_options.ts";
 
 /** How often the run of a removed file checks whether that matches again. */
 const REMOVED_POLL_MS = 1_000;
-const ONE_PARTITION: readonly number[] = [0];
 
 /** What the runs of a source share, also after the source was opened again. */
 type Shared = {
@@ -108,9 +108,9 @@ export class FileSource implements SourceStep {
       if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
       const isFile = this.#partitions === undefined && !isStandardInput(this.options.path);
       if (isFile) await this.#survey([this.options.path], signal);
-      return this.#partitions ??= [0];
+      return this.#partitions ??= ONLY_PARTITION;
     }
-    if (this.#shared.ordered !== undefined) return ONE_PARTITION;
+    if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
     // A file that arrives later has had no part in the types, and waits for the next run.
     const isListed = this.#shared.turns !== undefined && this.#paths.size > 0;
     if (isListed && this.#partitions !== undefined) return this.#partitions;
@@ -123,7 +123,7 @@ export class FileSource implements SourceStep {
     }
     if (this.#readsInOrder(matched)) {
       this.#shared.ordered = this.#matched = matched;
-      return ONE_PARTITION;
+      return ONLY_PARTITION;
     }
     const unfinished = this.#unfinished ??= new Set(
       this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>

@@ -22,6 +22,7 @@ import { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
 import { TestPipeline } from "../dispatch/fixtures_test.ts";
 import { sequences } from "../fixtures_test.ts";
 import { encodeRecordId } from "../../model/record/mod.ts";
+import type { Balancer } from "../balance/balancer.ts";
 import { ClusterRecords } from "./cluster_records.ts";
 
 const ALL = { pipelineId: "p", stageId: "" };
@@ -85,6 +86,7 @@ function clusterRecords({ node, dispatcher }: TestPipeline, id = nodeId(1)): Clu
     records,
     dispatcher,
     stats,
+    balancer: { handlers: {} as Balancer["handlers"], countShare: () => 0 },
     readUsage: () => Promise.reject(new Error("not called")),
     clock: systemClock,
     timers: systemTimers,

@@ -1,6 +1,7 @@
 import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { Balancer } from "../balance/balancer.ts";
 import { readStage } from "../copies/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
@@ -19,6 +20,7 @@ export type MemberRequestOptions = {
   readonly nodeId: NodeId;
   readonly records: RecordRouter;
   readonly dispatcher: Dispatcher;
+  readonly balancer: Pick<Balancer, "handlers" | "countShare">;
   readonly stats: PipelineStatsReader;
   readonly readUsage: () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
   readonly history?: Pick<HistoryRecorder, "read">;
@@ -36,6 +38,7 @@ export class MemberRequestHandler {
     const { deadLetters, partitions, copies } = records;
     return {
       ...copies.createHandlers(),
+      ...this.options.balancer.handlers,
       push: (push) => records.pushes.acceptForwarded(push),
       progress: ({ pipelineId }) => this.#progress(pipelineId),
       summaries: ({ pipelineId }) => {
@@ -43,7 +46,12 @@ export class MemberRequestHandler {
         const copiesOf = this.#readCopies();
         return all.map((it) => [it.pipelineId, { ...summarize(it), ...copiesOf(it.pipelineId) }]);
       },
-      usage: async () => ({ ...await readUsage(), nodeId, deadLetters: this.#deadLetterCount() }),
+      usage: async () => ({
+        ...await readUsage(),
+        nodeId,
+        deadLetters: this.#deadLetterCount(),
+        partitions: this.options.balancer.countShare(),
+      }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),
       list: ({ filter, after, limit, origin = nodeId, records: selected }) => {

@@ -38,11 +38,18 @@ export class Partition {
   readEpoch: Revision | undefined;
   /** Its built-in source waits until the offset has gone back. */
   isRewinding = false;
+  /**
+   * Set while it gets ready for another owner; its built-in source is then stopped. `draining` accepts no
+   * pushes. `halted` delivers only up to the last record that a pipeline has taken. `resting` does both.
+   */
+  departure: "draining" | "halted" | "resting" | undefined;
   /** Up to this number, its records have had a copy since the start of the node. */
   copiedUpTo = 0n;
   #committedOffset = 0n;
   /** The highest offset that this node has proposed in its epoch. */
   #proposedOffset = 0n;
+  /** The highest number that a pipeline has taken in this epoch. */
+  #takenUpTo = 0n;
   /** The source vouches that it leaves out no record up to this number. */
   #completeUpTo = 0n;
   /** The source has left nothing out in this range, the newest one. */
@@ -74,6 +81,15 @@ export class Partition {
   /** Whether it has no records that belong to the owner. */
   get isEmpty(): boolean {
     return this.numbered.isEmpty && this.unnumbered.isEmpty;
+  }
+
+  get holdsPushes(): boolean {
+    return this.departure === "draining" || this.departure === "resting";
+  }
+
+  /** Whether the last record that its source has sent was not accepted, so that no offset reaches it. */
+  get endsWithRejected(): boolean {
+    return (this.#sent?.to ?? 0n) >= this.nextNumber;
   }
 
   /** Whether it has anything that the owner needs. */
@@ -141,7 +157,20 @@ export class Partition {
   ): Slice | undefined {
     const replayed = this.replayed.take(pipelineId, limits);
     if (replayed !== undefined || !isOwner) return replayed;
-    const upTo = this.hasEarlierOwners && isOrdered ? this.#gapFreeUpTo() : undefined;
+    const isHalted = this.departure === "halted" || this.departure === "resting";
+    let upTo = this.hasEarlierOwners && isOrdered ? this.#gapFreeUpTo() : undefined;
+    if (isHalted && (upTo === undefined || upTo > this.#takenUpTo)) upTo = this.#takenUpTo;
+    const slice = this.#takeNumbered(pipelineId, limits, upTo);
+    const end = slice?.parts.at(-1);
+    if (end === undefined) {
+      return this.isRenumbering || isHalted ? undefined : this.unnumbered.take(pipelineId, limits);
+    }
+    const last = end.run.numberAt(end.to - 1);
+    if (last > this.#takenUpTo) this.#takenUpTo = last;
+    return slice;
+  }
+
+  #takeNumbered(pipelineId: string, limits: SliceLimits, upTo?: bigint): Slice | undefined {
     if (
       this.firstCurrent > this.#committedOffset + 1n &&
       (upTo ?? this.firstCurrent) >= this.firstCurrent
@@ -150,8 +179,7 @@ export class Partition {
       const old = this.numbered.take(pipelineId, { ...limits, upTo: this.firstCurrent - 1n });
       if (old !== undefined) return old;
     }
-    return this.numbered.take(pipelineId, { ...limits, upTo }) ??
-      (this.isRenumbering ? undefined : this.unnumbered.take(pipelineId, limits));
+    return this.numbered.take(pipelineId, { ...limits, upTo });
   }
 
   /** See `RecordLog.hasMoreBytes`. */
@@ -249,7 +277,7 @@ export class Partition {
   /** This node is the owner from now on. */
   beginEpoch(epoch: Revision, committedOffset: bigint): void {
     this.epoch = epoch;
-    this.#completeUpTo = this.#proposedOffset = committedOffset;
+    this.#completeUpTo = this.#takenUpTo = this.#proposedOffset = committedOffset;
     this.#sent = undefined;
     // After a reset the offset can be lower than before.
     if (committedOffset < this.#committedOffset) this.#committedOffset = committedOffset;

@@ -20,6 +20,7 @@ import {
   literalPasswords,
   type LoadPlan,
   NO_PLAN,
+  ONLY_PARTITION,
   OptionsError,
   type PassStep,
   PermanentError,
@@ -41,7 +42,6 @@ import {
   type TransformKind,
 } from "../../steps/mod.ts";
 
-const ONE_PARTITION: readonly number[] = [0];
 const NOT_PLANNED = "a dry run needs the columns of the input, which its options leave open";
 
 /** Runs `task` with the current step. The caller has checked that its kind declares the methods that `task` calls. */
@@ -90,7 +90,7 @@ export function openSource(
   const opener = new Opener<SourceStep & SourceMethods>(kind, options, context);
   return {
     partitions: (signal) =>
-      opener.use(async (it) => await it.partitions?.(signal) ?? ONE_PARTITION),
+      opener.use(async (it) => await it.partitions?.(signal) ?? ONLY_PARTITION),
     async run({ partition, from, push, signal, progress }) {
       // A run with new options continues after what the previous one has pushed.
       let point = from;

@@ -24,6 +24,7 @@ import { InFlightRecords } from "../services/in_flight_records.ts";
 import { MisroutedRecords } from "../services/misrouted_records.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { StageTaps } from "../taps/stage_taps.ts";
+import { findDelivery, flushForDeparture } from "./departing_lanes.ts";
 import { discardBacklog } from "./discard_backlog.ts";
 import { HeldBatches } from "./held_batches.ts";
 import {
@@ -114,6 +115,8 @@ export class Dispatcher implements RunnerEvents {
     this.misrouted = new MisroutedRecords(this.#options.channels, logger);
     this.#unwatch = records.watch({
       onRecords: (partition, pipelineIds) => this.#add(partition, pipelineIds),
+      deliveryOf: (partition) => findDelivery(this, partition),
+      onDeparting: (partition) => flushForDeparture(this, partition),
       onFull: (pipelineIds) => {
         for (const id of pipelineIds) {
           const runner = this.#runners.get(id);

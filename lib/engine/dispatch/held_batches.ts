@@ -88,6 +88,11 @@ export class HeldBatches {
     return this.#pipelines.get(pipelineId)?.lanes.has(lane) ?? false;
   }
 
+  /** The objects that records of the partition wait for. */
+  holdsOf(pipelineId: string, lane: Partition): Hold[] {
+    return this.#pipelines.get(pipelineId)?.lanes.get(lane)?.flatMap(({ holds }) => holds) ?? [];
+  }
+
   add(batch: HeldBatch): void {
     const { lane, slice, holds, letterBytes } = batch;
     const { records: { buffer }, limits } = this.options;

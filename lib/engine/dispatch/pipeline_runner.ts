@@ -217,7 +217,8 @@ export class PipelineRunner implements PipelinePorts {
     if (this.driver.endStaleBatches(lane)) return "empty";
     const available = backlog.waiting - recordsInProgress -
       options.held.countOf(backlog.pipelineId);
-    const hasTooFew = available > 0 && available < request.minRecords;
+    const hasTooFew = available > 0 && available < request.minRecords &&
+      partition.departure === undefined;
     if (hasTooFew && !partition.hasMoreBytes(backlog.pipelineId, limits.batchBytes)) {
       return "too_few";
     }

@@ -147,6 +147,7 @@ export class PushAdmitter {
     const partition = (isInternal ? this.buffer.source(sourceId) : source).partition(id.partition);
     if (this.#isFenced(partition, write)) return undefined;
     write.isFenced = isInternal ? !isHandOver && !this.placement.mayNumber(partition) : !!numbers;
+    write.isFenced ||= partition.holdsPushes;
     if (write.isFenced) return undefined;
     // They were never accepted, or this node would have had them before its source started.
     if (isHandOver && partition.readEpoch === partition.epoch) {

@@ -49,6 +49,11 @@ export class SourcePositions {
     }
   }
 
+  /** Whether the latest position is in no record and not committed, so that other nodes lack it. */
+  endsWithMark(partition: Partition): boolean {
+    return (this.#markOf(partition)?.sequence ?? -1n) >= partition.numbered.lastNumber;
+  }
+
   /** Keeps a position that its stored record does not have. Other nodes do not get it. */
   toNote(partition: Partition, position: SourcePosition): NoteChange {
     const { sourceId, number, epoch } = partition;

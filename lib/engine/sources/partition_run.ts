@@ -43,6 +43,8 @@ export type PartitionRunOptions = {
   readonly flush: () => void;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
+  readonly onStopped: () => void;
+  readonly onEnded: () => void;
 };
 
 const RETRY: Backoff = { initial: 200, max: 2_000 };
@@ -57,6 +59,7 @@ export class PartitionRun {
   failure: string | undefined;
   readonly #abort = new AbortController();
   #skippedCount = 0;
+  #mustStay: (() => boolean) | undefined;
 
   /** `partition` is undefined for a source that runs on all nodes and has no position. */
   constructor(
@@ -68,7 +71,15 @@ export class PartitionRun {
       partition.stopSource = () => this.stop();
       partition.readEpoch = partition.epoch;
     }
-    this.ended = this.#run().finally(() => this.hasEnded = true);
+    this.ended = this.#run().finally(() => {
+      this.hasEnded = true;
+      options.onEnded();
+    });
+  }
+
+  /** See `Progress.stayWhile`. */
+  get mustStay(): boolean {
+    return !this.hasEnded && this.#mustStay?.() === true;
   }
 
   /** Whether it was stopped, as by the end of its epoch. */
@@ -82,7 +93,9 @@ export class PartitionRun {
     this.options.status.report({ kind: "wait", key: this.number, text: undefined });
     this.options.status.setLag(this.number, undefined);
     this.options.status.setRetainedBytes(undefined);
+    if (this.isOutdated) return;
     this.#abort.abort();
+    this.options.onStopped();
   }
 
   async #run(): Promise<void> {
@@ -151,6 +164,7 @@ export class PartitionRun {
       usedUpTo: partition.nextNumber - 1n,
       rebase: () => void (isRebased = true),
       flush: this.options.flush,
+      stayWhile: (condition) => this.#mustStay = condition,
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(this.number);
         return {

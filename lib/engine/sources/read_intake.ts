@@ -59,7 +59,7 @@ export class ReadIntake {
   mayRead(partition: Partition): boolean {
     const { plane, clock } = this.options;
     const { sourceId, number, epoch } = partition;
-    if (epoch === 0 || partition.isRewinding) return false;
+    if (epoch === 0 || partition.isRewinding || partition.departure !== undefined) return false;
     const { offsets, presences } = plane.localState;
     const { copies, earlier } = offsets.ownership(sourceId, number);
     if (partition.hasEarlierOwners && copies) return false;

@@ -1,12 +1,15 @@
 import {
-  type Clock,
+  type Backoff,
+  backoffPause,
+  BALANCE_LIMITS,
+  type Cancel,
   ConveyorError,
+  equalItems,
   messageOf,
   type Millis,
   type NodeId,
   type Rng,
 } from "../../base/mod.ts";
-import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   findStep,
   openPosition,
@@ -18,6 +21,7 @@ import {
 import {
   endsWithInput,
   fromStageConfig,
+  ONLY_PARTITION,
   PermanentError,
   restartRemedy,
   type SourceKind,
@@ -27,8 +31,18 @@ import {
 import { rateLimited } from "../../base/telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PartitionRetirement } from "./partition_retirement.ts";
-import { PartitionRun, type PartitionRunOptions } from "./partition_run.ts";
+import type { PartitionRunOptions } from "./partition_run.ts";
+import { PartitionRuns } from "./partition_runs.ts";
+import { findSourceDuty, type SourceDuty } from "./plan_role.ts";
+import type { SourceStage } from "./source_stages.ts";
 import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
+
+export interface SourceListener {
+  /** A source has other partitions for the plan. */
+  onListed(): void;
+  /** A run has started or ended. */
+  onRunsChanged(): void;
+}
 
 export type RunningSourceOptions =
   & Omit<
@@ -42,10 +56,13 @@ export type RunningSourceOptions =
     | "unseal"
     | "flush"
     | "failsForGood"
+    | "onStopped"
+    | "onEnded"
   >
   & {
     readonly stepAccess: StepAccess;
     readonly rng: Rng;
+    readonly listener: SourceListener;
     /** For sources that `forgetsPartitions`. Without it, they keep all. */
     readonly retention?: { readonly nodeId: NodeId; readonly retentionMs: Millis };
     /** The records that sinks hold for their objects. */
@@ -57,37 +74,32 @@ const LOG_INTERVAL_MS = 10_000;
 const LISTING = Symbol();
 const INHERITED = Symbol();
 
-/** A stage with a built-in source. */
-export type SourceStage = {
-  readonly pipelineId: string;
-  /** See `Pipeline.createdRevision`; 0 if the pipeline has none. */
-  readonly createdRevision: number;
-  readonly stage: Stage;
-  /** The pipeline has steps that belong to one machine. */
-  readonly isLocal: boolean;
-  /** Otherwise the source only reports what the other system retains for it. */
-  readonly isEnabled: boolean;
-};
-
-/** For how long a partition exceeds this node's share before it moves: members come and go. */
-const SURPLUS_MS: Millis = 10_000;
-const MANY_PARTITIONS = 100;
 const MEASURE_INTERVAL_MS: Millis = 10_000;
+/** How soon a new file is found, and a listing that has failed is repeated. */
+const LISTING_MS: Millis = 1_000;
+/** How soon a new partition on a server is found. */
+const REMOTE_LISTING_MS: Millis = 5_000;
+/** Pauses while a partition waits for its claim or its hand-over. */
+const RETRY: Backoff = { initial: 50, max: 1_000 };
 
 /** The built-in source of a pipeline: this node reads the partitions that it owns. */
 export class RunningSource {
+  readonly runs: PartitionRuns;
   readonly #source: OpenSource;
   readonly #options: PartitionRunOptions & { readonly status: StageNotices };
-  readonly #runs = new Map<number, PartitionRun>();
+  readonly #listener: SourceListener;
   readonly #abort = new AbortController();
-  readonly #clock: Clock;
   readonly #retirement: PartitionRetirement | undefined;
-  #surplusSince: ReadonlyMap<number, Millis> = new Map();
-  #claimed: { readonly numbers: readonly number[]; readonly at: Millis } | undefined;
-  #update: Promise<void> | undefined;
+  #duty: SourceDuty | undefined;
+  /** Whether owners, runs or the duty have changed since the start of the last round. */
+  #hasChanged = false;
+  /** Rounds in a row that have left something to do. */
+  #retryCount = 0;
+  #releasedAt: Millis = -Infinity;
+  #round: Promise<void> | undefined;
+  #cancelTimer: Cancel | undefined;
   #positionsLoaded: Promise<void> | undefined;
   #listingFailure: string | undefined;
-  #measuredAt: Millis = -Infinity;
 
   private constructor(
     readonly found: SourceStage,
@@ -96,7 +108,7 @@ export class RunningSource {
   ) {
     const { pipelineId, stage } = found;
     const { stepAccess, clock, timers, rng } = options;
-    this.#clock = clock;
+    this.#listener = options.listener;
     const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
     const sourceId = stage.selector.serviceName;
     const origin: NoticeOrigin = {
@@ -155,7 +167,10 @@ export class RunningSource {
       unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
       flush: () => options.held?.flushIfAllHeld(pipelineId),
       failsForGood,
+      onStopped: () => this.update(),
+      onEnded: () => options.listener.onRunsChanged(),
     };
+    this.runs = new PartitionRuns(this.#options);
     const { retention } = options;
     this.#retirement = kind.forgetsPartitions && retention !== undefined
       ? new PartitionRetirement({
@@ -177,93 +192,154 @@ export class RunningSource {
     return kind && new RunningSource(found, kind, options);
   }
 
-  /** Starts partitions that are new or have lost their owner, and stops those that this node has lost. */
+  /** Starts the partitions that this node has got, and stops those that it has lost. */
   update(): void {
-    this.#update ??= this.#updateRuns().catch((error: unknown) => {
-      if (this.#abort.signal.aborted) return;
-      const { sourceId, logger, status, failsForGood } = this.#options;
-      const message = messageOf(error);
-      status.report({ kind: "wait", key: LISTING, text: message });
-      if (failsForGood(error)) this.#listingFailure = message;
-      logger.warn("cannot find the partitions of the source; retrying", {
-        source: sourceId,
-        error: message,
-      });
-    }).finally(() => {
-      this.#update = undefined;
-    });
+    this.#hasChanged = true;
+    this.#retryCount = 0;
+    this.#startRound();
+  }
+
+  /** Call when the leader, or the node of a pipeline, may have changed. */
+  checkDuty(): void {
+    if (this.#duty !== this.#findDuty()) this.update();
+  }
+
+  onOwnerChanged(owner: NodeId | undefined): void {
+    const { clock, records: { nodeId }, status } = this.#options;
+    if (owner === undefined) this.#releasedAt = clock.monotonic();
+    if (owner === nodeId || status.partitions.length > 0) this.update();
+  }
+
+  /** Undefined unless this node plans their owners. */
+  get plannedPartitions(): readonly number[] | undefined {
+    const isPlanned = this.#duty === "list" && this.found.isEnabled && !this.kind.push;
+    return isPlanned ? this.#options.status.partitions : undefined;
   }
 
   /** Whether all partitions were read to their end, or have failed for good. */
   get hasEnded(): boolean {
-    const isListed = this.#listingFailure !== undefined ||
-      this.#claimed?.numbers.every((number) => this.#runs.has(number)) === true;
-    return isListed &&
-      this.#runs.values().every(({ hasEnded, isOutdated }) => hasEnded && !isOutdated);
+    return (this.#listingFailure !== undefined || this.runs.isComplete) && this.runs.haveEnded;
   }
 
   get failures(): string[] {
-    const failures = [this.#listingFailure, ...this.#runs.values().map(({ failure }) => failure)];
-    return failures.filter((failure) => failure !== undefined);
+    return [this.#listingFailure, ...this.runs.failures].filter((it) => it !== undefined);
   }
 
   async stop(): Promise<void> {
     this.#abort.abort();
-    for (const run of this.#runs.values()) run.stop();
+    this.#cancelTimer?.();
+    const stopped = this.runs.stop();
     const { records, sourceId } = this.#options;
     void records.lateWrites?.secureAll(({ partition }) => partition.sourceId === sourceId);
-    await this.#update;
-    await Promise.all([...this.#runs.values()].map(({ ended }) => ended));
+    await this.#round;
+    await stopped;
     records.sourceNotices.delete(sourceId);
   }
 
-  async #updateRuns(): Promise<void> {
-    const { records, sourceId, status } = this.#options;
-    if (!this.found.isEnabled) return await this.#measure();
-    await (this.#positionsLoaded ??= this.#loadPositions());
-    // Before the listing, which fails while no input is left.
-    await this.#retire();
-    const numbers = this.#isElsewhere() ? [] : await this.#source.partitions(this.#abort.signal);
-    this.#warnOfInheritedOffsets();
-    status.report({ kind: "wait", key: LISTING, text: undefined });
-    [status.partitions, this.#listingFailure] = [numbers, undefined];
-    if (this.kind.push) return this.#start(new Map(numbers.map((it) => [it, undefined])));
-    if (this.#isUpToDate(numbers)) return;
-    await this.#retirement?.onListed(numbers);
-    const { owned, surplus } = await records.partitions.claim(
-      sourceId,
-      numbers,
-      this.found.isLocal,
-    );
-    const leaving = this.#leaving(surplus);
-    const partitions = new Map(owned.map((partition) => [partition.number, partition]));
-    for (const [number, run] of this.#runs) {
-      const stays = partitions.has(number) ||
-        (surplus.includes(number) && !leaving.includes(number));
-      if (stays && !run.isOutdated) continue;
-      run.stop();
-      await run.ended;
-      this.#runs.delete(number);
-    }
-    this.#start(partitions);
-    this.#claimed = { numbers, at: this.#clock.monotonic() };
-    for (const partition of leaving) {
-      // Its last records may not be finished yet.
-      await records.partitions.release([{ sourceId, partition }], {}).catch(() => {});
-    }
+  #startRound(): void {
+    if (this.#abort.signal.aborted || this.#round !== undefined) return;
+    this.#cancelTimer?.();
+    // Not at once, since the caller can be applying a log entry.
+    this.#round = Promise.resolve().then(() => this.#runRound())
+      .catch((error: unknown) => this.#reportFailure(error))
+      .then((pauseMs) => {
+        this.#round = undefined;
+        if (this.#hasChanged) return this.#startRound();
+        if (pauseMs === Infinity || this.#abort.signal.aborted) return;
+        this.#cancelTimer = this.#options.timers.after(pauseMs, () => this.#startRound());
+      });
   }
 
-  /** Whether the input is on the disk of another node, so that this one cannot list it. */
-  #isElsewhere(): boolean {
-    const { records: { pipelines, nodeId }, plane, sourceId } = this.#options;
-    return this.kind.files?.isLocal === true &&
-      (pipelines.nodeFor(plane.localState, sourceId) ?? nodeId) !== nodeId;
+  #reportFailure(error: unknown): Millis {
+    if (this.#abort.signal.aborted) return Infinity;
+    const { sourceId: source, logger, status, failsForGood } = this.#options;
+    const message = messageOf(error);
+    status.report({ kind: "wait", key: LISTING, text: message });
+    if (failsForGood(error)) this.#listingFailure = message;
+    logger.warn("cannot find the partitions of the source; retrying", { source, error: message });
+    this.#retryCount++;
+    return LISTING_MS;
+  }
+
+  /** Returns the pause before the next round; Infinity if only a change needs one. */
+  async #runRound(): Promise<Millis> {
+    const { status } = this.#options;
+    const isDue = this.#hasChanged || this.#retryCount > 0;
+    this.#hasChanged = false;
+    const duty = this.#findDuty();
+    const isNewDuty = duty !== this.#duty;
+    this.#duty = duty;
+    if (!this.found.isEnabled) return await this.#measure();
+    if (isNewDuty) this.#listener.onListed();
+    const before = status.partitions;
+    const numbers = await this.#list(duty);
+    const isNewList = before !== numbers && !equalItems(before, numbers ?? []);
+    if (isNewList) this.#listener.onListed();
+    if (isDue || isNewList) {
+      const isDone = await this.#follow(duty, numbers);
+      this.#retryCount = isDone ? 0 : this.#retryCount + 1;
+    }
+    if (this.#retryCount > 0) return backoffPause(RETRY, this.#retryCount);
+    if (numbers === undefined || numbers === ONLY_PARTITION) return Infinity;
+    return this.kind.files?.isLocal ? LISTING_MS : REMOTE_LISTING_MS;
+  }
+
+  #findDuty(): SourceDuty {
+    const { plane, records: { nodeId, pipelines }, sourceId } = this.#options;
+    const pinnedTo = pipelines.nodeFor(plane.localState, sourceId);
+    return findSourceDuty(plane, nodeId, { pinnedTo, isLocal: this.found.isLocal });
+  }
+
+  /** Undefined if this node has nothing to do with the source, and so does not open it. */
+  async #list(duty: SourceDuty): Promise<readonly number[] | undefined> {
+    const { status } = this.#options;
+    const isIdle = duty === "elsewhere" || (duty === "none" && this.runs.findOwned().length === 0);
+    let numbers: readonly number[] | undefined;
+    if (!isIdle || this.kind.push) {
+      await (this.#positionsLoaded ??= this.#loadPositions());
+      // Before the listing, which fails while no input is left.
+      await this.#retire();
+      numbers = await this.#source.partitions(this.#abort.signal);
+    }
+    status.report({ kind: "wait", key: LISTING, text: undefined });
+    status.partitions = numbers ?? [];
+    this.#listingFailure = undefined;
+    return numbers;
+  }
+
+  /** Returns false if a partition has to be claimed or started later. */
+  async #follow(duty: SourceDuty, numbers: readonly number[] | undefined): Promise<boolean> {
+    this.#warnOfInheritedOffsets(numbers !== undefined);
+    if (this.kind.push) {
+      this.runs.startPushed(numbers ?? []);
+      return true;
+    }
+    await this.#retirement?.onListed(numbers ?? []);
+    const hasClaimed = await this.#claim(duty, numbers ?? []);
+    const hasStarted = await this.runs.follow(numbers);
+    this.#listener.onRunsChanged();
+    return hasClaimed && hasStarted;
+  }
+
+  /** Returns whether this node has all partitions that it takes without the plan. */
+  async #claim(duty: SourceDuty, numbers: readonly number[]): Promise<boolean> {
+    if (duty !== "claim_all" && duty !== "claim_unowned") return true;
+    const { plane, records, sourceId, clock } = this.#options;
+    const isWanted = (number: number): boolean => {
+      const { owner } = plane.localState.offsets.ownership(sourceId, number);
+      return duty === "claim_all" ? owner !== records.nodeId : owner === undefined;
+    };
+    const wanted = numbers.filter(isWanted);
+    if (wanted.length > 0 && clock.monotonic() - this.#releasedAt >= BALANCE_LIMITS.releasedMs) {
+      await records.partitions.claim(wanted.map((partition) => ({ sourceId, partition })));
+    }
+    return !wanted.some(isWanted);
   }
 
   /** A deletion leaves the offsets while a node that may have records is absent. */
-  #warnOfInheritedOffsets(): void {
+  #warnOfInheritedOffsets(isListed: boolean): void {
     const { plane, sourceId, status, createdRevision } = this.#options;
-    const isInherited = plane.localState.offsets.get(sourceId)?.values()
+    const isInherited = isListed && plane.localState.offsets.get(sourceId)?.values()
       .some(({ position, resetRevision = Infinity }) =>
         position !== undefined && resetRevision < createdRevision
       );
@@ -275,7 +351,7 @@ export class RunningSource {
   /** A failure does not hold up the reading. */
   async #retire(): Promise<void> {
     const { logger, sourceId } = this.#options;
-    await this.#retirement?.sweep(this.#runs).catch((error: unknown) => {
+    await this.#retirement?.sweep(this.runs).catch((error: unknown) => {
       const fields = { source: sourceId, error: messageOf(error) };
       logger.warn("cannot forget the partitions of removed input; retrying", fields);
     });
@@ -300,35 +376,10 @@ export class RunningSource {
   }
 
   /** A system that cannot be reached does not block a disabled pipeline. */
-  async #measure(): Promise<void> {
-    if (this.#clock.monotonic() - this.#measuredAt < MEASURE_INTERVAL_MS) return;
-    this.#measuredAt = this.#clock.monotonic();
+  async #measure(): Promise<Millis> {
     await this.#source.use((it) => it.measure(this.#abort.signal)).catch(() => {
       this.#options.status.setRetainedBytes(undefined);
     });
-  }
-
-  /** Thousands of files are not claimed every second: their pipeline does not move by itself. */
-  #isUpToDate(numbers: readonly number[]): boolean {
-    const claimed = this.#claimed;
-    return this.found.isLocal && claimed?.numbers === numbers && numbers.length > MANY_PARTITIONS &&
-      numbers.length === this.#runs.size && this.#clock.monotonic() - claimed.at < SURPLUS_MS &&
-      !this.#runs.values().some(({ isOutdated }) => isOutdated);
-  }
-
-  /** Partitions that have exceeded this node's share for long enough. */
-  #leaving(surplus: readonly number[]): number[] {
-    const now = this.#clock.monotonic();
-    const previous = this.#surplusSince;
-    this.#surplusSince = new Map(surplus.map((number) => [number, previous.get(number) ?? now]));
-    return surplus.filter((number) => now - (this.#surplusSince.get(number) ?? now) >= SURPLUS_MS);
-  }
-
-  #start(partitions: ReadonlyMap<number, ConstructorParameters<typeof PartitionRun>[2]>): void {
-    for (const [number, partition] of partitions) {
-      if (this.#abort.signal.aborted || this.#runs.has(number)) continue;
-      if (partition !== undefined && !this.#options.records.reads.mayRead(partition)) continue;
-      this.#runs.set(number, new PartitionRun(this.#options, number, partition));
-    }
+    return MEASURE_INTERVAL_MS;
   }
 }

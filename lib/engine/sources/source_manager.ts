@@ -1,42 +1,60 @@
 import type { Cancel, Millis } from "../../base/mod.ts";
-import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, localSteps } from "../catalog/mod.ts";
+import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import { watchChanges } from "../routing/watch_changes.ts";
-import { RunningSource, type RunningSourceOptions, type SourceStage } from "./running_source.ts";
+import { findPlanRole, type PlanRole } from "./plan_role.ts";
+import { RunningSource, type RunningSourceOptions, type SourceListener } from "./running_source.ts";
+import { isSameSource, type SourceStage, SourceStages } from "./source_stages.ts";
 
-export type SourceManagerOptions = RunningSourceOptions;
+export type SourceManagerOptions = Omit<RunningSourceOptions, "listener">;
 
-/** How soon a source starts after the one that it replaces. */
-const PIPELINE_INTERVAL_MS: Millis = 200;
-/** How soon a partition without owner is taken over. */
-const PARTITION_INTERVAL_MS: Millis = 1_000;
+/** How soon a new leader, or another `node` of a pipeline, is noticed. */
+const CHECK_MS: Millis = 500;
 
-/** Runs the built-in sources of all enabled pipelines. */
+/** Runs the built-in sources of all enabled pipelines. A source is only visited when something has changed for it. */
 export class SourceManager {
   readonly #sources = new Map<string, RunningSource>();
+  readonly #stages = new SourceStages();
+  /** Sources that start when none is stopping, by source id. */
+  readonly #waiting = new Map<string, SourceStage>();
   readonly #stopping = new Set<Promise<void>>();
+  readonly #subscriptions: readonly Cancel[];
+  #listener: SourceListener | undefined;
+  #role: PlanRole;
+  #hasNewPipelines = false;
+  #mayOwnPinned = true;
+  /** For how long the lease has been expired. A pause of the process does not count. */
+  #lapsedMs: Millis = 0;
   #isStopped = false;
-  #updatedAt: Millis = -Infinity;
   #cancelTimer = () => {};
-  readonly #unwatch: Cancel;
 
   private constructor(private readonly options: SourceManagerOptions) {
-    // The router has watched for longer, so it has the new pipelines.
-    this.#unwatch = watchChanges(options.plane, ({ hasNewPipelines }) => {
-      if (hasNewPipelines && !this.#isStopped) this.#update();
-    });
+    const { plane, records } = options;
+    this.#role = findPlanRole(plane, records.nodeId);
+    this.#subscriptions = [
+      // The router has watched for longer, so it has the new pipelines.
+      watchChanges(plane, ({ hasNewPipelines, hasNewServices }) => {
+        if (hasNewPipelines) this.#followPipelines();
+        // Pipelines select a pushing service by the name in its registration.
+        this.#mayOwnPinned ||= hasNewPipelines || hasNewServices;
+      }),
+      plane.watchOwnership({
+        changed: (ids) => this.#onOwnersChanged(ids),
+        replaced: () => this.#updateAll(),
+      }),
+    ];
   }
 
   static start(options: SourceManagerOptions): SourceManager {
     const manager = new SourceManager(options);
-    manager.#run();
+    manager.#followPipelines();
+    manager.#check();
     return manager;
   }
 
   /** Resolves when no source reads any more. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#unwatch();
+    for (const cancel of this.#subscriptions) cancel();
     this.#cancelTimer();
     for (const key of this.#sources.keys()) this.#stopSource(key);
     await Promise.all(this.#stopping);
@@ -47,72 +65,116 @@ export class SourceManager {
     return this.#sources;
   }
 
-  #run(): void {
-    this.#update();
-    this.#cancelTimer = this.options.timers.after(PIPELINE_INTERVAL_MS, () => this.#run());
+  /** There is one listener at a time. Returns a function that removes it. */
+  watch(listener: SourceListener): Cancel {
+    this.#listener = listener;
+    return () => this.#listener = undefined;
   }
 
-  #update(): void {
-    const { clock } = this.options;
-    const wanted = new Map(this.#stages());
-    for (const [key, { found }] of this.#sources) {
-      const next = wanted.get(key);
-      const isSame = next?.isLocal === found.isLocal && next.isEnabled === found.isEnabled &&
-        next.createdRevision === found.createdRevision && isSameSource(found.stage, next.stage);
-      if (!isSame) this.#stopSource(key);
+  /** The partitions whose owners the plan chooses, by source id. Only the leader knows all. */
+  listPartitions(): Map<string, readonly number[]> {
+    const listed = new Map<string, readonly number[]>();
+    for (const [sourceId, { plannedPartitions }] of this.#sources) {
+      if (plannedPartitions !== undefined) listed.set(sourceId, plannedPartitions);
     }
+    return listed;
+  }
+
+  /** The partitions of this node that have nothing more to read, by source id. */
+  findEnded(): [sourceId: string, partitions: number[]][] {
+    return Array.from(this.#sources, ([id, it]): [string, number[]] => [id, it.runs.findEnded()])
+      .filter(([, partitions]) => partitions.length > 0);
+  }
+
+  /** See `Progress.stayWhile`. */
+  mustKeepReading({ sourceId, partition }: PartitionId): boolean {
+    return this.#sources.get(sourceId)?.runs.get(partition)?.mustStay === true;
+  }
+
+  #followPipelines(): void {
+    this.#hasNewPipelines = true;
+    for (const [sourceId, next] of this.#stages.takeChanges(this.options.plane.localState)) {
+      const current = this.#sources.get(sourceId)?.found;
+      if (current && next && isSameSource(current, next)) continue;
+      this.#stopSource(sourceId);
+      if (next === undefined) this.#waiting.delete(sourceId);
+      else this.#waiting.set(sourceId, next);
+    }
+    this.#startWaiting();
+  }
+
+  #startWaiting(): void {
     // A source that was replaced must have stopped reading before the next one starts.
-    if (this.#stopping.size > 0) return;
-    let hasNew = false;
-    for (const [key, found] of wanted) {
-      if (this.#sources.has(key)) continue;
-      const source = RunningSource.open(found, this.options);
+    if (this.#stopping.size > 0 || this.#isStopped) return;
+    const listener: SourceListener = {
+      onListed: () => this.#listener?.onListed(),
+      onRunsChanged: () => this.#listener?.onRunsChanged(),
+    };
+    for (const [sourceId, found] of this.#waiting) {
+      const source = RunningSource.open(found, { ...this.options, listener });
       if (source === undefined) continue;
-      this.#sources.set(key, source);
-      hasNew = true;
+      this.#sources.set(sourceId, source);
+      source.update();
     }
-    const now = clock.monotonic();
-    if (!hasNew && now - this.#updatedAt < PARTITION_INTERVAL_MS) return;
-    this.#updatedAt = now;
-    void this.#leaveFixed();
+    this.#waiting.clear();
+  }
+
+  #onOwnersChanged(ids: readonly PartitionId[]): void {
+    this.#mayOwnPinned = true;
+    for (const id of ids) {
+      const source = this.#sources.get(id.sourceId);
+      source?.onOwnerChanged(getOwnership(this.options.plane.localState, id).owner);
+    }
+  }
+
+  #updateAll(): void {
     for (const source of this.#sources.values()) source.update();
   }
 
-  async #leaveFixed(): Promise<void> {
-    const { records, logger } = this.options;
-    await records.partitions.leaveFixed().catch((error: unknown) => {
-      logger.warn("cannot hand partitions over to their node; retrying", { error: `${error}` });
-    });
+  #check(): void {
+    const { plane, records, timers } = this.options;
+    const role = findPlanRole(plane, records.nodeId);
+    if (role !== this.#role || this.#hasNewPipelines) {
+      for (const source of this.#sources.values()) source.checkDuty();
+    }
+    this.#role = role;
+    this.#hasNewPipelines = false;
+    if (this.#mayOwnPinned) void this.#leavePinned();
+    this.#keepLease();
+    this.#cancelTimer = timers.after(CHECK_MS, () => this.#check());
   }
 
-  *#stages(): Generator<[key: string, SourceStage]> {
-    for (const { spec, createdRevision = 0 } of this.options.plane.localState.pipelines.values()) {
-      const { id: pipelineId, enabled: isEnabled } = spec;
-      for (const stage of spec.stages) {
-        if (stage.stageType !== "source" || stage.builtin === "") continue;
-        if (!isEnabled && !findStep("source", stage.builtin)?.remoteState) continue;
-        const isLocal = localSteps(spec).length > 0;
-        yield [stage.selector.serviceName, {
-          pipelineId,
-          createdRevision,
-          stage,
-          isLocal,
-          isEnabled,
-        }];
-      }
+  /** A node that is cut off stops reading, since the next owner may need its connection, as to a replication slot. */
+  #keepLease(): void {
+    const { plane: { localState }, records } = this.options;
+    const mayRead = this.#sources.size > 0 && localState.offsets.ownedCount(records.nodeId) > 0;
+    if (!mayRead || records.keepLease()) this.#lapsedMs = 0;
+    else if ((this.#lapsedMs += CHECK_MS) >= records.ownerTimeoutMs / 2) {
+      this.#lapsedMs = 0;
+      for (const source of this.#sources.values()) source.runs.interrupt();
     }
+  }
+
+  async #leavePinned(): Promise<void> {
+    const { records, logger } = this.options;
+    this.#mayOwnPinned = false;
+    try {
+      if (!await records.partitions.leaveFixed()) return;
+    } catch (error) {
+      logger.warn("cannot hand partitions over to their node; retrying", { error: `${error}` });
+    }
+    this.#mayOwnPinned = true;
   }
 
   #stopSource(key: string): void {
     const source = this.#sources.get(key);
     if (source === undefined) return;
     this.#sources.delete(key);
-    const stopped: Promise<void> = source.stop().finally(() => this.#stopping.delete(stopped));
+    const stopped: Promise<void> = source.stop().finally(() => {
+      this.#stopping.delete(stopped);
+      this.#listener?.onRunsChanged();
+      this.#startWaiting();
+    });
     this.#stopping.add(stopped);
   }
-}
-
-function isSameSource(a: Stage, b: Stage): boolean {
-  return a.builtin === b.builtin && a.config.size === b.config.size &&
-    [...a.config].every(([name, value]) => b.config.get(name) === value);
 }

@@ -15,6 +15,7 @@ export const ENGINE: Layers = {
       "cluster/state",
       "cluster/storage",
       "steps",
+      "engine/balance/core",
       "engine/buffer",
       "engine/catalog",
       "engine/copies/core",
@@ -75,6 +76,10 @@ export const ENGINE: Layers = {
         purpose: "Built-in sources, run by the owner of each partition",
         folders: ["wire", "store", "intake", "progress", "routing", "services"],
       },
+      balance: {
+        purpose: "Drives the plan of all partitions: reports, assignments and moves",
+        folders: ["routing", "copies/ownership", "copies/nodes", "copies/records", "sources"],
+      },
       trial: {
         purpose: "Transforms of a pipeline on sample records, without a node",
         folders: ["wire", "routing", "services", "taps", "dispatch", "sources"],
@@ -84,6 +89,7 @@ export const ENGINE: Layers = {
         folders: [
           "wire",
           "routing",
+          "balance",
           "dead_letters",
           "dispatch",
           "copies/ownership",
@@ -108,6 +114,10 @@ export const ENGINE: Layers = {
   }),
   "engine/copies/core": pure({
     purpose: "The role of each partition, and what needs a copy: `step(now, input): Effect[]`",
+    folders: ["base"],
+  }),
+  "engine/balance/core": pure({
+    purpose: "The node of each partition, and when a partition can leave its node",
     folders: ["base"],
   }),
   "engine/history": impure({

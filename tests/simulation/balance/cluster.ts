@@ -41,7 +41,6 @@ export class BalanceCluster {
     world.recordEnvironment = {
       buffer: { ...scenario.buffer, maxTotalRecords: 100_000, maxPerStage: 100 },
       limits: { batchRecords: 5 },
-      runsSources: true,
       openStore: (process) => disks.open(process),
       connect: (process) => world.sink.connect(process),
     };

@@ -59,10 +59,12 @@ export class BalanceOracle implements Invariant {
       const key = `${pipelineId} ${stageId} ${partition}`;
       const writes = this.#writes.get(key) ?? new Map<number, Write>();
       const before = writes.get(Number(number));
-      this.#writes.set(key, writes.set(Number(number), { nodeId: process.nodeId, at: world.now }));
+      const write = { nodeId: process.nodeId, at: world.now };
+      this.#writes.set(key, writes.set(Number(number), write));
       if (before === undefined) world.coverage.count("records accepted");
-      else if (this.#wasInterrupted(before)) world.coverage.count("repeats after an outage");
-      else world.fail(BALANCE_CHECKS.once, `${key} ${number} was written by n${before.nodeId}`);
+      else if ([before, write].some((it) => this.#wasInterrupted(it))) {
+        world.coverage.count("repeats after an outage");
+      } else world.fail(BALANCE_CHECKS.once, `${key} ${number} was written by n${before.nodeId}`);
     }
   }
 
@@ -83,15 +85,18 @@ export class BalanceOracle implements Invariant {
     const movable = new Set<NodeId>();
     const orphans: string[] = [];
     for (const pipeline of this.pipelines) {
-      if (pipeline.input === "ending" || !pipelines.get(pipeline.id)?.spec.enabled) continue;
+      if (!pipelines.get(pipeline.id)?.spec.enabled) continue;
       const sourceId = sourceIdOf(pipeline);
       const stored = offsets.get(internalSourceOf(sourceId)) ?? offsets.get(sourceId);
       for (let partition = 0; partition < pipeline.partitionCount; partition++) {
         const owner = stored?.get(partition)?.ownership?.owner;
         if (owner !== undefined && shares.has(owner)) {
+          if (pipeline.input === "ending") continue;
           shares.set(owner, shares.get(owner)! + 1);
           if (pipeline.node === 0) movable.add(owner);
-        } else if (pipeline.node === 0 || shares.has(pipeline.node as NodeId)) orphans.push(sourceId);
+        } else if (pipeline.node === 0 || shares.has(pipeline.node as NodeId)) {
+          orphans.push(sourceId);
+        }
       }
     }
     return { shares, movable, orphans };
@@ -126,7 +131,9 @@ export class BalanceOracle implements Invariant {
       if (!pipelines.get(id)?.spec.enabled || machines[node - 1]?.isRunning === false) continue;
       for (let partition = 0; partition < partitionCount; partition++) {
         const writes = this.#writes.get(`${id} table ${partition}`);
-        if (!writes?.values().some(({ at }) => at >= since)) return `${id} ${partition} is not read`;
+        if (!writes?.values().some(({ at }) => at >= since)) {
+          return `${id} ${partition} is not read`;
+        }
       }
     }
     return undefined;

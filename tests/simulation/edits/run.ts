@@ -59,7 +59,7 @@ export async function simulateEdits(
   const editor = new Editor(world, oracle, services, extension?.extend);
   world.invariants.push(supervisor, oracle);
   world.recordEnvironment = {
-    ...{ buffer: scenario.buffer, limits: scenario.limits, runsSources: true },
+    ...{ buffer: scenario.buffer, limits: scenario.limits },
     openStore: (process) => disks.open(process),
     connect: (process) => services.connect(process),
   };

@@ -28,7 +28,6 @@ export class Surroundings {
     world.recordEnvironment = {
       buffer: scenario.buffer,
       limits: scenario.limits,
-      runsSources: true,
       openStore: async (process) =>
         this.twoDisks.watch(process.machine, await this.disks.open(process)),
       connect: (process) => this.services.connect(process),

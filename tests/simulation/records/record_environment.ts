@@ -7,8 +7,6 @@ import type { NodeProcess } from "../machine.ts";
 export type RecordEnvironment = {
   readonly buffer: RecordRouterOptions["settings"];
   readonly limits: Partial<DeliveryLimits>;
-  /** Whether built-in sources run. */
-  readonly runsSources: boolean;
   readonly openStore: (process: NodeProcess) => RecordStore | Promise<RecordStore>;
   readonly connect: (process: NodeProcess) => Connect;
 };

@@ -1,6 +1,7 @@
 /** Runs the real delivery of records on simulated machines. */
 import { type Clock, ConveyorError, type Millis, type Timers } from "../../../lib/base/mod.ts";
 import {
+  Balancer,
   ClusterRecords,
   departWorker,
   Dispatcher,
@@ -37,7 +38,6 @@ function plainEnvironment(world: World): RecordEnvironment {
   return {
     buffer: BUFFER,
     limits: LIMITS,
-    runsSources: false,
     openStore: (process) =>
       new MemoryRecordStore(process.machine.recordDisk, scheduleInOrder(world, process)),
     connect: (process) => world.sink.connect(process),
@@ -55,7 +55,7 @@ export async function startRecords(
   },
 ): Promise<void> {
   const { nodeId } = process;
-  const { buffer, limits, runsSources, openStore, connect } = world.recordEnvironment ??
+  const { buffer, limits, openStore, connect } = world.recordEnvironment ??
     plainEnvironment(world);
   const rng = world.random(`records ${process.name}`);
   const plane = node.controlPlane;
@@ -77,12 +77,21 @@ export async function startRecords(
   };
   const parts = { ...system, records, stepAccess };
   const dispatcher = Dispatcher.start({ ...parts, limits, connect: connect(process) });
-  const sources = runsSources ? SourceManager.start(parts) : undefined;
+  const sources = SourceManager.start({ ...parts, held: dispatcher.held });
+  const balancer = Balancer.start({ ...parts, sources, movesPartitions: true });
   const stats = new PipelineStatsReader(records, dispatcher);
   const readUsage = () => Promise.reject(new ConveyorError("unimplemented", "not simulated"));
-  const cluster = new ClusterRecords({ ...system, records, dispatcher, stats, readUsage });
+  const cluster = new ClusterRecords({
+    ...system,
+    records,
+    dispatcher,
+    balancer,
+    stats,
+    readUsage,
+  });
   const stopDelivery = async () => {
-    if (sources !== undefined) await sources.stop();
+    balancer.stop();
+    await sources.stop();
     await dispatcher.stop(STOP_GRACE_MS);
     await records.stop();
   };

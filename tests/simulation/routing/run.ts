@@ -62,7 +62,6 @@ export async function simulateRouting(seed: number, tailLines = 60): Promise<Run
   world.recordEnvironment = {
     buffer: { ...scenario.buffer, maxTotalRecords: 10_000, maxPerStage: 1_000 },
     limits: scenario.limits,
-    runsSources: false,
     openStore: (process) => disks.open(process),
     connect: (process) => sinks.connect(process),
   };

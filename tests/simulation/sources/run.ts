@@ -94,7 +94,6 @@ class Run {
     world.recordEnvironment = {
       buffer: plan.buffer,
       limits: plan.limits,
-      runsSources: true,
       openStore: (process) => this.#disks.open(process),
       connect: (process) => world.sink.connect(process),
     };

@@ -70,7 +70,7 @@ export class RequestHandler {
         if (leadership.status.role !== "leader") throw notLeader();
         // Throws for commands of a newer version, which must not get into the log.
         const { command } = decodeProposal(request.command);
-        const submit = (span?: Span) => this.propose(command, request.command, span);
+        const submit = (span?: Span) => this.propose(command, request.command, from, span);
         return encodeProposalResult(
           await traceForwardedProposal(tracing, request.traceparent, submit),
         );
@@ -104,13 +104,19 @@ export class RequestHandler {
   }
 
   /** `encoded` is the same command. */
-  propose(command: Command, encoded: Uint8Array, span?: Span): Promise<ProposalResult> {
+  propose(
+    command: Command,
+    encoded: Uint8Array,
+    from: NodeId,
+    span?: Span,
+  ): Promise<ProposalResult> {
     const { proposals, owners } = this.#options;
     if (command.type === "register") return this.#register(command, encoded, span);
     if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
     return owners.claim(
       this.#withPossibleCopies(command),
       (allowed) => proposals.submit(allowed, span),
+      from,
     );
   }
 

@@ -80,14 +80,15 @@ export class OwnerActivity {
 
   /**
    * Proposes a claim without the partitions of confirmed owners, whose entries count as refused.
-   * `submit` proposes an encoded command.
+   * `submit` proposes an encoded command. An owner that is the `proposer` has stopped its deliveries.
    */
   async claim(
     command: ClaimPartitions,
     submit: (command: Uint8Array) => Promise<ProposalResult>,
+    proposer: NodeId = command.nodeId,
   ): Promise<ProposalResult> {
     const { applier, members } = this.#options;
-    const isAllowed = this.#findAllowed(command, applier.state);
+    const isAllowed = this.#findAllowed(command, applier.state, proposer);
     const partitions = command.partitions.filter((_, i) => isAllowed[i]);
     if (partitions.length === 0) {
       return { outcome: appliedOutcome(isAllowed), revision: applier.index };
@@ -108,11 +109,16 @@ export class OwnerActivity {
     return !this.#isAbsent(owner, this.#options.clock.monotonic());
   }
 
-  #findAllowed({ nodeId, partitions }: ClaimPartitions, { offsets }: ReplicatedState): boolean[] {
+  #findAllowed(
+    { nodeId, partitions }: ClaimPartitions,
+    { offsets }: ReplicatedState,
+    proposer: NodeId,
+  ): boolean[] {
     const now = this.#options.clock.monotonic();
     return partitions.map(({ sourceId, partition }) => {
       const { owner } = offsets.ownership(sourceId, partition);
-      return owner === undefined || owner === nodeId || this.#isAbsent(owner, now);
+      return owner === undefined || owner === nodeId || owner === proposer ||
+        this.#isAbsent(owner, now);
     });
   }
 

@@ -21,7 +21,7 @@ import type { Command, CommandType } from "../command.ts";
  * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
- * 7: workers.
+ * 7: the plan of all partitions; workers.
  */
 export const FEATURE_VERSION = 7;
 
@@ -74,6 +74,9 @@ export const CORRECTED_TIME_VERSION = 6;
 
 /** A pipeline and its ledgers have the revision of its creation. */
 export const CREATION_REVISIONS_VERSION = 6;
+
+/** The leader plans the owners of all partitions, and an owner can claim its partition for another node. */
+export const BALANCE_VERSION = 7;
 
 /** Commands can name a registration, and members of a group can have a revoke timeout. */
 export const FENCING_VERSION = 6;

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import { type Millis, NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
 import type { PartitionRead, ResumePoint, SourceRecord, StepContext } from "../../../steps/step.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
 import type { Item } from "./page_content.ts";
 import type { PageCursor } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -41,6 +42,13 @@ export class PollRun {
     if (options.resume && from?.position.length && adopted === undefined) this.report(EDITED);
     this.#point = from;
     this.#sequence = baseNumber("records", context.clock.wall(), from, read.progress);
+  }
+
+  /** Whether a run on another node would deliver only new items. Within a poll, a cursor may work only once. */
+  get isResumable(): boolean {
+    const { place, seen } = this.state;
+    return this.options.resume && this.dueAt > 0 && seen.count <= HTTP_STEP_LIMITS.pollKnownItems &&
+      this.#states.findObstacle(place) === undefined;
   }
 
   /** Forgets what was read. Only `resume: false`, which asks for that, needs no reason. */

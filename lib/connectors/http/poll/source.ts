@@ -78,6 +78,7 @@ async function poll(
   });
   const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
   const run = latest.run = new PollRun(options, context, read, latest.run);
+  read.progress?.stayWhile?.(() => !run.isResumable);
   await new Poller(options, context, run, read.signal).keepPolling();
 }
 

@@ -85,6 +85,10 @@ export class Claims {
     return this.#read(partitions);
   }
 
+  get isRetiring(): boolean {
+    return this.#successors.length > 0;
+  }
+
   /** For a while, its successors get what this node would claim. */
   retire(successors: readonly NodeId[]): void {
     this.#successors = successors;

@@ -373,44 +373,11 @@ Deno.test("a pipeline of one node moves its records there, and waits while that 
   assert.deepEqual(cluster.delivered, payloads(1, 6));
 });
 
-Deno.test("the partitions of a built-in source are spread evenly, and move when their node is gone", async () => {
-  const cluster = await TestCluster.start(3);
-  const numbers = Array.from({ length: 12 }, (_, i) => i);
-  const claim = async (ms: number) => {
-    for (let passed = 0; passed < ms; passed += 1_000) {
-      for (const node of cluster.nodes) {
-        if (node.member.isDown) continue;
-        let isDone = false;
-        void node.router.partitions.claim("src", numbers, false).finally(() => isDone = true);
-        while (!isDone) await cluster.time.advance(1);
-      }
-      await cluster.time.advance(1_000);
-    }
-  };
-  const owners = () => {
-    const { offsets } = cluster.cluster.leader.state;
-    const counts = numbers.map((number) => offsets.ownership("src", number).owner ?? 0);
-    return [1, 2, 3].map((id) => counts.filter((owner) => owner === id).length);
-  };
-  await claim(2_000);
-  assert.deepEqual(owners(), [4, 4, 4]);
-  cluster.kill(2);
-  await claim(2 * OWNER_TIMEOUT_MS);
-  assert.deepEqual(owners(), [6, 0, 6]);
-  await cluster.revive(2);
-  let surplus: readonly number[] = [];
-  void cluster.node(1).router.partitions.claim("src", numbers, false).then((it) =>
-    surplus = it.surplus
-  );
-  await cluster.time.advance(10);
-  assert.equal(surplus.length, 2, "it makes room for the node that is back");
-});
-
 Deno.test("an owner that has been idle for longer than its lease resets an offset", async () => {
   const test = await TestCluster.start(1);
   const { router, member } = test.node(1);
   const id = { sourceId: "src", partition: 0 };
-  const claiming = router.partitions.claim("src", [0], true);
+  const claiming = router.partitions.claim([id]);
   await test.time.advance(60_000);
   await claiming;
   await Promise.all([router.partitions.resetOffset(id, 7n, {}), test.time.advance(1_000)]);

@@ -14,13 +14,14 @@ import {
 import type { NodeParts } from "../../node_parts.ts";
 import type { PipelineView } from "../../routing/pipeline_view.ts";
 import type { Claims, Roles } from "./claims.ts";
+import type { Departures } from "./departures.ts";
 import type { OwnerLease } from "./owner_lease.ts";
-import { planSource } from "./source_plan.ts";
 
 export type PartitionControlOptions = NodeParts & {
   readonly pipelines: PipelineView;
   readonly claims: Claims;
   readonly roles: Roles;
+  readonly departures: Departures;
   readonly lease: OwnerLease;
   /** Stores what built-in sources have read. */
   readonly storeRead: () => Promise<void>;
@@ -28,8 +29,8 @@ export type PartitionControlOptions = NodeParts & {
   readonly abortCalls: () => void;
 };
 
-/** A node that is silent for so long gets no partitions of built-in sources. */
-const ABSENCE_MS: Millis = 10_000;
+/** `retire` returns after this time, and the hand-over continues. */
+const RETIRE_ANSWER_MS: Millis = 200;
 /** A reset or a release waits so long for the commit of finished records. */
 const COMMIT_WAIT_MS: Millis = 1_000;
 const POLL_MS: Millis = 20;
@@ -38,60 +39,25 @@ const POLL_MS: Millis = 20;
 export class PartitionControl {
   constructor(private readonly options: PartitionControlOptions) {}
 
-  /**
-   * Claims this node's share of the partitions of a built-in source, as far as they have no owner or
-   * their owner is gone. Returns those that this node owns, and stays their owner while this is called
-   * every few seconds. `surplus` has those that exceed its share.
-   *
-   * A source with `isLocal` belongs to the machine of its first owner.
-   */
-  async claim(
-    sourceId: string,
-    numbers: readonly number[],
-    isLocal: boolean,
-  ): Promise<{ readonly owned: readonly Partition[]; readonly surplus: readonly number[] }> {
-    const { nodeId, plane: { localState } } = this.options;
-    const ownerOf = (partition: number) => getOwnership(localState, { sourceId, partition }).owner;
-    const share = new Set(await this.#shareOf(sourceId, numbers, isLocal, ownerOf));
-    const owned = await this.#claim(sourceId, [...share]);
-    const surplus = numbers.filter((number) => !share.has(number) && ownerOf(number) === nodeId);
-    return { owned, surplus };
-  }
-
-  async #shareOf(
-    sourceId: string,
-    numbers: readonly number[],
-    isLocal: boolean,
-    ownerOf: (number: number) => NodeId | undefined,
-  ): Promise<readonly number[]> {
-    const { nodeId, plane } = this.options;
-    const fixed = this.options.pipelines.nodeFor(plane.localState, sourceId);
-    if (fixed !== undefined) return fixed === nodeId ? numbers : [];
-    if (isLocal) return numbers.filter((number) => (ownerOf(number) ?? nodeId) === nodeId);
-    const { members } = await plane.status();
-    // The times are on the clock of the leader.
-    const now = Math.max(...members.map(({ lastContact = -Infinity }) => lastContact));
-    const nodes = members.filter(({ role, lastContact = -Infinity }) =>
-      now - lastContact < ABSENCE_MS && role !== "learner" && role !== "awaited"
-    );
-    return planSource(sourceId, numbers, nodes.map((it) => it.nodeId), ownerOf).get(nodeId) ?? [];
-  }
-
-  async #claim(sourceId: string, numbers: readonly number[]): Promise<readonly Partition[]> {
-    const ids = numbers.map((partition) => ({ sourceId, partition }));
-    const { nodeId, plane } = this.options;
-    this.options.pipelines.update(plane.localState);
+  /** Claims partitions of built-in sources. The leader refuses to replace an owner that is alive. */
+  async claim(ids: readonly PartitionId[]): Promise<void> {
+    const { nodeId, plane, pipelines, claims } = this.options;
+    pipelines.update(plane.localState);
     // A source that has not stopped yet must not bring back the partitions of a deleted pipeline.
-    if (this.options.pipelines.allPipelinesOf(plane.localState, sourceId).length === 0) return [];
-    // The leader refuses to replace an owner that is alive.
-    const owners = await this.options.claims.findOwners(ids, (owner) => owner !== nodeId);
-    if (
-      !owners.some(({ owner }) => owner === nodeId) || !await this.options.lease.renewIfExpired()
-    ) {
-      return [];
-    }
-    return numbers.map((number) => this.options.buffer.source(sourceId).partition(number))
-      .filter((partition) => this.options.roles.isOwner(partition));
+    const read = ids.filter((id) =>
+      pipelines.allPipelinesOf(plane.localState, id.sourceId).length > 0
+    );
+    await claims.claim(read, (owner) => owner !== nodeId);
+  }
+
+  /** Those of the partitions whose records this node may accept now. */
+  async findConfirmed(sourceId: string, numbers: readonly number[]): Promise<Partition[]> {
+    const { buffer, roles, lease } = this.options;
+    if (numbers.length === 0 || !await lease.renewIfExpired()) return [];
+    // After a restart, partitions without records have no role yet.
+    await roles.sync(numbers.map((partition) => ({ sourceId, partition })));
+    return numbers.flatMap((number) => buffer.findPartition(sourceId, number) ?? [])
+      .filter((partition) => roles.isOwner(partition));
   }
 
   /**
@@ -140,40 +106,53 @@ export class PartitionControl {
     });
   }
 
-  /** Hands over partitions of pipelines that belong to another node. */
-  async leaveFixed(): Promise<void> {
+  /** Hands over partitions of pipelines that belong to another node. Returns whether it has found any. */
+  async leaveFixed(): Promise<boolean> {
     const { nodeId, plane, pipelines } = this.options;
-    if (!pipelines.hasFixedNodes) return;
-    const misplaced = getOwnedPartitions(plane.localState, nodeId).filter(({ sourceId }) =>
-      (pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) ?? nodeId) !== nodeId
-    );
-    await this.#giveUp(misplaced);
+    if (!pipelines.hasFixedNodes) return false;
+    const mustStay = ({ sourceId }: PartitionId): boolean =>
+      (pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) ?? nodeId) === nodeId;
+    return await this.#evict(mustStay);
   }
 
   /** Hands all partitions over to other nodes. Call it regularly until this node is removed. */
   async retire(successors: readonly NodeId[]): Promise<void> {
-    const { nodeId, plane, claims, pipelines, buffer } = this.options;
+    const { nodeId, plane, claims, pipelines, buffer, timers } = this.options;
     claims.retire(successors);
     await plane.read(() => {}, { consistency: "linearizable" });
     // It would come back at once, and its deliveries would start again.
     const mustStay = ({ sourceId, partition }: PartitionId): boolean =>
       pipelines.nodeFor(plane.localState, publicSourceOf(sourceId)) === nodeId &&
       buffer.findPartition(sourceId, partition)?.isEmpty === false;
-    await this.#giveUp(getOwnedPartitions(plane.localState, nodeId).filter((id) => !mustStay(id)));
+    const late = Promise.withResolvers<void>();
+    const cancel = timers.after(RETIRE_ANSWER_MS, late.resolve);
+    await Promise.race([this.#evict(mustStay), late.promise]).finally(cancel);
+  }
+
+  /** Returns whether any partition had to leave. */
+  async #evict(mustStay: (id: PartitionId) => boolean): Promise<boolean> {
+    const { nodeId, plane, departures } = this.options;
+    const partitions = getOwnedPartitions(plane.localState, nodeId).filter((id) => !mustStay(id))
+      .map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
+    await departures.run({
+      cause: "eviction",
+      partitions,
+      mustStay,
+      leave: (leaving, isForced) => this.#giveUp(leaving, isForced),
+    });
+    return partitions.length > 0;
   }
 
   /** Gives up partitions that may have records here, which then have to be handed over. */
-  async #giveUp(owned: readonly PartitionEpoch[]): Promise<void> {
-    if (owned.length === 0) return;
-    const entries = owned.map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
-    await this.options.storeRead();
+  async #giveUp(owned: readonly PartitionEpoch[], isForced: boolean): Promise<void> {
+    const { plane, roles, storeRead, abortCalls } = this.options;
+    if (isForced) await storeRead();
     // Fencing an epoch that has ended meanwhile would also end the next one.
-    if (entries.some((id) => getOwnership(this.options.plane.localState, id).epoch !== id.epoch)) {
-      return;
-    }
-    await this.options.roles.whileFenced(entries, () => {
-      this.options.abortCalls();
-      return this.#proposeRelease(entries, {});
+    const current = owned.filter((id) => getOwnership(plane.localState, id).epoch === id.epoch);
+    if (current.length === 0) return;
+    await roles.whileFenced(current, () => {
+      if (isForced) abortCalls();
+      return this.#proposeRelease(current, {});
     });
   }
 

@@ -12,6 +12,7 @@ import { sleep } from "../../../base/wait.ts";
 import { type Backpressure, type CreditPriority } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../../cluster/node/api.ts";
 import {
+  getOwnership,
   isInternalSource,
   type Ownership,
   type PartitionId,
@@ -27,7 +28,7 @@ import { type BatchPart, BatchResults, encodePart } from "./batch_split.ts";
 import type { Claims } from "./claims.ts";
 import type { Losses } from "./losses.ts";
 import type { OwnerLease } from "./owner_lease.ts";
-import { partitionKey } from "./partition_queue.ts";
+import { idOf, partitionKey } from "./partition_queue.ts";
 import { RemoteGrants } from "./remote_grants.ts";
 import type { RemotePush, RemotePushResult } from "./remote_push.ts";
 
@@ -48,6 +49,9 @@ export type PushRouterOptions = {
 /** Pause before records are offered again to an owner that could not take them. */
 const RETRY_INTERVAL_MS: Millis = 100;
 
+/** An owner that has failed a push counts as absent for so long. Later, a claim would undo the balance. */
+const ABSENT_MS: Millis = 1_000;
+
 type ResumedStart = { readonly epoch: Revision; readonly offset: bigint };
 
 /** While a partition has no owner that can take its records. */
@@ -66,8 +70,8 @@ const PAUSE: Backpressure = {
 export class PushRouter {
   readonly #options: PushRouterOptions;
   readonly #remoteGrants: RemoteGrants;
-  /** Owners that didn't respond. */
-  readonly #absent = new Set<NodeId>();
+  /** Owners that didn't respond, with the time of the last attempt. */
+  readonly #absent = new Map<NodeId, Millis>();
   /** Where sources have resumed, and in which epoch, by partition. */
   readonly #starts = new WeakMap<ResumedOffsets, Map<string, ResumedStart>>();
   readonly #stop = new AbortController();
@@ -181,8 +185,8 @@ export class PushRouter {
   }
 
   /**
-   * Sends the records of a batch to their owners until each has a result. False if another node, which
-   * `usedOwners` names by partition, has been replaced since the start of the push.
+   * Sends the records of a batch to their owners until each has a result. False if another node that makes
+   * no copies, which `usedOwners` names by partition, has been replaced since the start of the push.
    */
   async #pushBatch(
     results: BatchResults,
@@ -196,7 +200,8 @@ export class PushRouter {
       const owners = await this.#findOwners(partitions, client);
       for (const [key, owner] of owners) {
         if ((usedOwners.get(key) ?? owner) !== owner) return false;
-        if (owner !== nodeId) usedOwners.set(key, owner);
+        const { copies } = getOwnership(this.#options.plane.localState, idOf(key));
+        if (owner !== nodeId && copies === undefined) usedOwners.set(key, owner);
       }
       // Records that no pipeline takes are rejected here.
       const ownerOf = (id?: PartitionId) => id && owners.get(partitionKey(this.#placeOf(id)));
@@ -240,7 +245,7 @@ export class PushRouter {
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
       // Another node may take the partition over now.
-      this.#absent.add(owner);
+      this.#absent.set(owner, this.#options.clock.monotonic());
       client.onBackpressure(PAUSE);
       return undefined;
     }
@@ -308,6 +313,9 @@ export class PushRouter {
   }
 
   async #tryFindOwners(partitions: readonly PartitionId[]): Promise<readonly Ownership[]> {
+    for (const [owner, at] of this.#absent) {
+      if (this.#options.clock.monotonic() - at > ABSENT_MS) this.#absent.delete(owner);
+    }
     try {
       return await this.#options.claims.findOwners(partitions, (owner) => this.#absent.has(owner));
     } catch (error) {
@@ -317,7 +325,7 @@ export class PushRouter {
     }
   }
 
-  /** A new owner doesn't know what the source has sent to the last one. */
+  /** A new owner doesn't know what the source has sent to the last one, unless all of it is committed. */
   #checkEpoch(id: PartitionId, epoch: Revision, resumed: ResumedOffsets): void {
     let starts = this.#starts.get(resumed);
     if (starts === undefined) this.#starts.set(resumed, starts = new Map());
@@ -327,6 +335,10 @@ export class PushRouter {
     // Until it has pushed something, the owner doesn't matter.
     if (start === undefined || start.offset === offset) starts.set(key, { epoch, offset });
     else if (start.epoch !== epoch) {
+      const { offset: committed = 0n, resetRevision = 0 } =
+        this.#options.plane.localState.offsets.get(id.sourceId)?.get(id.partition) ?? {};
+      const hasFinishedAll = committed >= offset && resetRevision <= start.epoch;
+      if (hasFinishedAll) return void starts.set(key, { epoch, offset });
       const { partition, sourceId } = id;
       const message = `partition ${partition} of source ${JSON.stringify(sourceId)} has another ` +
         "owner now; resume behind the committed offset";

@@ -7,7 +7,6 @@ import {
   publicSourceOf,
 } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
-import { prepareCall } from "../../peer_requests.ts";
 import type { Claims } from "../ownership/claims.ts";
 import type { RemotePush, RemotePushResult } from "../ownership/remote_push.ts";
 import type { StoredCopy } from "../../store/recovery.ts";
@@ -16,7 +15,7 @@ import type { Comparisons } from "./comparisons.ts";
 import { salvage } from "./copy_index.ts";
 import type { CopyStore } from "./copy_store.ts";
 import { ignoreConveyorError } from "../nodes/holders.ts";
-import { finishedKeysOf } from "./lost_keys.ts";
+import { sendFinishedKeys } from "./send_keys.ts";
 import { type CopyContent, decodeContent } from "../nodes/messages.ts";
 import { groupCopies } from "../nodes/spans.ts";
 
@@ -28,8 +27,6 @@ export type CopyRecoveryOptions = NodeParts & {
   /** Also to this node. */
   readonly pushTo: (owner: NodeId, push: RemotePush) => Promise<RemotePushResult>;
 };
-
-const KEYS_PER_REQUEST = 10_000;
 
 /** Gives the new owner of a partition the copies that this node holds, also if that is this node. */
 export class CopyRecovery {
@@ -68,7 +65,10 @@ export class CopyRecovery {
       Map.groupBy(done, ({ sourceId }) => sourceId),
       async ([sourceId, ids]) => {
         if (!isInternalSource(sourceId)) return ids;
-        return await this.#sendKeys(owner, sourceId).then(() => ids, ignoreConveyorError) ?? [];
+        return await sendFinishedKeys(this.options, owner, sourceId).then(
+          () => ids,
+          ignoreConveyorError,
+        ) ?? [];
       },
     );
     return (await Promise.all(bySource)).flat();
@@ -194,17 +194,6 @@ export class CopyRecovery {
     const partitions = [{ sourceId, partition, epoch }];
     await plane.propose({ type: "set_copies", nodeId, change: "unmark", removalCount, partitions });
     await plane.read(() => {}, { consistency: "linearizable" });
-  }
-
-  /** Keys of records that are still here stay: those may never be delivered. */
-  async #sendKeys(owner: NodeId, internalId: string): Promise<void> {
-    const { plane, buffer } = this.options;
-    const sourceId = publicSourceOf(internalId);
-    const keys = finishedKeysOf(buffer, sourceId);
-    for (const all = [...keys]; all.length > 0;) {
-      const request = { sourceId, keys: all.splice(0, KEYS_PER_REQUEST) };
-      await prepareCall(plane, "keys", request)(owner);
-    }
   }
 }
 

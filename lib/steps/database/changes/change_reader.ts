@@ -142,7 +142,12 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   }
 
   async #advance(first: Phase<T>): Promise<void> {
-    for (let phase = first; phase.name !== "done";) {
+    let phase = first;
+    // A read of a table that is interrupted continues in a newer snapshot, or starts again.
+    this.run.progress?.stayWhile?.(() =>
+      phase.name !== "following" || this.#ports.rereads.pending.length > 0
+    );
+    while (phase.name !== "done") {
       phase = await this.#pass(phase).catch((error: unknown): Phase<T> => {
         if (error instanceof CatalogChanged) return { name: "aligning" };
         throw error;

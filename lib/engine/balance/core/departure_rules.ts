@@ -1,0 +1,56 @@
+import { BALANCE_LIMITS, type Millis } from "../../../base/mod.ts";
+
+/** `eviction`: the node leaves the cluster, or the pipeline names another node. The partition cannot stay. */
+export type DepartureCause = "balance" | "eviction";
+
+/** `busy`: a batch or an object with records of the partition is on its way. */
+export type DeliveryState = "idle" | "busy" | "blocked";
+
+export type DepartureFacts = {
+  readonly elapsedMs: Millis;
+  /** Time since the delivery was last busy. */
+  readonly stalledMs: Millis;
+  readonly delivery: DeliveryState;
+  readonly isPushed: boolean;
+  /** `untouched`: all records are stored, and no sink has any of them. */
+  readonly backlog: "none" | "untouched" | "begun";
+  /** Whether its source has a position that the next owner would not get. */
+  readonly hasLocalPosition: boolean;
+};
+
+export type DepartureStep =
+  /** Accept no records, and deliver the backlog. */
+  | "drain"
+  /** Finish only the batches that have started. */
+  | "halt"
+  /** The next owner repeats nothing. */
+  | "leave"
+  /** Leave, although the next owner may repeat records. */
+  | "force"
+  | "stay";
+
+export function nextDepartureStep(cause: DepartureCause, facts: DepartureFacts): DepartureStep {
+  if (facts.backlog === "none" && !facts.hasLocalPosition) return "leave";
+  return cause === "balance" ? stepForBalance(facts) : stepForEviction(facts);
+}
+
+function stepForBalance(facts: DepartureFacts): DepartureStep {
+  if (facts.delivery === "blocked" || facts.stalledMs >= BALANCE_LIMITS.stallMs) return "stay";
+  if (facts.elapsedMs < BALANCE_LIMITS.drainMs) return "drain";
+  // Pushes would wait for the hand-over of the backlog, and a stream that has resumed would end.
+  if (facts.isPushed) return "stay";
+  if (facts.hasLocalPosition) return "drain";
+  return isAtRest(facts) ? "leave" : "halt";
+}
+
+function stepForEviction(facts: DepartureFacts): DepartureStep {
+  const { drainMs, stallMs, blockedMs, evictionMs } = BALANCE_LIMITS;
+  if (isAtRest(facts)) return "leave";
+  const patienceMs = facts.delivery === "blocked" ? blockedMs : stallMs;
+  if (facts.stalledMs >= patienceMs || facts.elapsedMs >= evictionMs) return "force";
+  return facts.elapsedMs < drainMs ? "drain" : "halt";
+}
+
+function isAtRest({ delivery, backlog }: DepartureFacts): boolean {
+  return delivery === "idle" && backlog === "untouched";
+}

@@ -1,0 +1,156 @@
+import { BALANCE_LIMITS, type Clock, type Millis, type NodeId } from "../../base/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import {
+  getOwnership,
+  inPartitionBatches,
+  isOnTwoDisks,
+  type PartitionId,
+} from "../../cluster/state/mod.ts";
+import { ignoreConveyorError } from "../copies/nodes/holders.ts";
+import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import { sendFinishedKeys } from "../copies/records/send_keys.ts";
+import type { RecordRouter } from "../record_router.ts";
+import type { Move, MoveRequest } from "./messages.ts";
+import { findMobility } from "./mobility.ts";
+
+export type MoverOptions = {
+  readonly plane: ControlPlane;
+  readonly records: RecordRouter;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Whether this node stops, or leaves the cluster. */
+  readonly isEnding: () => boolean;
+  /** Whether the built-in source could repeat records if it started again now. */
+  readonly mustKeepReading: (id: PartitionId) => boolean;
+  readonly takesWork: (target: NodeId) => Promise<boolean>;
+  /** `moving` or `staying` has changed. */
+  readonly onChange: () => void;
+};
+
+/** Moves partitions of this node for balance. One that cannot move without a repeat or a refused push stays. */
+export class Mover {
+  readonly #moving = new Map<string, Move>();
+  readonly #staying = new Map<string, { readonly id: PartitionId; readonly until: Millis }>();
+
+  constructor(private readonly options: MoverOptions) {}
+
+  get moving(): Move[] {
+    return [...this.#moving.values()];
+  }
+
+  get staying(): PartitionId[] {
+    return Array.from(this.#staying.values(), ({ id }) => id);
+  }
+
+  /** Lets the plan try partitions again that have stayed for long enough. */
+  expireStays(): void {
+    for (const [key, { until }] of this.#staying) {
+      if (until > this.options.clock.monotonic()) continue;
+      this.#staying.delete(key);
+      this.options.onChange();
+    }
+  }
+
+  /** `moving` has the partitions as soon as this is called. */
+  async move({ moves, absentVoters }: MoveRequest): Promise<void> {
+    const { records, onChange } = this.options;
+    const partitions = moves.filter((move) => {
+      const key = partitionKey(move);
+      return this.#isCurrent(move) && !this.#moving.has(key) && !this.#staying.has(key);
+    });
+    for (const move of partitions) this.#moving.set(partitionKey(move), move);
+    onChange();
+    try {
+      // After a restart, partitions without records have no role yet.
+      await records.copies.driver.sync(partitions);
+      await records.departures.run({
+        cause: "balance",
+        partitions,
+        mustStay: (move) => this.#mustStay(move) || !this.#canSpare(move, absentVoters),
+        leave: (resting) => this.#transferAll(resting),
+        onEnded: (move) => this.#end(move),
+      });
+    } finally {
+      for (const move of partitions) this.#end(move);
+    }
+  }
+
+  #isCurrent(move: Move): boolean {
+    const { plane, records } = this.options;
+    const { owner, epoch } = getOwnership(plane.localState, move);
+    return owner === records.nodeId && epoch === move.epoch;
+  }
+
+  #end(move: Move): void {
+    const { clock, onChange } = this.options;
+    const key = partitionKey(move);
+    if (this.#moving.get(key) !== move) return;
+    this.#moving.delete(key);
+    const until = clock.monotonic() + BALANCE_LIMITS.retryMs;
+    if (this.#isCurrent(move)) this.#staying.set(key, { id: move, until });
+    onChange();
+  }
+
+  #mustStay(move: Move): boolean {
+    const { plane, records: { buffer, pipelines, intake }, isEnding } = this.options;
+    const partition = buffer.findPartition(move.sourceId, move.partition);
+    if (partition?.epoch !== move.epoch || isEnding()) return true;
+    if (partition.hasEarlierOwners || partition.isRewinding || partition.isRenumbering) return true;
+    // A stream that has resumed continues only if the offset has reached its last record.
+    if (partition.endsWithRejected) return true;
+    if (findMobility(plane.localState, pipelines, move.sourceId) !== "movable") return true;
+    if (partition.departure !== undefined) return false;
+    // A post that waits for room has no time left for a move.
+    return this.options.mustKeepReading(move) ||
+      partition.pipelineIds().values().some((id) => intake.hasWaitingPost(id));
+  }
+
+  /** Whether the next owner could close its gap without these voters. */
+  #canSpare(move: Move, absentVoters: readonly NodeId[]): boolean {
+    const { localState } = this.options.plane;
+    const ownership = getOwnership(localState, move);
+    const { copies } = ownership;
+    if (copies === undefined) return true;
+    const awaited = absentVoters.filter((id) => !copies.excused?.includes(id));
+    return awaited.length <= (isOnTwoDisks(localState, ownership) ? 1 : 0);
+  }
+
+  async #transferAll(moves: readonly Move[]): Promise<void> {
+    await Promise.all(Array.from(
+      Map.groupBy(moves, ({ target }) => target),
+      ([target, some]) => this.#transfer(target, some).catch(ignoreConveyorError),
+    ));
+  }
+
+  async #transfer(target: NodeId, planned: readonly Move[]): Promise<void> {
+    const { plane, records, logger, takesWork } = this.options;
+    if (!await takesWork(target)) return;
+    // With copies, the hand-over brings the idempotency keys.
+    const uncopied = planned.filter((id) => !getOwnership(plane.localState, id).copies);
+    for (const sourceId of new Set(uncopied.map(({ sourceId }) => sourceId))) {
+      await sendFinishedKeys({ plane, buffer: records.buffer }, target, sourceId);
+    }
+    const moves = planned.filter((move) => this.#isCurrent(move) && !this.#mustStay(move));
+    if (moves.length === 0) return;
+    // A claim with an unknown outcome can still be applied, so the partitions rest until one is answered.
+    await records.copies.driver.whileFenced(
+      moves,
+      () => records.nodeStart.retry(() => this.#claimFor(target, moves)),
+    );
+    const partitions = moves.filter((move) => !this.#isCurrent(move)).length;
+    if (partitions > 0) logger.info("moved partitions for balance", { partitions, to: target });
+  }
+
+  async #claimFor(nodeId: NodeId, moves: readonly Move[]): Promise<void> {
+    const { plane } = this.options;
+    const ids = moves.map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
+    // Copies stay as they are, and the next owner starts them if it needs to.
+    const copies = { isWanted: false, members: [] };
+    for (const partitions of inPartitionBatches(ids)) {
+      await plane.propose({ type: "claim_partitions", nodeId, partitions, copies });
+    }
+    // This node may apply the commands later than the leader.
+    await plane.read(() => {}, { consistency: "linearizable" });
+  }
+}
