@@ -329,6 +329,7 @@ export class FakeServer {
           role: "NODE_ROLE_FOLLOWER",
           healthy: true,
           match_index: 17,
+          partitions_active: 4,
         },
         {
           node_id: 2,
@@ -336,6 +337,7 @@ export class FakeServer {
           role: "NODE_ROLE_LEADER",
           healthy: true,
           match_index: 17,
+          partitions_active: 0,
         },
         {
           node_id: 3,

@@ -93,6 +93,7 @@ function toUsage(usage: NodeUsage | undefined): Partial<NodeStatus> {
     disk_total_bytes: usage.diskTotalBytes,
     http_url: usage.httpUrl ?? "",
     dead_letters: usage.deadLetters ?? 0,
+    ...usage.partitions !== undefined && { partitions_active: usage.partitions },
   };
 }
 

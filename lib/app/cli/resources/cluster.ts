@@ -12,13 +12,14 @@ export async function getCluster(client: ClusterClient): Promise<ResourceList> {
 
 export function formatNodes({ nodes }: GetClusterStatusResponse__Output): string {
   return formatTable(
-    ["NODE", "ADDRESS", "ROLE", "HEALTHY", "MATCH INDEX"],
-    nodes.map(({ node_id, address, role, is_worker, healthy, match_index }) => [
+    ["NODE", "ADDRESS", "ROLE", "HEALTHY", "MATCH INDEX", "PARTITIONS"],
+    nodes.map(({ node_id, address, role, is_worker, healthy, match_index, partitions_active }) => [
       node_id,
       address,
       is_worker ? "worker" : formatEnum(role, "NODE_ROLE_"),
       healthy ? "yes" : "no",
       match_index,
+      `${partitions_active ?? "-"}`,
     ]),
     "no nodes",
   );

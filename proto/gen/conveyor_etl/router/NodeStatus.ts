@@ -49,9 +49,15 @@ export interface NodeStatus {
    */
   "dead_letters"?: number | string | Long;
   /**
+   * The node's share of the work: its partitions, without those that have ended or are disabled.
+   * Not set for a node before version 0.7.0.
+   */
+  "partitions_active"?: number;
+  /**
    * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
    */
   "is_worker"?: boolean;
+  "_partitions_active"?: "partitions_active";
 }
 
 export interface NodeStatus__Output {
@@ -93,7 +99,13 @@ export interface NodeStatus__Output {
    */
   "dead_letters": string;
   /**
+   * The node's share of the work: its partitions, without those that have ended or are disabled.
+   * Not set for a node before version 0.7.0.
+   */
+  "partitions_active"?: number;
+  /**
    * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
    */
   "is_worker": boolean;
+  "_partitions_active"?: "partitions_active";
 }

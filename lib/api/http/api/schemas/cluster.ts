@@ -11,6 +11,7 @@ export const node = z.object({
   match_index: count.describe("Only the leader knows that of other nodes"),
   version: z.string(),
   partitions_owned: count.nullable(),
+  partitions_active: count.nullable().describe("Those that have not ended and are not disabled"),
   dead_letters: count.nullable().describe("Dead letters that the node stores"),
   memory_bytes: count.nullable(),
   disk_free_bytes: count.nullable(),

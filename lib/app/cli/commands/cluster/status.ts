@@ -27,6 +27,8 @@ type StatusData = {
     readonly healthy: boolean;
     /** Only the leader knows the index of the other nodes. */
     readonly match_index: number;
+    /** The node's share of the work; null if it is unknown. */
+    readonly partitions_active: number | null;
   }[];
 };
 
@@ -85,6 +87,7 @@ function statusData(status: ClusterStatus): StatusData {
       role: node.is_worker ? "worker" : formatEnum(node.role, "NODE_ROLE_"),
       healthy: node.healthy,
       match_index: Number(node.match_index),
+      partitions_active: node.partitions_active ?? null,
     })),
   };
 }

@@ -10,18 +10,39 @@ const STATUS = {
   health: "degraded",
   warnings: ["certificate a.crt expires on 2026-01-31T12:00:00Z; renew it"],
   nodes: [
-    { id: 1, address: "10.0.0.1:50052", role: "follower", healthy: true, match_index: 17 },
-    { id: 2, address: "10.0.0.2:50052", role: "leader", healthy: true, match_index: 17 },
-    { id: 3, address: "10.0.0.3:50052", role: "follower", healthy: false, match_index: 9 },
+    {
+      id: 1,
+      address: "10.0.0.1:50052",
+      role: "follower",
+      healthy: true,
+      match_index: 17,
+      partitions_active: 4,
+    },
+    {
+      id: 2,
+      address: "10.0.0.2:50052",
+      role: "leader",
+      healthy: true,
+      match_index: 17,
+      partitions_active: 0,
+    },
+    {
+      id: 3,
+      address: "10.0.0.3:50052",
+      role: "follower",
+      healthy: false,
+      match_index: 9,
+      partitions_active: null,
+    },
   ],
 };
 
 Deno.test("status shows health, leader and nodes", () =>
   withServer(async (_server, runOnServer) => {
-    const nodes = `NODE   ADDRESS          ROLE       HEALTHY   MATCH INDEX
-1      10.0.0.1:50052   follower   yes       17
-2      10.0.0.2:50052   leader     yes       17
-3      10.0.0.3:50052   follower   no        9
+    const nodes = `NODE   ADDRESS          ROLE       HEALTHY   MATCH INDEX   PARTITIONS
+1      10.0.0.1:50052   follower   yes       17            4
+2      10.0.0.2:50052   leader     yes       17            0
+3      10.0.0.3:50052   follower   no        9             -
 `;
     assert.equal(
       (await runOnServer("status")).out,

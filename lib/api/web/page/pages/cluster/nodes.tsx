@@ -40,10 +40,10 @@ export const NODE_COLUMNS: readonly Column<ClusterNode>[] = [
     cell: ({ memory_bytes: bytes }) => bytes !== null && formatBytes(bytes),
   },
   {
-    title: "Partitions owned",
+    title: "Active partitions",
     label: "Partitions",
     isNumber: true,
-    cell: ({ partitions_owned: count }) => count !== null && formatCount(count),
+    cell: ({ partitions_active: count }) => count !== null && formatCount(count),
   },
   { title: "Version", label: "Version", isNumber: true, cell: ({ version }) => version },
 ];
