@@ -2,9 +2,18 @@
 
 import assert from "node:assert/strict";
 import { explain, sweepBalance } from "../mod.ts";
+import { simulateScale } from "./scale.ts";
 
 Deno.test("the work evens out after each change, without a repeat or a refused push", async () => {
   const { failures, missing } = await sweepBalance({ from: 1, to: 40 });
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
   assert.deepEqual(missing, []);
+});
+
+Deno.test("partitions that wait cost the leader no message", async () => {
+  const few = await simulateScale(7, 20);
+  const many = await simulateScale(7, 1_000);
+  assert.equal(many.moveCount, 700);
+  // The renewals of leases fall into the measured time unevenly.
+  assert.ok(many.idle.requests <= 1.5 * few.idle.requests, JSON.stringify({ few, many }));
 });

@@ -7,15 +7,25 @@ import type { Machine } from "../machine.ts";
 import { Random } from "../random.ts";
 import type { RunResult } from "../simulation.ts";
 import type { SweepResult } from "../sweep.ts";
+import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import { BalanceCluster, OWNER_TIMEOUT_MS } from "./cluster.ts";
 import { BALANCE_CHECKS } from "./oracle.ts";
 import { drawPipeline } from "./pipelines.ts";
 import { Sender } from "./sender.ts";
 
-const CHANGES = ["voter", "stop", "pause", "create", "disable"] as const;
+const CHANGES = [
+  "voter",
+  "worker",
+  "leave",
+  "destroy",
+  "stop",
+  "pause",
+  "create",
+  "disable",
+] as const;
 type Change = typeof CHANGES[number] | "return";
 
-const CHANGE_COUNT = 4;
+const CHANGE_COUNT = 5;
 /** Longer than the cluster waits before a move. */
 const QUIET_MS: Millis = 15_000;
 const TAKEOVER_MS: Millis = OWNER_TIMEOUT_MS + 5_000;
@@ -41,6 +51,7 @@ export function sweepBalance(
 
 class Script {
   readonly #senders: Sender[] = [];
+  readonly #workers: Machine[] = [];
   #stopped: Machine | undefined;
 
   constructor(private readonly cluster: BalanceCluster, private readonly random: Random) {}
@@ -67,8 +78,11 @@ class Script {
   #drawChange(): Change {
     if (this.#stopped !== undefined) return this.random.pick(["return", "return", "disable"]);
     const voters = this.cluster.world.ledger.members.filter(({ voter }) => voter);
-    const isPossible = (it: Change) => voters.length >= 3 || (it !== "stop" && it !== "pause");
-    return this.random.pick(CHANGES.filter(isPossible));
+    const impossible = [
+      ...voters.length < 3 ? ["stop", "pause"] : [],
+      ...this.#workers.length === 0 ? ["leave", "destroy"] : [],
+    ];
+    return this.random.pick(["worker", ...CHANGES.filter((it) => !impossible.includes(it))]);
   }
 
   async #apply(change: Change): Promise<void> {
@@ -78,10 +92,22 @@ class Script {
     switch (change) {
       case "voter":
         return await this.#checkJoin(await this.#addVoter());
+      case "worker":
+        this.#workers.push(await addWorker(world));
+        return await this.#checkJoin(this.#workers.at(-1)!);
+      case "leave":
+        // It is no outage, so it may repeat no record.
+        return await stopWorker(world, this.#workers.shift()!);
+      case "destroy":
+        for (const machine of this.#workers.splice(0)) {
+          this.#noteOutage(machine.nodeId, TAKEOVER_MS);
+          destroyWorker(world, machine);
+        }
+        return;
       case "stop":
-        this.#stopped = process.machine;
-        this.#noteOutage(process.nodeId, TAKEOVER_MS);
-        return await stopProcess(world, process);
+        this.#stopped = random.pick(world.activeVoters);
+        this.#noteOutage(this.#stopped.nodeId, TAKEOVER_MS);
+        return await stopProcess(world, this.#stopped.process!);
       case "return":
         startProcess(world, this.#stopped!);
         this.#stopped = undefined;

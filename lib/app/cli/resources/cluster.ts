@@ -7,7 +7,9 @@ import type { ResourceList } from "./resource.ts";
 
 export async function getCluster(client: ClusterClient): Promise<ResourceList> {
   const status = await client.call(loadProtos().admin.GetClusterStatus, {});
-  return { data: toPlainData(status), text: () => formatNodes(status) };
+  // The library adds a marker for each optional field.
+  const nodes = status.nodes.map(({ _partitions_active, ...node }) => node);
+  return { data: toPlainData({ ...status, nodes }), text: () => formatNodes(status) };
 }
 
 export function formatNodes({ nodes }: GetClusterStatusResponse__Output): string {
