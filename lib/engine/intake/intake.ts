@@ -28,11 +28,11 @@ import {
 } from "./push_admitter.ts";
 import { findStep } from "../catalog/mod.ts";
 
-/** Where records come from that another node, or this one, has had before. */
+/** Where records come from that another node, or this one, has had before. They may use a part of the reserve. */
 export type HandedOver = {
-  /** It keeps its copy of them, so they need no other before the answer. They may use a part of the reserve. */
+  /** It keeps its copy of them, so they need no other before the answer. */
   readonly keptBy?: Holder | undefined;
-  /** They replace copies on this node's disk, and may use a part of its reserve. */
+  /** They replace copies on this node's disk, and may use more of its reserve. */
   readonly isOwnCopy?: boolean | undefined;
 };
 
@@ -158,6 +158,7 @@ export class Intake {
         await sleep(this.#options.timers, HOLDER_CHECK_MS);
         continue;
       }
+      if (pipelineIds !== undefined && this.#defersHandOver(origin)) return push;
       const write = await this.#store(push, pipelines, client, pipelineIds && origin);
       if (write === undefined) continue;
       const isFull = !push.isComplete && !write.isFenced;
@@ -248,6 +249,13 @@ export class Intake {
     return true;
   }
 
+  /** The earlier owner tries again. While it waits for a response, it hands over to no other node. */
+  #defersHandOver({ keptBy, isOwnCopy }: HandedOver): boolean {
+    if (keptBy !== undefined || isOwnCopy || !this.#lacksDisk("outputs")) return false;
+    void this.#options.repair.waitForDiskSpace("outputs");
+    return true;
+  }
+
   #lacksDisk(use: DiskUse = "records"): boolean {
     const { store } = this.#options;
     return store.failed || !store.hasDiskSpace(use, 0);
@@ -275,7 +283,8 @@ export class Intake {
     handedOver: HandedOver | undefined,
   ): Promise<PendingWrite | undefined> {
     const { repair, clock, copier } = this.#options;
-    const use = handedOver?.isOwnCopy ? "moves" : handedOver?.keptBy ? "outputs" : "records";
+    // The disk can be full of records that wait for those of an earlier owner.
+    const use = handedOver?.isOwnCopy ? "moves" : handedOver ? "outputs" : "records";
     if (this.#lacksDisk(use)) {
       await this.#waitForDisk(push, pipelines, client, repair.waitForDiskSpace(use));
       return undefined;
