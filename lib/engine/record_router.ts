@@ -13,6 +13,7 @@ import {
   mergeReplays,
   publicSourceOf,
   type ReplicatedState,
+  WORKERS_VERSION,
 } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
@@ -140,6 +141,7 @@ export class RecordRouter {
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
       mayAnnotate,
+      mayStoreSpans: () => plane.localState.featureVersion >= WORKERS_VERSION,
       secure: (run) => this.lateWrites?.secure(run),
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),

@@ -113,9 +113,8 @@ export class Ledger {
 
   /** Counts records that the store already had. */
   restore(partitionKey: string, run: RecordRun, slot: number): void {
-    const { dead } = this.#stored;
     for (let i = 0; i < run.count; i++) this.#stored[statusName(run.statusOf(i, slot))]++;
-    this.#inheritedDead.restore(partitionKey, run, this.#stored.dead - dead);
+    this.#inheritedDead.restore(partitionKey, run, slot);
   }
 
   accept(count: number): void {

@@ -115,7 +115,7 @@ export class RecordBuffer {
         for (const { run, from, to } of log.parts()) {
           const slot = run.slotOf(pipelineId);
           if (slot < 0 || run.provisional || run.audience.isUncounted) continue;
-          inheritedDead.add(partition.key, run, run.countStatuses(slot, from, to)[STATUS.dead]);
+          inheritedDead.add(partition.key, { run, from, to }, slot);
         }
       }
     }
@@ -282,7 +282,7 @@ export class RecordBuffer {
         if (isReplay(run)) backlog.addReplays(-waiting);
         ledger.giveAway(STATUS.waiting, waiting);
       }
-      const inherited = ledger.inheritedDead.take(run, counts[STATUS.dead]);
+      const inherited = ledger.inheritedDead.take({ run, from, to });
       ledger.giveAway(STATUS.dead, inherited);
       counts[STATUS.dead] -= inherited;
       for (const outcome of OUTCOMES) {
@@ -350,7 +350,7 @@ export class RecordBuffer {
       const [, delivered, filtered, dead] = run.countStatuses(slot, from, to);
       sum.delivered += delivered;
       sum.filtered += filtered;
-      sum.dead += dead - this.backlog(id).ledger.inheritedDead.countAmong(run, dead);
+      sum.dead += dead - this.backlog(id).ledger.inheritedDead.countIn({ run, from, to });
     });
   }
 

@@ -12,6 +12,8 @@ export type LedgerWritesOptions = {
   readonly buffer: RecordBuffer;
   readonly store: RecordStore;
   readonly repair: StoreRepair;
+  /** See `encodeLedger`. */
+  readonly mayStoreSpans?: () => boolean;
   readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
   /** Records, copies or dead letters were added, or dead letters removed. */
   readonly onDataWritten?: () => void;
@@ -76,7 +78,8 @@ export class LedgerWrites {
     ledgerChanges: readonly LedgerChange[],
   ): Promise<readonly ItemPosition[]> {
     const ledgers = ledgerChanges.map(({ pipelineId, apply }) => {
-      return { key: NOTE_KEYS.ledger(pipelineId), value: encodeLedger(apply()) };
+      const value = encodeLedger(apply(), this.#options.mayStoreSpans?.());
+      return { key: NOTE_KEYS.ledger(pipelineId), value };
     });
     try {
       const positions = await this.#options.store.write({

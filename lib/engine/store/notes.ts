@@ -96,13 +96,18 @@ type LedgerNote = readonly [
   inheritedDead?: StoredLedger["inheritedDead"],
 ];
 
-/** Only a pipeline from feature version 6 on has a `createdRevision` and `inheritedDead`. */
-export function encodeLedger(ledger: StoredLedger): Uint8Array {
+/** Only a pipeline from feature version 6 on has a `createdRevision` and `inheritedDead`. Its spans need version 7. */
+export function encodeLedger(ledger: StoredLedger, hasSpans = false): Uint8Array {
   const { accepted, delivered, filtered, dead, createdRevision, inheritedDead = [] } = ledger;
   const totals = [accepted, delivered, filtered, dead];
+  if (hasSpans && inheritedDead.length > 0) {
+    const value = encodeJson([...totals, createdRevision, inheritedDead]);
+    if (value.length <= RECORD_LIMITS.noteBytes) return value;
+  }
+  const counts = inheritedDead.map(([log, count]) => [log, count]);
   // The inherited records of logs that do not fit into the note count as dead after a restart.
   for (let count = inheritedDead.length; count > 0; count >>= 1) {
-    const value = encodeJson([...totals, createdRevision, inheritedDead.slice(0, count)]);
+    const value = encodeJson([...totals, createdRevision, counts.slice(0, count)]);
     if (value.length <= RECORD_LIMITS.noteBytes) return value;
   }
   return encodeJson(createdRevision > 0 ? [...totals, createdRevision] : totals);

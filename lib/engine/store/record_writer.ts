@@ -51,6 +51,8 @@ export type RecordWriterOptions = {
   readonly secure: (run: RecordRun) => Promise<boolean> | undefined;
   /** Whether all nodes know annotations. */
   readonly mayAnnotate: () => boolean;
+  /** See `encodeLedger`. */
+  readonly mayStoreSpans?: () => boolean;
   /** See `RecordRepair.repair`. */
   readonly repairRecords?: (
     positions: readonly ItemPosition[],
