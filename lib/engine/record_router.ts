@@ -20,7 +20,6 @@ import type { Logger } from "../base/telemetry/mod.ts";
 import { Copies } from "./copies/copies.ts";
 import { DiskStamps } from "./copies/nodes/disk_stamps.ts";
 import { leave } from "./copies/leave.ts";
-import { logRepeats } from "./store/move_repeats.ts";
 import { NodeStart } from "./copies/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
@@ -35,6 +34,7 @@ import { Leftovers } from "./leftovers.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
+import { RepeatReporter } from "./progress/repeat_reporter.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
 import { PipelineView } from "./routing/pipeline_view.ts";
 import { watchChanges } from "./routing/watch_changes.ts";
@@ -103,6 +103,7 @@ export class RecordRouter {
   /** Accepts records for partitions of any node. */
   readonly pushes: PushRouter;
   readonly deadLetters: DeadLetterManager;
+  readonly repeats: RepeatReporter;
   readonly copies: Copies;
   readonly nodeStart: NodeStart;
   readonly partitions: PartitionControl;
@@ -136,7 +137,7 @@ export class RecordRouter {
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
     const { plane, nodeId, store, clock, timers, logger, hasLateWrites = true } = options;
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
-    buffer.onRepeated = logRepeats(logger);
+    this.repeats = new RepeatReporter(node);
     const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
@@ -431,6 +432,7 @@ export class RecordRouter {
     await this.#committer.stop();
     const { buffer, lateWrites, writer } = this;
     this.progressError = await storeProgress({ ...this.#options, buffer, lateWrites, writer });
+    await this.repeats.stop();
     await this.nodeStart.reportStop();
     await leave({ ...this.#options, buffer: this.buffer, copies: this.copies });
   }

@@ -91,6 +91,7 @@ export function identify(command: Command): string {
     case "resume_pipeline":
       return `${command.type} ${command.pipelineId} ${command.stageId}`;
     case "add_notice":
+    case "count_repeats":
     case "dismiss_notices":
       return `${command.type} ${command.pipelineId}`;
     case "create_token":

@@ -74,7 +74,7 @@ export const PIPELINE_OPERATIONS = [
     },
   }),
   operation("admin", "DismissNotices", {
-    summary: "Dismiss the notices of vanished input and lost records",
+    summary: "Dismiss the notices of vanished input, losses and repeats",
     permission,
     route: "POST /api/pipelines/{id}/dismiss",
     input: () =>

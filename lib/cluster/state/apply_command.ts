@@ -201,6 +201,8 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: pipelines.resumePipeline(parts.pipelines, command, context) };
     case "add_notice":
       return { outcome: notices.addNotice(parts, command, context) };
+    case "count_repeats":
+      return { outcome: notices.countRepeats(parts, command, context) };
     case "dismiss_notices":
       return { outcome: notices.dismissNotices(parts, command) };
     case "claim_partitions":

@@ -308,6 +308,12 @@ function noticeCommand(pipelineId: fc.Arbitrary<string>): fc.Arbitrary<Command> 
       key: fc.constantFrom("a", "b"),
       message: string,
     }),
+    plain({
+      type: fc.constant("count_repeats" as const),
+      pipelineId,
+      createdRevision: fc.nat({ max: 9 }),
+      count: fc.nat({ max: 2 }),
+    }),
     plain({ type: fc.constant("dismiss_notices" as const), pipelineId, upTo: fc.nat({ max: 2 }) }),
   );
 }

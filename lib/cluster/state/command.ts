@@ -104,6 +104,7 @@ const RESULT_FIELDS = {
   pause_pipeline: "changed",
   resume_pipeline: "changed",
   add_notice: "changed",
+  count_repeats: "changed",
   dismiss_notices: "changed",
   restore_state: "changed",
   create_token: "changed",

@@ -77,6 +77,7 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   stamp_disk: 44,
   enroll_worker: 45,
   confirm_worker: 46,
+  count_repeats: 50,
   create_token: 60,
   revoke_token: 61,
   raise_feature_version: 70,

@@ -189,6 +189,7 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
   delete_checkpoint: { type: "delete_checkpoint", serviceId: "s" },
   pause_pipeline: { type: "pause_pipeline", pipelineId: "p", stageId: "s", reason: "r" },
   resume_pipeline: { type: "resume_pipeline", pipelineId: "p", stageId: "" },
+  count_repeats: { type: "count_repeats", pipelineId: "p", createdRevision: 1, count: 2 },
   add_notice: { type: "add_notice", pipelineId: "p", stageId: "s", key: "k", message: "m" },
   dismiss_notices: { type: "dismiss_notices", pipelineId: "p", upTo: 2 },
   create_token: {
@@ -258,6 +259,7 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   delete_checkpoint: "9224a173",
   pause_pipeline: "9425a170a173a172",
   resume_pipeline: "9326a170a0",
+  count_repeats: "9432a1700102",
   add_notice: "952aa170a173a16ba16d",
   dismiss_notices: "932ba17002",
   create_token: "963ca263690191a76f72646572732aa168cd03e8",

@@ -109,7 +109,9 @@ export class MemberRequestHandler {
   /** Hands the partitions over. Returns what a removal of this node would still lose. */
   async retire(successors: readonly NodeId[]): Promise<RetireResponse> {
     const { records, stats } = this.options;
+    records.repeats.expectRemoval();
     await records.partitions.retire(successors);
+    await records.repeats.flush();
     // The copy of a finished replay would become a dead letter again.
     const replays = stats.all().reduce((sum, { replays }) => sum + replays.waiting, 0) ||
       records.copies.letters.staleCount || Number(records.copies.letters.isAdopting);

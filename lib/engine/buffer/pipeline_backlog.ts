@@ -28,6 +28,8 @@ export class PipelineBacklog {
   rewindCount = 0;
   /** Records that a sink may have written before their partition moved, since the start of the node. */
   repeatedCount = 0;
+  /** The part of `repeatedCount` that the replicated state lacks. */
+  unreportedRepeats = 0;
   /** The totals that this node has last committed. The state of a follower can be behind them. */
   committedCounts: Omit<LedgerTotals, "accepted"> | undefined;
   #capacity: CapacityTracker;

@@ -317,7 +317,9 @@ export class RecordBuffer {
 
   addRepeats(pipelineId: string, count: number): void {
     if (count === 0) return;
-    this.backlog(pipelineId).repeatedCount += count;
+    const backlog = this.backlog(pipelineId);
+    backlog.repeatedCount += count;
+    backlog.unreportedRepeats += count;
     this.onRepeated(pipelineId, count);
   }
 

@@ -160,10 +160,10 @@ export class PipelineStatsReader {
   }
 
   #sourceWarnings(backlog: PipelineBacklog): string[] {
-    const { repeatedCount } = backlog;
+    const { unreportedRepeats } = backlog;
     return [
       this.#lackOfRoom(backlog),
-      repeatedCount > 0 ? describeRepeats(repeatedCount) : undefined,
+      unreportedRepeats > 0 ? describeRepeats(unreportedRepeats) : undefined,
     ]
       .filter((warning) => warning !== undefined);
   }

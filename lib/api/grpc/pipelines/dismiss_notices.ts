@@ -29,11 +29,15 @@ export function addDismissNotices(
     if (found === undefined) {
       throw new ConveyorError("not_found", `pipeline ${JSON.stringify(pipelineId)} not found`);
     }
-    const { notices: { lastNumber, count }, lost } = found;
+    const { notices: { lastNumber, count, repeats }, lost } = found;
     const upTo = Math.min(lastNumber, Number(request.up_to ?? Infinity));
-    const dismissedCount = Math.max(0, count - (lastNumber - upTo));
+    // A client that names a notice may not have seen the repeats.
+    const hasRepeats = request.up_to === undefined && repeats !== undefined &&
+      repeats.total > repeats.dismissed;
+    const dismissedCount = Math.max(0, count - (lastNumber - upTo)) + Number(hasRepeats);
     if (dismissedCount > 0) {
-      await plane.propose({ type: "dismiss_notices", pipelineId, upTo }, call);
+      const seen = hasRepeats && { repeats: repeats.total };
+      await plane.propose({ type: "dismiss_notices", pipelineId, upTo, ...seen }, call);
     }
     for (const losses of inPartitionBatches(lost)) {
       await plane.propose({ type: "clear_lost", losses }, call);

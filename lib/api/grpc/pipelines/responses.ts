@@ -22,11 +22,13 @@ export function toPipelineStatus(
   wallMs: Millis,
 ): PipelineStatus {
   const { spec, version, createdAt, updatedAt } = pipeline;
+  const firstSource = spec.stages.find(({ stageType }) => stageType === "source");
   const stages = spec.stages.map((stage): [string, StageStatus] => {
     const { id } = stage;
     const vanished = notices.listed.filter((it) => it.stageId === id).map((it) => it.message);
     const warnings = [
       ...vanished,
+      ...stage === firstSource ? describeRepeats(notices) : [],
       ...stageWarnings(spec, stage),
       ...progress.get(id)?.warnings ?? [],
     ];
@@ -59,6 +61,16 @@ export function toPipelineStatus(
     ledger: ledger === undefined ? null : toLedger(ledger),
     vanished_input: notices.count === 0 ? null : toVanishedInput(notices),
   };
+}
+
+function describeRepeats({ repeats }: PipelineNotices): string[] {
+  if (repeats === undefined || repeats.total === repeats.dismissed) return [];
+  const count = repeats.total - repeats.dismissed;
+  return [
+    `up to ${count} ${count === 1 ? "record is" : "records are"} delivered a second time: ` +
+    "a partition has moved before all its records were finished, last at " +
+    `${new Date(repeats.at).toISOString()}; "dismiss" clears this warning`,
+  ];
 }
 
 function toVanishedInput({ listed, count, lastNumber }: PipelineNotices): VanishedInput {

@@ -16,6 +16,19 @@ export type DismissNotices = {
   readonly type: "dismiss_notices";
   readonly pipelineId: string;
   readonly upTo: number;
+  /** The `MoveRepeats.total` that was seen. From feature version 7 on. */
+  readonly repeats?: number | undefined;
 };
 
-export type NoticeCommand = AddNotice | DismissNotices;
+/**
+ * Counts records that a move delivers a second time. Changes nothing if the pipeline with this
+ * `createdRevision` is gone. From feature version 7 on.
+ */
+export type CountRepeats = {
+  readonly type: "count_repeats";
+  readonly pipelineId: string;
+  readonly createdRevision: number;
+  readonly count: number;
+};
+
+export type NoticeCommand = AddNotice | CountRepeats | DismissNotices;

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { withCluster } from "../support/cluster.ts";
+import { retry } from "../support/until.ts";
+import { applyManifest, cli, post, Receiver, remove, request, retryCli } from "./webhooks.ts";
+
+Deno.test("the repeats of a removal stay in the status after the node is gone", async () => {
+  await using healthy = new Receiver();
+  await using blocked = new Receiver();
+  healthy.status = 200;
+  await withCluster({ size: 3 }, async (cluster) => {
+    await applyManifest(
+      cluster,
+      `apiVersion: conveyor.etl/v1
+kind: Pipeline
+metadata: { name: hooks }
+spec:
+  source: { http: {} }
+  sinks:
+    - http: { url: "${healthy.url("hooks")}", batch: json }
+    - http: { url: "${blocked.url("hooks")}", batch: json }
+`,
+    );
+    for (const n of [1, 2, 3]) await post(cluster.node(3), n);
+    await healthy.expect("hooks", 3);
+    const { text } = await request(cluster.node(3), "/api/offsets");
+    const owner = cluster.node(Number(/"node_id":\s*(\d)/.exec(text)?.[1] ?? assert.fail(text)));
+    const other = cluster.others(owner)[0]!;
+    await remove(other, owner);
+    await owner.kill();
+    blocked.status = 200;
+    await blocked.expect("hooks", 3);
+    const describe = async (): Promise<string> =>
+      (await cli(other, "describe", "pipeline", "hooks")).stdout;
+    await retry("the repeats are reported", async () => {
+      assert.deepEqual(healthy.numbers("hooks"), [1, 2, 3, 1, 2, 3]);
+      assert.match(await describe(), /up to 3 records are delivered a second time/);
+    });
+    await retryCli(other, "dismiss", "hooks");
+    assert.doesNotMatch(await describe(), /second time/);
+  });
+});
