@@ -21,10 +21,12 @@ import {
 import {
   addSummaries,
   EMPTY_SUMMARY,
+  findAwaitedNode,
   findLosses,
   findMissingRecords,
   type MissingRecords,
   unlessReadAgain,
+  withAwaitedNodes,
 } from "./pipeline_summary.ts";
 import { findStrandedPartitions, type HeldPartition } from "./stranded_partitions.ts";
 
@@ -59,6 +61,8 @@ export type LedgerReport = LedgerCounts & {
   readonly held: readonly HeldPartition[];
   /** Partitions with records that only a removed node had. */
   readonly lost: readonly HeldPartition[];
+  /** The only node that may run the pipeline, if it does not respond. */
+  readonly awaitedNode?: NodeId | undefined;
 };
 
 export type ClusterProgressOptions = {
@@ -99,7 +103,9 @@ export class ClusterProgress {
     const { stages, ledger, nodes, ...rest } = this.#sumProgress(pipelineId, answers);
     const runs = await this.#findRunningHolders(nodes, answers);
     const onOneDisk = nodes.reduce((sum, it) => sum + this.#onOneDisk(pipelineId, it, runs), 0);
-    const { unreachable } = answers;
+    const { unreachable, responders } = answers;
+    const pipeline = records.state.pipelines.get(pipelineId);
+    const awaitedNode = pipeline && findAwaitedNode(pipeline, responders);
     const copied = await countCopiedLetters(this.calls, records, unreachable);
     return {
       stages: withDeadLetters(stages, copied.filter((it) => it.pipelineId === pipelineId)),
@@ -108,6 +114,7 @@ export class ClusterProgress {
         ...rest,
         onOneDisk,
         ...partitions,
+        ...(awaitedNode !== undefined && { awaitedNode }),
         ...(unreachable.length > 0 && { unreachable }),
       },
       manifestFiles: [...new Set(nodes.flatMap(({ manifestFile }) => manifestFile ?? []))],
@@ -199,8 +206,7 @@ export class ClusterProgress {
       const response = first.responses[responders.indexOf(id)];
       return response && saysStarting(response);
     };
-    const absent = plane.localMembers.filter(({ id, voter }) => voter && (isStarting(id) ?? true))
-      .map(({ id }) => id);
+    const absent = this.#possibleOwners().filter((id) => isStarting(id) ?? true);
     const { offsets } = plane.localState;
     if (absent.every((id) => offsets.ownedCount(id) + offsets.unsettledCount(id) === 0)) {
       return [first, await plane.read((state) => findMissing(state, []), { consistency: "stale" })];
@@ -217,6 +223,11 @@ export class ClusterProgress {
     );
     const second = await this.calls.callAll(type, request, responders);
     return [{ ...second, unreachable: [...first.unreachable, ...second.unreachable] }, missing];
+  }
+
+  #possibleOwners(): NodeId[] {
+    const { localMembers } = this.options.plane;
+    return localMembers.filter(({ voter, worker }) => voter || worker).map(({ id }) => id);
   }
 
   /** Versions and resources of the healthy nodes. */
@@ -249,9 +260,9 @@ export class ClusterProgress {
       const sum = summaries.get(id);
       summaries.set(id, sum === undefined ? summary : addSummaries(sum, summary));
     }
-    const absent = plane.localMembers.filter(({ id, voter }) => voter && !responders.includes(id));
+    const absent = this.#possibleOwners().filter((id) => !responders.includes(id));
     const copied = Map.groupBy(
-      await countCopiedLetters(this.calls, records, absent.map(({ id }) => id)),
+      await countCopiedLetters(this.calls, records, absent),
       ({ pipelineId }) => pipelineId,
     );
     // An absent node may be the only one that has had records of a pipeline.
@@ -267,7 +278,11 @@ export class ClusterProgress {
       const dead = (copied.get(id) ?? []).reduce((sum, { count }) => sum + count, summary.dead);
       summaries.set(id, { ...summary, ledger, dead });
     }
-    return { summaries, missing, unreachable };
+    return {
+      summaries,
+      missing: withAwaitedNodes(missing, plane.localState, responders),
+      unreachable,
+    };
   }
 
   /** Records that a service is processing, without nodes that do not respond in time. */

@@ -1,7 +1,8 @@
-import type { NodeId } from "../../base/mod.ts";
+import { type NodeId, nodeId } from "../../base/mod.ts";
 import {
   findLostRecords,
   isGapOpen,
+  type Pipeline,
   publicSourceOf,
   type ReplicatedState,
 } from "../../cluster/state/mod.ts";
@@ -64,7 +65,35 @@ export type MissingRecords = {
   readonly heldBy: ReadonlySet<NodeId>;
   /** Partitions with records that only a removed node had. */
   readonly lostPartitions: number;
+  /** The only node that may run the pipeline, if it does not respond. */
+  readonly awaitedNode?: NodeId | undefined;
 };
+
+/** The node that an enabled pipeline is pinned to, unless it has responded. */
+export function findAwaitedNode(
+  { spec }: Pipeline,
+  responders: readonly NodeId[],
+): NodeId | undefined {
+  if (!spec.enabled || spec.nodeId === 0) return undefined;
+  const pinned = nodeId(spec.nodeId);
+  return responders.includes(pinned) ? undefined : pinned;
+}
+
+/** Adds the pipelines that wait for their node, whether or not it has records of them. */
+export function withAwaitedNodes(
+  missing: ReadonlyMap<string, MissingRecords>,
+  { pipelines }: ReplicatedState,
+  responders: readonly NodeId[],
+): ReadonlyMap<string, MissingRecords> {
+  const all = new Map(missing);
+  for (const pipeline of pipelines.values()) {
+    const awaitedNode = findAwaitedNode(pipeline, responders);
+    if (awaitedNode === undefined) continue;
+    const { id } = pipeline.spec;
+    all.set(id, { heldBy: new Set(), lostPartitions: 0, ...missing.get(id), awaitedNode });
+  }
+  return all;
+}
 
 /** Returns a test for an absent node: whether no other node reads its records of the source again by itself. */
 function dependsOn(

@@ -28,7 +28,7 @@ export async function findPipelineWarnings(
   const warnings = [...pipelines.values()].flatMap(({ spec: { id, nodeId }, pauses }) => {
     if (!access.mayUse(id)) return [];
     const { blocked, onOneDisk = 0 } = report?.summaries.get(id) ?? {};
-    const { heldBy = [], lostPartitions = 0 } = report?.missing.get(id) ?? {};
+    const { heldBy = [], lostPartitions = 0, awaitedNode } = report?.missing.get(id) ?? {};
     const hasNoNode = [...plane.localState.removedNodes.ids].some((it) => it === nodeId);
     const halts = [
       ...(blocked ? [`stage ${blocked.stageId} is blocked: ${blocked.message}`] : []),
@@ -38,6 +38,7 @@ export async function findPipelineWarnings(
       ...(hasNoNode
         ? [`belongs to node ${nodeId}, which was removed; set "node" to another one`]
         : []),
+      ...(awaitedNode && !hasNoNode ? [`held: its node ${awaitedNode} does not respond`] : []),
       ...describeNotices(getNotices(plane.localState, id)),
       ...halts,
       ...[...heldBy].map((nodeId) => `records may wait on node ${nodeId}`),

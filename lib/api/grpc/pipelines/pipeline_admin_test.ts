@@ -256,6 +256,7 @@ Deno.test("status and pending records come from the record delivery", () => {
       records_sent: { out: "6" },
     });
     assert.deepEqual(status?.ledger, {
+      awaited_node: "0",
       ...{ accepted: "10", delivered: "4", filtered: "1", dead: "3", waiting: "2" },
       held: [{
         source_id: "shop",

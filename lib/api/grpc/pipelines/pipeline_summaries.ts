@@ -50,6 +50,8 @@ function toSummary(
   wallMs: Millis,
 ): WireSummary {
   const sources = spec.stages.filter(({ stageType }) => stageType === "source");
+  const heldBy = new Set(missing?.heldBy);
+  if (missing?.awaitedNode !== undefined) heldBy.add(missing.awaitedNode);
   return {
     id: spec.id,
     name: spec.name,
@@ -57,7 +59,11 @@ function toSummary(
     enabled: spec.enabled,
     version,
     paused: pauses.size > 0,
-    ledger: { ...summary?.ledger, on_one_disk: summary?.onOneDisk ?? 0 },
+    ledger: {
+      ...summary?.ledger,
+      on_one_disk: summary?.onOneDisk ?? 0,
+      awaited_node: missing?.awaitedNode ?? 0,
+    },
     oldest_waiting_ms: Math.round(summary?.oldestWaiting ?? 0),
     records_dead: summary?.dead ?? 0,
     blocked: toProblem(summary?.blocked),
@@ -71,7 +77,7 @@ function toSummary(
     }),
     finished: summary?.ledger.waiting === 0 && missing === undefined &&
       sources.every(({ id }) => summary.finishedSources?.includes(id)),
-    held_by: [...missing?.heldBy ?? []],
+    held_by: [...heldBy],
     lost_partitions: missing?.lostPartitions ?? 0,
   };
 }

@@ -94,6 +94,7 @@ function toLedger(ledger: RecordLedger): Ledger {
     replays_waiting: replays.waiting,
     replays_failed: replays.failed,
     on_one_disk: ledger.onOneDisk ?? 0,
+    awaited_node: ledger.awaitedNode ?? 0,
     unreachable_nodes: [...ledger.unreachable ?? []],
   };
 }

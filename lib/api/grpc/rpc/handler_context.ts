@@ -76,6 +76,8 @@ export type RecordLedger = {
   readonly held: readonly HeldPartition[];
   /** Partitions with records that only a removed node had, and that were not sent again. */
   readonly lost: readonly HeldPartition[];
+  /** The only node that may run the pipeline, if it does not respond. */
+  readonly awaitedNode?: NodeId | undefined;
   /** Waiting records that were pushed and have no copy. */
   readonly onOneDisk?: number;
   /** Nodes that did not respond in time. */

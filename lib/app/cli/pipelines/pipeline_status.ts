@@ -21,8 +21,14 @@ export function formatLedger(ledger: Ledger__Output): string {
     `${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
     `${waiting} waiting${on_one_disk === "0" ? "" : ` (${on_one_disk} on one disk only)`}`;
   if (gaps !== "") return `${counts}; incomplete: ${gaps}`;
+  if (describeHold(ledger) !== "") return `${counts}; ${describeHold(ledger)}`;
   if (unreachable_nodes.length === 0) return counts;
   return `${counts}; node ${unreachable_nodes.join(", ")} does not respond`;
+}
+
+/** "" unless the pipeline waits for the node that it is pinned to. */
+function describeHold({ awaited_node: node }: Ledger__Output): string {
+  return Number(node) > 0 ? `held: its node ${node} does not respond` : "";
 }
 
 /** The records that no count includes; "" if there are none. */
@@ -134,6 +140,7 @@ export function summarizeProblems(status: PipelineStatus__Output): string {
   const { ledger } = status;
   const onOneDisk = Number(ledger?.on_one_disk ?? 0);
   return [
+    ledger ? describeHold(ledger) : "",
     ledger ? describeGaps(ledger) : "",
     status.vanished_input ? "input has vanished" : "",
     summarizeStages(status),

@@ -51,6 +51,10 @@ export interface Ledger {
    * Of `waiting`: pushed records that no second node has. Always 0 on a single node.
    */
   "on_one_disk"?: number | string | Long;
+  /**
+   * The only node that may run the pipeline, if it does not respond; else 0.
+   */
+  "awaited_node"?: number | string | Long;
 }
 
 /**
@@ -98,4 +102,8 @@ export interface Ledger__Output {
    * Of `waiting`: pushed records that no second node has. Always 0 on a single node.
    */
   "on_one_disk": string;
+  /**
+   * The only node that may run the pipeline, if it does not respond; else 0.
+   */
+  "awaited_node": string;
 }

@@ -41,7 +41,7 @@ export interface PipelineSummary {
    */
   "last_error"?: _conveyor_etl_router_StageProblem | null;
   /**
-   * Absent nodes that may have records of the pipeline.
+   * Absent nodes that may have records of the pipeline, or that it is pinned to.
    */
   "held_by"?: (number | string | Long)[];
   /**
@@ -93,7 +93,7 @@ export interface PipelineSummary__Output {
    */
   "last_error": _conveyor_etl_router_StageProblem__Output | null;
   /**
-   * Absent nodes that may have records of the pipeline.
+   * Absent nodes that may have records of the pipeline, or that it is pinned to.
    */
   "held_by": (string)[];
   /**

@@ -44,7 +44,7 @@ export const pipelineSummary = z.object({
   dead_letters: count.describe("Dead letters that can be replayed"),
   lost_partitions: count.describe("Partitions with records that only a removed node had"),
   vanished_inputs: count.describe("Notices of input that vanished before it was read"),
-  held_by: z.array(count).describe("Absent nodes that may hold records"),
+  held_by: z.array(count).describe("Absent nodes that may hold records, or that it is pinned to"),
   blocked: z.object({ stage_id: z.string(), reason: z.string(), since: time.nullable() })
     .nullable().describe("The stage that has been blocked the longest"),
   last_error: stageError.nullable(),

@@ -26,6 +26,13 @@ export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Elem
       </Notice>
     );
   }
+  if (state === "held" && held.length === 0) {
+    return (
+      <Notice state="held" title={`Held by node ${pipeline.held_by.join(", ")}`}>
+        The node doesn't respond. A pipeline that is pinned to it continues when it is back.
+      </Notice>
+    );
+  }
   if (state === "held") {
     const nodes = [...new Set(held.map((one) => one.node_id))].join(", ");
     return (

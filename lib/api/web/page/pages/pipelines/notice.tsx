@@ -29,8 +29,8 @@ export function PipelinesNotice({ pipelines }: Props): JSX.Element | null {
     return (
       <Notice state="held" title={`${share(held.length)} held by node ${nodes.join(", ")}`}>
         <PipelineLink id={held[0].id} />{" "}
-        waits for records that may be on its disk. They continue, in order, from their copies or
-        when the node is back.
+        waits for records that may be on its disk, or is pinned to it. Delivery continues, in order,
+        from their copies or when the node is back.
       </Notice>
     );
   }
