@@ -105,6 +105,8 @@ export class RecordBuffer {
     backlog.setLimit(limit === 0 ? this.settings.maxPerStage : limit);
     if (createdRevision <= backlog.ledger.createdRevision) return;
     this.#backlogs.set(pipelineId, backlog.succeed(createdRevision));
+    // Otherwise a restart would take the next dead records for inherited ones.
+    if (backlog.ledger.waiting > 0) this.#changedLedgers.add(backlog.ledger);
     if (backlog.ledger.counts.dead > 0) this.#noteInheritedDead(backlog.ledger);
   }
 
