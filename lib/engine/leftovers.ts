@@ -22,6 +22,8 @@ export type LeftoversOptions = NodeParts & {
 
 /** Deletions within this time share a sweep. */
 const DELAY_MS: Millis = 100;
+/** A sweep visits all pipelines, so many of them make it rarer. */
+const DELAY_MS_PER_PIPELINE: Millis = 1;
 /** The pause while something that is deleted still has records. */
 const RETRY_MS: Millis = 1_000;
 
@@ -38,7 +40,8 @@ export class Leftovers {
   /** Call when a pipeline or partition may have become a leftover. */
   check(delayMs: Millis = DELAY_MS): void {
     if (this.#isStopped) return;
-    this.#cancel ??= this.options.timers.after(delayMs, () => {
+    const scaledMs = this.options.plane.localState.pipelines.size * DELAY_MS_PER_PIPELINE;
+    this.#cancel ??= this.options.timers.after(Math.max(delayMs, scaledMs), () => {
       this.#cancel = undefined;
       void this.#sweep();
     });

@@ -109,7 +109,7 @@ export class RecordRouter {
   readonly partitions: PartitionControl;
   readonly departures: Departures;
   readonly ownerTimeoutMs: Millis;
-  readonly pipelines: PipelineView = new PipelineView(() => this.#onPipelineChange());
+  readonly pipelines: PipelineView = new PipelineView((ids) => this.#onPipelineChange(ids));
   /** These three serve built-in sources. */
   readonly reads: ReadIntake;
   readonly lateWrites: LateWrites | undefined;
@@ -127,6 +127,7 @@ export class RecordRouter {
   readonly #unwatchOwnership: () => void;
   #listener: RecordsListener | undefined;
   #isReleasing = false;
+  #hasResumed = false;
   #calls = new AbortController();
 
   private constructor(options: RecordRouterOptions, recovered: RecoveredParts) {
@@ -369,6 +370,7 @@ export class RecordRouter {
     const now = this.#options.clock.monotonic();
     const state = this.#options.plane.localState;
     const ages = new Map<string, Millis>();
+    if (pipelineId !== undefined && this.buffer.peekBacklog(pipelineId).waiting === 0) return ages;
     for (const source of this.buffer.sources()) {
       for (const id of this.pipelines.allPipelinesOf(state, publicSourceOf(source.id))) {
         if (pipelineId !== undefined && id !== pipelineId) continue;
@@ -442,13 +444,12 @@ export class RecordRouter {
     this.#calls.abort(new DOMException(message, "AbortError"));
   }
 
-  #onPipelineChange(): void {
-    const active: string[] = [];
-    for (const { spec, createdRevision = 0 } of this.state.pipelines.values()) {
-      this.buffer.updatePipeline(spec.id, createdRevision, spec.maxBufferedRecords);
-      if (spec.enabled) active.push(spec.id);
+  #onPipelineChange(ids: readonly string[]): void {
+    for (const id of ids) {
+      const { spec, createdRevision = 0 } = this.state.pipelines.get(id) ?? {};
+      if (spec) this.buffer.updatePipeline(id, createdRevision, spec.maxBufferedRecords);
+      this.buffer.flow.setActive(id, spec?.enabled === true);
     }
-    this.buffer.flow.setActivePipelines(active);
     this.#leftovers.check();
     // A pipeline that pushes wait for can have a larger limit now, or take no more records.
     this.#onCapacityReleased();
@@ -456,9 +457,13 @@ export class RecordRouter {
 
   /** This node may deliver records again. */
   #resume(): void {
+    const isFirst = !this.#hasResumed;
+    this.#hasResumed = true;
     this.#listener?.onResumed();
     for (const source of this.buffer.sources()) {
       for (const partition of source.partitions()) {
+        // The lease of a quiet node expires between any two records.
+        if (!isFirst && partition.isHandedOver && partition.replayed.isEmpty) continue;
         void this.copies.epochs.applyOwnCommits(partition);
         // Records of other owners wait for their hand-over.
         if (partition.epoch > 0 || !partition.replayed.isEmpty) this.#resumePartition(partition);

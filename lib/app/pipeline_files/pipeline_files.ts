@@ -11,6 +11,7 @@ import { findUnchanged, type StoreCommand } from "../../cluster/state/mod.ts";
 import {
   findEditEffects,
   findNewerFeature,
+  findPathOwners,
   MANIFEST_STEPS,
   validateForNodes,
   validateNode,
@@ -157,7 +158,8 @@ export class PipelineFiles {
   }
 
   #findPathConflict({ spec }: Pick<CompiledPipeline, "spec">): string | undefined {
-    return validatePushPaths(spec, this.options.plane.localState.pipelines.values())[0]?.message;
+    const owners = findPathOwners(spec, this.options.plane.localState.pipelines);
+    return validatePushPaths(spec, owners)[0]?.message;
   }
 
   #warnOfMissing(

@@ -24,9 +24,9 @@ export class FlowControl {
     this.#quotas = new PipelineQuotas(maxRecords);
   }
 
-  /** Sets the pipelines that have a quota. */
-  setActivePipelines(ids: Iterable<string>): void {
-    this.#quotas.setActive(ids);
+  /** Sets whether the pipeline has a quota. */
+  setActive(pipelineId: string, isActive: boolean): void {
+    this.#quotas.setActive(pipelineId, isActive);
   }
 
   /** See `PipelineQuotas.remove`. */

@@ -61,7 +61,7 @@ Deno.test("above the threshold credits shrink faster than the free capacity", ()
 
 Deno.test("a full pipeline does not use up the quotas of other pipelines", () => {
   const buffer = new RecordBuffer({ ...SETTINGS, maxPerStage: 100 });
-  buffer.flow.setActivePipelines(["p", "q"]);
+  for (const id of ["p", "q"]) buffer.flow.setActive(id, true);
   fill(buffer, ["p"], 75);
   assert.equal(buffer.freeCapacity(["p"]), 0);
   assert.equal(buffer.freeCapacity(["q"]), 25);
@@ -72,9 +72,9 @@ Deno.test("a full pipeline does not use up the quotas of other pipelines", () =>
 Deno.test("pipelines that are added to a full node take no room from a healthy one", () => {
   const buffer = new RecordBuffer({ ...SETTINGS, maxTotalRecords: 10_000, maxPerStage: 10_000 });
   const active = ["dead", "healthy"];
-  buffer.flow.setActivePipelines(active);
+  for (const id of active) buffer.flow.setActive(id, true);
   fill(buffer, ["dead"], 7_500);
-  buffer.flow.setActivePipelines([...active, "a", "b", "c"]);
+  for (const id of [...active, "a", "b", "c"]) buffer.flow.setActive(id, true);
   assert.deepEqual(["healthy", "a", "dead"].map((id) => buffer.freeCapacity([id])), [625, 625, 0]);
   fill(buffer, ["a"], 2_500, 7_501);
   const { leastPipelineRoom: least } = RECORD_LIMITS;
@@ -90,7 +90,7 @@ Deno.test("pipelines that are added to a full node take no room from a healthy o
 
 Deno.test("a single pipeline can fill the whole buffer", () => {
   const buffer = new RecordBuffer({ ...SETTINGS, maxPerStage: 100 });
-  buffer.flow.setActivePipelines(["p"]);
+  for (const id of ["p"]) buffer.flow.setActive(id, true);
   assert.equal(buffer.freeCapacity(["p"]), 100);
   fill(buffer, ["p"], 100);
   assert.equal(buffer.flow.capacity.free, 0);

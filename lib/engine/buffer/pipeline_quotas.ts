@@ -10,22 +10,29 @@ type Usage = { used: number; isActive: boolean };
  */
 export class PipelineQuotas {
   readonly #usages = new Map<string, Usage>();
+  #activeCount = 0;
   #quota = 0;
   /** The unused part of all quotas. */
   #reserved = 0;
 
   constructor(private readonly bufferLimit: number) {}
 
-  setActive(pipelineIds: Iterable<string>): void {
-    for (const [id, usage] of this.#usages) {
-      usage.isActive = false;
-      if (usage.used === 0) this.#usages.delete(id);
-    }
-    const active = new Set(pipelineIds);
-    for (const id of active) this.#usageOf(id).isActive = true;
-    this.#quota = active.size < 2
-      ? 0
-      : Math.max(1, Math.floor(this.bufferLimit / (2 * active.size)));
+  setActive(pipelineId: string, isActive: boolean): void {
+    const usage = this.#usageOf(pipelineId);
+    this.#activeCount += Number(isActive) - Number(usage.isActive);
+    this.#reserved -= this.#unusedQuota(usage);
+    usage.isActive = isActive;
+    this.#reserved += this.#unusedQuota(usage);
+    if (!isActive && usage.used === 0) this.#usages.delete(pipelineId);
+    this.#updateQuota();
+  }
+
+  /** The more pipelines there are, the more rarely another one changes the quota. */
+  #updateQuota(): void {
+    const count = this.#activeCount;
+    const quota = count < 2 ? 0 : Math.max(1, Math.floor(this.bufferLimit / (2 * count)));
+    if (quota === this.#quota) return;
+    this.#quota = quota;
     this.#reserved = 0;
     for (const usage of this.#usages.values()) this.#reserved += this.#unusedQuota(usage);
   }
@@ -37,8 +44,9 @@ export class PipelineQuotas {
     this.#reserved += this.#unusedQuota(usage);
   }
 
-  /** For a pipeline that is not active, and has no records. */
+  /** For a pipeline that has no records. */
   remove(pipelineId: string): void {
+    this.setActive(pipelineId, false);
     this.#usages.delete(pipelineId);
   }
 

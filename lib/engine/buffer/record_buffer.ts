@@ -36,6 +36,8 @@ export class RecordBuffer {
   onRepeated: (pipelineId: string, count: number) => void = () => {};
   /** Called when a backlog or a source is created, which a late message can do after a deletion. */
   onAdded: () => void = () => {};
+  /** Pipelines whose totals may differ from the replicated ones. Their reader removes those that do not. */
+  readonly uncommittedTotals = new Set<string>();
   readonly #sources = new Map<string, SourceState>();
   readonly #backlogs = new Map<string, PipelineBacklog>();
   /** Ledgers that the next write has to store. */
@@ -103,6 +105,7 @@ export class RecordBuffer {
   updatePipeline(pipelineId: string, createdRevision: Revision, limit: number): void {
     const backlog = this.backlog(pipelineId);
     backlog.setLimit(limit === 0 ? this.settings.maxPerStage : limit);
+    this.uncommittedTotals.add(pipelineId);
     if (createdRevision <= backlog.ledger.createdRevision) return;
     this.#backlogs.set(pipelineId, backlog.succeed(createdRevision));
     // Otherwise a restart would take the next dead records for inherited ones.
@@ -138,6 +141,7 @@ export class RecordBuffer {
       this.#changedLedgers.delete(backlog.ledger);
       this.flow.remove(backlog);
       this.#backlogs.delete(id);
+      this.uncommittedTotals.delete(id);
     }
     return removed;
   }
@@ -184,7 +188,7 @@ export class RecordBuffer {
     ledger.accept(count);
     ledger.settle(outcome, count);
     ledger.remove(outcome, count);
-    this.#changedLedgers.add(ledger);
+    this.#markChanged(ledger);
   }
 
   /** Counts dead letters that are delivered again, as new records. */
@@ -330,20 +334,24 @@ export class RecordBuffer {
     this.receipts.take({ pipelineId, parts: [part] });
   }
 
-  /** The totals of all ledgers once these offsets are committed, by pipeline. */
+  /** The totals of `uncommittedTotals` once these offsets are committed, by pipeline. */
   totalsAfter(offsets: Iterable<readonly [Partition, bigint]>): ReadonlyMap<string, LedgerTotals> {
-    const totals = new Map<string, LedgerTotals>();
-    for (const [id, { ledger }] of this.#backlogs) {
-      // If this node is lost, its unfinished replays are dead letters again.
-      totals.set(id, { ...ledger.totals, dead: ledger.totals.dead + ledger.storedReplays });
-    }
+    const passed: RunPart[] = [];
     for (const [partition, offset] of offsets) {
       for (const { run, from, to } of partition.numbered.parts()) {
         const end = Math.min(to, run.countUpTo(offset));
         if (end <= from) break;
-        this.#addOutcomes(totals, { run, from, to: end });
+        passed.push({ run, from, to: end });
+        for (const id of run.audience.pipelineIds) this.uncommittedTotals.add(id);
       }
     }
+    const totals = new Map<string, LedgerTotals>();
+    for (const id of this.uncommittedTotals) {
+      const { ledger } = this.peekBacklog(id);
+      // If this node is lost, its unfinished replays are dead letters again.
+      totals.set(id, { ...ledger.totals, dead: ledger.totals.dead + ledger.storedReplays });
+    }
+    for (const part of passed) this.#addOutcomes(totals, part);
     return totals;
   }
 
@@ -365,7 +373,7 @@ export class RecordBuffer {
     loss: KnownLoss,
   ): void {
     const { ledger } = this.backlog(pipelineId);
-    if (ledger.catchUp(finished, loss)) this.#changedLedgers.add(ledger);
+    if (ledger.catchUp(finished, loss)) this.#markChanged(ledger);
   }
 
   /** Changes of ledgers that must be written together with what they count. */
@@ -380,9 +388,14 @@ export class RecordBuffer {
     return isUncounted ? uncounted : ledger;
   }
 
+  #markChanged(ledger: Ledger): void {
+    this.#changedLedgers.add(ledger);
+    this.uncommittedTotals.add(ledger.pipelineId);
+  }
+
   #changedLedger(pipelineId: string, audience: Audience): Ledger {
     const ledger = this.#ledger(pipelineId, audience);
-    if (!audience.isUncounted) this.#changedLedgers.add(ledger);
+    if (!audience.isUncounted) this.#markChanged(ledger);
     return ledger;
   }
 

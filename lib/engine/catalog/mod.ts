@@ -13,7 +13,7 @@ export { recordChecker, targetFinder } from "./check_records.ts";
 export { findNewerFeature } from "./features.ts";
 export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
-export { hasPushPath, validatePushPaths } from "./push_paths.ts";
+export { findPathOwners, hasPushPath, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";

@@ -23,6 +23,44 @@ export function validatePushPaths(
   });
 }
 
+/** The part of the table of pipelines that `findPathOwners` reads. */
+type Table = {
+  readonly size: number;
+  readonly changeCount: number;
+  storedSince(changeCount: number): readonly string[] | undefined;
+  get(id: string): Stored | undefined;
+  values(): Iterable<Stored>;
+};
+
+type Stored = { readonly spec: PipelineSpec };
+
+/** A path keeps the pipelines that have had it, until the index is built again. */
+type PathIndex = { readonly changeCount: number; readonly ids: Map<string, Set<string>> };
+
+const INDEXES = new WeakMap<Table, PathIndex>();
+
+/** The pipelines that may have a path of `spec`. It reads only those that have changed since the last call. */
+export function findPathOwners(spec: PipelineSpec, table: Table): Stored[] {
+  const known = INDEXES.get(table);
+  const changed = known && known.ids.size <= 2 * table.size
+    ? table.storedSince(known.changeCount)
+    : undefined;
+  const ids = known && changed ? known.ids : new Map<string, Set<string>>();
+  for (const stored of changed?.flatMap((id) => table.get(id) ?? []) ?? table.values()) {
+    for (const path of pathsOf(stored.spec)) {
+      ids.set(path, (ids.get(path) ?? new Set<string>()).add(stored.spec.id));
+    }
+  }
+  INDEXES.set(table, { changeCount: table.changeCount, ids });
+  return pathsOf(spec).flatMap((path) => [...ids.get(path) ?? []]).flatMap((id) =>
+    table.get(id) ?? []
+  );
+}
+
+function pathsOf(spec: PipelineSpec): string[] {
+  return spec.stages.flatMap((stage) => pathOf(spec, stage) ?? []);
+}
+
 export function hasPushPath(spec: PipelineSpec): boolean {
   return spec.stages.some((stage) => pathOf(spec, stage) !== undefined);
 }

@@ -17,6 +17,7 @@ import type { ControlPlane } from "../../cluster/node/api.ts";
 import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
+import { PipelineChanges } from "../routing/watch_changes.ts";
 import { ChannelPool } from "../services/channel_pool.ts";
 import { connectByGrpc } from "../services/connect_by_grpc.ts";
 import type { Connect } from "../services/connection.ts";
@@ -72,6 +73,7 @@ export class Dispatcher implements RunnerEvents {
   readonly #discarding = new Set<string>();
   /** Runners of deleted pipelines, until their batches have ended. */
   readonly #deleted = new Set<PipelineRunner>();
+  readonly #changes = new PipelineChanges();
   readonly #abort = new AbortController();
   readonly #unwatch: Cancel;
   #cancelWake: Cancel | undefined;
@@ -123,7 +125,7 @@ export class Dispatcher implements RunnerEvents {
           if (runner?.routes.spec.whenFull === "dead_letter") runner.driver.send({ type: "full" });
         }
       },
-      onPipelinesChanged: () => this.#updatePipelines(),
+      onPipelinesChanged: () => this.#updatePipelines(this.#changes.take(records.state.pipelines)),
       onServicesChanged: () => {
         this.#cancelWake ??= timers.after(SERVICE_WAKE_MS, () => {
           this.#cancelWake = undefined;
@@ -292,16 +294,21 @@ export class Dispatcher implements RunnerEvents {
     this.held.check(partition);
     for (const id of pipelineIds) {
       const routes = records.pipelines.get(id);
-      if (!this.#runners.has(id) && routes !== undefined) this.#startRunners([id]);
+      if (!this.#runners.has(id) && routes !== undefined) {
+        const hasAll = countWaiting(partition, id) === records.buffer.backlog(id).waiting;
+        this.#startRunners([id], hasAll ? [partition] : undefined);
+      }
       this.#runners.get(id)?.add(partition);
       if (routes === undefined) void this.#discardDeleted(id);
     }
   }
 
-  #updatePipelines(): void {
+  /** Without `ids`, for all. */
+  #updatePipelines(ids?: readonly string[]): void {
     const { records: { buffer, pipelines } } = this.#options;
     const started: string[] = [];
-    for (const { pipelineId: id, waiting } of buffer.backlogs()) {
+    const backlogs = ids && Array.from(new Set(ids), (id) => buffer.peekBacklog(id));
+    for (const { pipelineId: id, waiting } of backlogs ?? buffer.backlogs()) {
       const runner = this.#runners.get(id);
       this.held.flushIfDrained(id);
       if (pipelines.get(id) === undefined) {
@@ -314,8 +321,8 @@ export class Dispatcher implements RunnerEvents {
   }
 
   #scheduleAudit(): void {
-    const { records: { pipelines }, timers } = this.#options;
-    if (this.isStopping || !pipelines.all().some(({ hasExactlyOnce }) => hasExactlyOnce)) return;
+    const { records, timers } = this.#options;
+    if (this.isStopping || !records.state.pipelines.hasExactlyOnce) return;
     this.#cancelAudit ??= timers.after(AUDIT_INTERVAL_MS, async () => {
       await this.audit();
       this.#cancelAudit = undefined;
@@ -323,8 +330,8 @@ export class Dispatcher implements RunnerEvents {
     });
   }
 
-  /** Gives each the partitions that have records for it. */
-  #startRunners(pipelineIds: readonly string[]): void {
+  /** Gives each the partitions that have records for it, of `partitions` or of all. */
+  #startRunners(pipelineIds: readonly string[], partitions?: readonly Partition[]): void {
     const { records: { buffer, pipelines } } = this.#options;
     if (pipelineIds.length === 0 || this.isStopping) return;
     const started = new Map<string, PipelineRunner>();
@@ -333,10 +340,8 @@ export class Dispatcher implements RunnerEvents {
       if (routes) started.set(id, new PipelineRunner(routes, this.#options));
     }
     for (const [id, runner] of started) this.#runners.set(id, runner);
-    for (const source of buffer.sources()) {
-      for (const partition of source.partitions()) {
-        for (const id of partition.pipelineIds()) started.get(id)?.add(partition);
-      }
+    for (const partition of partitions ?? buffer.partitions()) {
+      for (const id of partition.pipelineIds()) started.get(id)?.add(partition);
     }
   }
 
@@ -374,6 +379,15 @@ export class Dispatcher implements RunnerEvents {
     // What is left waits for space, or goes to a new pipeline with the same id.
     this.#updatePipelines();
   }
+}
+
+function countWaiting(partition: Partition, pipelineId: string): number {
+  let count = 0;
+  for (const { run, from, to } of partition.numbered.parts()) {
+    const slot = run.slotOf(pipelineId);
+    if (slot >= 0) count += run.countWaiting(slot, from, to);
+  }
+  return count;
 }
 
 function wake(runners: Set<PipelineRunner>): void {

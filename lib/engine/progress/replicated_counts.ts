@@ -45,7 +45,7 @@ export class ReplicatedCounts {
         finishedCounts.get(pipelineId)?.get(nodeId) ?? NONE;
       if (known.delivered !== delivered || known.filtered !== filtered || known.dead !== dead) {
         changed.push({ pipelineId, delivered, filtered, dead });
-      }
+      } else buffer.uncommittedTotals.delete(pipelineId);
     }
     const counts = changed.slice(0, PARTITION_BATCH_LIMITS.pipelines);
     const backlogs = counts.map(({ pipelineId }) => buffer.backlog(pipelineId));

@@ -3,7 +3,7 @@ import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { ReplicatedState } from "../../cluster/state/mod.ts";
 import { PipelineRoutes } from "./pipeline_routes.ts";
 import { sourceStagesFor } from "./source_route.ts";
-import { ChangeDetector } from "./watch_changes.ts";
+import { PipelineChanges } from "./watch_changes.ts";
 
 type CachedRoute = {
   readonly registrationId: string | undefined;
@@ -15,17 +15,21 @@ type CompiledPipeline = { readonly spec: PipelineSpec; readonly routes: Pipeline
 
 /** The pipelines of the replicated state, compiled when they change. */
 export class PipelineView {
-  #pipelines = new Map<string, CompiledPipeline>();
-  /** By the names that their source stages select. */
-  #bySourceName = new Map<string, readonly { readonly routes: PipelineRoutes }[]>();
-  readonly #changes = new ChangeDetector();
-  /** Whether some pipelines belong to one node. */
-  hasFixedNodes = false;
+  readonly #pipelines = new Map<string, CompiledPipeline>();
+  /** By the names that their source stages select, and by id. */
+  readonly #bySourceName = new Map<string, Map<string, PipelineRoutes>>();
+  readonly #changes = new PipelineChanges();
+  #fixedCount = 0;
   /** By source; valid until a pipeline or the source's registration changes. */
   readonly #cachedRoutes = new Map<string, CachedRoute>();
 
   /** Every `update` that finds a changed pipeline calls `onChange`. */
-  constructor(private readonly onChange: () => void = () => {}) {}
+  constructor(private readonly onChange: (pipelineIds: readonly string[]) => void = () => {}) {}
+
+  /** Whether some pipelines belong to one node. */
+  get hasFixedNodes(): boolean {
+    return this.#fixedCount > 0;
+  }
 
   get(pipelineId: string): PipelineRoutes | undefined {
     return this.#pipelines.get(pipelineId)?.routes;
@@ -51,8 +55,8 @@ export class PipelineView {
     const cached = this.#cachedRoutes.get(sourceId);
     if (cached !== undefined && cached.registrationId === registrationId) return cached;
     const names = identity === undefined ? [sourceId] : [sourceId, identity.name];
-    const candidates = names.flatMap((name) => this.#bySourceName.get(name) ?? []);
-    const specs = [...new Set(candidates.map(({ routes }) => routes))]
+    const candidates = names.flatMap((name) => [...this.#bySourceName.get(name)?.values() ?? []]);
+    const specs = [...new Set(candidates)]
       .filter((routes) => sourceStagesFor(routes, sourceId, identity).length > 0)
       .map(({ spec }) => spec).sort((a, b) => a.id < b.id ? -1 : 1);
     const route = {
@@ -79,26 +83,46 @@ export class PipelineView {
     return undefined;
   }
 
-  update(state: ReplicatedState): void {
-    if (!this.#changes.hasChanged(state.pipelines)) return;
-    const pipelines = new Map<string, CompiledPipeline>();
-    let hasChanged = false;
-    for (const { spec } of state.pipelines.values()) {
-      const current = this.#pipelines.get(spec.id);
-      const isSame = current !== undefined && current.spec === spec;
-      pipelines.set(spec.id, isSame ? current : { spec, routes: new PipelineRoutes(spec) });
-      hasChanged ||= !isSame;
+  update({ pipelines }: ReplicatedState): void {
+    const ids = this.#changes.take(pipelines) ??
+      [...this.#pipelines.keys(), ...Array.from(pipelines.values(), ({ spec }) => spec.id)];
+    const changed: string[] = [];
+    for (const id of ids) {
+      const spec = pipelines.get(id)?.spec;
+      const current = this.#pipelines.get(id)?.spec;
+      if (spec === current) continue;
+      if (current !== undefined) this.#remove(current);
+      if (spec !== undefined) this.#add(spec);
+      changed.push(id);
     }
-    hasChanged ||= pipelines.size !== this.#pipelines.size;
-    if (!hasChanged) return;
-    this.#pipelines = pipelines;
-    const sources = [...this.all()].flatMap((routes) =>
-      routes.spec.stages.filter(({ stageType }) => stageType === "source")
-        .map(({ selector }) => ({ name: selector.serviceName, routes }))
-    );
-    this.#bySourceName = Map.groupBy(sources, ({ name }) => name);
-    this.hasFixedNodes = [...pipelines.values()].some(({ spec }) => spec.nodeId > 0);
+    if (changed.length === 0) return;
     this.#cachedRoutes.clear();
-    this.onChange();
+    this.onChange(changed);
   }
+
+  #add(spec: PipelineSpec): void {
+    const routes = new PipelineRoutes(spec);
+    this.#pipelines.set(spec.id, { spec, routes });
+    if (spec.nodeId > 0) this.#fixedCount++;
+    for (const name of sourceNamesOf(spec)) {
+      const readers = this.#bySourceName.get(name) ?? new Map();
+      this.#bySourceName.set(name, readers.set(spec.id, routes));
+    }
+  }
+
+  #remove(spec: PipelineSpec): void {
+    this.#pipelines.delete(spec.id);
+    if (spec.nodeId > 0) this.#fixedCount--;
+    for (const name of sourceNamesOf(spec)) {
+      const readers = this.#bySourceName.get(name);
+      readers?.delete(spec.id);
+      if (readers?.size === 0) this.#bySourceName.delete(name);
+    }
+  }
+}
+
+function sourceNamesOf({ stages }: PipelineSpec): string[] {
+  return stages.filter(({ stageType }) => stageType === "source").map(({ selector }) =>
+    selector.serviceName
+  );
 }

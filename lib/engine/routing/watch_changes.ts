@@ -19,6 +19,20 @@ export class ChangeDetector {
   }
 }
 
+/** Tells which pipelines have changed, so that applying one does not visit all. */
+export class PipelineChanges {
+  #table: ReplicatedState["pipelines"] | undefined;
+  #changeCount = 0;
+
+  /** The ids since the last call. Undefined if any pipeline may have changed, or may be gone. */
+  take(table: ReplicatedState["pipelines"]): readonly string[] | undefined {
+    const ids = table === this.#table ? table.storedSince(this.#changeCount) : undefined;
+    this.#table = table;
+    this.#changeCount = table.changeCount;
+    return ids;
+  }
+}
+
 /** Calls `listener` once for all entries that are applied together and change pipelines or services. */
 export function watchChanges(plane: ControlPlane, listener: (changes: Changes) => void): Cancel {
   const [pipelines, services] = [new ChangeDetector(), new ChangeDetector()];

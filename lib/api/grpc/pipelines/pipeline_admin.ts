@@ -13,6 +13,7 @@ import {
 } from "../../../cluster/state/mod.ts";
 import {
   findNewerFeature,
+  findPathOwners,
   hasPushPath,
   validateForNodes,
   validateNode,
@@ -200,7 +201,7 @@ async function checkInCluster(
   errors.push(...validateForNodes(spec));
   if (hasPushPath(spec)) {
     const validate = ({ pipelines }: ReplicatedState) =>
-      validatePushPaths(spec, pipelines.values());
+      validatePushPaths(spec, findPathOwners(spec, pipelines));
     errors.push(...await plane.read(validate, { consistency: "linearizable", signal }));
   }
   if (errors.length > 0) throw invalidArgument(errors);

@@ -10,16 +10,22 @@ export interface ReadonlyPipelineTable {
   /** Incremented by every change, also of a pause. */
   readonly changeCount: number;
   readonly hasExactlyOnce: boolean;
+  /** The ids that were stored since this `changeCount`. Undefined after a removal, or after too many changes. */
+  storedSince(changeCount: number): readonly string[] | undefined;
   get(pipelineId: string): Pipeline | undefined;
   /** In code-unit order of the ids. */
   values(): Iterable<Pipeline>;
 }
+
+const RECENT_CHANGES = 1_024;
 
 export class PipelineTable implements ReadonlyPipelineTable {
   readonly #byId = new Map<string, Pipeline>();
   readonly #sorted = new SortedRecords<Pipeline>(({ spec }) => spec.id);
 
   readonly #exactlyOnce = new Set<string>();
+  /** The id of each of the last changes. */
+  #recent: string[] = [];
   #changeCount = 0;
   #memoryBytes = 0;
 
@@ -37,6 +43,11 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   get hasExactlyOnce(): boolean {
     return this.#exactlyOnce.size > 0;
+  }
+
+  storedSince(changeCount: number): readonly string[] | undefined {
+    const start = this.#recent.length - (this.#changeCount - changeCount);
+    return start < 0 ? undefined : this.#recent.slice(start);
   }
 
   get(pipelineId: string): Pipeline | undefined {
@@ -71,6 +82,7 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   put(pipeline: Pipeline): void {
     this.#changeCount++;
+    if (this.#recent.push(pipeline.spec.id) > RECENT_CHANGES) this.#recent.shift();
     this.#memoryBytes += estimateBytes(pipeline) - estimateBytes(this.#byId.get(pipeline.spec.id));
     this.#byId.set(pipeline.spec.id, pipeline);
     this.#sorted.put(pipeline);
@@ -80,6 +92,7 @@ export class PipelineTable implements ReadonlyPipelineTable {
 
   remove(pipelineId: string): void {
     this.#changeCount++;
+    this.#recent = [];
     this.#memoryBytes -= estimateBytes(this.#byId.get(pipelineId));
     this.#byId.delete(pipelineId);
     this.#sorted.remove(pipelineId);
