@@ -19,6 +19,7 @@ import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
 import { restart } from "./bench/restart.ts";
+import { scaleParts, scaling } from "./bench/scale.ts";
 import { start } from "./bench/start.ts";
 import { steps } from "./bench/steps.ts";
 import { tls } from "./bench/tls.ts";
@@ -34,6 +35,7 @@ const BENCHES: readonly Bench[] = [
   failover,
   idle,
   blocked,
+  scaling,
   unreadWatches,
   restart,
   largeState,
@@ -67,7 +69,7 @@ function parseCommandLine(args: readonly string[]): { benches: Bench[]; options:
   const rounds = Number(parsed.rounds ?? 3);
   if (!(rounds >= 1)) throw new UsageError(`--rounds=${parsed.rounds}: must be 1 or more`);
   const names = parsed._.map(String);
-  const named = [...BENCHES, ...pipelineJobs];
+  const named = [...BENCHES, ...pipelineJobs, ...scaleParts];
   for (const name of names) {
     if (named.some((bench) => bench.name === name)) continue;
     const known = named.map((bench) => `  ${bench.name}: ${bench.title}`).join("\n");

@@ -43,6 +43,13 @@ export const fileJob: Job = jobOf({
   },
 });
 
+export const NESTED_STEPS: readonly object[] = [
+  ...STEPS,
+  { set: { city: "record.json.customer.city" } },
+  { remove: ["customer.email"] },
+  { rename: { at: "ordered_at" } },
+];
+
 export const nestedJob: Job = jobOf({
   name: "nested",
   title: "JSON lines with nested objects and accents, five steps, to a file",
@@ -52,12 +59,7 @@ export const nestedJob: Job = jobOf({
     const customer = { name: `Zoë Müller ${id % 9_973}`, email, city: "Besançon" };
     return { id, status, net, at, customer, items: [{ sku: "thé", count: id % 7 }] };
   },
-  steps: [
-    ...STEPS,
-    { set: { city: "record.json.customer.city" } },
-    { remove: ["customer.email"] },
-    { rename: { at: "ordered_at" } },
-  ],
+  steps: NESTED_STEPS,
   mapping: `root = this
 root.gross = this.net * 1.19
 root.city = this.customer.city

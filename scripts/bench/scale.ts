@@ -1,0 +1,77 @@
+/** What a second process gains, and what many pipelines cost. Each row has the medians of alternating runs. */
+import { type Bench, type BenchOptions, format, percentile, type Rows } from "./bench.ts";
+import { measureRate } from "./scale/busy_pipelines.ts";
+import { type IdleCost, measureIdle } from "./scale/idle_pipelines.ts";
+
+const HEADER = ["measure", "base", "scaled", "ratio"];
+const FEW_PIPELINES = 200;
+const GROWTH = 10;
+
+export const scaling: Bench = {
+  name: "scale",
+  title: "The gain of a worker, and the cost of many pipelines",
+  run: async (options) => [HEADER, ...await compareWorker(options), ...await compareIdle(options)],
+};
+
+/** The halves of `scale`. */
+export const scaleParts: readonly Bench[] = [
+  {
+    name: "scale_worker",
+    title: "Two busy pipelines on one node, and on a node and a worker",
+    run: async (options) => [HEADER, ...await compareWorker(options)],
+  },
+  {
+    name: "scale_idle",
+    title: "Pipelines that wait or have ended, on three nodes",
+    run: async (options) => [HEADER, ...await compareIdle(options)],
+  },
+];
+
+async function compareWorker({ scale, rounds }: BenchOptions): Promise<Rows> {
+  const alone: number[] = [];
+  const withWorker: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    alone.push(await measureRate({ hasWorker: false, scale }));
+    withWorker.push(await measureRate({ hasWorker: true, scale }));
+  }
+  return [rowOf("records/s without and with a worker", alone, withWorker, 0)];
+}
+
+async function compareIdle({ scale, rounds }: BenchOptions): Promise<Rows> {
+  const count = Math.ceil(FEW_PIPELINES * scale);
+  const none: IdleCost[] = [];
+  const few: IdleCost[] = [];
+  const many: IdleCost[] = [];
+  for (let round = 0; round < rounds; round++) {
+    none.push(await measureIdle(0, scale));
+    few.push(await measureIdle(count, scale));
+    many.push(await measureIdle(GROWTH * count, scale));
+  }
+  const cpuOf = (runs: readonly IdleCost[]): number[] => runs.map((it) => it.cpuPercent);
+  const emptyBytes = percentile(none.map((it) => it.residentBytes), 0.5);
+  const growth = (name: string, of: (cost: IdleCost) => number, digits: number): string[] =>
+    rowOf(`${name}, ${count} and ${GROWTH * count} pipelines`, few.map(of), many.map(of), digits);
+  return [
+    rowOf(
+      `idle CPU % of all nodes, 0 and ${GROWTH * count} pipelines`,
+      cpuOf(none),
+      cpuOf(many),
+      1,
+    ),
+    growth("seconds until all run", (it) => it.applySeconds, 1),
+    growth("CPU seconds until all run", (it) => it.applyCpuSeconds, 1),
+    growth("seconds of get pipelines", (it) => it.listSeconds, 2),
+    growth("added MB of all nodes", (it) => (it.residentBytes - emptyBytes) / 1e6, 0),
+  ];
+}
+
+function rowOf(
+  name: string,
+  base: readonly number[],
+  scaled: readonly number[],
+  digits: number,
+): string[] {
+  const from = percentile(base, 0.5);
+  const to = percentile(scaled, 0.5);
+  return [name, format(from, digits), format(to, digits), format(to / from, 2)];
+}
