@@ -286,3 +286,14 @@ Deno.test("an unreadable file is reported with the other errors", () => {
     '--config = "config/router.yaml": cannot be read: permission denied',
   ]);
 });
+
+Deno.test("a worker needs peers and no id, and starts beside a node with the same settings file", () => {
+  const readFile = (): string => "node: { id: 1, raft_addr: '127.0.0.1:50052' }";
+  const resolve = (...args: string[]) =>
+    resolveConfig({ args: ["--worker", ...args], env: {}, readFile });
+  const resolution = resolve("--peers", "127.0.0.1:50052");
+  assert.ok(resolution.kind === "run");
+  const { id, raftAddr, dataDir } = resolution.config.node;
+  assert.deepEqual([id, raftAddr.port, dataDir], [undefined, 0, "./worker-data"]);
+  assert.match(JSON.stringify(resolve("--node-id", "2")), /leave it out.*set --peers/);
+});

@@ -26,12 +26,23 @@ export async function departWorker(
   const obstacle = await handOver(options);
   // It commits the last counts of the ledger, which the cluster refuses after the removal.
   await stopDelivery();
-  const reason = obstacle ??
-    await plane.changeMembers({ type: "leave", id: nodeId }).catch(reasonOf);
+  const reason = obstacle ?? await leave(options).catch(reasonOf);
   const hasLeft = reason === undefined || plane.localState.removedNodes.has(nodeId);
   if (hasLeft) logger.info("left the cluster", { node: nodeId });
   else logger.warn(STAYS, { reason });
   return hasLeft;
+}
+
+async function leave(options: DepartureOptions): Promise<void> {
+  await checkHolders(options);
+  await options.plane.changeMembers({ type: "leave", id: options.nodeId });
+}
+
+/** A holder of dead letters counts for some seconds after its failure. Fails with ConveyorError. */
+async function checkHolders({ nodeId, records: { copies } }: DepartureOptions): Promise<undefined> {
+  for (const id of copies.driver.core.letters.holders ?? []) {
+    await copies.holders.call(id, "letters/stages", { origin: nodeId });
+  }
 }
 
 /** Returns why it has not ended in time. */
@@ -43,7 +54,8 @@ async function handOver(options: DepartureOptions): Promise<string | undefined> 
     const failure = await retire(options).catch(reasonOf);
     const now = clock.monotonic();
     if (failure === undefined) answeredAt = now;
-    const obstacle = failure ?? findObstacle(options);
+    const obstacle = failure ?? findObstacle(options) ??
+      await checkHolders(options).catch(reasonOf);
     // Without a leader, the whole cluster is probably stopping.
     const isLate = now >= deadline || now - answeredAt >= WAIT_LIMITS.leaderMs;
     if (obstacle === undefined || isLate) return obstacle;

@@ -11,7 +11,6 @@ import {
   type Range,
 } from "./core/mod.ts";
 import {
-  countRemovedWorkers,
   getOwnedPartitions,
   getOwnership,
   getUnsettledPartitions,
@@ -229,22 +228,15 @@ export class OwnerDriver implements Copier, Roles {
       canCompare: featureVersion >= PRESENCE_VERSION,
     });
     this.#handlers.upkeep.schedule();
-    if (isSameCluster) return;
-    this.onLettersChanged();
-    this.syncAll();
+    const startsAdoption = workers !== known.workers && this.#handlers.letters.isAdopting;
+    if (!isSameCluster || startsAdoption) this.onLettersChanged();
+    if (!isSameCluster) this.syncAll();
   }
 
-  /**
-   * What a comparison of all copies depends on. Workers come and go often, and hold none; but a voter adopts the
-   * dead letters of a removed one.
-   */
+  /** What a comparison of all copies depends on. Workers come and go often, and hold none. */
   #describeMembers(): string {
-    const { plane: { localMembers, localState }, placement } = this.options;
-    return JSON.stringify([
-      localMembers.filter(({ worker }) => !worker),
-      placement.hasWorkers,
-      placement.isWorker ? 0 : countRemovedWorkers(localState.removedNodes.workers),
-    ]);
+    const { plane: { localMembers }, placement } = this.options;
+    return JSON.stringify([localMembers.filter(({ worker }) => !worker), placement.hasWorkers]);
   }
 
   /** Call when `start` has stopped. */

@@ -40,6 +40,11 @@ export class LetterAdoption {
     return this.#goneOrigins().length > 0;
   }
 
+  /** As `isPending`, without the workers that have left no dead letter here. */
+  get mayHaveLastCopies(): boolean {
+    return this.#goneOrigins().some((origin) => !this.#isEmptyWorker(origin));
+  }
+
   /** Adopts what it can now; the caller repeats it while `isPending`. */
   async run(): Promise<void> {
     const { nodeId, plane, letterStore, driver, logger } = this.options;
@@ -53,6 +58,7 @@ export class LetterAdoption {
       });
       for (const origin of this.#goneOrigins()) {
         if (!await this.#isNext(origin)) continue;
+        const isEmptyWorker = this.#isEmptyWorker(origin);
         const replaced = await this.#findReplaced(origin);
         let count = 0;
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
@@ -63,7 +69,7 @@ export class LetterAdoption {
         }
         if (count > 0) logger.warn(ADOPTED, { removed_node: origin, count });
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
-        driver.onLettersChanged();
+        if (!isEmptyWorker) driver.onLettersChanged();
       }
       const { workers } = plane.localState.removedNodes;
       await letterStore.limitAdoptions((id) => isWorker(workers, id));
@@ -82,6 +88,12 @@ export class LetterAdoption {
       origin === nodeId || plane.localState.removedNodes.has(origin) ||
       !plane.localMembers.some(({ id }) => id === origin)
     );
+  }
+
+  #isEmptyWorker(origin: NodeId): boolean {
+    const { plane, letterStore } = this.options;
+    return isWorker(plane.localState.removedNodes.workers, origin) &&
+      letterStore.viewOf(origin).deadLetterCounts().length === 0;
   }
 
   /** They hold no copies, but can have got the same records as new owners. */

@@ -1,0 +1,170 @@
+import assert from "node:assert/strict";
+import { type NodeId, nodeId, WORKER_LIMITS } from "../../../base/mod.ts";
+import { FEATURE_VERSION } from "../features/feature_version.ts";
+import { FULL_PIPELINE, Replica } from "../fixtures_test.ts";
+import { SnapshotDecoder } from "../snapshot/decoder.ts";
+import { encodeSnapshot } from "../snapshot/encoder.ts";
+import type { PartitionEpoch } from "./commands.ts";
+import type { Ownership } from "./ownership.ts";
+import type { PresenceEvent } from "./presence.ts";
+import { findLostRecords, getOwnership, isGapOpen, isOnTwoDisks } from "./queries.ts";
+import { wouldLoseRecords } from "./rules.ts";
+import { isReservedId } from "./workers.ts";
+
+const ONE = nodeId(1);
+const TWO = nodeId(2);
+const P0 = { sourceId: "s", partition: 0 };
+
+/** Commands about one partition, in a cluster with these voters. */
+class Cluster extends Replica {
+  constructor(private readonly voters: readonly NodeId[]) {
+    super();
+    this.apply({ type: "raise_feature_version", version: FEATURE_VERSION });
+  }
+
+  get ownership(): Ownership {
+    return getOwnership(this.state, P0);
+  }
+
+  get hasGap(): boolean {
+    return isGapOpen(this.state, this.ownership);
+  }
+
+  get partitions(): PartitionEpoch[] {
+    return [{ ...P0, epoch: this.ownership.epoch }];
+  }
+
+  get members(): NodeId[] {
+    return [...this.voters, ...this.state.removedNodes.workers.current.map((it) => it.nodeId)];
+  }
+
+  enroll(incarnation = `${this.state.revision}`): NodeId {
+    this.apply({ type: "enroll_worker", incarnation, members: this.voters });
+    return nodeId(this.state.removedNodes.workers.lastId);
+  }
+
+  claim(nodeId: NodeId): void {
+    const copies = { isWanted: this.voters.length > 1, members: this.members };
+    this.apply({ type: "claim_partitions", nodeId, partitions: this.partitions, copies });
+  }
+
+  settle(nodeId: NodeId): void {
+    this.apply({ type: "settle_partitions", nodeId, partitions: this.partitions });
+  }
+
+  report(nodeId: NodeId, event: PresenceEvent): void {
+    const { members, state: { revision: knownRevision } } = this;
+    this.apply({ type: "report_presence", nodeId, event, knownRevision, members });
+  }
+
+  forget(nodeId: NodeId): void {
+    this.apply({ type: "forget_node", nodeId, members: this.members });
+  }
+
+  /** Also checks that the snapshot has the whole state. */
+  snapshotBytes(): number {
+    const [snapshot = new Uint8Array()] = encodeSnapshot(this.state.freeze(), 1_000_000);
+    const decoder = new SnapshotDecoder();
+    decoder.push(snapshot);
+    const restored = decoder.finish();
+    assert.deepEqual(restored.removedNodes.workers, this.state.removedNodes.workers);
+    assert.deepEqual(getOwnership(restored, P0), this.ownership);
+    return snapshot.length;
+  }
+}
+
+Deno.test("ids of workers avoid those of voters, and end at the limit of workers", () => {
+  const cluster = new Cluster([ONE, nodeId(1_000_002)]);
+  const first = cluster.enroll("a");
+  assert.equal(cluster.enroll("a"), first);
+  assert.ok(!isReservedId(cluster.state.removedNodes.workers, 1_000_002));
+  assert.ok(isReservedId(cluster.state.removedNodes.workers, first + 1));
+  for (let i = 0; i < WORKER_LIMITS.count; i++) cluster.enroll();
+  assert.equal(cluster.state.removedNodes.workers.current.length, WORKER_LIMITS.count);
+});
+
+Deno.test("a gap waits for all voters, and for the former owners that are present", () => {
+  const cluster = new Cluster([ONE, TWO]);
+  const first = cluster.enroll();
+  const second = cluster.enroll();
+  cluster.enroll();
+  for (const id of [first, second, ONE]) cluster.claim(id);
+  assert.deepEqual(cluster.ownership.earlier, [TWO, first, second]);
+  for (const id of [TWO, first, second]) cluster.report(id, "leave");
+  assert.ok(cluster.hasGap);
+  cluster.settle(TWO);
+  assert.ok(!cluster.hasGap);
+  cluster.report(first, "return");
+  assert.ok(cluster.hasGap);
+});
+
+Deno.test("after a voter has lost its copies, a worker is needed until it has copied again", () => {
+  const cluster = new Cluster([ONE, TWO]);
+  const owner = cluster.enroll();
+  const idle = cluster.enroll();
+  cluster.claim(owner);
+  cluster.report(TWO, "empty_start");
+  const uncopiedSince = cluster.state.revision;
+  cluster.report(owner, "leave");
+  cluster.claim(ONE);
+  cluster.settle(TWO);
+  assert.ok(cluster.hasGap);
+  cluster.apply({ type: "confirm_worker", nodeId: idle, uncopiedSince: uncopiedSince - 1 });
+  assert.ok(wouldLoseRecords(cluster.state, idle));
+  for (const nodeId of [owner, idle]) {
+    cluster.apply({ type: "confirm_worker", nodeId, uncopiedSince });
+  }
+  assert.ok(!wouldLoseRecords(cluster.state, idle));
+  assert.ok(wouldLoseRecords(cluster.state, owner));
+});
+
+Deno.test("the removal of a worker clears only the marks of its own partitions", () => {
+  const cluster = new Cluster([ONE, TWO]);
+  const owner = cluster.enroll();
+  cluster.claim(owner);
+  cluster.forget(cluster.enroll());
+  assert.ok(isOnTwoDisks(cluster.state, cluster.ownership));
+  cluster.forget(owner);
+  assert.ok(!isOnTwoDisks(cluster.state, cluster.ownership));
+  assert.deepEqual(findLostRecords(cluster.state), []);
+});
+
+Deno.test("a partition moves between the only voter and a worker without a mark or a loss", () => {
+  const cluster = new Cluster([ONE]);
+  const worker = cluster.enroll();
+  cluster.claim(worker);
+  cluster.claim(ONE);
+  assert.ok(!isOnTwoDisks(cluster.state, cluster.ownership));
+  cluster.settle(worker);
+  cluster.claim(worker);
+  cluster.forget(worker);
+  assert.deepEqual(findLostRecords(cluster.state), []);
+  assert.deepEqual(cluster.ownership.earlier, [ONE]);
+});
+
+Deno.test("removed workers do not grow the state, and their ledgers add up", () => {
+  const cluster = new Cluster([ONE]);
+  cluster.apply({ type: "create_pipeline", spec: FULL_PIPELINE });
+  const counts = [{ pipelineId: FULL_PIPELINE.id, delivered: 3, filtered: 0, dead: 0 }];
+  const replays = [{ first: 1, last: 1, failedAt: 1 }];
+  const churn = (): number => {
+    for (let i = 0; i < 300; i++) {
+      const nodeId = cluster.enroll();
+      cluster.report(nodeId, "start");
+      cluster.claim(nodeId);
+      cluster.apply({ type: "stamp_disk", nodeId, stamp: 1 });
+      cluster.apply({ type: "commit_partition_offsets", nodeId, offsets: [], counts, replays });
+      cluster.forget(nodeId);
+    }
+    return cluster.snapshotBytes();
+  };
+  assert.equal(churn(), churn());
+  cluster.apply({
+    type: "commit_partition_offsets",
+    nodeId: nodeId(1_000_001),
+    offsets: [],
+    counts,
+  });
+  const ledgers = [...cluster.state.finishedCounts.get(FULL_PIPELINE.id)?.values() ?? []];
+  assert.equal(ledgers.reduce((sum, { delivered }) => sum + delivered, 0), 600 * 3);
+});
