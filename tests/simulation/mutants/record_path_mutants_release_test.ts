@@ -6,11 +6,12 @@ import { COPY_MUTANTS } from "./copy_mutants.ts";
 import { DISPATCH_MUTANTS } from "./dispatch_mutants.ts";
 import { findSeed } from "./find_seed.ts";
 import { STORE_MUTANTS } from "./record_path_mutants.ts";
+import { WORKER_MUTANTS } from "./worker_mutants.ts";
 
 /** Far more than any bug needs, since every change of the code gives other runs. */
 const SEEDS = 200;
 
-const MUTANTS = [...STORE_MUTANTS, ...DISPATCH_MUTANTS, ...COPY_MUTANTS];
+const MUTANTS = [...STORE_MUTANTS, ...DISPATCH_MUTANTS, ...COPY_MUTANTS, ...WORKER_MUTANTS];
 
 for (const { name, apply, scenario, foundBy } of MUTANTS) {
   Deno.test(`the simulator finds the bug: ${name}`, async () => {

@@ -42,16 +42,21 @@ export class BadDisks extends ClusterClient {
     }
     await sleep(world.time, random.pick([0, 300, 1_500]));
     await this.waitUntilCopied();
-    if (this.isStopped) return;
+    // A worker can have left meanwhile.
+    if (this.isStopped || all.some(({ isOff }) => isOff)) return;
     const owners = all.filter(({ nodeId }) =>
       world.ledger.reference.offsets.ownedCount(nodeId) > 0
     );
-    const machine = random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
+    // The worst case for a worker: it is absent while its holder loses the copies.
+    const worker = owners.find(({ isWorker }) => isWorker && random.chance(0.5));
+    const holder = worker?.process?.records?.router.copies.holders.all[0];
+    const machine = world.machineOf(holder ?? 0) ??
+      random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
     const damage = random.pick(DAMAGES);
     const copy = this.#copies.get(machine)!;
     const hasStamps = world.ledger.reference.featureVersion >= STAMPS_VERSION;
-    const absent = hasStamps && damage !== "flipped" && random.chance(0.4)
-      ? random.pick(all.filter((it) => it !== machine))
+    const absent = hasStamps && damage !== "flipped" && (worker || random.chance(0.4))
+      ? worker ?? random.pick(all.filter((it) => it !== machine))
       : undefined;
     if (absent !== undefined && damage === "older") await this.#waitUntilOutdated(machine, copy);
     const others = random.chance(0.25) ? all.filter((it) => it !== machine && it !== absent) : [];

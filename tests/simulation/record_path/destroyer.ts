@@ -63,7 +63,10 @@ export class Destroyer extends ClusterClient {
       if (addsFirst) await this.#add();
       await this.#remove();
       // Four nodes can lose another one.
-      if (!addsFirst && (world.ledger.members.length < 4 || random.chance(0.5))) await this.#add();
+      if (
+        !addsFirst &&
+        (world.ledger.members.filter((it) => !it.worker).length < 4 || random.chance(0.5))
+      ) await this.#add();
       await this.waitForProtection();
       if (this.#remaining === 0) return;
       if (random.chance(0.5)) await sleep(world.time, random.between(0, 2_000));
@@ -80,7 +83,7 @@ export class Destroyer extends ClusterClient {
   /** The node stays if it has replays, or a pipeline belongs to it. */
   async #replaceRunning(): Promise<void> {
     const { world, random } = this;
-    const machine = random.pick(world.activeMachines);
+    const machine = random.pick(world.activeVoters);
     const { nodeId: id } = machine;
     world.hasChangedMembers = true;
     await this.#add();
@@ -112,7 +115,9 @@ export class Destroyer extends ClusterClient {
       world.coverage.of("records accepted") + world.coverage.of("records duplicate");
     const [acks, end] = [countAcks(), world.now + random.pick([0, 1_000])];
     while (countAcks() === acks && world.now < end) await sleep(world.time, POLL_MS);
-    const { activeMachines: all, ledger: { reference } } = world;
+    // The dead letters of a removed worker are on one disk until their holder has copied them.
+    if (this.surroundings.scenario.features.has("workers")) await this.waitForProtection();
+    const { activeVoters: all, ledger: { reference } } = world;
     const owners = all.filter(({ nodeId }) => reference.offsets.ownedCount(nodeId) > 0);
     const machine = random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
     world.trace.note(`n${machine.nodeId} is destroyed`);
@@ -160,7 +165,7 @@ export class Destroyer extends ClusterClient {
     const machine = await this.#addMember();
     const { nodeId: id } = machine;
     const member = () => world.ledger.members.find((member) => member.id === id);
-    machine.peers = world.activeMachines;
+    machine.peers = world.activeVoters;
     machine.isOff = false;
     startProcess(world, machine);
     await this.#until(`n${id} does not vote`, () => member()?.voter === true);
@@ -171,7 +176,9 @@ export class Destroyer extends ClusterClient {
     const hasCopies = ({ nodeId, process }: Machine) => {
       const { reference: state } = world.ledger;
       const { router } = process?.isAlive ? process.records ?? {} : {};
-      return router?.copies.driver.core.letters.isComplete === true &&
+      const isWorkerLeaving = process?.machine.isWorker && process.isStopping;
+      return router?.copies.driver.core.letters.isComplete === true && !isWorkerLeaving &&
+        !router.copies.letters.isAdopting &&
         [...getOwnedPartitions(state, nodeId), ...getUnsettledPartitions(state, nodeId)]
           .filter(({ sourceId }) => router.copies.placement.needsCopies(sourceId))
           .every((id) => isOnTwoDisks(state, getOwnership(state, id)));

@@ -95,10 +95,15 @@ const FAULTS: readonly FaultKind[] = [
   "transfer_leadership",
 ];
 
-/** The guarantee covers the loss of workers while the disks of the voters are whole. */
-export function drawsWorkers(seed: number, features: readonly Feature[]): boolean {
-  const losesVoters = features.some((it) => ["lost nodes", "bad disks", "restores"].includes(it));
-  return !losesVoters && new Random(seed, "has workers").chance(0.5);
+/** With these, no worker is destroyed: the guarantee for workers needs the disks of the voters. */
+export const VOTER_LOSSES: readonly Feature[] = ["members", "lost nodes", "bad disks"];
+
+/** Adds "workers" to the features of some runs. */
+export function drawWorkers(seed: number, features: Set<Feature>): void {
+  const random = new Random(seed, "has workers");
+  if (features.has("restores") || !random.chance(0.35)) return;
+  features.add("workers");
+  if (random.chance(0.7)) { for (const it of VOTER_LOSSES) features.delete(it); }
 }
 
 /** Derives a scenario from its seed. Each has only some features, because one can hide another. */
@@ -125,6 +130,7 @@ export function drawScenario(seed: number, overrides: ScenarioOverrides = {}): S
     const isWhole = !features.has("lost nodes") && !features.has("bad disks");
     if (isWhole && disks.chance(0.4)) features.add("restores");
   }
+  if (overrides.features === undefined) drawWorkers(seed, features);
   if (features.has("restores")) {
     // The new cluster has other nodes, and a built-in source does not repeat lost dead letters.
     for (const it of ["fixed nodes", "built-in sources"] as const) features.delete(it);
@@ -135,11 +141,6 @@ export function drawScenario(seed: number, overrides: ScenarioOverrides = {}): S
     // Only `BadDisks` makes nodes absent, and the status of a deleted pipeline shows nothing.
     faults = faults.filter((it) => it === "transfer_leadership" || it === "wall_clock_jump");
     for (const it of ["members", "disk faults", "deletions"] as const) features.delete(it);
-  }
-  if (overrides.features === undefined && drawsWorkers(seed, [...features])) {
-    features.add("workers");
-    // Most runs with three nodes lose one of them.
-    if (disks.chance(0.4)) nodes = 3;
   }
   const kvScale = random.pick([0.03, 0.03, 1]);
   const maxPerStage = random.pick([15, 60, 400]);

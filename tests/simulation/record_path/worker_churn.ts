@@ -4,7 +4,7 @@ import { stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import type { World } from "../world.ts";
-import type { Scenario } from "./scenario.ts";
+import { type Scenario, VOTER_LOSSES } from "./scenario.ts";
 
 const MAX_WORKERS = 4;
 
@@ -15,14 +15,14 @@ export class WorkerChurn extends Client {
   }
 
   protected override get meanPause(): number {
-    return 900;
+    return 600;
   }
 
   /** So that workers claim the first partitions too. */
   async addFirst(): Promise<void> {
     const { world, random } = this;
     const machines = await Promise.all(
-      Array.from({ length: random.pick([0, 2, 3]) }, () => addWorker(world)),
+      Array.from({ length: random.pick([0, 2, 3, 4]) }, () => addWorker(world)),
     );
     while (machines.some(({ isOff, process }) => !isOff && !process?.records)) {
       await sleep(world.time, 50);
@@ -43,9 +43,13 @@ export class WorkerChurn extends Client {
     const { world, random, scenario } = this;
     const workers = world.activeMachines.filter(({ isWorker }) => isWorker);
     if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
-    const chosen = random.shuffle(workers).slice(0, random.pick([1, 1, 2, MAX_WORKERS]));
-    // After the removal of a voter, a worker can have the only disk of a record for a moment.
-    const mayVanish = !scenario.settings.isOrderly && !scenario.features.has("members");
+    const { offsets } = world.ledger.reference;
+    const owners = workers.filter(({ nodeId }) => offsets.ownedCount(nodeId) > 0);
+    const candidates = owners.length > 0 && random.chance(0.5) ? owners : workers;
+    const chosen = random.shuffle(candidates).slice(0, random.pick([1, 1, 2, MAX_WORKERS]));
+    // After the loss of a voter's disk, a worker can have the only disk of a record for a moment.
+    const mayVanish = !scenario.settings.isOrderly &&
+      !VOTER_LOSSES.some((it) => scenario.features.has(it));
     if (mayVanish && random.chance(0.6)) return this.#destroy(chosen);
     for (const machine of chosen) {
       const { process } = machine;

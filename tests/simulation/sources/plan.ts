@@ -1,11 +1,6 @@
 import type { FaultKind } from "../faults/kinds.ts";
 import { Random } from "../random.ts";
-import {
-  drawScenario,
-  drawsWorkers,
-  type Feature,
-  type Scenario,
-} from "../record_path/scenario.ts";
+import { drawScenario, drawWorkers, type Feature, type Scenario } from "../record_path/scenario.ts";
 
 export type InputName = "file" | "table" | "log";
 
@@ -57,10 +52,11 @@ export function drawPlan(seed: number): Plan {
   const features = FEATURES.filter(() => random.chance(0.7));
   features.push(...RARE_FEATURES.filter(() => random.chance(0.25)));
   if (nodes > 1 && random.chance(0.25)) features.push("lost nodes");
-  if (drawsWorkers(seed, features)) features.push("workers");
+  const withWorkers = new Set(features);
+  drawWorkers(seed, withWorkers);
   const scenario = drawScenario(seed, {
     nodes,
-    features,
+    features: [...withWorkers],
     faults: FAULTS.filter(() => random.chance(faultShare)),
     limits: { deadLettersInARow: 1e6, storedDeadLetterBytes: 1e9 },
     kvScale: 1,
