@@ -4,13 +4,14 @@ import { fromFileUrl, join } from "@std/path";
 import type { NodeProcess } from "../../../scripts/node_process.ts";
 import type { Program } from "../../../scripts/program.ts";
 import type { ClusterNode, TestCluster } from "../../support/cluster.ts";
+import type { TestWorker } from "../../support/test_worker.ts";
 import { ADMIN_TOKEN } from "./clients.ts";
 
 const PROBE = fromFileUrl(new URL("probe.ts", import.meta.url));
 
 const SETTINGS = {
-  // A busy machine must not move partitions, since a move can repeat records.
-  CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "120",
+  // A busy machine must cause no takeover, and calls must outlast the removal of a destroyed worker.
+  CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "15",
   CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1000",
   CONVEYOR_CLUSTER__HEARTBEAT_INTERVAL_MS: "200",
   // Low bounds are reached before the last third of a short run.
@@ -67,6 +68,16 @@ export class SoakNodes {
     await node.stop();
     await this.#start(node);
     this.#restarting.delete(node);
+  }
+
+  async startWorker(): Promise<TestWorker> {
+    const worker = await this.cluster.createWorker().start({
+      program: this.options.program,
+      flags: ["--admin-token-file", this.#tokenFile],
+      env: SETTINGS,
+    });
+    this.#processes.push([worker.id, worker.process]);
+    return worker;
   }
 
   get #tokenFile(): string {

@@ -10,6 +10,7 @@ import { CONNECTION_CHURN } from "./churn/connections.ts";
 import { CONTROL_CHURN } from "./churn/control.ts";
 import { fillCaches } from "./churn/fill.ts";
 import { RECORD_CHURN } from "./churn/records.ts";
+import { WORKER_CHURN } from "./churn/workers.ts";
 import { Clients } from "./clients.ts";
 import type { Sample } from "./growth.ts";
 import { type NodeOptions, SoakNodes } from "./nodes.ts";
@@ -17,7 +18,12 @@ import { type CycleCounts, formatProgress, type Outcome } from "./report.ts";
 import { measure } from "./sampler.ts";
 import { Tally } from "./tally.ts";
 
-export const CHURN: readonly Churn[] = [...RECORD_CHURN, ...CONTROL_CHURN, ...CONNECTION_CHURN];
+export const CHURN: readonly Churn[] = [
+  ...RECORD_CHURN,
+  ...CONTROL_CHURN,
+  ...CONNECTION_CHURN,
+  WORKER_CHURN,
+];
 
 export type SoakOptions = NodeOptions & {
   readonly minutes: number;
@@ -64,6 +70,7 @@ class Soak {
       tally: new Tally(),
       folder: this.#nodes.stepsDir,
       freshName: (prefix) => `${prefix}-${String(++names).padStart(7, "0")}`,
+      startWorker: () => this.#nodes.startWorker(),
       cleanup: new AsyncDisposableStack(),
     };
   }

@@ -9,9 +9,16 @@ export type RecordCounts = {
   readonly misrouted: readonly string[];
 };
 
-type Entry = { readonly target: string; arrivals: number; isMisrouted: boolean };
+type Entry = {
+  readonly target: string;
+  arrivals: number;
+  maxArrivals: number;
+  isMisrouted: boolean;
+};
 
 export class Tally {
+  /** Set around a kill. A record that first arrives meanwhile may arrive once more. */
+  isCrashing = false;
   readonly #entries = new Map<string, Entry>();
   readonly #misrouted: string[] = [];
 
@@ -19,7 +26,7 @@ export class Tally {
   create(target: string, count: number): string[] {
     return Array.from({ length: count }, () => {
       const id = `${target}/${this.#entries.size}`;
-      this.#entries.set(id, { target, arrivals: 0, isMisrouted: false });
+      this.#entries.set(id, { target, arrivals: 0, maxArrivals: 1, isMisrouted: false });
       return id;
     });
   }
@@ -28,6 +35,7 @@ export class Tally {
     const entry = this.#entries.get(id);
     if (entry?.target === target) {
       entry.arrivals++;
+      if (this.isCrashing && entry.arrivals === 1) entry.maxArrivals = 2;
       return;
     }
     this.#misrouted.push(`${id} at ${target}`);
@@ -51,7 +59,7 @@ export class Tally {
     return {
       sent: entries.length,
       missing: entries.filter(([, { arrivals }]) => arrivals === 0).map(([id]) => id),
-      repeated: entries.filter(([, { arrivals }]) => arrivals > 1).map(([id]) => id),
+      repeated: entries.filter(([, it]) => it.arrivals > it.maxArrivals).map(([id]) => id),
       misrouted: [...this.#misrouted],
     };
   }

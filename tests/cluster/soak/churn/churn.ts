@@ -1,3 +1,4 @@
+import type { TestWorker } from "../../../support/test_worker.ts";
 import type { Clients } from "../clients.ts";
 import type { Tally } from "../tally.ts";
 
@@ -8,6 +9,7 @@ export type World = {
   readonly folder: string;
   /** Returns a name that was never used before. */
   readonly freshName: (prefix: string) => string;
+  readonly startWorker: () => Promise<TestWorker>;
   /** Ends what lives as long as the run. */
   readonly cleanup: AsyncDisposableStack;
 };
