@@ -23,6 +23,8 @@ export type PortShare = {
   readonly backlog: number;
   /** Call it once the server listens, and has its handlers of `connection`. */
   supervise(server: Server): void;
+  /** Call it before the server closes while the node runs on, or it would listen again. */
+  release?(): void;
   /** Call it for each new connection. If it returns true, close this or another connection. */
   mustShed(): boolean;
 };
@@ -66,6 +68,10 @@ export class Ports {
       backlog,
       supervise: (server) => {
         this.#ports.set(name, new SupervisedPort({ name, server, backlog, logger }));
+      },
+      release: () => {
+        this.#ports.get(name)?.stop();
+        this.#ports.delete(name);
       },
       mustShed: () => this.#mustShed(name),
     };

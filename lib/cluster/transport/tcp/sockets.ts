@@ -52,7 +52,10 @@ export const plainSockets: Sockets = {
         const address = server.address();
         resolve({
           port: address !== null && typeof address === "object" ? address.port : port,
-          close: () => new Promise((closed) => void server.close(() => closed())),
+          close: () => {
+            share?.release?.();
+            return new Promise((closed) => void server.close(() => closed()));
+          },
         });
       });
     });
