@@ -112,15 +112,18 @@ Deno.test("pipelines with files stay on the only voter", () =>
     const folder = join(cluster.dir, "files");
     await Deno.mkdir(folder);
     await cluster.node(1).start({ env: { CONVEYOR_STEPS__PATHS: folder } });
-    const worker = await cluster.createWorker().start();
     const manifest = (name: string, spec: object): string =>
       JSON.stringify({ apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name }, spec });
-    for (const name of range(1, 3).map((n) => `hooks-${n}`)) {
+    const names = range(1, 3).map((n) => `hooks-${n}`);
+    for (const name of names) {
       const file = { path: join(folder, `${name}.jsonl`) };
       await applyManifest(cluster, manifest(name, { source: { http: {} }, sink: { file } }));
-      await post(worker, 1, { name });
       const sink = { http: { url: receiver.url(name), batch: "json" } };
       await applyManifest(cluster, manifest(`read-${name}`, { source: { file }, sink }));
+    }
+    const worker = await cluster.createWorker().start();
+    for (const name of names) {
+      await post(worker, 1, { name });
       await receiver.expect(name, 1);
     }
     const status = await cluster.node(1).status();
@@ -143,7 +146,7 @@ Deno.test("the restored directory of a voter has the records of its workers, and
     const names = ["a", "b"];
     await applyPipelines(cluster, receiver, { a: "{ http: {} }", b: "{ http: {} }" });
     for (const name of names) await post(worker, 1, { name });
-    await retryCli(voter, "backup", join(cluster.dir, "cluster.backup"));
+    await retryCli(voter, "backup", "save", join(cluster.dir, "cluster.backup"));
     await Promise.all([worker.dispose(), voter.kill()]);
     const old = `${voter.dataDir}-old`;
     await Deno.rename(voter.dataDir, old);

@@ -101,7 +101,7 @@ export function validateNode(
     return [{ path, message }];
   }
   const [step] = localSteps(spec);
-  if (step === undefined || nodeIds.length < 2) return [];
+  if (step === undefined || members.length < 2) return [];
   const message = `is missing; the step ${step} uses files of one machine: set node to the id of ` +
     "the node that has them";
   return [{ path, message }];

@@ -1,4 +1,4 @@
-import { COPY_LIMITS, type Millis, type Revision } from "../../../base/mod.ts";
+import { COPY_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import {
   ANNOTATIONS_VERSION,
@@ -77,9 +77,10 @@ export class CopyPlacement implements Placement {
     return this.#specsOf(sourceId).some(staysWithOwner) && !this.isPushed(sourceId);
   }
 
-  /** Whether a pipeline of the source uses the files of a voter, without naming that node. */
-  needsVoter(sourceId: string): boolean {
-    return this.#specsOf(publicSourceOf(sourceId)).some(staysWithOwner);
+  /** On a worker: the owner for a pipeline with files and without `node`, which dates from a single node. */
+  voterFor(sourceId: string): NodeId | undefined {
+    const hasFiles = this.isWorker && this.#specsOf(publicSourceOf(sourceId)).some(staysWithOwner);
+    return hasFiles ? this.options.holders.all[0] : undefined;
   }
 
   #specsOf(sourceId: string): PipelineSpec[] {

@@ -28,7 +28,10 @@ export type ClaimsOptions = NodeParts & {
   /** Until it runs, the node claims no partition. */
   readonly start: { readonly isRunning: boolean };
   /** Whether the records of a source are to be copied; undefined if not all nodes know copies. */
-  readonly placement: { wantsCopies(sourceId: string): boolean | undefined };
+  readonly placement: {
+    wantsCopies(sourceId: string): boolean | undefined;
+    voterFor(sourceId: string): NodeId | undefined;
+  };
   readonly roles: Pick<Roles, "sync">;
   /** The node that takes over from an owner, if this one has no room for what the others hand over. */
   readonly comparisons: {
@@ -122,7 +125,8 @@ export class Claims {
       : await this.#options.comparisons.findRoom(copied);
     const passedOn = new Set(roomy === undefined ? [] : copied.map(partitionKey));
     const sources = new Map([...new Set(claims.map(({ sourceId }) => sourceId))].map((id) => {
-      const fixed = pipelines.nodeFor(plane.localState, publicSourceOf(id));
+      const fixed = pipelines.nodeFor(plane.localState, publicSourceOf(id)) ??
+        placement.voterFor(id);
       return [id, { fixed, isWanted: placement.wantsCopies(id) }];
     }));
     const ownerOf = (id: PartitionId) =>
