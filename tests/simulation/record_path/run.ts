@@ -3,6 +3,7 @@ import type { PipelineReport } from "../../../lib/engine/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { FaultInjector } from "../faults/fault_injector.ts";
 import { crashProcess } from "../lifecycle.ts";
+import { all } from "../mutants/mutant.ts";
 import { healAll } from "../recovery/recovery_check.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
 import { Supervisor } from "../supervisor.ts";
@@ -23,14 +24,14 @@ import { Survivor } from "./restore.ts";
 import type { Scenario } from "./scenario.ts";
 import { Source } from "./source.ts";
 import { Surroundings } from "./surroundings.ts";
-import { WorkerChurn } from "./worker_churn.ts";
+import { hastenBalance, WorkerChurn } from "./worker_churn.ts";
 
 const START_MS: Millis = 60_000;
 const DRAIN_MS: Millis = 120_000;
 
 /** Simulates the record path: pipelines under faults, then a comparison with the oracle. */
 export async function simulateRecords(scenario: Scenario, tailLines = 60): Promise<RunResult> {
-  const undo = scaleStorageLimits(scenario);
+  const undo = all(scaleStorageLimits(scenario), hastenBalance(scenario));
   try {
     let run = new Run(scenario);
     const survivor = await run.loop.catchUnhandled(() => run.run());

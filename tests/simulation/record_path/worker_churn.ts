@@ -1,12 +1,23 @@
+import { BALANCE_LIMITS } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { Client } from "../clients/client.ts";
 import { stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
+import { all, patchValue } from "../mutants/mutant.ts";
 import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import type { World } from "../world.ts";
 import { type Scenario, VOTER_LOSSES } from "./scenario.ts";
 
 const MAX_WORKERS = 4;
+
+/** Lets partitions move to new workers within a short run. Returns a function that undoes it. */
+export function hastenBalance({ features }: Scenario): () => void {
+  if (!features.has("workers")) return () => {};
+  return all(
+    patchValue(BALANCE_LIMITS, "settleMs", 300),
+    patchValue(BALANCE_LIMITS, "retryMs", 4_000),
+  );
+}
 
 /** Adds and stops workers, and destroys any number of them at once. No operator removes one. */
 export class WorkerChurn extends Client {

@@ -12,7 +12,7 @@ import { Destroyer } from "../record_path/destroyer.ts";
 import { Maintenance } from "../record_path/maintenance.ts";
 import { RecordDisks, scaleStorageLimits } from "../record_path/record_disks.ts";
 import type { DeadLetter } from "../record_path/wire.ts";
-import { WorkerChurn } from "../record_path/worker_churn.ts";
+import { hastenBalance, WorkerChurn } from "../record_path/worker_churn.ts";
 import { healAll } from "../recovery/recovery_check.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
 import { Supervisor } from "../supervisor.ts";
@@ -45,7 +45,11 @@ export async function simulateSources(
   const steps = STEPS as StepKind[];
   const stepCount = steps.length;
   steps.push(defineSource(run.input, run.readings), defineSink(run.target));
-  const undo = all(scaleStorageLimits(run.plan), scaleCopyLimits(run.plan));
+  const undo = all(
+    scaleStorageLimits(run.plan),
+    scaleCopyLimits(run.plan),
+    hastenBalance(run.plan),
+  );
   try {
     let hasEnded = false;
     void run.run().then(() => hasEnded = true);
