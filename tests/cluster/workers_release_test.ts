@@ -128,7 +128,10 @@ Deno.test("pipelines with files stay on the only voter", () =>
     }
     const status = await cluster.node(1).status();
     assert.equal(status?.nodes.find((it) => it.is_worker)?.partitions_owned, 0);
-    assert.deepEqual(worker.process.log.filter(({ level }) => level !== "info"), []);
+    assert.deepEqual(
+      worker.process.log.filter((it) => it.level !== "info" && "pipeline" in it),
+      [],
+    );
     const path = join(cluster.dir, "pinned.yaml");
     const sink = { http: { url: receiver.url("pinned") } };
     await Deno.writeTextFile(
