@@ -5,8 +5,6 @@ import type { Partition } from "../buffer/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { logRepeats } from "../store/move_repeats.ts";
 
-/** The repeats of one move share a command. */
-const GATHER_MS: Millis = 20;
 const RETRY_MS: Millis = 1_000;
 /** A removal that has not asked again for so long was given up. */
 const REMOVAL_MS: Millis = 30_000;
@@ -24,7 +22,8 @@ export class RepeatReporter {
     node.buffer.onRepeated = (pipelineId, count) => {
       log(pipelineId, count);
       this.#pipelineIds.add(pipelineId);
-      this.#schedule(GATHER_MS);
+      // Before the hand-over has ended, after which a worker leaves.
+      this.#schedule(0);
     };
   }
 
@@ -34,14 +33,8 @@ export class RepeatReporter {
   }
 
   /** Resolves after one attempt to report all repeats so far. */
-  async flush(): Promise<void> {
-    try {
-      await this.#lock.run(() => this.#report());
-    } catch (error) {
-      if (!(error instanceof ConveyorError)) throw error;
-      // The command may have been applied. The count is an upper bound, so it can be sent again.
-      this.#schedule(RETRY_MS);
-    }
+  flush(): Promise<void> {
+    return this.#lock.run(() => this.#reportAll());
   }
 
   /** Call when delivery has stopped. Also counts the repeats of hand-overs that the stop cuts short. */
@@ -81,20 +74,24 @@ export class RepeatReporter {
     });
   }
 
-  async #report(): Promise<void> {
+  async #reportAll(): Promise<void> {
+    if (this.node.plane.localState.featureVersion < WORKERS_VERSION) return;
+    await Promise.all(Array.from(this.#pipelineIds, (id) => this.#report(id)));
+  }
+
+  async #report(pipelineId: string): Promise<void> {
     const { buffer, plane } = this.node;
-    if (plane.localState.featureVersion < WORKERS_VERSION) return;
-    for (const pipelineId of [...this.#pipelineIds]) {
-      const backlog = buffer.peekBacklog(pipelineId);
-      const { unreportedRepeats: count, ledger: { createdRevision } } = backlog;
-      if (count > 0) {
-        await plane.propose(
-          { type: "count_repeats", pipelineId, createdRevision, count },
-          this.#end,
-        );
-      }
-      backlog.unreportedRepeats -= count;
-      if (backlog.unreportedRepeats === 0) this.#pipelineIds.delete(pipelineId);
+    const backlog = buffer.peekBacklog(pipelineId);
+    const { unreportedRepeats: count, ledger: { createdRevision } } = backlog;
+    const command = { type: "count_repeats", pipelineId, createdRevision, count } as const;
+    try {
+      if (count > 0) await plane.propose(command, this.#end);
+    } catch (error) {
+      if (!(error instanceof ConveyorError)) throw error;
+      // The command may have been applied. The count is an upper bound, so it can be sent again.
+      return this.#schedule(RETRY_MS);
     }
+    backlog.unreportedRepeats -= count;
+    if (backlog.unreportedRepeats === 0) this.#pipelineIds.delete(pipelineId);
   }
 }
