@@ -43,7 +43,7 @@ export class MemberRequestHandler {
       progress: ({ pipelineId }) => this.#progress(pipelineId),
       summaries: ({ pipelineId }) => {
         const all = pipelineId === undefined ? stats.all() : [stats.of(pipelineId)];
-        const copiesOf = this.#readCopies();
+        const copiesOf = this.#readCopies(pipelineId);
         return all.map((it) => [it.pipelineId, { ...summarize(it), ...copiesOf(it.pipelineId) }]);
       },
       usage: async () => ({
@@ -132,10 +132,12 @@ export class MemberRequestHandler {
     return this.options.records.deadLetters.counts().reduce((sum, { count }) => sum + count, 0);
   }
 
-  #readCopies(): (pipelineId: string) => NodeCopies {
-    const reliances = this.options.records.copies.status.reliances();
+  /** For one pipeline, or for all. */
+  #readCopies(only: string | undefined): (pipelineId: string) => NodeCopies {
+    const isEmpty = only !== undefined && this.options.stats.isEmpty(only);
+    const reliances = isEmpty ? undefined : this.options.records.copies.status.reliances();
     const isStarting = this.options.records.nodeStart.isStarting || undefined;
-    return (pipelineId) => ({ reliances: reliances.get(pipelineId), isStarting });
+    return (pipelineId) => ({ reliances: reliances?.get(pipelineId), isStarting });
   }
 
   #progress(pipelineId: string): PipelineProgress {
@@ -147,7 +149,7 @@ export class MemberRequestHandler {
       replays,
       onOneDisk,
       manifestFile: this.options.manifestFileOf?.(pipelineId),
-      ...this.#readCopies()(pipelineId),
+      ...this.#readCopies(pipelineId)(pipelineId),
       stages: Object.fromEntries(
         stages.map((stage) => {
           const { stageId, totals: _, provisional: __, isPaused: ___, ...progress } = stage;

@@ -65,6 +65,12 @@ export class Ledger {
     return this.#stored.waiting;
   }
 
+  /** Whether the store has records of it, finished or not. */
+  get hasRecords(): boolean {
+    const { waiting, delivered, filtered, dead } = this.#stored;
+    return waiting + delivered + filtered + dead > 0;
+  }
+
   get counts(): LedgerCounts {
     return {
       accepted: this.#totals.accepted - this.#inheritedDead.count,

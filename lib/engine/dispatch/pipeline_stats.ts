@@ -74,9 +74,20 @@ export class PipelineStatsReader {
     const dead = counts.filter((count) => count.pipelineId === pipelineId);
     const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
     const backlog = this.records.buffer.peekBacklog(pipelineId);
+    if (this.isEmpty(pipelineId)) {
+      return this.#read(backlog, dead, this.#findHeldSources(), new Map(), new Map());
+    }
     const uncopied = this.records.copies.status.countUncopied(pipelineId);
     const unaccepted = countUnaccepted(this.records);
     return this.#read(backlog, dead, this.#findHeldSources(), uncopied, unaccepted, age);
+  }
+
+  /** Whether this node has no records or dead letters of the pipeline, so that no partition has to be visited. */
+  isEmpty(pipelineId: string): boolean {
+    const { buffer, copies: { replayed } } = this.records;
+    const { ledger, uncounted } = buffer.peekBacklog(pipelineId);
+    return !ledger.hasRecords && !uncounted.hasRecords &&
+      !replayed.withOwn.deadLetterCounts().some((it) => it.pipelineId === pipelineId);
   }
 
   /** `age`: of the oldest waiting record. */
@@ -139,9 +150,11 @@ export class PipelineStatsReader {
   /** Sources that a full pipeline with a blocked stage holds back, by their name. */
   #findHeldSources(): ReadonlyMap<string, Holder> {
     const holders = new Map<string, Holder>();
-    for (const { pipelineId, capacity: { level }, bottleneck } of this.records.buffer.backlogs()) {
+    const { buffer } = this.records;
+    for (const { pipelineId, capacity: { level }, bottleneck } of buffer.backlogs()) {
+      if (level !== "high" && level !== "critical") continue;
       const runner = this.dispatcher.runner(pipelineId);
-      if (runner === undefined || (level !== "high" && level !== "critical")) continue;
+      if (runner === undefined) continue;
       const { enabled, whenFull, stages } = runner.routes.spec;
       const blockage = runner.driver.core.statusOf(bottleneck).blockage;
       if (blockage === undefined || !enabled || whenFull !== "pause") continue;

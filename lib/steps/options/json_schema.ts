@@ -34,9 +34,14 @@ export function optionsSchema(kind: StepKind): JsonSchema {
   });
 }
 
+/** Converting a schema takes longer than all the other checks of a pipeline. */
+const ANNOTATED = new WeakMap<StepKind, JsonSchema>();
+
 /** With `since` and `holds`, which validators of JSON Schema do not know. */
 export function annotatedSchema(kind: StepKind): JsonSchema {
-  return toSchema(kind, () => {});
+  const schema = ANNOTATED.get(kind) ?? toSchema(kind, () => {});
+  ANNOTATED.set(kind, schema);
+  return schema;
 }
 
 function toSchema(

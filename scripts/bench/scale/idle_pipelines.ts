@@ -13,7 +13,7 @@ export type IdleCost = {
   readonly residentBytes: number;
 };
 
-const SETTLE_SECONDS = 8;
+const SETTLE_SECONDS = 5;
 const MEASURED_SECONDS = 10;
 
 /** Half of the pipelines wait for a webhook, and the others end after one record. */

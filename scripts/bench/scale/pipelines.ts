@@ -3,10 +3,17 @@ import type { PipelineSummary__Output } from "../../../proto/gen/conveyor_etl/ro
 import { PROTOS, type TestCluster } from "../../../tests/support/cluster.ts";
 import { runProgram } from "../../../tests/support/nodes.ts";
 
+/** One command waits for the commit of each pipeline. */
+const APPLY_COMMANDS = 4;
+
 /** Runs a command against node 1. */
 export async function runOn(cluster: TestCluster, ...args: string[]): Promise<void> {
-  const { code, stderr } = await runProgram([...args, "--server", cluster.node(1).addresses.grpc]);
-  if (code !== 0) throw new Error(`${args[0]} failed: ${stderr}`);
+  const { code, stdout, stderr } = await runProgram([
+    ...args,
+    "--server",
+    cluster.node(1).addresses.grpc,
+  ]);
+  if (code !== 0) throw new Error(`${args[0]} failed: ${stderr || stdout.match(/.* failed: .*/)}`);
 }
 
 export async function applySpecs(cluster: TestCluster, specs: readonly object[]): Promise<void> {
@@ -18,9 +25,12 @@ export async function applySpecs(cluster: TestCluster, specs: readonly object[])
       spec,
     })
   );
-  const path = `${cluster.dir}/pipelines.yaml`;
-  await Deno.writeTextFile(path, manifests.join("\n---\n"));
-  await runOn(cluster, "apply", "-f", path);
+  const files = Map.groupBy(manifests, (_, i) => i % APPLY_COMMANDS);
+  await Promise.all(Array.from(files, async ([number, own]) => {
+    const path = `${cluster.dir}/pipelines-${number}.yaml`;
+    await Deno.writeTextFile(path, own.join("\n---\n"));
+    await runOn(cluster, "apply", "-f", path);
+  }));
 }
 
 /** Undefined unless all nodes respond. */
