@@ -132,3 +132,11 @@ Deno.test("task bench start shows the time of a job with a filled and an empty c
   assert.match(stdout, /^filled +conveyor +\d+\.\d+ +1\.00 x/m);
   assert.match(stdout, /^empty +conveyor +\d+\.\d+ +1\.00 x/m);
 });
+
+Deno.test("task bench scale shows the gain of a worker and the cost of many pipelines", async () => {
+  const args = ["task", "--quiet", "bench", "scale", "--scale=0.02", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^records\/s without and with a worker +[1-9]\d* +[1-9]\d* +\d/m);
+  assert.match(stdout, /^seconds of get pipelines, 4 and 40 pipelines +\d\.\d+ +\d/m);
+});

@@ -20,7 +20,12 @@ export function addRecordMetrics(
   clock: Clock,
 ): void {
   addNodeTotals(families, getSource, clock);
-  const getAll = () => getSource()?.pipelines() ?? [];
+  // A scrape reads all its families in one turn, and they share the statistics.
+  let all: readonly PipelineStats[] | undefined;
+  const getAll = (): readonly PipelineStats[] => {
+    if (all === undefined) queueMicrotask(() => all = undefined);
+    return all ??= getSource()?.pipelines() ?? [];
+  };
   const getPipelines = () => getAll().filter(({ isDeleted }) => !isDeleted);
   addDeadLetters(families, getAll);
   addStages(families, getPipelines);

@@ -45,17 +45,21 @@ export type PipelineStats = {
 /** A pipeline that holds its sources back. */
 type Holder = { readonly pipelineId: string; readonly since: Millis };
 
+const NONE: ReadonlyMap<string, never> = new Map<string, never>();
+
 /** Reads the state of pipelines on this node, and of deleted ones that have left dead letters. */
 export class PipelineStatsReader {
   constructor(private readonly records: RecordRouter, private readonly dispatcher: Dispatcher) {}
 
   all(): PipelineStats[] {
-    const ages = this.records.oldestWaiting();
+    const { buffer, copies } = this.records;
+    const isEmpty = copies.replayed.withOwn.deadLetterCounts().length === 0 &&
+      !Iterator.from(buffer.backlogs()).some(hasRecords);
+    const ages = isEmpty ? NONE : this.records.oldestWaiting();
     const dead = Map.groupBy(this.records.deadLetters.counts(), ({ pipelineId }) => pipelineId);
     const heldSources = this.#findHeldSources();
-    const uncopied = this.records.copies.status.countUncopied();
-    const unaccepted = countUnaccepted(this.records);
-    const { buffer } = this.records;
+    const uncopied = isEmpty ? NONE : copies.status.countUncopied();
+    const unaccepted = isEmpty ? NONE : countUnaccepted(this.records);
     const ids = Array.from(buffer.backlogs(), ({ pipelineId }) => pipelineId);
     return Array.from(new Set([...ids, ...dead.keys()]), (id) => {
       return this.#read(
@@ -75,7 +79,7 @@ export class PipelineStatsReader {
     const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
     const backlog = this.records.buffer.peekBacklog(pipelineId);
     if (this.isEmpty(pipelineId)) {
-      return this.#read(backlog, dead, this.#findHeldSources(), new Map(), new Map());
+      return this.#read(backlog, dead, this.#findHeldSources(), NONE, NONE);
     }
     const uncopied = this.records.copies.status.countUncopied(pipelineId);
     const unaccepted = countUnaccepted(this.records);
@@ -85,8 +89,7 @@ export class PipelineStatsReader {
   /** Whether this node has no records or dead letters of the pipeline, so that no partition has to be visited. */
   isEmpty(pipelineId: string): boolean {
     const { buffer, copies: { replayed } } = this.records;
-    const { ledger, uncounted } = buffer.peekBacklog(pipelineId);
-    return !ledger.hasRecords && !uncounted.hasRecords &&
+    return !hasRecords(buffer.peekBacklog(pipelineId)) &&
       !replayed.withOwn.deadLetterCounts().some((it) => it.pipelineId === pipelineId);
   }
 
@@ -220,6 +223,10 @@ export class PipelineStatsReader {
     const next = routes.unconditionalNext(source.id) ?? [];
     return next.length === 1 ? next[0] : source.id;
   }
+}
+
+function hasRecords({ ledger, uncounted }: PipelineBacklog): boolean {
+  return ledger.hasRecords || uncounted.hasRecords;
 }
 
 function holderProblem(

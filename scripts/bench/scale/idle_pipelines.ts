@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../tests/support/until.ts";
-import { startNodes } from "../clusters.ts";
+import { STABLE_LEADER, startNodes } from "../clusters.ts";
 import { usageOf } from "../usage.ts";
 import { applySpecs, readSummaries, runOn } from "./pipelines.ts";
 
@@ -26,14 +26,16 @@ export async function measureIdle(count: number, scale: number): Promise<IdleCos
     source: i % 2 === 0 ? { http: {} } : { generate: { count: 1, rate: 1_000 } },
     sink: { http: { url: `http://127.0.0.1:${sink.addr.port}/` } },
   }));
-  const cluster = await startNodes(3);
+  const cluster = await startNodes(3, STABLE_LEADER);
   try {
     const pids = cluster.nodes.map(({ process }) => process.pid);
     const empty = usageOf(...pids);
     const applySeconds = await secondsOf(async () => {
       if (count > 0) await applySpecs(cluster, specs);
       await until("the pipelines have ended", async () => {
-        const ended = (await readSummaries(cluster))?.filter(({ finished }) => finished);
+        const ended = (await readSummaries(cluster))?.filter(({ ledger }) =>
+          Number(ledger?.delivered) > 0
+        );
         return ended?.length === Math.floor(count / 2) || undefined;
       }, { everyMs: Math.max(100, count / 2) });
     });
