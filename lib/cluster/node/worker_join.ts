@@ -26,6 +26,7 @@ export const UNENROLLED: NodeId = nodeId(Number.MAX_SAFE_INTEGER);
 
 const POLL_MS: Millis = 50;
 const RETRY_MS: Millis = 500;
+const POLLS_PER_JOIN = 40;
 const RETRIES_PER_REPORT = 20;
 
 /** The cluster has removed this worker, and needs nothing from its data directory. */
@@ -53,23 +54,27 @@ export async function joinAsWorker(options: NodeOptions, known: readonly Member[
     );
     return isMember ? cluster?.clusterId : undefined;
   });
-  if (own.clusterId === undefined) identity.update({ clusterId });
+  if (own.clusterId !== undefined) return;
+  identity.update({ clusterId });
   logger.info("joined the cluster as a worker", { cluster: clusterId, node: own.nodeId });
 }
 
 /** With only the start of the log, a worker would take itself for a single node, and make no copies. */
 export async function awaitOwnEntry(
-  { stores, timers, signal }: NodeOptions,
+  options: NodeOptions,
   node: Node,
 ): Promise<void> {
+  const { stores, timers, signal } = options;
   const { nodeId } = stores.identity.get();
-  for (;;) {
+  for (let polls = 1;; polls++) {
     const { removedNodes } = node.controlPlane.localState;
     if (node.isRemoved || removedNodes.has(nodeId)) throw removed(nodeId);
     if (node.isStopping) throw new FatalError("the worker has failed while it received the log");
     const isMember = node.committedMembers().some(({ id }) => id === nodeId);
     if (isMember && findWorker(removedNodes.workers, nodeId)) return;
     await sleep(timers, POLL_MS, signal);
+    // Without a log it calls no member, so none would report its removal.
+    if (polls % POLLS_PER_JOIN === 0) await joinAsWorker(options, node.members());
   }
 }
 
