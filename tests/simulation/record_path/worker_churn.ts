@@ -6,9 +6,12 @@ import type { Machine } from "../machine.ts";
 import { all, patchValue } from "../mutants/mutant.ts";
 import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import type { World } from "../world.ts";
+import { CHECKS } from "./oracle/audit.ts";
 import { type Scenario, VOTER_LOSSES } from "./scenario.ts";
 
 const MAX_WORKERS = 4;
+const RETIREMENT_MS = 1_500;
+const JOIN_MS = 120_000;
 
 /** Lets partitions move to new workers within a short run. Returns a function that undoes it. */
 export function hastenBalance({ features }: Scenario): () => void {
@@ -35,7 +38,9 @@ export class WorkerChurn extends Client {
     const machines = await Promise.all(
       Array.from({ length: random.pick([0, 2, 3, 4]) }, () => addWorker(world)),
     );
+    const deadline = world.now + JOIN_MS;
     while (machines.some(({ isOff, process }) => !isOff && !process?.records)) {
+      if (world.now > deadline) return world.fail(CHECKS.progress, "a worker does not start");
       await sleep(world.time, 50);
     }
   }
@@ -53,6 +58,7 @@ export class WorkerChurn extends Client {
   protected async runOnce(): Promise<void> {
     const { world, random, scenario } = this;
     const workers = world.activeMachines.filter(({ isWorker }) => isWorker);
+    if (!scenario.settings.isOrderly && random.chance(0.3)) return this.#moveToWorkers(workers);
     if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
     const { offsets } = world.ledger.reference;
     const owners = workers.filter(({ nodeId }) => offsets.ownedCount(nodeId) > 0);
@@ -62,10 +68,29 @@ export class WorkerChurn extends Client {
     const mayVanish = !scenario.settings.isOrderly &&
       !VOTER_LOSSES.some((it) => scenario.features.has(it));
     if (mayVanish && random.chance(0.6)) return this.#destroy(chosen);
+    // A bad disk waits until all nodes serve.
+    if (scenario.features.has("bad disks") && random.chance(0.9)) return;
     for (const machine of chosen) {
       const { process } = machine;
       if (!process?.isServing || process.records === undefined) continue;
       void (mayVanish ? stopWorker(world, machine) : stopProcess(world, process));
+    }
+  }
+
+  /** The plan leaves a single partition where it is, and moves none whose delivery has begun. */
+  #moveToWorkers(workers: readonly Machine[]): void {
+    const successors = workers.filter(({ process }) => process?.records).map(({ nodeId }) =>
+      nodeId
+    );
+    if (successors.length === 0) return;
+    for (const { process } of this.world.activeVoters) {
+      const router = process?.isServing ? process.records?.router : undefined;
+      if (router === undefined) continue;
+      void process?.call(() => router.partitions.retire(successors));
+      this.world.time.after(
+        RETIREMENT_MS,
+        () => process?.run(() => router.copies.claims.retire([])),
+      );
     }
   }
 
