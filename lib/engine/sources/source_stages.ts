@@ -1,6 +1,7 @@
 import type { Pipeline, ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { findStep, localSteps } from "../catalog/mod.ts";
+import { PipelineChanges } from "../routing/watch_changes.ts";
 
 /** A stage with a built-in source. */
 export type SourceStage = {
@@ -16,22 +17,26 @@ export type SourceStage = {
 
 /** Finds the built-in sources of the pipelines that have changed. */
 export class SourceStages {
-  readonly #known = new Set<Pipeline>();
+  readonly #changes = new PipelineChanges();
+  readonly #known = new Map<string, Pipeline>();
 
   /** The stages since the last call, by source id; undefined for a source that is gone. */
   takeChanges({ pipelines }: ReplicatedState): Map<string, SourceStage | undefined> {
+    const ids = this.#changes.take(pipelines) ??
+      [...this.#known.keys(), ...Array.from(pipelines.values(), ({ spec }) => spec.id)];
     const changes = new Map<string, SourceStage | undefined>();
-    for (const pipeline of this.#known) {
-      if (pipelines.get(pipeline.spec.id) === pipeline) continue;
-      this.#known.delete(pipeline);
-      for (const { stage } of stagesOf(pipeline)) {
+    for (const id of ids) {
+      const before = this.#known.get(id);
+      const current = pipelines.get(id);
+      if (before === current) continue;
+      if (current === undefined) this.#known.delete(id);
+      else this.#known.set(id, current);
+      for (const { stage } of before ? stagesOf(before) : []) {
         changes.set(stage.selector.serviceName, undefined);
       }
-    }
-    for (const pipeline of pipelines.values()) {
-      if (this.#known.has(pipeline)) continue;
-      this.#known.add(pipeline);
-      for (const found of stagesOf(pipeline)) changes.set(found.stage.selector.serviceName, found);
+      for (const found of current ? stagesOf(current) : []) {
+        changes.set(found.stage.selector.serviceName, found);
+      }
     }
     return changes;
   }
