@@ -60,8 +60,9 @@ export const KAFKA_SOURCE = source({
   name: "kafka",
   since: 1,
   summary: "Reads the messages of Kafka topics",
-  details: `Each partition is read by one node. Partitions are spread over the nodes, and move when
-a node is down. Partitions that are added later are read from their beginning. Message n of a partition has the
+  details:
+    `Each partition is read by one node. Partitions are [spread over the nodes](../growing.md#how-work-is-shared),
+and move when a node is down. Partitions that are added later are read from their beginning. Message n of a partition has the
 sequence number n + 1.
 
 The value becomes the payload, the key the key, headers metadata, and the timestamp the event time. Messages
