@@ -5,15 +5,24 @@ import { type IdleCost, measureIdle } from "./scale/idle_pipelines.ts";
 
 const HEADER = ["measure", "base", "scaled", "ratio"];
 const FEW_PIPELINES = 200;
+const SIMULATED_WORKERS = 50;
+const FEW_PARTITIONS_PER_WORKER = 10;
 const GROWTH = 10;
 
 export const scaling: Bench = {
   name: "scale",
   title: "The gain of a worker, and the cost of many pipelines",
-  run: async (options) => [HEADER, ...await compareWorker(options), ...await compareIdle(options)],
+  run: async (
+    options,
+  ) => [
+    HEADER,
+    ...await compareWorker(options),
+    ...await compareIdle(options),
+    ...await compareSimulated(options),
+  ],
 };
 
-/** The halves of `scale`. */
+/** The parts of `scale`. */
 export const scaleParts: readonly Bench[] = [
   {
     name: "scale_worker",
@@ -25,7 +34,30 @@ export const scaleParts: readonly Bench[] = [
     title: "Pipelines that wait or have ended, on three nodes",
     run: async (options) => [HEADER, ...await compareIdle(options)],
   },
+  {
+    name: "scale_simulated",
+    title: "Many workers join three voters, in the simulator",
+    run: async (options) => [HEADER, ...await compareSimulated(options)],
+  },
 ];
+
+/** The simulator is deterministic, so one round is enough. */
+async function compareSimulated({ scale }: BenchOptions): Promise<Rows> {
+  const { simulateScale } = await import("../../tests/simulation/balance/scale.ts");
+  const workers = Math.ceil(SIMULATED_WORKERS * scale);
+  const count = workers * FEW_PARTITIONS_PER_WORKER;
+  const few = await simulateScale(workers, count);
+  const many = await simulateScale(workers, GROWTH * count);
+  const sizes = `${workers} workers, ${count} and ${GROWTH * count} partitions`;
+  const growth = (name: string, of: (result: typeof few) => number): string[] =>
+    rowOf(`${name}, ${sizes}`, [of(few)], [of(many)], 0);
+  return [
+    growth("seconds until even", (it) => it.evenAfterMs / 1_000),
+    growth("moves", (it) => it.moveCount),
+    growth("leader's messages until even", ({ untilEven: it }) => it.requests + it.raftMessages),
+    growth("leader's messages per idle second", ({ idle: it }) => it.requests + it.raftMessages),
+  ];
+}
 
 async function compareWorker({ scale, rounds }: BenchOptions): Promise<Rows> {
   const alone: number[] = [];
