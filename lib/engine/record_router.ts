@@ -261,6 +261,7 @@ export class RecordRouter {
     });
     this.partitions = new PartitionControl({
       departures,
+      copyStore: copies.copyStore,
       ...{ ...common, claims, lease, roles: copies.driver },
       storeRead: async () => await lateWrites?.flush(),
       abortCalls: () => this.#cancelCalls("a partition moves to another node"),

@@ -22,6 +22,7 @@ export type PartitionControlOptions = NodeParts & {
   readonly claims: Claims;
   readonly roles: Roles;
   readonly departures: Departures;
+  readonly copyStore: { has(id: PartitionId): boolean };
   readonly lease: OwnerLease;
   /** Stores what built-in sources have read. */
   readonly storeRead: () => Promise<void>;
@@ -188,7 +189,12 @@ export class PartitionControl {
     if (!this.options.roles.isOwner(partition)) {
       throw new ConveyorError("unavailable", `${name} gets another owner; try again`);
     }
-    if (partition.isEmpty) return { sourceId, partition: number, epoch: partition.epoch };
+    // A release or a reset would void the copies that have not become its records yet.
+    const lacksRecords = partition.hasEarlierOwners &&
+      this.options.copyStore.has({ sourceId, partition: number });
+    if (partition.isEmpty && !lacksRecords) {
+      return { sourceId, partition: number, epoch: partition.epoch };
+    }
     if (awaitsCommit(partition)) {
       throw new ConveyorError("unavailable", `${name} is committing its offset; try again`);
     }

@@ -37,3 +37,22 @@ Deno.test("a release refuses waiting records at once", async () => {
   const releasing = cluster.node(1).router.partitions.release([ID], {});
   await assert.rejects(releasing, /has records that are not finished/);
 });
+
+Deno.test("a release refuses while copies have yet to become records of their new owner", async () => {
+  const cluster = await TestCluster.start(3);
+  await cluster.allowCopies();
+  await cluster.push(1, sequences(1, 2));
+  const { copies: { copyStore }, partitions } = cluster.node(2).router;
+  const slowDisk = Promise.withResolvers<void>();
+  const read = copyStore.read.bind(copyStore);
+  copyStore.read = (copies) => slowDisk.promise.then(() => read(copies));
+  cluster.kill(1);
+  await cluster.remove(1);
+  await cluster.time.advance(5_000);
+  assert.equal(cluster.owner?.id, 2);
+  const refused = assert.rejects(partitions.release([ID], {}), /has records that are not finished/);
+  await Promise.all([refused, cluster.time.advance(1_000)]);
+  slowDisk.resolve();
+  await cluster.deliver(2_000);
+  assert.equal(cluster.delivered.length, 2);
+});
