@@ -94,6 +94,7 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   stamp_disk: STAMPS_VERSION,
   enroll_worker: WORKERS_VERSION,
   confirm_worker: WORKERS_VERSION,
+  count_repeats: WORKERS_VERSION,
   add_notice: NOTICES_VERSION,
   dismiss_notices: NOTICES_VERSION,
   age_state: RETENTION_VERSION,
