@@ -32,7 +32,12 @@ export class VanishedWorkers {
   constructor(private readonly options: VanishedWorkersOptions) {}
 
   start(): void {
+    if (this.#isRunning) return;
     this.#isRunning = true;
+    // Frequent elections must not put a removal off. A worker that is known to be away gets one more timeout.
+    const checks = (WORKER_LIMITS.silentTimeouts - 1) * CHECKS_PER_TIMEOUT;
+    const away = this.options.applier.state.presences.filter(({ isAway }) => isAway);
+    this.#silentChecks = new Map(away.map(({ nodeId }) => [nodeId, checks]));
     this.schedule();
   }
 

@@ -22,10 +22,12 @@ export const WORKER_CHURN: Churn = {
       if (isKill) await destroy(world, gone);
       else await Promise.all(gone.map((worker) => worker.stop().then(() => worker.destroy())));
       while (workers.length < 2) workers.push(await world.startWorker());
+      const terms = new Set<string>();
       await until("the old workers are removed", async () => {
-        const { nodes } = await world.clients.call(PROTOS.admin.GetClusterStatus, {});
+        const { nodes, term } = await world.clients.call(PROTOS.admin.GetClusterStatus, {});
+        terms.add(term);
         return nodes.filter((it) => it.is_worker).length === workers.length || undefined;
-      }, { everyMs: 1_000 });
+      }, { everyMs: 1_000, state: () => `terms: ${[...terms]}` });
     };
   },
 };
