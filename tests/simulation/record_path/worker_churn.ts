@@ -1,5 +1,6 @@
-import { BALANCE_LIMITS } from "../../../lib/base/mod.ts";
+import { BALANCE_LIMITS, type NodeId } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
+import { findPartitions } from "../../../lib/cluster/state/sources/source_offset_table.ts";
 import { Client } from "../clients/client.ts";
 import { stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
@@ -10,7 +11,7 @@ import { CHECKS } from "./oracle/audit.ts";
 import { type Scenario, VOTER_LOSSES } from "./scenario.ts";
 
 const MAX_WORKERS = 4;
-const RETIREMENT_MS = 1_500;
+const RETIREMENT_MS = 1_200;
 const JOIN_MS = 120_000;
 
 /** Lets partitions move to new workers within a short run. Returns a function that undoes it. */
@@ -58,10 +59,13 @@ export class WorkerChurn extends Client {
   protected async runOnce(): Promise<void> {
     const { world, random, scenario } = this;
     const workers = world.activeMachines.filter(({ isWorker }) => isWorker);
-    if (!scenario.settings.isOrderly && random.chance(0.3)) return this.#moveToWorkers(workers);
-    if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
     const { offsets } = world.ledger.reference;
     const owners = workers.filter(({ nodeId }) => offsets.ownedCount(nodeId) > 0);
+    const lacksOwners = workers.length > 0 && owners.length === 0;
+    if (lacksOwners && !scenario.settings.isOrderly && random.chance(0.6)) {
+      return await this.#moveToWorkers(workers);
+    }
+    if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
     const candidates = owners.length > 0 && random.chance(0.5) ? owners : workers;
     const chosen = random.shuffle(candidates).slice(0, random.pick([1, 1, 2, MAX_WORKERS]));
     // After the loss of a voter's disk, a worker can have the only disk of a record for a moment.
@@ -78,7 +82,7 @@ export class WorkerChurn extends Client {
   }
 
   /** The plan leaves a single partition where it is, and moves none whose delivery has begun. */
-  #moveToWorkers(workers: readonly Machine[]): void {
+  async #moveToWorkers(workers: readonly Machine[]): Promise<void> {
     const successors = workers.filter(({ process }) => process?.records).map(({ nodeId }) =>
       nodeId
     );
@@ -91,6 +95,23 @@ export class WorkerChurn extends Client {
         RETIREMENT_MS,
         () => process?.run(() => router.copies.claims.retire([])),
       );
+    }
+    await this.#claimReleased(successors);
+  }
+
+  /** Comes before the plan, which may choose a voter again. */
+  async #claimReleased(workers: readonly NodeId[]): Promise<void> {
+    const { world, random } = this;
+    const { offsets } = world.ledger.reference;
+    for (const end = world.now + RETIREMENT_MS; world.now < end; await sleep(world.time, 50)) {
+      if (workers.some((id) => offsets.ownedCount(id) > 0)) return;
+      for (
+        const { sourceId, partition } of findPartitions(offsets, ({ owner }) => owner === undefined)
+      ) {
+        const process = world.processOf(random.pick(workers));
+        const partitions = process?.records?.router.partitions;
+        if (partitions) void process.call(() => partitions.claim([{ sourceId, partition }]));
+      }
     }
   }
 
