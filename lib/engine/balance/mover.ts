@@ -146,9 +146,15 @@ export class Mover {
     const { plane } = this.options;
     const ids = moves.map(({ sourceId, partition, epoch }) => ({ sourceId, partition, epoch }));
     // Copies stay as they are, and the next owner starts them if it needs to.
-    const copies = { isWanted: false, members: [] };
-    for (const partitions of inPartitionBatches(ids)) {
-      await plane.propose({ type: "claim_partitions", nodeId, partitions, copies });
+    const byCopies = Map.groupBy(
+      ids,
+      (id) => getOwnership(plane.localState, id).copies !== undefined,
+    );
+    for (const [isWanted, some] of byCopies) {
+      const copies = { isWanted, members: [] };
+      for (const partitions of inPartitionBatches(some)) {
+        await plane.propose({ type: "claim_partitions", nodeId, partitions, copies });
+      }
     }
     // This node may apply the commands later than the leader.
     await plane.read(() => {}, { consistency: "linearizable" });

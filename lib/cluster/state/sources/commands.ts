@@ -24,7 +24,7 @@ export type ClaimPartitions = {
   readonly nodeId: NodeId;
   /** `epoch` is the one that the claim replaces, 0 for a partition that never had an owner. */
   readonly partitions: readonly PartitionEpoch[];
-  /** From `COPIES_VERSION` on. The leader sets `members`. */
+  /** From `COPIES_VERSION` on. The leader sets `members`. Among workers, a claim without `isWanted` clears the mark. */
   readonly copies?: { readonly isWanted: boolean; readonly members: readonly NodeId[] };
 };
 
