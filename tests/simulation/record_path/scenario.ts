@@ -103,7 +103,9 @@ export function drawWorkers(seed: number, features: Set<Feature>): void {
   const random = new Random(seed, "has workers");
   if (features.has("restores") || !random.chance(0.35)) return;
   features.add("workers");
-  if (random.chance(0.7)) { for (const it of VOTER_LOSSES) features.delete(it); }
+  if (random.chance(0.3)) return;
+  // Workers get nothing of a pipeline that belongs to a node.
+  for (const it of [...VOTER_LOSSES, "fixed nodes"] as const) features.delete(it);
 }
 
 /** Derives a scenario from its seed. Each has only some features, because one can hide another. */
