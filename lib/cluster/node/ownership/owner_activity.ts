@@ -72,6 +72,7 @@ export class OwnerActivity {
     if (term === undefined) return undefined;
     // First, so that no later claim is let through.
     const now = this.#options.clock.monotonic();
+    if (!term.askedAt.has(owner)) this.#forgetAbsent(term, now);
     term.askedAt.set(owner, now);
     this.#confirmSoleVoter(term, now);
     await Promise.all([this.#options.confirmLeadership(), ...term.claims]);
@@ -127,6 +128,13 @@ export class OwnerActivity {
     this.#confirmSoleVoter(this.#term, now);
     const { askedAt, startedAt } = this.#term;
     return now - (askedAt.get(owner) ?? startedAt) >= this.#options.ownerTimeoutMs;
+  }
+
+  /** Each worker has a new id, so the entries would only grow. */
+  #forgetAbsent({ askedAt }: Term, now: Millis): void {
+    for (const [owner, at] of askedAt) {
+      if (now - at >= this.#options.ownerTimeoutMs) askedAt.delete(owner);
+    }
   }
 
   #confirmSoleVoter(term: Term, now: Millis): void {
