@@ -30,6 +30,7 @@ import { OwnerLease } from "./copies/ownership/owner_lease.ts";
 import { PartitionControl } from "./copies/ownership/partition_control.ts";
 import { PushRouter } from "./copies/ownership/push_router.ts";
 import type { RemotePush } from "./copies/ownership/remote_push.ts";
+import { Renumbering } from "./copies/ownership/renumbering.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { prepareCall } from "./peer_requests.ts";
@@ -210,6 +211,7 @@ export class RecordRouter {
       pushTo,
       makesCopies: options.makesCopies ?? true,
       ownerTimeoutMs,
+      mayRenumber: (partition): boolean => renumbering.mayStart(partition),
       onOwned: (partition) => this.#resumePartition(partition),
       onDisowned: (partition) => onStored(partition, partition.pipelineIds()),
       onHandedOver: (partition) => this.onProgress(partition),
@@ -259,6 +261,7 @@ export class RecordRouter {
         if (partition.departure !== undefined) this.#listener?.onDeparting(partition);
       },
     });
+    const renumbering = new Renumbering(departures, copies.driver, timers);
     this.partitions = new PartitionControl({
       departures,
       copyStore: copies.copyStore,

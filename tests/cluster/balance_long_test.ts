@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
 import { retry, until } from "../support/until.ts";
-import { applyPipelines, cli, post, range, Receiver } from "./webhooks.ts";
+import { applyManifest, applyPipelines, cli, post, range, Receiver } from "./webhooks.ts";
 
 const COUNTER = "{ generate: { rate: 20, template: { n: record.sequence_number } } }";
 
@@ -68,6 +68,31 @@ Deno.test("a worker gets its share and gives it back, without a repeat or a refu
       assert.deepEqual(receiver.numbers(name), range(1, receiver.numbers(name).length), name);
     }
     assert.match((await cli(voter, "status")).stdout, /PARTITIONS\n1 .* 6\n/);
+  }));
+
+Deno.test("the first worker repeats no post that waits for one of two sinks", () =>
+  withCluster({ size: 1 }, async (cluster) => {
+    await using working = new Receiver();
+    await using down = new Receiver();
+    working.status = 200;
+    const sinks = [working, down].map((it) => ({ http: { url: it.url("hooks"), batch: "json" } }));
+    await applyManifest(
+      cluster,
+      JSON.stringify({
+        apiVersion: "conveyor.etl/v1",
+        kind: "Pipeline",
+        metadata: { name: "hooks" },
+        spec: { source: { http: {} }, sinks },
+      }),
+    );
+    for (const n of range(1, 3)) await post(cluster.node(1), n);
+    await working.expect("hooks", 3);
+    await post(await cluster.createWorker().start(), 4);
+    down.status = 200;
+    for (const receiver of [working, down]) {
+      await receiver.expect("hooks", 4);
+      assert.deepEqual(receiver.numbers("hooks"), range(1, 4));
+    }
   }));
 
 Deno.test("pipelines start evenly, and are even again after a node has been away", () =>

@@ -59,6 +59,11 @@ Deno.test("four clusters even out their work, without a repeat or a refused push
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
 
+Deno.test("a single node that becomes a cluster repeats no post", async () => {
+  const { failures } = await sweepBalance({ from: 32, to: 32 });
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
 for (const simulator of ["records", "edits", "sources"] as const) {
   Deno.test(`orderly runs repeat no confirmed record: ${simulator}`, async () => {
     const { failures } = await sweepOrderly(simulator, { from: 1, to: 8 });

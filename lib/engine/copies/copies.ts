@@ -40,7 +40,10 @@ import { Verification } from "./verification.ts";
 
 /** What ownership and copies use of the record path, and the events that they report to it. */
 export type CopiesPorts =
-  & Pick<EpochsOptions, "writer" | "deadLetterIndex" | "start" | "onOwned" | "onDisowned">
+  & Pick<
+    EpochsOptions,
+    "writer" | "deadLetterIndex" | "start" | "onOwned" | "onDisowned" | "mayRenumber"
+  >
   & Pick<HandOverOptions, "pushTo" | "onHandedOver">
   & Pick<OwnerDriverOptions, "lease" | "onCopied">
   & {
@@ -127,6 +130,7 @@ export class Copies {
       lastReset: recovered.lastReset,
       onOwned,
       onDisowned: ports.onDisowned,
+      mayRenumber: ports.mayRenumber,
     });
     const driver = this.driver = new OwnerDriver({
       ...node,

@@ -35,6 +35,7 @@ export type EpochsOptions = NodeParts & {
   readonly syncedRevision: Revision;
   /** See `NOTE_KEYS`. */
   readonly lastReset: Revision;
+  readonly mayRenumber: (partition: Partition) => boolean;
   /** This node may deliver and commit records of the partition. */
   readonly onOwned: (partition: Partition) => void;
   /** It has records that this node must not deliver any more. */
@@ -228,7 +229,8 @@ export class Epochs {
       last: partition?.numbered.lastNumber ?? 0n,
       hasRecords: isOwner
         ? partition?.unnumbered.isEmpty === false &&
-          placement.sourceOfUnnumbered(id.sourceId) !== id.sourceId
+          placement.sourceOfUnnumbered(id.sourceId) !== id.sourceId &&
+          this.options.mayRenumber(partition)
         : partition?.isHandedOver === false,
       hasCopies: isOwner && (copyStore.isWriting || copyStore.has(id)),
     };

@@ -121,10 +121,19 @@ export class CopyPlacement implements Placement {
   sourceOfUnnumbered(sourceId: string): string {
     const { pipelines, plane: { localState: state } } = this.options;
     const internal = internalSourceOf(sourceId);
-    const needsNumbers = state.offsets.get(internal) !== undefined || this.isOn ||
-      this.hasWorkers ||
+    const needsNumbers = state.offsets.get(internal) !== undefined ||
+      (this.isOn && !this.isWorker) ||
+      ((this.hasWorkers || this.isWorker) && !this.#isOnVoterOnly(sourceId)) ||
       pipelines.allPipelinesOf(state, sourceId).some((id) => pipelines.get(id)?.hasExactlyOnce);
     return needsNumbers ? internal : sourceId;
+  }
+
+  /** The only partition of such a source gets numbers with its move to a worker, when it has no records. */
+  #isOnVoterOnly(sourceId: string): boolean {
+    const { offsets, removedNodes: { workers } } = this.options.plane.localState;
+    const [first, second] = offsets.get(sourceId)?.values() ?? [];
+    const { owner, copies } = first?.ownership ?? {};
+    return second === undefined && owner !== undefined && !copies && !isWorker(workers, owner);
   }
 
   /** Older records get their numbers first, and other nodes may still bring idempotency keys. */

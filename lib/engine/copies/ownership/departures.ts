@@ -46,6 +46,10 @@ export class Departures {
 
   constructor(private readonly options: DeparturesOptions) {}
 
+  isBusy(partition: Partition): boolean {
+    return this.options.deliveryOf(partition) === "busy";
+  }
+
   /** Skips partitions whose departure has begun before. Fails as `leave` does. */
   async run<Id extends PartitionEpoch>(request: DepartureRequest<Id>): Promise<void> {
     const open = new Set(request.partitions.flatMap((id) => this.#begin(id) ?? []));
