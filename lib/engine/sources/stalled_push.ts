@@ -32,11 +32,16 @@ export async function pushUnlessStalled(
   const startTimer = () => timers.after(RECORD_LIMITS.postWaitMs, () => stalled.abort());
   let cancelTimer = startTimer();
   let [hasStored, waitsForRoom] = [false, false];
+  // An owner that has failed meanwhile can have stored the records.
+  let hadOutage = false;
   const client: PushClient = {
     isBuiltIn: true,
     signal: abort.signal,
     // A pause for any other cause names no stage.
-    onBackpressure: ({ stage, pause }) => waitsForRoom = stage !== undefined || !pause,
+    onBackpressure({ stage, pause }) {
+      hadOutage ||= stage === undefined && pause;
+      waitsForRoom = !hadOutage;
+    },
     onStored() {
       hasStored = true;
       cancelTimer();
