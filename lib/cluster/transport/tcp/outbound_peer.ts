@@ -192,7 +192,9 @@ export class OutboundPeer {
 
   #onRefused(refusal: Refusal): void {
     if (refusal.reason === "not_ready") return this.#onUnreachable(refusal.message);
-    this.#context.log.warn(`node ${this.member.id} refused the connection`, refusal);
+    // The node reports its removal itself, with the remedy for a voter or a worker.
+    const fields = refusal.reason === "removed" ? { reason: refusal.reason } : refusal;
+    this.#context.log.warn(`node ${this.member.id} refused the connection`, fields);
     this.#context.onRefused(this.member.id, refusal);
     this.#retrySlowly(refusal);
     if (refusal.reason === "removed") this.#onRemoved(refusal.message);
