@@ -55,7 +55,10 @@ export class CopyStatus {
         });
       }
     }
-    const letters = placement.isWanted ? replayed.withOwn.deadLetterCounts() : [];
+    // The dead letters of the only voter can get no copy, so they would keep a warning up for ever.
+    const letters = placement.isWanted && holders.all.length > 0
+      ? replayed.withOwn.deadLetterCounts()
+      : [];
     if (letters.length > 0 && !(placement.isOn && this.#areLettersCopied())) {
       for (const it of letters) add(it.pipelineId, () => it.count);
     }
