@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { withCluster } from "../support/cluster.ts";
 import { retry } from "../support/until.ts";
-import { applyManifest, cli, pipelineWhen, Receiver, request } from "./webhooks.ts";
+import { applyManifest, cli, pipelineWhen, post, Receiver, request, tryPost } from "./webhooks.ts";
 
 Deno.test("a pipeline is held while its node is down", async () => {
   await using receiver = new Receiver();
@@ -40,3 +40,34 @@ spec:
     await pipelineWhen(node, "late", (it) => it.state === "flowing" && it.ledger.delivered > 0);
   });
 });
+
+Deno.test("the status of a webhook whose node is down blames no other node", () =>
+  withCluster({ size: 3 }, async (cluster) => {
+    await using receiver = new Receiver();
+    receiver.status = 200;
+    const node = cluster.node(1);
+    await applyManifest(
+      cluster,
+      JSON.stringify({
+        apiVersion: "conveyor.etl/v1",
+        kind: "Pipeline",
+        metadata: { name: "hooks" },
+        spec: {
+          node: 3,
+          source: { http: {} },
+          sink: { http: { url: receiver.url("hooks"), batch: "json" } },
+        },
+      }),
+    );
+    await retry("a post is accepted", () => post(node, 1));
+    await pipelineWhen(node, "hooks", ({ ledger }) => ledger.delivered === 1);
+    await cluster.node(3).stop();
+    assert.equal((await tryPost(node, 2)).status, 503);
+    await retry("the lists name node 3 alone", async () => {
+      for (const command of [["get", "pipelines"], ["status"]]) {
+        const { stdout } = await cli(node, ...command);
+        assert.match(stdout, /held: its node 3 does not respond/);
+        assert.doesNotMatch(stdout, /may wait on node [12]/);
+      }
+    });
+  }));

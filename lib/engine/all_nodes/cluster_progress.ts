@@ -114,6 +114,7 @@ export class ClusterProgress {
         ...rest,
         onOneDisk,
         ...partitions,
+        held: partitions.held.filter(({ nodeId }) => !awaitedNode || !responders.includes(nodeId)),
         ...(awaitedNode !== undefined && { awaitedNode }),
         ...(unreachable.length > 0 && { unreachable }),
       },

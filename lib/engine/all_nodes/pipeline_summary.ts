@@ -90,7 +90,9 @@ export function withAwaitedNodes(
     const awaitedNode = findAwaitedNode(pipeline, responders);
     if (awaitedNode === undefined) continue;
     const { id } = pipeline.spec;
-    all.set(id, { heldBy: new Set(), lostPartitions: 0, ...missing.get(id), awaitedNode });
+    // The nodes that respond only wait to hand over to that one.
+    const heldBy = new Set(missing.get(id)?.heldBy).difference(new Set(responders));
+    all.set(id, { lostPartitions: 0, ...missing.get(id), heldBy, awaitedNode });
   }
   return all;
 }
