@@ -62,20 +62,21 @@ async function remove(
   for (const warning of warnings.filter((it) => it.includes(`belongs to node ${node_id},`))) {
     io.err(`warning: ${warning}\n`);
   }
+  const noun = nodes.some(({ is_worker }) => is_worker) ? "voter" : "node";
   printResult(
     io,
     invocation,
     { node_id, action: "removed", voters },
-    () => `node ${node_id} removed; ${describeTolerance(voters)}`,
+    () => `node ${node_id} removed; ${describeTolerance(voters, noun)}`,
   );
 }
 
 const NO_VOTERS: ReadonlySet<string> = new Set(["NODE_ROLE_LEARNER", "NODE_ROLE_AWAITED"]);
 
-function describeTolerance(voters: number): string {
+function describeTolerance(voters: number, noun: string): string {
   const losses = Math.floor((voters - 1) / 2);
-  if (voters === 1) return "one node is left, and the cluster stops if it fails";
-  return `${voters} nodes are left, and the cluster ` +
+  if (voters === 1) return `one ${noun} is left, and the cluster stops if it fails`;
+  return `${voters} ${noun}s are left, and the cluster ` +
     (losses === 0 ? "stops if one of them fails" : `survives the loss of ${losses}`);
 }
 
