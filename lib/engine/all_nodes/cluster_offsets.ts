@@ -1,18 +1,25 @@
+import type { Millis, Timers } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
 import {
   type CommitOffset,
-  getOwnership,
+  findPresence,
   getPartitionLosses,
   getSourcePartitions,
   internalSourceOf,
+  type SourceOffset,
 } from "../../cluster/state/mod.ts";
 import type { MemberCalls } from "./member_calls.ts";
+
+/** A hand-over without records takes a moment after each move, and refuses resets and deletions meanwhile. */
+const HAND_OVER_MS: Millis = 2_000;
+const POLL_MS: Millis = 50;
 
 /** Resets and deletes committed offsets through the owners of their partitions. */
 export class ClusterOffsets {
   constructor(
     private readonly calls: MemberCalls,
-    private readonly options: { readonly plane: ControlPlane },
+    private readonly options: { readonly plane: ControlPlane; readonly timers: Timers },
   ) {}
 
   /**
@@ -21,11 +28,9 @@ export class ClusterOffsets {
    */
   async resetOffset(command: CommitOffset, options: CallOptions): Promise<void> {
     const { plane } = this.options;
-    const { owner } = await plane.read(
-      (state) => getOwnership(state, command),
-      { ...options, consistency: "linearizable" },
-    );
     const { sourceId, partition, offset } = command;
+    const owner = (await this.#readSettled(sourceId, partition, options)).get(partition)?.ownership
+      ?.owner;
     if (owner === undefined) await plane.propose(command, options);
     else {
       const request = { sourceId, partition, offset: `${offset}` };
@@ -75,11 +80,7 @@ export class ClusterOffsets {
     partition: number | undefined,
     options: CallOptions,
   ): Promise<number> {
-    const { plane } = this.options;
-    const partitions = await plane.read(
-      (state) => Array.from(getSourcePartitions(state, sourceId, partition)),
-      { ...options, consistency: "linearizable" },
-    );
+    const partitions = [...await this.#readSettled(sourceId, partition, options)];
     const owned = partitions.flatMap(([number, { ownership }]) => {
       return ownership?.owner === undefined ? [] : { number, owner: ownership.owner };
     });
@@ -88,5 +89,24 @@ export class ClusterOffsets {
       await this.calls.call(owner, "release", { sourceId, partitions: numbers }, options);
     }
     return partitions.length;
+  }
+
+  /** Returns the selected partitions, after a short wait for the hand-overs of running nodes. */
+  async #readSettled(
+    sourceId: string,
+    partition: number | undefined,
+    options: CallOptions,
+  ): Promise<ReadonlyMap<number, SourceOffset>> {
+    const { plane, timers } = this.options;
+    await plane.read(() => {}, { ...options, consistency: "linearizable" });
+    for (let waitedMs = 0;; waitedMs += POLL_MS) {
+      const state = plane.localState;
+      const partitions = getSourcePartitions(state, sourceId, partition);
+      const isMoving = partitions.values().some(({ ownership }) =>
+        ownership?.earlier.some((id) => findPresence(state.presences, id)?.isAway === false)
+      );
+      if (!isMoving || waitedMs >= HAND_OVER_MS) return partitions;
+      await sleep(timers, POLL_MS);
+    }
   }
 }
