@@ -165,6 +165,7 @@ Deno.test("GetClusterStatus returns the control plane's status and the program v
         last_contact: { seconds: "1700000000", nanos: 0 },
         version: "",
         partitions_owned: 0,
+        is_worker: false,
         memory_bytes: "0",
         disk_free_bytes: "0",
         disk_total_bytes: "0",
