@@ -23,42 +23,27 @@ export function validatePushPaths(
   });
 }
 
-/** The part of the table of pipelines that `findPathOwners` reads. */
-type Table = {
-  readonly size: number;
-  readonly changeCount: number;
-  storedSince(changeCount: number): readonly string[] | undefined;
-  get(id: string): Stored | undefined;
-  values(): Iterable<Stored>;
-};
-
 type Stored = { readonly spec: PipelineSpec };
 
-/** A path keeps the pipelines that have had it, until the index is built again. */
-type PathIndex = { readonly changeCount: number; readonly ids: Map<string, Set<string>> };
+/** Reading the options of all pipelines for each new one would take seconds. */
+const PATHS = new WeakMap<PipelineSpec, readonly string[]>();
 
-const INDEXES = new WeakMap<Table, PathIndex>();
-
-/** The pipelines that may have a path of `spec`. It reads only those that have changed since the last call. */
-export function findPathOwners(spec: PipelineSpec, table: Table): Stored[] {
-  const known = INDEXES.get(table);
-  const changed = known && known.ids.size <= 2 * table.size
-    ? table.storedSince(known.changeCount)
-    : undefined;
-  const ids = known && changed ? known.ids : new Map<string, Set<string>>();
-  for (const stored of changed?.flatMap((id) => table.get(id) ?? []) ?? table.values()) {
-    for (const path of pathsOf(stored.spec)) {
-      ids.set(path, (ids.get(path) ?? new Set<string>()).add(stored.spec.id));
-    }
-  }
-  INDEXES.set(table, { changeCount: table.changeCount, ids });
-  return pathsOf(spec).flatMap((path) => [...ids.get(path) ?? []]).flatMap((id) =>
-    table.get(id) ?? []
-  );
+/** The pipelines that have a path of `spec`. */
+export function findPathOwners(
+  spec: PipelineSpec,
+  table: { values(): Iterable<Stored> },
+): Stored[] {
+  const paths = pathsOf(spec);
+  if (paths.length === 0) return [];
+  return [...table.values()].filter((it) => pathsOf(it.spec).some((path) => paths.includes(path)));
 }
 
-function pathsOf(spec: PipelineSpec): string[] {
-  return spec.stages.flatMap((stage) => pathOf(spec, stage) ?? []);
+function pathsOf(spec: PipelineSpec): readonly string[] {
+  const known = PATHS.get(spec);
+  if (known !== undefined) return known;
+  const paths = spec.stages.flatMap((stage) => pathOf(spec, stage) ?? []);
+  PATHS.set(spec, paths);
+  return paths;
 }
 
 export function hasPushPath(spec: PipelineSpec): boolean {
