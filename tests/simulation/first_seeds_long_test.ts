@@ -78,6 +78,7 @@ Deno.test("a node keeps running while a moved batch waits behind dead letters wi
 
 for (
   const [seed, rule] of [
+    [31102, "the dead letters of a worker are listed right after its removal"],
     [6102, "a source does not start during a hand-over"],
     [6590, "a node that has not applied its claim counts no restored record"],
     [20920, "a start commits the count of a replay that ended without a leader"],

@@ -1,4 +1,11 @@
-import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  ConveyorError,
+  type Millis,
+  type NodeId,
+  type Timers,
+} from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { Balancer } from "../balance/balancer.ts";
@@ -29,6 +36,9 @@ export type MemberRequestOptions = {
   readonly timers: Timers;
 };
 
+const ADOPTION_MS: Millis = 2_000;
+const POLL_MS: Millis = 50;
+
 /** Answers requests about the records of this node. */
 export class MemberRequestHandler {
   constructor(private readonly options: MemberRequestOptions) {}
@@ -54,7 +64,8 @@ export class MemberRequestHandler {
       }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),
-      list: ({ filter, after, limit, origin = nodeId, records: selected }) => {
+      list: async ({ filter, after, limit, origin = nodeId, records: selected }) => {
+        await this.#waitForAdoption();
         const reader = origin === nodeId ? deadLetters : records.deadLettersOf(origin);
         return reader.list(filter, after ?? undefined, limit, origin, decodeSelection(selected));
       },
@@ -73,7 +84,8 @@ export class MemberRequestHandler {
         }
         return positions;
       },
-      replay: ({ filter, records: selected, range }) => {
+      replay: async ({ filter, records: selected, range }) => {
+        await this.#waitForAdoption();
         records.refresh();
         return deadLetters.replay(filter, decodeSelection(selected), range);
       },
@@ -118,6 +130,14 @@ export class MemberRequestHandler {
     // Dead letters count once they are on disk.
     await records.writer.write({});
     return { deadLetters: this.#deadLetterCount(), replays };
+  }
+
+  /** The dead letters of a removed node are in no list until their holder has adopted them. */
+  async #waitForAdoption(): Promise<void> {
+    const { records: { copies: { letters } }, timers } = this.options;
+    for (let ms = 0; letters.isAdopting && ms < ADOPTION_MS; ms += POLL_MS) {
+      await sleep(timers, POLL_MS);
+    }
   }
 
   #countFinished(): number {
