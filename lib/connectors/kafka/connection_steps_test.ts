@@ -81,7 +81,7 @@ export async function testConnections(
     answer = Uint8Array.of();
     const after: typeof systemTimers.after = (ms, task) =>
       systemTimers.after(ms === STEP_LIMITS.callTimeoutMs ? 100 : ms, task);
-    const timers = { ...systemTimers, after };
+    const timers = { ...systemTimers, after, afterRunning: after };
     assertBoth(await connect(broker, {}, { timers }), /no answer from Kafka at 127.* within 30 s$/);
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));

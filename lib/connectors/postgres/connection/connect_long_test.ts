@@ -170,7 +170,7 @@ Deno.test("connections to PostgreSQL", (test) =>
       const limits = new Set<() => void>();
       const timers = {
         ...systemTimers,
-        after(_ms: number, action: () => void) {
+        afterRunning(_ms: number, action: () => void) {
           limits.add(action);
           return () => void limits.delete(action);
         },
