@@ -1,4 +1,4 @@
-import type { NodeId, Revision } from "../../../base/mod.ts";
+import { type NodeId, nodeId, type Revision } from "../../../base/mod.ts";
 import { isInternalSource } from "../checkpoints/unnumbered.ts";
 import { RESETS_VERSION } from "../features/feature_version.ts";
 import type { FrozenSource } from "../checkpoints/partition_table.ts";
@@ -6,8 +6,12 @@ import type { Pipeline } from "../pipelines/pipeline.ts";
 import type { Service } from "../services/service.ts";
 import { createServiceRecord, NO_OWNED_PARTITIONS } from "../services/service_record.ts";
 import type { FrozenSidecar } from "../sidecars/sidecar_table.ts";
+import { FinishedCountTable, type PipelineCounts } from "../sources/finished_counts.ts";
 import { isVacant, type Ownership } from "../sources/ownership.ts";
+import { findPresence } from "../sources/presence.ts";
 import type { FrozenRemovedNodes, LostRecords } from "../sources/removed_nodes.ts";
+import { isOnVoters } from "../sources/worker_ownership.ts";
+import { isWorker } from "../sources/workers.ts";
 import type { FrozenState } from "../state.ts";
 
 /**
@@ -16,7 +20,7 @@ import type { FrozenState } from "../state.ts";
  * join their groups again. Source partitions have no owner.
  *
  * Records that the old nodes may have held are listed as lost, except for those of `recordsOf`, whose
- * records and copies are restored too, on the node `restoredTo`.
+ * records and copies are restored too, on the node `restoredTo`. The only voter has the copies of all workers.
  */
 export function restoredState(
   state: FrozenState,
@@ -55,8 +59,8 @@ export function restoredState(
       }),
     })),
     removedNodes: withLosses(state, recordsOf),
-    // The ids of the old nodes can be used again.
-    finishedCounts: [],
+    // The ids of the old voters can be used again.
+    finishedCounts: recordsOf === undefined ? [] : sumLedgersOfWorkers(state),
     tombstones: { offsets: [], replays: [] },
     presences: [],
     diskStamps: [],
@@ -90,16 +94,38 @@ function fenceSidecar(
   };
 }
 
+/** The sum is stored under the id that precedes the workers of the new cluster. */
+function sumLedgersOfWorkers(
+  { finishedCounts, presences, removedNodes: { workers } }: FrozenState,
+): readonly PipelineCounts[] {
+  const isSum = (id: NodeId): boolean =>
+    id === workers.baseId && findPresence(presences, id) === undefined;
+  const table = new FinishedCountTable();
+  for (const [id, counts] of finishedCounts.flatMap(({ byNode }) => [...byNode])) {
+    if (isSum(id) || isWorker(workers, id)) table.put(id, counts);
+  }
+  table.merge(() => true, nodeId(workers.lastId));
+  return table.toArray();
+}
+
 /** The new cluster has never removed a node. */
 function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRemovedNodes {
+  const { workers, nodeIds, unstartedIds } = state.removedNodes;
+  const removalCount = nodeIds.length - unstartedIds.length;
+  // Every node that has started has a presence.
+  const isOnlyVoter = recordsOf !== undefined &&
+    state.presences.every(({ nodeId }) => nodeId === recordsOf || isWorker(workers, nodeId));
   const losses = new Map(
     state.removedNodes.lost.map(({ sourceId, partitions }) => [sourceId, new Map(partitions)]),
   );
   for (const { sourceId, partitions } of state.offsets) {
     for (const [partition, { offset: afterOffset, ownership }] of partitions) {
-      const { owner, earlier = [] } = ownership ?? {};
+      if (ownership === undefined) continue;
+      const { owner, earlier } = ownership;
+      const hasCopies = (id: NodeId): boolean =>
+        isOnlyVoter && isWorker(workers, id) && isOnVoters({ workers, removalCount }, ownership);
       const lost: LostRecords[] = [...earlier, ...(owner === undefined ? [] : [owner])]
-        .filter((nodeId) => nodeId !== recordsOf)
+        .filter((nodeId) => nodeId !== recordsOf && !hasCopies(nodeId))
         .map((nodeId) => ({ nodeId, afterOffset }));
       if (lost.length === 0) continue;
       const ofSource = losses.get(sourceId) ?? new Map<number, readonly LostRecords[]>();
@@ -110,6 +136,6 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
     .map(([sourceId, partitions]) => ({ sourceId, partitions: [...partitions] }))
     .sort((a, b) => a.sourceId < b.sourceId ? -1 : 1);
   // Restored copies of dead letters name the old workers, so new ones get other ids.
-  const { lastId } = state.removedNodes.workers;
+  const { lastId } = workers;
   return { nodeIds: [], unstartedIds: [], lost, workers: { baseId: lastId, lastId, current: [] } };
 }

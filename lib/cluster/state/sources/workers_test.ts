@@ -4,6 +4,7 @@ import { FEATURE_VERSION } from "../features/feature_version.ts";
 import { FULL_PIPELINE, Replica } from "../fixtures_test.ts";
 import { SnapshotDecoder } from "../snapshot/decoder.ts";
 import { encodeSnapshot } from "../snapshot/encoder.ts";
+import { restoredState } from "../snapshot/restored_state.ts";
 import type { PartitionEpoch } from "./commands.ts";
 import type { Ownership } from "./ownership.ts";
 import type { PresenceEvent } from "./presence.ts";
@@ -167,4 +168,31 @@ Deno.test("removed workers do not grow the state, and their ledgers add up", () 
   });
   const ledgers = [...cluster.state.finishedCounts.get(FULL_PIPELINE.id)?.values() ?? []];
   assert.equal(ledgers.reduce((sum, { delivered }) => sum + delivered, 0), 600 * 3);
+});
+
+Deno.test("the data directory of the only voter restores the records and ledgers of its workers", () => {
+  const restore = (voters: readonly NodeId[], recordsOf?: NodeId) => {
+    const cluster = new Cluster(voters);
+    cluster.apply({ type: "create_pipeline", spec: FULL_PIPELINE });
+    const counts = [{ pipelineId: FULL_PIPELINE.id, delivered: 3, filtered: 0, dead: 0 }];
+    const [removed, owner] = [cluster.enroll(), cluster.enroll()];
+    for (const nodeId of cluster.members) {
+      cluster.report(nodeId, "start");
+      cluster.apply({ type: "commit_partition_offsets", nodeId, offsets: [], counts });
+    }
+    cluster.forget(removed);
+    cluster.claim(owner);
+    const state = restoredState(cluster.state.freeze(), 9_999, recordsOf, ONE);
+    const again = restoredState(state, 99_999, recordsOf, ONE);
+    assert.deepEqual(again.finishedCounts, state.finishedCounts);
+    const ledgers = state.finishedCounts.flatMap(({ byNode }) => [...byNode.values()]);
+    const losses = state.removedNodes.lost[0]?.partitions[0]?.[1] ?? [];
+    return {
+      delivered: ledgers.map((it) => it.delivered),
+      isLost: losses.some((it) => it.nodeId === owner),
+    };
+  };
+  assert.deepEqual(restore([ONE], ONE), { delivered: [6], isLost: false });
+  assert.deepEqual(restore([ONE, TWO], ONE), { delivered: [6], isLost: true });
+  assert.deepEqual(restore([ONE]), { delivered: [], isLost: true });
 });
