@@ -22,7 +22,7 @@ export async function expectWorkers(
   });
 }
 
-/** One worker stops, and two are destroyed with waiting records and dead letters. */
+/** Checks that nothing is lost if one worker stops, and two are destroyed with waiting records and dead letters. */
 export function loseWorkers(size: number): Promise<void> {
   return withCluster({ size, env: QUICK_REMOVAL }, async (cluster) => {
     await using receiver = new Receiver();

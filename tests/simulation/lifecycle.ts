@@ -132,7 +132,7 @@ function onRemoved(world: World, process: NodeProcess): void {
 
 function onFatal(world: World, process: NodeProcess, error: unknown): void {
   if (!process.isAlive) return;
-  // The real program goes on as a new worker.
+  // A real worker would join again with a new id, but a simulated machine has only one.
   if (error instanceof RemovedWorkerError) return switchOff(world, process.machine);
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   world.trace.note(`${process.name} fails: ${message}`);

@@ -11,7 +11,7 @@ export type WorkerOptions = {
 
 /** A data directory on which worker processes run, one after the other. Each selects its own ports. */
 export class TestWorker {
-  /** Of the last process that has served. */
+  /** The node id of the last process that has started. */
   id = 0;
   #process: NodeProcess | undefined;
 

@@ -21,7 +21,7 @@ export type JoinOptions = Pick<
   "port" | "peers" | "timers" | "logger" | "signal" | "adminTokenHash"
 >;
 
-/** Stands for the id of a worker that has none yet. */
+/** The placeholder id of a worker until it has enrolled. */
 export const UNENROLLED: NodeId = nodeId(Number.MAX_SAFE_INTEGER);
 
 const POLL_MS: Millis = 50;

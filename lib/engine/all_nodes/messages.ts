@@ -18,7 +18,7 @@ export type NodeUsage = {
   readonly diskTotalBytes: number;
   /** Undefined from nodes that don't know the field. */
   readonly deadLetters?: number | undefined;
-  /** Its share of the partitions that count for balance. Undefined from nodes that don't know the field. */
+  /** The node's share of the partitions that count for balance. Undefined from nodes that don't know the field. */
   readonly partitions?: number | undefined;
   /** Undefined if it has none that other hosts can use, and from nodes that don't know the field. */
   readonly httpUrl?: string | undefined;

@@ -23,7 +23,7 @@ export type PlannerOptions = {
 };
 
 type Nodes = {
-  /** Those that take work. */
+  /** The nodes that can take partitions. */
   readonly available: readonly NodeId[];
   readonly gone: readonly NodeId[];
   readonly absentVoters: readonly NodeId[];

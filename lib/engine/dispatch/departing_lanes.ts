@@ -19,7 +19,7 @@ export function findDelivery(delivery: Delivery, lane: Partition): DeliveryState
   return ids.some((id) => hasBatches(delivery, id, lane) || held.has(id, lane)) ? "busy" : "idle";
 }
 
-/** Writes the open objects of the partition, once no batch is on its way to them. */
+/** Writes the open objects of the partition, once none of its batches is in flight. */
 export function flushForDeparture(delivery: Delivery, lane: Partition): void {
   for (const id of lane.pipelineIds()) {
     if (hasBatches(delivery, id, lane)) continue;

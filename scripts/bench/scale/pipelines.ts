@@ -3,7 +3,7 @@ import type { PipelineSummary__Output } from "../../../proto/gen/conveyor_etl/ro
 import { PROTOS, type TestCluster } from "../../../tests/support/cluster.ts";
 import { runProgram } from "../../../tests/support/nodes.ts";
 
-/** One command waits for the commit of each pipeline. */
+/** `apply` commits its pipelines one by one, so several commands share the manifests. */
 const APPLY_COMMANDS = 4;
 
 /** Runs a command against node 1. */

@@ -96,7 +96,7 @@ class Script {
         this.#workers.push(await addWorker(world));
         return await this.#checkJoin(this.#workers.at(-1)!);
       case "leave":
-        // It is no outage, so it may repeat no record.
+        // The stop of a worker is not noted as an outage, so the oracle allows no repeat.
         return await stopWorker(world, this.#workers.shift()!);
       case "destroy":
         for (const machine of this.#workers.splice(0)) {

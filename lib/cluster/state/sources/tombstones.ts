@@ -63,7 +63,7 @@ export class Tombstones implements ReadonlyTombstones {
     this.#replays.set(nodeId, mergeReplays([...this.replaysOf(nodeId), ...replays]));
   }
 
-  /** Of the nodes that match, keeps the replays of the last `count`. */
+  /** Drops the replays of matching nodes, except those of the last `count` nodes. */
   limitReplays(matches: (id: NodeId) => boolean, count: number): void {
     for (const id of [...this.#replays.keys()].filter(matches).slice(0, -count)) {
       this.#replays.delete(id);

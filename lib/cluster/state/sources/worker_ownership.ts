@@ -43,7 +43,7 @@ export function lacksOnlyWorkers(
   return ownership.earlier.every(isSpared) && isOnVoters(nodes, ownership);
 }
 
-/** As `claimOwnership`. A worker always makes copies, and the only voter of a cluster cannot. */
+/** The ownership after a claim. A worker always makes copies, and the only voter of a cluster cannot. */
 export function claimAmongWorkers(
   nodes: Nodes,
   current: Ownership,

@@ -16,7 +16,7 @@ export type Workers = {
   readonly baseId: number;
   /** The id of the newest worker; `baseId` if there has been none. */
   readonly lastId: number;
-  /** Those that are not removed, ascending by id. */
+  /** The workers that are not removed, ascending by id. */
   readonly current: readonly EnrolledWorker[];
 };
 

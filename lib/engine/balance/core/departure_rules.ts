@@ -3,7 +3,7 @@ import { BALANCE_LIMITS, type Millis } from "../../../base/mod.ts";
 /** `eviction`: the node leaves the cluster, or the pipeline names another node. The partition cannot stay. */
 export type DepartureCause = "balance" | "eviction";
 
-/** `busy`: a batch or an object with records of the partition is on its way. */
+/** `busy`: a batch or an object with records of the partition is being written. */
 export type DeliveryState = "idle" | "busy" | "blocked";
 
 export type DepartureFacts = {
