@@ -68,7 +68,7 @@ function describeRepeats({ repeats }: PipelineNotices): string[] {
   const count = repeats.total - repeats.dismissed;
   return [
     `up to ${count} ${count === 1 ? "record is" : "records are"} delivered a second time: ` +
-    "a partition has moved before all its records were finished, last at " +
+    "a partition has moved, or its worker has stopped, before all its records were finished, last at " +
     `${new Date(repeats.at).toISOString()}; "dismiss" clears this warning`,
   ];
 }
