@@ -203,6 +203,7 @@ export async function start(
     plane,
     records,
     sources: components.sources,
+    stepAccess,
     logger,
     movesPartitions: config.records.balance,
   });

@@ -73,7 +73,8 @@ const BALANCE_ROWS = {
   "balance/report": row(c.fields<balance.WorkloadReport>(), c.json<number>()),
   "balance/assign": row(c.fields<balance.AssignRequest>(), c.EMPTY),
   "balance/move": row(c.fields<balance.MoveRequest>(), c.EMPTY),
-  "balance/takes_work": row(c.fields(), c.json<boolean>()),
+  /** Returns the sources whose partitions the node can take now. */
+  "balance/offer": row(c.fields<{ sourceIds: readonly string[] }>(), c.json<readonly string[]>()),
 };
 
 const ROWS = {
@@ -93,6 +94,8 @@ const ROWS = {
   copied_sources: row(c.fields<{ owner: NodeId }>(), c.json<readonly string[]>()),
   /** Returns why no node takes its copies; "" if one does. */
   copy_problem: row(c.fields(), c.TEXT),
+  /** From `WORKERS_VERSION` on. Returns the removed nodes whose dead letters it has yet to adopt. */
+  unadopted: row(c.fields(), c.json<readonly NodeId[]>()),
   reasons: row(c.fields<{ pipelineId: string }>(), c.json<ReasonCounts>()),
   in_flight: row(c.fields<{ serviceId: string }>(), c.json<number>()),
   list: row(c.fields<all.ListRequest>(), { encode: encodeNodePage, decode: decodeNodePage }),

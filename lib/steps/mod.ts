@@ -56,7 +56,7 @@ export {
 } from "./options/parse_options.ts";
 export { literalPasswords } from "./options/literal_secrets.ts";
 export { Redactor } from "./options/redactor.ts";
-export { asReference } from "./options/reference.ts";
+export { asReference, fileUseOf, resolveReference } from "./options/reference.ts";
 export { ReferencedValues } from "./options/referenced_values.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { parseTemplate } from "./options/template.ts";

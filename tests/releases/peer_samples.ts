@@ -113,6 +113,7 @@ export const PEER_SAMPLES: Samples = {
     { moves: [{ ...partition, target: origin }], absentVoters: [origin] },
     undefined,
   ],
-  "balance/takes_work": [{}, true],
+  "balance/offer": [{ sourceIds: ["a", "b"] }, ["b"]],
+  unadopted: [{}, [nodeId(2)]],
   reset_offset: [{ ...id, offset: `${largest}` }, 12],
 };

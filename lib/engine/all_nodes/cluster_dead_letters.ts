@@ -13,6 +13,7 @@ import { countCopiedLetters, listCopiedLetters } from "./copied_letters.ts";
 import { decodeCursor, encodeCursor, encodeResponse } from "./dead_letter_pages.ts";
 import { isUnreachable, type MemberCalls } from "./member_calls.ts";
 import { encodeSelection } from "./messages.ts";
+import { findUnadopted } from "./pending_adoptions.ts";
 
 export type ChangeOptions = CallOptions & {
   /** `next` of the previous call. */
@@ -64,6 +65,7 @@ export class ClusterDeadLetters {
         const position = { after: nodeAfter, limit: rest, records: encodeSelection(selected) };
         const request = { filter, ...position };
         try {
+          await this.#noteUnadopted(id, unreachable, options);
           page = await this.calls.call(id, "list", request, options);
         } catch (error) {
           if (!isUnreachable(error)) throw error;
@@ -128,6 +130,11 @@ export class ClusterDeadLetters {
     return this.#changeDeadLetters("discard", filter, records, options);
   }
 
+  async #noteUnadopted(holder: NodeId, unreachable: NodeId[], options: CallOptions): Promise<void> {
+    const origins = await findUnadopted(this.calls, this.records, holder, options);
+    unreachable.push(...origins.filter((id) => !unreachable.includes(id)));
+  }
+
   async #changeDeadLetters(
     type: "replay" | "discard",
     filter: DeadLetterFilter,
@@ -144,6 +151,7 @@ export class ClusterDeadLetters {
       const start = id === firstNode ? { after: firstAfter, end: firstEnd } : NO_START;
       const range = { ...start, limit: most - count };
       try {
+        await this.#noteUnadopted(id, unreachable, options);
         const request = { filter, records, range };
         const { count: changed, next } = await this.calls.call(id, type, request, options);
         count += changed;

@@ -22,6 +22,7 @@ import { listCopiedLetters } from "./copied_letters.ts";
 import { decodeCursor, encodeCursor } from "./dead_letter_pages.ts";
 import { isUnreachable, type MemberCalls } from "./member_calls.ts";
 import type { WaitingMatches } from "./messages.ts";
+import { findUnadopted } from "./pending_adoptions.ts";
 import type { WaitingQuery } from "./waiting_records.ts";
 
 const SEARCH_FEATURE_VERSION = 4;
@@ -64,13 +65,13 @@ export class ClusterSearch {
     const [id, nextId] = (await this.calls.nodeIds(false)).filter((id) => id >= first);
     if (id === undefined) return encodeResult(NOTHING, "", []);
     const range = id === first ? { after, end, limit } : { after: null, end: null, limit };
-    const [result, isComplete] = await this.#searchNode(id, query, range, options);
+    const [result, unreachable] = await this.#searchNode(id, query, range, options);
     const next = result.next !== undefined
       ? encodeCursor([id, result.next.after, result.next.end])
       : nextId === undefined
       ? ""
       : encodeCursor([nextId, null]);
-    return encodeResult(result, next, isComplete ? [] : [id]);
+    return encodeResult(result, next, unreachable);
   }
 
   async #searchNode(
@@ -78,14 +79,15 @@ export class ClusterSearch {
     query: SearchQuery,
     range: DeadLetterRange,
     options: CallOptions,
-  ): Promise<readonly [result: SearchResult, isComplete: boolean]> {
+  ): Promise<readonly [result: SearchResult, unreachable: readonly NodeId[]]> {
     const { calls, options: { records, clock } } = this;
     try {
-      return [await calls.call(id, "search", { query, range }, options), true];
+      const unadopted = await findUnadopted(calls, records, id, options);
+      return [await calls.call(id, "search", { query, range }, options), unadopted];
     } catch (error) {
       if (!isUnreachable(error)) throw error;
     }
-    if (query.action !== "list") return [NOTHING, false];
+    if (query.action !== "list") return [NOTHING, [id]];
     const { after, limit, end } = range;
     const request = { filter: query.filter, after, limit, records: null };
     const page = await listCopiedLetters(calls, records, { ...request, origin: id }, [], options);
@@ -96,7 +98,7 @@ export class ClusterSearch {
     }).map((encoded) => Buffer.from(encoded).toString("base64"));
     const next = page.next && { after: page.next, end };
     const { counts } = search;
-    return [{ records: found, matched: found.length, counts, next }, page.isComplete];
+    return [{ records: found, matched: found.length, counts, next }, page.isComplete ? [] : [id]];
   }
 
   /** Returns a `router.ListWaitingRecordsResponse`. */

@@ -1,11 +1,4 @@
-import {
-  type Clock,
-  ConveyorError,
-  type Millis,
-  type NodeId,
-  type Timers,
-} from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import type { Balancer } from "../balance/balancer.ts";
@@ -18,6 +11,7 @@ import type { PeerHandlers } from "../peer_requests.ts";
 import { findWaitingRecords } from "./waiting_records.ts";
 import { decodeSelection, type NodeUsage } from "./messages.ts";
 import type { RetireResponse } from "./node_removal.ts";
+import { waitForAdoptions } from "./pending_adoptions.ts";
 import type { NodeCopies, PipelineProgress } from "./pipeline_progress.ts";
 import { summarize } from "./pipeline_summary.ts";
 import { findCopiedSources } from "./stranded_partitions.ts";
@@ -35,9 +29,6 @@ export type MemberRequestOptions = {
   readonly clock: Clock;
   readonly timers: Timers;
 };
-
-const ADOPTION_MS: Millis = 2_000;
-const POLL_MS: Millis = 50;
 
 /** Answers requests about the records of this node. */
 export class MemberRequestHandler {
@@ -64,8 +55,8 @@ export class MemberRequestHandler {
       }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),
-      list: async ({ filter, after, limit, origin = nodeId, records: selected }) => {
-        await this.#waitForAdoption();
+      unadopted: () => waitForAdoptions(records, timers),
+      list: ({ filter, after, limit, origin = nodeId, records: selected }) => {
         const reader = origin === nodeId ? deadLetters : records.deadLettersOf(origin);
         return reader.list(filter, after ?? undefined, limit, origin, decodeSelection(selected));
       },
@@ -84,8 +75,7 @@ export class MemberRequestHandler {
         }
         return positions;
       },
-      replay: async ({ filter, records: selected, range }) => {
-        await this.#waitForAdoption();
+      replay: ({ filter, records: selected, range }) => {
         records.refresh();
         return deadLetters.replay(filter, decodeSelection(selected), range);
       },
@@ -130,14 +120,6 @@ export class MemberRequestHandler {
     // Dead letters count once they are on disk.
     await records.writer.write({});
     return { deadLetters: this.#deadLetterCount(), replays };
-  }
-
-  /** The dead letters of a removed node are in no list until their holder has adopted them. */
-  async #waitForAdoption(): Promise<void> {
-    const { records: { copies: { letters } }, timers } = this.options;
-    for (let ms = 0; letters.isAdopting && ms < ADOPTION_MS; ms += POLL_MS) {
-      await sleep(timers, POLL_MS);
-    }
   }
 
   #countFinished(): number {

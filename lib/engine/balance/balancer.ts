@@ -10,6 +10,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership } from "../../cluster/state/mod.ts";
+import type { ReferenceAccess } from "../catalog/mod.ts";
 import { ignoreConveyorError } from "../copies/nodes/holders.ts";
 import {
   type BalanceRequestType,
@@ -26,11 +27,13 @@ import type { AssignRequest, Workload } from "./messages.ts";
 import { Mover } from "./mover.ts";
 import { findPlanInput } from "./plan_input.ts";
 import { Planner } from "./planner.ts";
+import { findRunnable } from "./runnable_sources.ts";
 
 export type BalancerOptions = {
   readonly plane: ControlPlane;
   readonly records: RecordRouter;
   readonly sources: SourceManager;
+  readonly stepAccess: ReferenceAccess;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -74,7 +77,8 @@ export class Balancer {
       onChange,
       isEnding: () => this.#isEnding,
       mustKeepReading: (id) => sources.mustKeepReading(id),
-      takesWork: async (target) => await this.#call(target, "balance/takes_work", {}) === true,
+      offer: async (target, sourceIds) =>
+        await this.#call(target, "balance/offer", { sourceIds }) ?? [],
     });
     this.handlers = this.#createHandlers();
     this.#subscriptions = [
@@ -127,7 +131,10 @@ export class Balancer {
 
   #createHandlers(): PeerHandlers<BalanceRequestType> {
     return {
-      "balance/takes_work": () => this.#takesWork,
+      "balance/offer": async ({ sourceIds }) => {
+        const runnable = await findRunnable(this.options, sourceIds);
+        return this.#takesWork ? runnable : [];
+      },
       "balance/assign": (request) => this.#claim(request),
       "balance/move": async (request) => {
         void this.#mover.move(request);

@@ -23,7 +23,8 @@ export type MoverOptions = {
   readonly isEnding: () => boolean;
   /** Whether the built-in source could repeat records if it started again now. */
   readonly mustKeepReading: (id: PartitionId) => boolean;
-  readonly takesWork: (target: NodeId) => Promise<boolean>;
+  /** Returns the sources whose partitions the target can take now. */
+  readonly offer: (target: NodeId, sourceIds: readonly string[]) => Promise<readonly string[]>;
   /** `moving` or `staying` has changed. */
   readonly onChange: () => void;
 };
@@ -62,11 +63,12 @@ export class Mover {
     for (const move of partitions) this.#moving.set(partitionKey(move), move);
     onChange();
     try {
+      const accepted = await this.#findAccepted(partitions);
       // After a restart, partitions without records have no role yet.
-      await records.copies.driver.sync(partitions);
+      await records.copies.driver.sync(accepted);
       await records.departures.run({
         cause: "balance",
-        partitions,
+        partitions: accepted,
         mustStay: (move) => this.#mustStay(move) || !this.#canSpare(move, absentVoters),
         leave: (resting) => this.#transferAll(resting),
         onEnded: (move) => this.#end(move),
@@ -74,6 +76,16 @@ export class Mover {
     } finally {
       for (const move of partitions) this.#end(move);
     }
+  }
+
+  async #findAccepted(moves: readonly Move[]): Promise<Move[]> {
+    const byTarget = Map.groupBy(moves, ({ target }) => target);
+    const accepted = await Promise.all(Array.from(byTarget, async ([target, some]) => {
+      const sourceIds = new Set(some.map(({ sourceId }) => sourceId));
+      const taken = await this.options.offer(target, [...sourceIds]);
+      return some.filter(({ sourceId }) => taken.includes(sourceId));
+    }));
+    return accepted.flat();
   }
 
   #isCurrent(move: Move): boolean {
@@ -123,9 +135,10 @@ export class Mover {
     ));
   }
 
-  async #transfer(target: NodeId, planned: readonly Move[]): Promise<void> {
-    const { plane, records, logger, takesWork } = this.options;
-    if (!await takesWork(target)) return;
+  async #transfer(target: NodeId, resting: readonly Move[]): Promise<void> {
+    const { plane, records, logger } = this.options;
+    // The target can have begun to stop during the drain.
+    const planned = await this.#findAccepted(resting);
     // With copies, the hand-over brings the idempotency keys.
     const uncopied = planned.filter((id) => !getOwnership(plane.localState, id).copies);
     for (const sourceId of new Set(uncopied.map(({ sourceId }) => sourceId))) {

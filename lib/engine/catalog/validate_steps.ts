@@ -63,13 +63,16 @@ function below(parent: string, finding: Finding): Finding {
   return { ...finding, path: `${parent}.${finding.path}` };
 }
 
-/** The steps of the pipeline that belong to one machine. */
-export function localSteps({ stages, deadLetter }: PipelineSpec): string[] {
+/** The stages of the pipeline, and its sink for dead letters. */
+export function stepsOf({ stages, deadLetter }: PipelineSpec): readonly StepUse[] {
   const sink = deadLetter?.builtIn;
-  const steps: StepUse[] = sink === undefined
-    ? [...stages]
-    : [...stages, { stageType: "sink", ...sink }];
-  return steps.filter(({ stageType, builtin }) => findStep(stageType, builtin)?.files?.isLocal)
+  return sink === undefined ? stages : [...stages, { stageType: "sink", ...sink }];
+}
+
+/** The steps of the pipeline that belong to one machine. */
+export function localSteps(spec: PipelineSpec): string[] {
+  return stepsOf(spec)
+    .filter(({ stageType, builtin }) => findStep(stageType, builtin)?.files?.isLocal)
     .map(({ builtin }) => builtin);
 }
 

@@ -28,7 +28,7 @@ export type LetterCopiesOptions = NodeParts & {
   readonly state: OwnerCore["letters"];
   readonly verification: Pick<Verification, "hasRepairedLetters">;
   /** While it is pending, this node has copies of a removed node's dead letters, which may be the only ones. */
-  readonly adoption: Pick<LetterAdoption, "mayHaveLastCopies">;
+  readonly adoption: Pick<LetterAdoption, "unadoptedOrigins">;
   readonly recovery: Pick<LetterRecovery, "takeBackLate">;
 };
 
@@ -71,7 +71,11 @@ export class LetterCopies {
 
   /** Whether this node has dead letters of a removed one that are not its own yet. */
   get isAdopting(): boolean {
-    return this.options.adoption.mayHaveLastCopies;
+    return this.unadoptedOrigins.length > 0;
+  }
+
+  get unadoptedOrigins(): readonly NodeId[] {
+    return this.options.adoption.unadoptedOrigins;
   }
 
   async whileNew<T>(
@@ -158,7 +162,7 @@ export class LetterCopies {
     const { removalCount } = plane.localState.removedNodes;
     // Its copies may be the only ones.
     if (await recovery.takeBackLate(id)) return "failed";
-    const isComplete = isHolder && !adoption.mayHaveLastCopies;
+    const isComplete = isHolder && adoption.unadoptedOrigins.length === 0;
     await holders.call(id, "letters/complete", {
       origin,
       removalCount: isComplete ? removalCount : null,

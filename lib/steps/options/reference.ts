@@ -30,6 +30,11 @@ export function referenceError(reference: Reference): string | undefined {
   return `cannot read ${env}: variables named CONVEYOR_* are reserved for the node; use another name`;
 }
 
+/** What the option at `path` reads a file for. */
+export function fileUseOf(path: string): FileUse {
+  return /^(registry\.)?tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
+}
+
 /** Throws StepUnavailableError if the value cannot be read now. */
 export async function resolveReference(
   reference: Reference,

@@ -1,7 +1,7 @@
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { FileUse, StepContext } from "../step.ts";
-import { type Reference, resolveReference } from "./reference.ts";
+import { fileUseOf, type Reference, resolveReference } from "./reference.ts";
 
 type ReadFile = { readonly file: string; readonly use: FileUse; readonly text: string };
 
@@ -23,7 +23,7 @@ export class ReferencedValues {
 
   /** `path` is that of the option. */
   async resolve(reference: Reference, path: string): Promise<string> {
-    const use = /^(registry\.)?tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
+    const use = fileUseOf(path);
     const text = await resolveReference(reference, this.context, use);
     if (!("file" in reference)) return text;
     this.#files.push({ file: reference.file, use, text });

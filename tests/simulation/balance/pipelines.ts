@@ -33,7 +33,8 @@ export function sourceIdOf({ id, input }: Pipeline): string {
   return input === "service" ? id : `${id}/input`;
 }
 
-export function specOf(pipeline: Pipeline): PipelineSpec {
+/** `changes` replace fields of the manifest's `spec`. */
+export function specOf(pipeline: Pipeline, changes: object = {}): PipelineSpec {
   const { id: name, input, node, hasHolds } = pipeline;
   const callMs = input === "backlog" ? 1_500 : 20;
   const sinks = [
@@ -44,7 +45,7 @@ export function specOf(pipeline: Pipeline): PipelineSpec {
     apiVersion: "conveyor.etl/v1",
     kind: "Pipeline",
     metadata: { name },
-    spec: { node, source: { id: "input", ...sourceOf(pipeline) }, sinks },
+    spec: { node, source: { id: "input", ...sourceOf(pipeline) }, sinks, ...changes },
   });
   const { pipelines: [loaded], errors } = loadManifests([{ name: "", content }], MANIFEST_STEPS);
   if (loaded === undefined) throw new Error(JSON.stringify(errors));

@@ -27,11 +27,17 @@ export class Systems {
     return source({
       ...DECLARATION,
       name: "counter",
-      options: z.strictObject({ partitions: z.number(), batch: z.number(), ends: z.boolean() }),
+      options: z.strictObject({
+        partitions: z.number(),
+        batch: z.number(),
+        ends: z.boolean(),
+        stays: z.boolean().default(false),
+      }),
       input: () => "stable",
-      create: ({ partitions, batch, ends }, { timers }) => ({
+      create: ({ partitions, batch, ends, stays }, { timers }) => ({
         ...partitions > 1 && { partitions: () => Promise.resolve([...Array(partitions).keys()]) },
-        run: async ({ partition, from, push, signal }) => {
+        run: async ({ partition, from, push, signal, progress }) => {
+          progress?.stayWhile?.(() => stays);
           for (let last = from?.sequence ?? 0n; !ends || last === 0n;) {
             await sleep(timers, this.isProducing ? READ_INTERVAL_MS : 1e9, signal);
             await push(Array.from({ length: batch }, () => ({

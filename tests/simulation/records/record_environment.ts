@@ -5,6 +5,8 @@ import type { NodeProcess } from "../machine.ts";
 
 /** The settings, stores and services with which nodes deliver records. */
 export type RecordEnvironment = {
+  /** False for `records.balance: false`. */
+  readonly movesPartitions?: boolean;
   readonly buffer: RecordRouterOptions["settings"];
   readonly limits: Partial<DeliveryLimits>;
   readonly openStore: (process: NodeProcess) => RecordStore | Promise<RecordStore>;

@@ -55,7 +55,7 @@ export async function startRecords(
   },
 ): Promise<void> {
   const { nodeId } = process;
-  const { buffer, limits, openStore, connect } = world.recordEnvironment ??
+  const { buffer, limits, openStore, connect, movesPartitions = true } = world.recordEnvironment ??
     plainEnvironment(world);
   const rng = world.random(`records ${process.name}`);
   const plane = node.controlPlane;
@@ -78,7 +78,7 @@ export async function startRecords(
   const parts = { ...system, records, stepAccess };
   const dispatcher = Dispatcher.start({ ...parts, limits, connect: connect(process) });
   const sources = SourceManager.start({ ...parts, held: dispatcher.held });
-  const balancer = Balancer.start({ ...parts, sources, movesPartitions: true });
+  const balancer = Balancer.start({ ...parts, sources, movesPartitions });
   const stats = new PipelineStatsReader(records, dispatcher);
   const readUsage = () => Promise.reject(new ConveyorError("unimplemented", "not simulated"));
   const cluster = new ClusterRecords({

@@ -40,9 +40,9 @@ export class LetterAdoption {
     return this.#goneOrigins().length > 0;
   }
 
-  /** As `isPending`, without the workers that have left no dead letter here. */
-  get mayHaveLastCopies(): boolean {
-    return this.#goneOrigins().some((origin) => !this.#isEmptyWorker(origin));
+  /** The removed nodes of which this node may have the last dead letters. */
+  get unadoptedOrigins(): readonly NodeId[] {
+    return this.#goneOrigins().filter((origin) => !this.#isEmptyWorker(origin));
   }
 
   /** Adopts what it can now; the caller repeats it while `isPending`. */
@@ -96,7 +96,7 @@ export class LetterAdoption {
       letterStore.viewOf(origin).deadLetterCounts().length === 0;
   }
 
-  /** They hold no copies, but can have got the same records as new owners. */
+  /** A worker holds no copies, but as the new owner it can have dead letters of the same records. */
   #presentWorkers(): NodeId[] {
     const { presences, removedNodes: { workers } } = this.options.plane.localState;
     return presences.filter((it) => !it.isAway && isWorker(workers, it.nodeId)).map((it) =>

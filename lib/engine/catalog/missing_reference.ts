@@ -1,0 +1,34 @@
+import { messageOf } from "../../base/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
+import {
+  fileUseOf,
+  fromStageConfig,
+  type HostContext,
+  resolveOptions,
+  resolveReference,
+} from "../../steps/mod.ts";
+import { findStep } from "./steps.ts";
+import { stepsOf } from "./validate_steps.ts";
+
+export type ReferenceAccess = Pick<HostContext, "env" | "files" | "mode">;
+
+/** Why this node cannot use a variable or file that the pipeline refers to. The reason has no value in it. */
+export async function findMissingReference(
+  spec: PipelineSpec,
+  access: ReferenceAccess,
+): Promise<string | undefined> {
+  for (const { stageType, builtin, config } of stepsOf(spec)) {
+    const kind = findStep(stageType, builtin);
+    if (kind === undefined) continue;
+    try {
+      await resolveOptions(
+        kind,
+        fromStageConfig(config),
+        (reference, path) => resolveReference(reference, access, fileUseOf(path)),
+      );
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+  return undefined;
+}
