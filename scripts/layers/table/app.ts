@@ -92,7 +92,7 @@ export const APP: Layers = {
       "@std/path",
       "@std/yaml",
       "diff",
-      "string-width",
+      "get-east-asian-width",
       "reflect-metadata",
       "zod",
     ],

@@ -53,11 +53,11 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (row !== undefined) return await runDeclared(row, invocation, io);
   // Parsing has checked the resource.
   const listResources = LISTERS[resource] as ResourceLister;
-  const { data, text } = await withClient(
+  const list = await withClient(
     invocation.servers,
     io,
     (client) => listResources(client, names),
   );
-  printResult(io, invocation, data, text);
+  printResult(io, invocation, invocation.output === "table" ? undefined : list.data, list.text);
   return EXIT.ok;
 }

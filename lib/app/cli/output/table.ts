@@ -1,7 +1,9 @@
-import stringWidth from "string-width";
+import { eastAsianWidth } from "get-east-asian-width";
 import { escapeControlCharacters } from "./format.ts";
 
 const COLUMN_GAP = 3;
+const ASCII = /^[ -~]*$/;
+const COMBINING = /[\p{Mn}\p{Me}\p{Emoji_Modifier}]/gu;
 
 /** Formats rows in aligned columns. Returns `emptyText` if there are no rows. */
 export function formatTable(
@@ -29,10 +31,20 @@ export class GrowingTable {
   }
 }
 
+/** Counts columns by code point. Loading the rules for graphemes would slow the start of every command. */
+function widthOf(text: string): number {
+  if (ASCII.test(text)) return text.length;
+  let width = 0;
+  for (const character of text.normalize().replace(COMBINING, "")) {
+    width += eastAsianWidth(character.codePointAt(0)!);
+  }
+  return width;
+}
+
 /** Raises `widths` to those of the rows. */
 function alignRows(rows: readonly (readonly string[])[], widths: number[]): string[] {
   const lines = rows.map((row) =>
-    row.map(escapeControlCharacters).map((text) => ({ text, width: stringWidth(text) }))
+    row.map(escapeControlCharacters).map((text) => ({ text, width: widthOf(text) }))
   );
   for (const row of lines) {
     for (const [i, { width }] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, width);

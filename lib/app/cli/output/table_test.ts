@@ -10,6 +10,12 @@ Deno.test("columns are aligned by their width in a terminal", () => {
   assert.equal(formatTable(["NAME"], [], "none"), "none");
 });
 
+Deno.test("accents, Hangul in parts and emoji keep the columns aligned", () => {
+  for (const text of ["x\u0301→", "한".normalize("NFD"), "👍🏽", "🇫🇷"]) {
+    assert.equal(formatTable(["ID", "N"], [[text, "1"]], ""), `ID   N\n${text}   1`);
+  }
+});
+
 Deno.test("a table can have more rows than a function can have arguments", () => {
   const rows = Array.from({ length: 200_000 }, (_, i) => [String(i), "ok"]);
   assert.ok(formatTable(["ID", "STATE"], rows, "").endsWith("\n199999   ok"));

@@ -23,7 +23,13 @@ export async function getPipelines(
       `${pipelines.length} pipelines; name up to ${CLI_LIMITS.pipelineStatuses} to see ` +
       "their records and problems";
     const text = () => `${formatPipelines(pipelines, [])}\n\n${hint}`;
-    return { data: { pipelines: toPlainData(pipelines) }, text };
+    return {
+      // A table does not need this conversion, which is slow for thousands of pipelines.
+      get data(): unknown {
+        return { pipelines: toPlainData(pipelines) };
+      },
+      text,
+    };
   }
   const statuses = await mapConcurrently(
     CLI_LIMITS.concurrentCalls,
