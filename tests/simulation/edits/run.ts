@@ -80,11 +80,12 @@ export async function simulateEdits(
       const report = await run(editor.call(({ cluster }) => cluster.progress.report(PIPELINE_ID)));
       const ledger = report?.type === "answered" ? report.value.ledger : undefined;
       const isUp = world.activeMachines.every(({ process }) => process?.records !== undefined);
-      const isIdle = isUp && source.isDone && ledger?.waiting === 0 && ledger.held.length === 0;
+      const waiting = ledger && ledger.waiting + ledger.replays.waiting;
+      const isIdle = isUp && source.isDone && waiting === 0 && ledger?.held.length === 0;
       const letters = (idle = isIdle ? idle + 1 : 0) > 3 &&
         await run(editor.listDeadLetters(PIPELINE_ID));
       if (letters) return letters;
-      if (world.now > end) world.fail(EDIT_CHECKS.progress, `${ledger?.waiting} records wait`);
+      if (world.now > end) world.fail(EDIT_CHECKS.progress, `${waiting} records wait`);
     }
     return [];
   }
