@@ -5,6 +5,7 @@ import pg from "pg";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { MissingTool } from "../tools.ts";
+import { eachVersion } from "../versions.ts";
 import {
   expectCount,
   ifBento,
@@ -62,7 +63,7 @@ export const lookupJob: Job = {
     const spec = { source: { file: input }, steps: [{ lookup }], sink: { file: output } };
     return {
       runs: new Map([
-        ["conveyor", checked("conveyor", () => runNode(dir, spec, count))],
+        ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
         ...ifBento(checked("bento", () => runBento(dir, bentoOf(input, url, output)))),
       ]),
       [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
