@@ -175,7 +175,8 @@ Deno.test("the data directory of the only voter restores the records and ledgers
     const cluster = new Cluster(voters);
     cluster.apply({ type: "create_pipeline", spec: FULL_PIPELINE });
     const counts = [{ pipelineId: FULL_PIPELINE.id, delivered: 3, filtered: 0, dead: 0 }];
-    const [removed, owner] = [cluster.enroll(), cluster.enroll()];
+    const removed = cluster.enroll();
+    const owner = cluster.enroll();
     for (const nodeId of cluster.members) {
       cluster.report(nodeId, "start");
       cluster.apply({ type: "commit_partition_offsets", nodeId, offsets: [], counts });
