@@ -1,6 +1,6 @@
 import type { DnsServer } from "../api/dns/mod.ts";
 import type { GrpcServer } from "../api/grpc/mod.ts";
-import type { HttpServer } from "../api/http/mod.ts";
+import type { HttpServer, PostRoutes } from "../api/http/mod.ts";
 import type { Metrics } from "../api/metrics/mod.ts";
 import type { Ports } from "../base/ports/mod.ts";
 import type { LineBuffer } from "../base/telemetry/mod.ts";
@@ -24,6 +24,7 @@ export type Components = {
   readonly log: LineBuffer;
   ports?: Ports;
   access?: NodeAccess;
+  posts?: PostRoutes;
   dir?: DataDir;
   port?: RaftPort;
   node?: Node;

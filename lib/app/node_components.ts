@@ -20,7 +20,6 @@ import {
 } from "../engine/mod.ts";
 import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts";
 import { NodeTrials } from "../engine/trial/mod.ts";
-import { PostRoutes } from "../api/http/mod.ts";
 import {
   collectStartupGarbage,
   freeMemoryForSteps,
@@ -38,7 +37,7 @@ import {
 } from "../cluster/node/mod.ts";
 import type { Components } from "./components.ts";
 import { openNodeAccess } from "./node_access.ts";
-import { startHttp } from "./node_http.ts";
+import { createPostRoutes, startHttp } from "./node_http.ts";
 import { startMember } from "./node_member.ts";
 import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { AllowedFiles, ON_NODE } from "../steps/mod.ts";
@@ -104,9 +103,7 @@ export async function start(
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
   metrics.attach({ logs: { node: components.log, audit: access.audit } });
-  const posts = new PostRoutes(async (signal) => {
-    await components.node?.controlPlane.read(() => {}, { consistency: "linearizable", signal });
-  });
+  const posts = components.posts = createPostRoutes(components);
   const warning = await startHttp(config, components, {
     version,
     logger,
@@ -329,7 +326,10 @@ async function stopDelivery(components: Components): Promise<void> {
   components.stopDeletingOffsets?.();
   components.balancer?.stop();
   await components.dns?.stop();
-  await components.grpc?.stop(STOP_GRACE_MS);
+  await Promise.all([
+    components.grpc?.stop(STOP_GRACE_MS),
+    components.posts?.stop(STOP_GRACE_MS, systemTimers),
+  ]);
   await components.sources?.stop();
   await components.dispatcher?.stop(STOP_GRACE_MS);
   await components.history?.stop();
@@ -352,6 +352,7 @@ export async function stop(components: Components, logger: Logger): Promise<void
   components.clocks?.stop();
   await components.node?.stop();
   await components.port?.close();
+  await components.http?.drain();
   await components.http?.stop();
   components.metrics?.stop();
   components.dir?.close();

@@ -1,11 +1,5 @@
 /** Connects the HTTP server to the other components of a node, which start later. */
-import {
-  checkReadiness,
-  HttpApi,
-  NodeUrls,
-  type PostRoutes,
-  startHttpServer,
-} from "../api/http/mod.ts";
+import { checkReadiness, HttpApi, NodeUrls, PostRoutes, startHttpServer } from "../api/http/mod.ts";
 import type { Metrics } from "../api/metrics/mod.ts";
 import { PageFiles } from "../api/web/mod.ts";
 import type { Config } from "../base/config/mod.ts";
@@ -13,6 +7,7 @@ import { ConveyorError } from "../base/mod.ts";
 import type { Ports } from "../base/ports/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
+import { listPushPaths } from "../engine/catalog/mod.ts";
 import type { Components } from "./components.ts";
 
 type HttpParts = {
@@ -24,6 +19,18 @@ type HttpParts = {
   readonly ports: Ports;
 };
 
+export function createPostRoutes(components: Components): PostRoutes {
+  return new PostRoutes(
+    async (signal) => {
+      if (components.node === undefined) {
+        throw new ConveyorError("unavailable", "the node is starting");
+      }
+      await components.node.controlPlane.read(() => {}, { consistency: "linearizable", signal });
+    },
+    () => listPushPaths(components.node?.controlPlane.localState.pipelines ?? []),
+  );
+}
+
 /**
  * The HTTP server starts first, so that the start of the node can be observed. Returns a warning if it is
  * disabled because its port is in use.
@@ -34,12 +41,15 @@ export async function startHttp(
   { version, logger, metrics, stopping, posts, ports }: HttpParts,
 ): Promise<string | undefined> {
   if (listenAddr === undefined) return undefined;
-  const getReadiness = () => {
-    const { node, grpc } = components;
+  const getReadiness = (needsCopies: boolean) => {
+    const { node, grpc, clusterRecords } = components;
     const started = node !== undefined && grpc !== undefined && {
       hasLeader: () => node.stats().raft.hasLeader,
       readLinearizable: (signal: AbortSignal) =>
         node.controlPlane.read(() => undefined, { consistency: "linearizable", signal }),
+      ...(needsCopies && clusterRecords && {
+        findCopyProblem: () => clusterRecords.copyRecovery.findProblem(),
+      }),
     };
     return checkReadiness(started || undefined, stopping.aborted, systemTimers);
   };
@@ -70,6 +80,7 @@ export async function startHttp(
       getReadiness,
       metrics,
       posts,
+      stopping,
       api,
       page,
       nodeUrls,

@@ -115,7 +115,9 @@ export function tryPost(
   const init = { method: "POST", headers, body: JSON.stringify({ n, note }) };
   return until("the source runs", async () => {
     const response = await request(node, `/push/${name}`, init);
-    return response.status === 404 ? undefined : response;
+    return response.status === 404 || /has not started|is starting/.test(response.text)
+      ? undefined
+      : response;
   });
 }
 

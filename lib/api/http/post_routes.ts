@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { ConveyorError, type Timers } from "../../base/mod.ts";
+import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 
 /** Time for the source of a pipeline that was just applied to start. */
@@ -32,12 +32,25 @@ export type PostRoute = {
   readonly onRefusal: ((status: number, reason: string) => void) | undefined;
 };
 
+/** Why a request has no route. A sender gives up after 404, and repeats its request after 503. */
+export type NoRoute = { readonly status: 404 | 503; readonly reason: string };
+
+const STOPPING: NoRoute = { status: 503, reason: "the node is stopping" };
+
 /** Paths that take POST requests, which are added and removed while the server runs. */
 export class PostRoutes {
   readonly #routes = new Map<string, PostRoute>();
+  readonly #running = new Set<Promise<unknown>>();
+  #isStopping = false;
 
-  /** `catchUp` resolves once this node has applied all that the cluster has committed. */
-  constructor(private readonly catchUp: (signal: AbortSignal) => Promise<void>) {}
+  /**
+   * `catchUp` resolves once this node has applied all that the cluster has committed. `listPaths` returns the
+   * paths of the enabled pipelines, with undefined for one that only its running source knows.
+   */
+  constructor(
+    private readonly catchUp: (signal: AbortSignal) => Promise<void>,
+    private readonly listPaths: () => readonly (string | undefined)[] = () => [],
+  ) {}
 
   /** Returns a function that removes the path. Throws `already_exists` if it is taken. */
   add(
@@ -54,19 +67,48 @@ export class PostRoutes {
   }
 
   /** Returns the route of `path`, after a short wait for the latest pipelines and for a new path. */
-  async waitFor(path: string, timers: Timers): Promise<PostRoute | undefined> {
+  async waitFor(path: string, timers: Timers): Promise<PostRoute | NoRoute> {
+    if (this.#isStopping) return STOPPING;
     const late = new AbortController();
     const cancel = timers.after(START_MS, () => late.abort());
     // An outdated source stores nothing: its push waits for the cluster too, and ends with the source.
-    await this.catchUp(late.signal).catch(() => {}).finally(cancel);
+    const isCurrent = await this.catchUp(late.signal).then(() => true, () => false).finally(cancel);
     for (let ms = 0; ms < START_MS && !this.#routes.has(path); ms += POLL_MS) {
       await sleep(timers, POLL_MS);
     }
-    return this.get(path);
+    return this.#isStopping ? STOPPING : this.get(path) ?? this.#explain(path, isCurrent);
+  }
+
+  /** Makes `stop` wait for a request. */
+  async track<T>(request: Promise<T>): Promise<T> {
+    this.#running.add(request);
+    return await request.finally(() => this.#running.delete(request));
+  }
+
+  /** Refuses new requests, and waits for the running ones, whose outcome would otherwise be unknown. */
+  async stop(graceMs: Millis, timers: Timers): Promise<void> {
+    this.#isStopping = true;
+    const late = Promise.withResolvers<void>();
+    const cancel = timers.after(graceMs, late.resolve);
+    await Promise.race([Promise.allSettled(this.#running), late.promise]).finally(cancel);
   }
 
   get(path: string): PostRoute | undefined {
     return this.#routes.get(path);
+  }
+
+  #explain(path: string, isCurrent: boolean): NoRoute {
+    if (!isCurrent) {
+      return { status: 503, reason: "the node is starting, or has no contact with a majority" };
+    }
+    const paths = this.listPaths();
+    const unknownCount = paths.filter((it) => it === undefined).length;
+    const unlistedCount = new Set(this.#routes.keys()).difference(new Set(paths)).size;
+    if (paths.includes(path) || unknownCount > unlistedCount) {
+      const reason = "a source has not started on this node, and describe pipeline says why";
+      return { status: 503, reason };
+    }
+    return { status: 404, reason: `no enabled pipeline on this node takes records at ${path}` };
   }
 }
 
@@ -77,5 +119,7 @@ export function postRequest(request: IncomingMessage, response: ServerResponse):
   const query = /\?([^#]*)/.exec(request.url ?? "")?.[1] ?? "";
   const closed = new AbortController();
   response.once("close", () => response.writableEnded || closed.abort());
-  return { headers: Object.fromEntries(headers), query, body: request, signal: closed.signal };
+  // The server reads the rest of a refused body.
+  const body = request.iterator({ destroyOnReturn: false });
+  return { headers: Object.fromEntries(headers), query, body, signal: closed.signal };
 }

@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
-import { PostRoutes } from "./post_routes.ts";
+import { type NoRoute, type PostRoute, PostRoutes } from "./post_routes.ts";
+
+const outcomeOf = (it: PostRoute | NoRoute) => "reason" in it ? it.status : it.sourceId;
+const accept = () => Promise.resolve({ status: 200, body: "" });
+
+async function find(routes: PostRoutes, path: string) {
+  const time = new VirtualTime();
+  const found = routes.waitFor(path, time);
+  await time.advance(2_000);
+  return outcomeOf(await found);
+}
 
 Deno.test("a request waits for a source that is starting, but not for long", async () => {
   const [time, routes] = [new VirtualTime(), new PostRoutes(() => Promise.resolve())];
@@ -10,7 +20,7 @@ Deno.test("a request waits for a source that is starting, but not for long", asy
     () => routes.add("/push/new", () => Promise.resolve({ status: 200, body: "" }), "new"),
   );
   await time.advance(1_000);
-  assert.deepEqual((await Promise.all(waiting)).map((it) => it?.sourceId), ["new", undefined]);
+  assert.deepEqual((await Promise.all(waiting)).map(outcomeOf), ["new", 404]);
 });
 
 Deno.test("a request gets the route of the latest change, which this node applies late", async () => {
@@ -26,5 +36,30 @@ Deno.test("a request gets the route of the latest change, which this node applie
   });
   time.after(300, () => routes.add("/push/orders", handler, "new"));
   await time.advance(1_000);
-  assert.equal((await waiting)?.sourceId, "new");
+  assert.equal(outcomeOf(await waiting), "new");
+});
+
+Deno.test("only a node that knows all pipelines and their paths answers 404", async () => {
+  assert.equal(await find(new PostRoutes(() => Promise.reject(new Error())), "/push/a"), 503);
+  const routes = new PostRoutes(() => Promise.resolve(), () => ["/push/a", undefined]);
+  assert.equal(await find(routes, "/push/b"), 503);
+  routes.add("/push/secret", accept);
+  assert.equal(await find(routes, "/push/b"), 404);
+  assert.equal(await find(routes, "/push/a"), 503);
+});
+
+Deno.test("a stop refuses new requests, and waits for running ones up to its grace", async () => {
+  for (const [requestMs, stopMs] of [[300, 300], [9_000, 5_000]] as const) {
+    const time = new VirtualTime();
+    const routes = new PostRoutes(() => Promise.resolve());
+    routes.add("/push/a", accept, "a");
+    routes.track(new Promise<void>((resolve) => time.after(requestMs, resolve)));
+    let hasStopped = false;
+    routes.stop(5_000, time).then(() => hasStopped = true);
+    assert.deepEqual([await find(routes, "/push/a"), await find(routes, "/push/b")], [503, 503]);
+    await time.advance(stopMs - 1);
+    assert.ok(!hasStopped);
+    await time.advance(2);
+    assert.ok(hasStopped);
+  }
 });

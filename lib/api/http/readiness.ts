@@ -15,6 +15,8 @@ export type ReadinessProbes = {
   readonly hasLeader: () => boolean;
   /** Succeeds only with a quorum, and after all committed writes are applied on this node. */
   readonly readLinearizable: (signal: AbortSignal) => Promise<unknown>;
+  /** Says why the copies of records are not whole yet. Without it, they are not checked. */
+  readonly findCopyProblem?: () => Promise<string | undefined>;
 };
 
 /**
@@ -36,7 +38,24 @@ export async function checkReadiness(
     return toReadiness([running, failed("leader", "the cluster has no leader")]);
   }
   const leader: ReadinessCheck = { name: "leader", ok: true };
-  return toReadiness([running, leader, await checkCaughtUp(probes, timers)]);
+  const caughtUp = await checkCaughtUp(probes, timers);
+  const copies = caughtUp.ok && probes.findCopyProblem !== undefined
+    ? [await checkCopies(probes.findCopyProblem(), timers)]
+    : [];
+  return toReadiness([running, leader, caughtUp, ...copies]);
+}
+
+async function checkCopies(
+  problem: Promise<string | undefined>,
+  timers: Timers,
+): Promise<ReadinessCheck> {
+  const late = Promise.withResolvers<string>();
+  const cancel = timers.after(
+    HTTP_LIMITS.readinessTimeoutMs,
+    () => late.resolve("not all nodes have reported their copies yet"),
+  );
+  const reason = await Promise.race([problem, late.promise]).finally(cancel);
+  return reason === undefined ? { name: "copies", ok: true } : failed("copies", reason);
 }
 
 async function checkCaughtUp(probes: ReadinessProbes, timers: Timers): Promise<ReadinessCheck> {

@@ -1,8 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
-import { matchesNames } from "../../base/auth/mod.ts";
 import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
-import { systemTimers } from "../../base/system.ts";
+import { systemClock, systemTimers } from "../../base/system.ts";
 import {
   superviseTls,
   type TlsServerOptions,
@@ -10,29 +9,26 @@ import {
 } from "../../base/credentials/mod.ts";
 import type { PortName, PortShare } from "../../base/ports/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
-import { isSameOrigin, PAGE_HEADERS, refuseHost } from "./browser_requests.ts";
-import {
-  hasTokenInUrl,
-  type HttpAccess,
-  identifyClient,
-  isIdentified,
-  recordRefusal,
-} from "./client_identity.ts";
+import { PAGE_HEADERS } from "./browser_requests.ts";
+import { hasTokenInUrl, identifyClient, isIdentified } from "./client_identity.ts";
 import { Connections } from "./connections.ts";
 import type { NodeUrls } from "./node_urls.ts";
-import { postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
+import type { PostRoutes } from "./post_routes.ts";
+import { type HttpResponse, json, PLAIN_TEXT } from "./response.ts";
+import { Senders } from "./senders.ts";
+import { type PostOptions, refuseUnknownHost, servePost } from "./serve_post.ts";
 import type { HttpApi } from "./api/http_api.ts";
 import type { Readiness } from "./readiness.ts";
 import { isDocument, type PageSource, serveDocument, serveFile } from "./page.ts";
-import { HTTP_PERMISSIONS, type HttpPath, PUSH_PERMISSION } from "../table/mod.ts";
+import { HTTP_PERMISSIONS, type HttpPath } from "../table/mod.ts";
 
-export type HttpServerOptions = {
+export type HttpServerOptions = PostOptions & {
   readonly host: string;
   /** 0 selects a free one. */
   readonly port: number;
   readonly portShare?: PortShare;
   readonly getDeadPorts?: () => readonly PortName[];
-  readonly getReadiness: () => Promise<Readiness>;
+  readonly getReadiness: (needsCopies: boolean) => Promise<Readiness>;
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
   /** Further paths. */
   readonly posts?: PostRoutes;
@@ -40,13 +36,11 @@ export type HttpServerOptions = {
   readonly page?: PageSource;
   /** The page continues on another node when this one is lost. */
   readonly nodeUrls?: Pick<NodeUrls, "all">;
-  /** Names of the node in URLs of the page. */
-  readonly hostnames?: readonly string[];
   /** Handles all paths below `/api/`. */
   readonly api?: Pick<HttpApi, "handle"> | undefined;
   readonly logger: Logger;
-  /** Without it, every client may request everything. */
-  readonly access?: HttpAccess | undefined;
+  /** Once it is aborted, each response closes its connection. */
+  readonly stopping?: AbortSignal;
   /** Without it, connections are not encrypted. */
   readonly tls?: TlsServerOptions | undefined;
 };
@@ -54,18 +48,12 @@ export type HttpServerOptions = {
 export interface HttpServer {
   /** `host:port` with the actual port. */
   readonly address: string;
+  /** Waits briefly until busy senders have learned of the stop: a request on a closing connection gets no answer. */
+  drain(): Promise<void>;
   /** Closes all connections. */
   stop(): Promise<void>;
 }
 
-export type HttpResponse = {
-  readonly status: number;
-  readonly type: string;
-  readonly body: string | Uint8Array;
-  readonly headers?: Readonly<Record<string, string>>;
-};
-
-const PLAIN_TEXT = "text/plain; charset=utf-8";
 const TOKEN_IN_URL =
   "tokens are not accepted in URLs, because URLs are logged; revoke this one and " +
   "send the header authorization: Bearer TOKEN\n";
@@ -74,6 +62,10 @@ const TOKEN_IN_URL =
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const server = createHttpServer(options);
   const connections = new Connections(server, HTTP_LIMITS.connections, options.portShare?.mustShed);
+  const senders = new Senders(systemClock, systemTimers);
+  server.on("request", (request: IncomingMessage, response: ServerResponse) => {
+    if (isPost(request)) senders.add(response);
+  });
   // Malformed and slow requests get no response.
   server.on("clientError", (_error: Error, socket: { destroy(): void }) => socket.destroy());
   const port = await listen(server, options);
@@ -82,6 +74,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   const { host } = options;
   return {
     address: `${host.includes(":") ? `[${host}]` : host}:${port}`,
+    drain: () => senders.drain(),
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
@@ -158,6 +151,7 @@ async function handle(
     ...(status === 401 && { "www-authenticate": "Bearer" }),
     // An unread body would be parsed as the connection's next request.
     ...(hasBody(request) && !request.readableEnded && { connection: "close" }),
+    ...(options.stopping?.aborted && { connection: "close" }),
   });
   response.end(request.method === "HEAD" ? undefined : body);
 }
@@ -174,18 +168,8 @@ async function route(
 ): Promise<HttpResponse | undefined> {
   const path = (request.url ?? "").replace(/[?#].*$/s, "");
   if (hasTokenInUrl(request)) return { status: 400, type: PLAIN_TEXT, body: TOKEN_IN_URL };
-  const isPush = request.method === "POST" && path.startsWith("/push/");
-  const post = isPush ? await options.posts?.waitFor(path, systemTimers) : undefined;
-  if (post !== undefined) {
-    const refusal = await refusePost(request, post, options);
-    if (refusal !== undefined) {
-      post.onRefusal?.(refusal.status, String(refusal.body).trim());
-      return refusal;
-    }
-    const cancel = systemTimers.after(HTTP_LIMITS.bodyMs, () => request.destroy());
-    request.once("end", cancel);
-    request.once("close", cancel);
-    return { type: "application/json", ...await post.handler(postRequest(request, response)) };
+  if (isPost(request) && options.posts !== undefined) {
+    return await servePost(options.posts, path, response, options);
   }
   if (path.startsWith("/api/") && options.api !== undefined) {
     const result = await options.api.handle(request, response);
@@ -216,12 +200,16 @@ async function route(
       return { status: client.status, type: PLAIN_TEXT, body: `${client.reason}\n` };
     }
   }
-  return await HANDLERS[path](options);
+  return await HANDLERS[path](options, request);
+}
+
+function isPost({ method, url = "" }: IncomingMessage): boolean {
+  return method === "POST" && url.startsWith("/push/");
 }
 
 function notFound(path: string): string {
   return path.startsWith("/push/")
-    ? `no enabled pipeline on this node takes records at ${path}\nif there is one, its source has not started; describe pipeline says why\n`
+    ? `no source on this node takes records at ${path}\n`
     : "not found: use /livez, /readyz, /metrics or /api/openapi.json\n";
 }
 
@@ -234,39 +222,6 @@ async function findNodeUrls(
   return mayKnow ? await nodeUrls?.all() ?? [] : [];
 }
 
-function refuseUnknownHost(
-  request: IncomingMessage,
-  { hostnames = [], access }: HttpServerOptions,
-): HttpResponse | undefined {
-  const refusal = refuseHost(request, hostnames, access?.authenticator.isEnabled ?? false);
-  return refusal === undefined
-    ? undefined
-    : { status: 403, type: PLAIN_TEXT, body: `${refusal}\n` };
-}
-
-async function refusePost(
-  request: IncomingMessage,
-  { sourceId }: PostRoute,
-  options: HttpServerOptions,
-): Promise<HttpResponse | undefined> {
-  const { access } = options;
-  // Only browsers send `origin`; programs can use any name.
-  const refusal = request.headers.origin && refuseUnknownHost(request, options);
-  if (refusal) return refusal;
-  if (!isSameOrigin(request.headers)) {
-    return { status: 403, type: PLAIN_TEXT, body: "requests from other websites are refused\n" };
-  }
-  if (access === undefined || sourceId === undefined) return undefined;
-  const client = await identifyClient(request, PUSH_PERMISSION, access);
-  if ("reason" in client) {
-    return { status: client.status, type: PLAIN_TEXT, body: `${client.reason}\n` };
-  }
-  if (matchesNames(client, [sourceId])) return undefined;
-  recordRefusal(request, client, access);
-  const body = `${client.name} may not send records of ${sourceId}\n`;
-  return { status: 403, type: PLAIN_TEXT, body };
-}
-
 function isRead({ method }: IncomingMessage): boolean {
   return method === "GET" || method === "HEAD";
 }
@@ -275,22 +230,23 @@ function isKnownPath(path: string): path is HttpPath {
   return Object.hasOwn(HTTP_PERMISSIONS, path);
 }
 
-const HANDLERS: Readonly<Record<HttpPath, (options: HttpServerOptions) => Promise<HttpResponse>>> =
-  {
-    "/livez": ({ getDeadPorts }) => {
-      const dead = getDeadPorts?.() ?? [];
-      if (dead.length === 0) return Promise.resolve(json(200, { live: true }));
-      return Promise.resolve(json(503, { live: false, dead_ports: dead }));
-    },
-    "/readyz": async ({ getReadiness }) => {
-      const readiness = await getReadiness();
-      return json(readiness.ready ? 200 : 503, readiness);
-    },
-    "/metrics": async ({ metrics }) => {
-      return { status: 200, type: metrics.contentType, body: await metrics.text() };
-    },
-  };
+type Handler = (options: HttpServerOptions, request: IncomingMessage) => Promise<HttpResponse>;
 
-function json(status: number, value: unknown): HttpResponse {
-  return { status, type: "application/json", body: `${JSON.stringify(value)}\n` };
-}
+const HANDLERS: Readonly<Record<HttpPath, Handler>> = {
+  "/livez": ({ getDeadPorts }) => {
+    const dead = getDeadPorts?.() ?? [];
+    if (dead.length === 0) return Promise.resolve(json(200, { live: true }));
+    return Promise.resolve(json(503, { live: false, dead_ports: dead }));
+  },
+  "/readyz": async ({ getReadiness }, { url = "" }) => {
+    const copies = new URL(url, "http://node").searchParams.get("copies");
+    if (copies !== null && copies !== "whole") {
+      return json(400, { error: "parameter copies: must be whole" });
+    }
+    const readiness = await getReadiness(copies !== null);
+    return json(readiness.ready ? 200 : 503, readiness);
+  },
+  "/metrics": async ({ metrics }) => {
+    return { status: 200, type: metrics.contentType, body: await metrics.text() };
+  },
+};

@@ -1,4 +1,4 @@
-import { KIB } from "./units.ts";
+import { KIB, MIB } from "./units.ts";
 
 /** Limits of the HTTP server. */
 export const HTTP_LIMITS = {
@@ -13,6 +13,10 @@ export const HTTP_LIMITS = {
   idleMs: 15_000,
   /** How often these timeouts are checked. */
   timeoutCheckIntervalMs: 1_000,
+  /** Bytes of a refused body that are read, so that its sender gets the response. */
+  discardedBytes: 16 * MIB,
+  /** How long a stopping node keeps a sender's connection open for its next request. */
+  drainMs: 1_000,
   readinessTimeoutMs: 1_000,
 } as const;
 

@@ -104,6 +104,9 @@ stored within ${
 again, with the same \`Idempotency-Key\` if \`error\` says that the outcome is unknown. A waiting request is also dropped if its
 client closes the connection.
 
+A node that is starting or stopping answers 503 too, with \`Retry-After\`; a stopping node first finishes its running requests.
+Status 404 means that no enabled pipeline has the path.
+
 A request waits until there is room for all its records. Only one that could never fit is accepted in parts.
 [Limits](../limits.md#http-sources) has the maximum sizes.`,
   example: "http: { token: { env: ORDERS_TOKEN } }",
@@ -260,9 +263,12 @@ class Receiver {
       const duplicates = outcome?.duplicateCount ?? 0;
       return { accepted: payloads.length, ...(duplicates > 0 && { duplicates }) };
     } catch (error) {
-      if (signal.aborted || request.signal?.aborted) throw noRoom();
+      if (signal.aborted || request.signal?.aborted) {
+        const cause = signal.aborted ? "the source has stopped" : "the client has disconnected";
+        throw retryLater(`${cause}; outcome unknown, retry with the same Idempotency-Key`);
+      }
       if (error instanceof ConveyorError && error.code === "unavailable") {
-        throw new RequestError(503, error.message, { "retry-after": RETRY_SECONDS });
+        throw retryLater(error.message);
       }
       throw error;
     } finally {
@@ -275,7 +281,7 @@ class Receiver {
     if (requestBytes > sourceRequestBytes) {
       throw new RequestError(413, `the ${name} is larger than ${sourceRequestBytes} bytes`);
     }
-    if (this.#bytesInFlight > bytesInFlight) throw noRoom();
+    if (this.#bytesInFlight > bytesInFlight) throw retryLater("no room now; retry later");
   }
 }
 
@@ -294,8 +300,8 @@ function keyPrefix(key: string, payloads: readonly Uint8Array[]): string {
   return digest.digest("hex").slice(0, 32);
 }
 
-function noRoom(): RequestError {
-  return new RequestError(503, "no room now; retry later", { "retry-after": RETRY_SECONDS });
+function retryLater(message: string): RequestError {
+  return new RequestError(503, message, { "retry-after": RETRY_SECONDS });
 }
 
 /** The time does not depend on the position of the first difference. */

@@ -14,7 +14,7 @@ export { findNewerFeature } from "./features.ts";
 export { findMissingReference, type ReferenceAccess } from "./missing_reference.ts";
 export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
-export { findPathOwners, hasPushPath, validatePushPaths } from "./push_paths.ts";
+export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from "./push_paths.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";

@@ -46,6 +46,14 @@ function pathsOf(spec: PipelineSpec): readonly string[] {
   return paths;
 }
 
+/** The paths of the enabled pipelines; undefined for a reference. */
+export function listPushPaths(table: { values(): Iterable<Stored> }): (string | undefined)[] {
+  const isPushed = ({ stageType, builtin }: Stage): boolean =>
+    stageType === "source" && findStep("source", builtin)?.push !== undefined;
+  return [...table.values()].filter(({ spec }) => spec.enabled)
+    .flatMap(({ spec }) => spec.stages.filter(isPushed).map((_, i) => pathsOf(spec)[i]));
+}
+
 export function hasPushPath(spec: PipelineSpec): boolean {
   return spec.stages.some((stage) => pathOf(spec, stage) !== undefined);
 }
