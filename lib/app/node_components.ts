@@ -1,5 +1,5 @@
 /** Composes a node: starts its components in order, and stops them. */
-import { dirname, join } from "@std/path";
+import { dirname, join, resolve } from "@std/path";
 import { type FatalError, STOP_GRACE_MS } from "../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
@@ -52,6 +52,11 @@ function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): A
   const isInRoot = dirname(Deno.cwd()) === Deno.cwd();
   if (isInRoot && steps.paths.length === 0) {
     logger.warn("steps may use no files, since the working directory is /; set steps.paths");
+  }
+  if (resolve(node.dataDir) === Deno.cwd()) {
+    logger.warn(
+      "steps may use no relative paths, since the working directory is the data directory",
+    );
   }
   const ports = Object.values(tls);
   const trustFiles = ports.flatMap((port) => [port?.key, port?.ca]);

@@ -26,9 +26,10 @@ export class DatabaseFile {
     // Loaded when it is needed: a node without such a step saves the memory.
     const { DatabaseSync } = await import("node:sqlite");
     await Deno.mkdir(dirname(path), { recursive: true });
-    // Waiting for a lock would stop the node.
-    const database = new DatabaseSync(path, { timeout: 0 });
+    let database: DatabaseSync | undefined;
     try {
+      // Waiting for a lock would stop the node.
+      database = new DatabaseSync(path, { timeout: 0 });
       // The first read creates the log.
       database.exec(
         "pragma journal_mode = wal; pragma synchronous = full; select count(*) from sqlite_schema",
@@ -36,7 +37,8 @@ export class DatabaseFile {
       const paths = [writtenPath, `${path}-wal`];
       return new DatabaseFile(database, paths, await identify(paths));
     } catch (error) {
-      database.close();
+      database?.close();
+      await checkWritable(dirname(path));
       throw error;
     }
   }
@@ -89,6 +91,16 @@ export class DatabaseFile {
     }
     this.database.close();
   }
+}
+
+/** SQLite creates its log beside the database, and names no cause if it cannot. */
+async function checkWritable(folder: string): Promise<void> {
+  const error = await Deno.makeTempFile({ dir: folder, prefix: ".conveyor-" })
+    .then((path) => Deno.remove(path), (error: NodeJS.ErrnoException) => error);
+  if (!(error instanceof Deno.errors.PermissionDenied) && error?.code !== "EROFS") return;
+  throw new Deno.errors.PermissionDenied(
+    `user ${Deno.uid()} cannot write to the folder ${folder}; make it writable, or run as its owner`,
+  );
 }
 
 async function identify(paths: readonly string[]): Promise<string> {

@@ -96,6 +96,8 @@ class Formation {
   readonly #addresses: readonly string[];
   /** The last valid introduction of each peer, by address. */
   readonly #introductions = new Map<string, Introduction>();
+  /** Why the last introduction to a peer has failed, by address. */
+  readonly #failures = new Map<string, string>();
   /** How often a node that this one has rejected has rejected this one, by address. */
   readonly #rejectionCounts = new Map<string, number>();
   /** The membership of the cluster, if the others have already formed it. */
@@ -128,7 +130,8 @@ class Formation {
       const report = this.#progress();
       const isDue = report !== lastReport || sinceReportMs >= REPORT_INTERVAL_MS;
       if (report !== undefined && isDue) {
-        logger.info(report);
+        const reason = [...this.#failures.values()].sort().join("; ");
+        logger.info(report, reason === "" ? {} : { reason });
         lastReport = report;
         sinceReportMs = 0;
       }
@@ -162,10 +165,12 @@ class Formation {
       other = await port.sendIntroduction(address, this.#ownIntroduction(), signal);
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
+      this.#failures.set(address, error.message);
       if (error.code !== "failed_precondition") this.#rejectionCounts.delete(address);
       else if (!this.#canIgnoreRejection(address)) throw error;
       return;
     }
+    this.#failures.delete(address);
     if (other.nodeId === identity.get().nodeId) throw new FatalError(duplicateId(address, other));
     const problem = this.#problemOf(address, other);
     if (problem !== undefined) {

@@ -214,10 +214,16 @@ Deno.test("nodes log which members are missing, and do not flood each other with
   const cluster = new Cluster();
   const one = cluster.start(1, [2, 3]);
   await cluster.settle(1_000);
-  assert.deepEqual(one.logger.lines, ["found 1 of 3 members, waiting for n2, n3"]);
+  assert.deepEqual(one.logger.lines, [
+    "found 1 of 3 members, waiting for n2, n3 " +
+    '{"reason":"cannot reach n2: connection refused; cannot reach n3: connection refused"}',
+  ]);
   cluster.start(2, [1, 3]);
   await cluster.settle(5_000);
-  assert.equal(one.logger.lines.at(-1), "found 2 of 3 members, waiting for n3");
+  assert.equal(
+    one.logger.lines.at(-1),
+    'found 2 of 3 members, waiting for n3 {"reason":"cannot reach n3: connection refused"}',
+  );
   cluster.introductionCount = 0;
   await cluster.settle(30_000);
   assert.ok(
