@@ -5,8 +5,10 @@ import {
   commandLine,
   EXIT,
   type Io,
+  isStdin,
   prepareQuickstart,
   programHelp,
+  readStdinText,
   runCommand,
   selectProgram,
   type VersionInfo,
@@ -16,6 +18,7 @@ import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
 import { lineWriter } from "./lib/base/telemetry/mod.ts";
 
 function readFile(path: string): string | undefined {
+  if (isStdin(path)) return readStdinText();
   try {
     return Deno.readTextFileSync(path);
   } catch (error) {

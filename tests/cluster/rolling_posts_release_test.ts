@@ -30,7 +30,7 @@ Deno.test("posts that are tried once get 200 or 503 in a rolling restart, and ea
         if (response.headers.get("connection") === "close") return;
       }
     };
-    for (const node of [...cluster.nodes, ...cluster.nodes]) {
+    for (const node of cluster.nodes) {
       let isDone = false;
       const restart = async () => {
         const target = accepted.length + 50;

@@ -61,7 +61,9 @@ export class PostingNode {
     return until("the source runs", async () => {
       const options = { method: "POST", body: JSON.stringify(body), ...init };
       const answer = await this.request(`/push/${name}`, options);
-      return answer.status === 404 ? undefined : answer;
+      return answer.status === 404 || /has not started|is starting/.test(answer.text)
+        ? undefined
+        : answer;
     });
   }
 

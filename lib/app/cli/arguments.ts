@@ -19,6 +19,7 @@ import {
   OUTPUT_FORMATS,
   SERVER_VARIABLE,
 } from "./flags.ts";
+import { checkStdinReaders } from "./standard_streams.ts";
 
 /** Parses the arguments of a command. Throws UsageError with all errors. */
 export function parseArguments(
@@ -30,7 +31,7 @@ export function parseArguments(
   const errors: string[] = [];
   const onUnknownFlag = (name: string, message: string) => errors.push(`${name}: ${message}`);
   const [ownArgs, program] = splitOffProgram(command, rawArgs);
-  const { args: givenArgs, flagValues } = parseFlags(flags, attachStdout(ownArgs), onUnknownFlag);
+  const { args: givenArgs, flagValues } = parseFlags(flags, ownArgs, onUnknownFlag);
   if (program !== undefined && givenArgs[0]) {
     errors.push(`${JSON.stringify(hideInArgument(givenArgs[0]))}: a command must follow --`);
   }
@@ -77,6 +78,7 @@ export function parseArguments(
     help,
     flagValues,
   };
+  checkStdinReaders(flagValues);
   if (errors.length === 0) return invocation;
   const hint = `See "${commandLine(command.name)} --help" for usage.`;
   throw new UsageError([...errors, hint].join("\n"));
@@ -185,10 +187,4 @@ function parseLimit(value: string | undefined, errors: string[]): number {
   if (/^[1-9]\d{0,8}$/.test(value)) return Number(value);
   errors.push(`--limit: must be a positive integer, got ${JSON.stringify(value)}`);
   return Infinity;
-}
-
-/** Changes `--save -` to `--save=-`: the parser does not accept a dash as a value. */
-function attachStdout(args: readonly string[]): readonly string[] {
-  const at = args.findIndex((arg, i) => arg === "--save" && args[i + 1] === "-");
-  return at < 0 ? args : args.toSpliced(at, 2, "--save=-");
 }

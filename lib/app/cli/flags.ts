@@ -98,7 +98,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     short: "f",
     value: "PATH",
     isRepeatable: true,
-    help: "Manifest file, or directory with .yaml and .yml files; can be repeated",
+    help: "Manifest file, directory with .yaml and .yml files, or -; can be repeated",
   },
   config: {
     name: "config",

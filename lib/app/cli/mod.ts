@@ -13,3 +13,4 @@ export type { Io, VersionInfo } from "./io.ts";
 export { type Program, selectProgram } from "./program.ts";
 export { prepareQuickstart } from "./starters/quickstart.ts";
 export { runCommand } from "./run.ts";
+export { isStdin, readStdinText } from "./standard_streams.ts";

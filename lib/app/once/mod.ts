@@ -6,7 +6,7 @@
  * Owns: the node, the keys of `dedupe` and the detected types between runs, and the decision that a job has ended.
  * Never: deletes a dead letter that its listener has not stored or printed.
  */
-export { findNodeNeeds } from "./check_pipelines.ts";
+export { findNodeNeeds, standardInputOf } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
 export type { Findings, GuardedTarget, JobGuard, TargetProbe } from "./job_guard.ts";
 export { createJobMemory } from "./job_node.ts";

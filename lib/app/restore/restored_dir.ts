@@ -18,6 +18,16 @@ export async function restoreBackup(file: string, target: string): Promise<Backu
   );
 }
 
+/** As `restoreBackup`, for a backup in memory. Errors call it `name`. */
+export async function restoreChunks(
+  chunks: readonly Uint8Array[],
+  name: string,
+  target: string,
+): Promise<BackupInfo> {
+  const info = await verifyBackup(chunks, name);
+  return await createRestoredDir(target, () => Promise.resolve({ info, chunks }));
+}
+
 /** Throws ConveyorError `not_found` if there is no such file. */
 export async function* readBackupFile(file: string): AsyncGenerator<Uint8Array> {
   try {

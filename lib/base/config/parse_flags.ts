@@ -26,7 +26,7 @@ export function parseFlags<Name extends string>(
   const booleanNames = flags.flatMap(({ name, value }) => value === undefined ? [name] : []);
   // The parser would read arguments such as 007 as numbers.
   const args: string[] = [];
-  const parsed = parseArgs(rawArgs, {
+  const parsed = parseArgs(attachDashes(rawArgs, valueNames), {
     string: valueNames,
     boolean: booleanNames,
     collect: valueNames,
@@ -52,6 +52,13 @@ export function parseFlags<Name extends string>(
     if (Array.isArray(values) && values.length > 0) flagValues.set(name, values.map(String));
   }
   return { args: [...args, ...parsed._.map(String)], flagValues };
+}
+
+/** Changes `--file -` to `--file=-`: the parser does not accept a dash as a value. */
+function attachDashes(args: readonly string[], names: readonly string[]): string[] {
+  const takesDash = (at: number): boolean =>
+    args[at + 1] === "-" && names.some((name) => args[at] === `--${name}`);
+  return args.flatMap((arg, at) => takesDash(at) ? `${arg}=-` : takesDash(at - 1) ? [] : arg);
 }
 
 /** The left column of help texts. */

@@ -84,7 +84,7 @@ export async function decodeBackup(
 
 /** Like `decodeBackup`, but only checks header and checksum. Passes the content on. */
 export async function verifyBackup(
-  chunks: AsyncIterable<Uint8Array>,
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   name: string,
   onContent: (content: Uint8Array) => void = () => {},
 ): Promise<BackupInfo> {

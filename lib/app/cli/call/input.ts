@@ -24,7 +24,7 @@ export async function readRequests(
 }
 
 async function read(arg: string): Promise<string> {
-  if (arg === "-") return await text(process.stdin);
+  if (arg === "-" || arg === "@-") return await text(process.stdin);
   if (!arg.startsWith("@")) return arg;
   return await Deno.readTextFile(arg.slice(1)).catch((error: Error) => {
     throw new UsageError(

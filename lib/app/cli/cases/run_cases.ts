@@ -6,6 +6,7 @@ import { EXIT } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { printItem } from "../output/output.ts";
+import { isStdout, withoutStdout } from "../standard_streams.ts";
 import type { TestCase } from "./find_cases.ts";
 import { formatJunit } from "./junit.ts";
 import { type CaseReport, runCase, writeFile } from "./run_case.ts";
@@ -20,16 +21,16 @@ export async function runCases(
   io: Io,
 ): Promise<number> {
   const { flagValues } = invocation;
+  const junit = flagValues.get("junit")?.at(-1);
   const reports: CaseReport[] = [];
   for (const testCase of cases) {
     const startedAt = io.clock.monotonic();
     const verdict = await runCase(testCase, pipelines, flagValues.has("update"));
     const report = { ...testCase, ...verdict, durationMs: io.clock.monotonic() - startedAt };
     reports.push(report);
-    printReport(report, invocation, io);
+    printReport(report, invocation, isStdout(junit) ? withoutStdout(io) : io);
   }
-  const junit = flagValues.get("junit")?.at(-1);
-  if (junit !== undefined) await writeFile(junit, formatJunit(reports));
+  if (junit !== undefined) await writeJunit(junit, reports, io);
   const { passed = [], updated = [], failed = [], error = [] } = Object.groupBy(
     reports,
     ({ result }) => result,
@@ -44,7 +45,11 @@ export async function runCases(
 }
 
 /** Without it, CI would show the report of an earlier run, or none. */
-export async function reportEarlyEnd(error: unknown, { flagValues }: Invocation): Promise<void> {
+export async function reportEarlyEnd(
+  error: unknown,
+  { flagValues }: Invocation,
+  io: Io,
+): Promise<void> {
   const junit = flagValues.get("junit")?.at(-1);
   if (junit === undefined) return;
   const report: CaseReport = {
@@ -55,7 +60,12 @@ export async function reportEarlyEnd(error: unknown, { flagValues }: Invocation)
     durationMs: 0,
   };
   // The error that ended the run is the one to print.
-  await writeFile(junit, formatJunit([report])).catch(() => {});
+  await writeJunit(junit, [report], io).catch(() => {});
+}
+
+async function writeJunit(path: string, reports: readonly CaseReport[], io: Io): Promise<void> {
+  if (isStdout(path)) io.out(formatJunit(reports));
+  else await writeFile(path, formatJunit(reports));
 }
 
 function printReport(report: CaseReport, invocation: Invocation, io: Io): void {

@@ -12,6 +12,7 @@ import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { formatJson } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { parseSeconds } from "../parse_seconds.ts";
+import { checkStdinReaders } from "../standard_streams.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [name, ...args] = invocation.args;
@@ -41,6 +42,7 @@ async function call(
 ): Promise<StatusObject> {
   const given = parseMetadata(flagValues.get("metadata") ?? []);
   const timeoutMs = parseTimeout(method, flagValues.get("timeout")?.at(-1));
+  checkStdinReaders(flagValues, args.filter((arg) => /^@?-$/.test(arg)).map(() => "the request"));
   const requests = await readRequests(method, args);
   const indent = method.responseStream ? undefined : 2;
   const onResponse = (bytes: Uint8Array) =>

@@ -56,7 +56,7 @@ viewer reads; operator also applies, enables, disables and replays; admin may do
   save    write the state to FILE, without interrupting the cluster
   verify  check that FILE is complete and show its content; needs no server
 
-Records that wait for delivery are not part of a backup.`,
+FILE can be - for standard output or input. Records that wait for delivery are not part of a backup.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: ["save", "verify"] },
       { name: "FILE", isRequired: true },
@@ -72,7 +72,7 @@ Records that wait for delivery are not part of a backup.`,
     name: "restore",
     summary: "Create a data directory from a backup or from a stopped node",
     description:
-      "SOURCE is a backup, or the data directory of a stopped node, whose waiting records are kept. " +
+      "SOURCE is a backup, - for one on standard input, or the data directory of a stopped node, whose waiting records are kept. " +
       "The new data directory becomes the first node of a new cluster.",
     arguments: [{ name: "SOURCE", isRequired: true }],
     flags: ["data-dir", "output"],

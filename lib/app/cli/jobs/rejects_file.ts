@@ -4,9 +4,12 @@ import { type FileHandle, open, stat } from "node:fs/promises";
 import type { RejectedRecord } from "../../once/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
+import type { Io } from "../io.ts";
 import { parseReject } from "./reject_line.ts";
 
 const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
+
+type Output = Pick<FileHandle, "datasync" | "close"> & { appendFile(text: string): Promise<void> };
 
 export class RejectsFile implements Disposable {
   #needsLineBreak = false;
@@ -16,10 +19,19 @@ export class RejectsFile implements Disposable {
   /** `oldBytes`: what it had before this run. */
   private constructor(
     readonly path: string,
-    private file: FileHandle | undefined,
+    private file: Output | undefined,
     readonly isRegular: boolean,
     readonly oldBytes: number,
   ) {}
+
+  static onStdout({ outBytes }: Io): RejectsFile {
+    const output: Output = {
+      appendFile: (text) => outBytes(Buffer.from(text)),
+      datasync: () => Promise.resolve(),
+      close: () => Promise.resolve(),
+    };
+    return new RejectsFile("standard output", output, false, 0);
+  }
 
   /** `isLazy`: it is created with its first dead letter. Throws CommandError if it cannot be written. */
   static async open(path: string, { isLazy = false } = {}): Promise<RejectsFile> {

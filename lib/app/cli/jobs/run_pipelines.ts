@@ -13,6 +13,7 @@ import {
   type JobOptions,
   type JobResult,
   runJob,
+  standardInputOf,
 } from "../../once/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
@@ -21,6 +22,7 @@ import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
+import { checkStdinReaders, isStdout, withoutStdout } from "../standard_streams.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
 import { JobReport, type JobWording } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
@@ -61,6 +63,7 @@ export async function runPipelines(
   const rejectsPath = chosenPath ??
     (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
   const { flagValues } = invocation;
+  checkStdinReaders(flagValues, specs.some(standardInputOf) ? ["the source"] : []);
   const readsAll = !flagValues.has("replay") &&
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
@@ -69,6 +72,8 @@ export async function runPipelines(
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
   using rejects = rejectsPath === undefined
     ? undefined
+    : isStdout(rejectsPath)
+    ? RejectsFile.onStdout(io)
     : await RejectsFile.open(rejectsPath, { isLazy: chosenPath === undefined });
   const isOnlyCopy = rejects === undefined && specs.some(hasTransientInput);
   const report = new JobReport(
@@ -98,8 +103,9 @@ export async function runPipelines(
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     report.end();
+    const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
     if (isDryRun) printPlan(result, invocation, io);
-    else printOutcome(result, specs, invocation, io, canContinue);
+    else printOutcome(result, specs, invocation, outcomeIo, canContinue);
     if (result.kind === "interrupted") return signals.signal.reason as number;
     if (invocation.dataDir !== undefined) {
       await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
@@ -123,8 +129,16 @@ function hasTransientInput({ stages }: PipelineSpec): boolean {
   );
 }
 
+function printsRecords(spec: PipelineSpec): boolean {
+  return sinksOf(spec).some(({ builtin }) => findStep("sink", builtin)?.target?.isStandardOutput);
+}
+
 function checkRejects(specs: readonly PipelineSpec[], path: string): void {
-  const conflict = findRejectsConflict(specs, path);
+  const conflict = !isStdout(path)
+    ? findRejectsConflict(specs, path)
+    : specs.some(printsRecords)
+    ? "a sink writes to standard output"
+    : undefined;
   if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
 }
 
@@ -132,6 +146,9 @@ async function checkReplay({ flagValues }: Invocation, path: string | undefined)
   if (path === undefined) throw new UsageError("--replay: needs --rejects FILE or --data-dir");
   if (flagValues.has("from-start")) {
     throw new UsageError("--replay: reads no source, so it cannot be combined with --from-start");
+  }
+  if (isStdout(path)) {
+    throw new UsageError("--replay: rewrites the file of --rejects, so that cannot be -");
   }
   const info = await Deno.stat(path).catch(() => undefined);
   if (info?.isFile) return;
@@ -230,11 +247,8 @@ function printOutcome(
     const repeatedKeys = result.repeatedKeys.get(id);
     return { id, ...ledger, ...repeatedKeys ? { repeatedKeys } : {} };
   });
-  const printsRecords = specs.flatMap(sinksOf).some(({ builtin }) =>
-    findStep("sink", builtin)?.target?.isStandardOutput
-  );
   printResult(
-    printsRecords ? { ...io, out: io.err } : io,
+    specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
     { outcome: result.kind, errors, pipelines },
     () =>

@@ -2,6 +2,7 @@ import { join } from "@std/path";
 import { MANIFEST_LIMITS } from "../../../base/mod.ts";
 import type { ManifestError, ManifestFile } from "../../../model/manifest/mod.ts";
 import { CommandError } from "../errors.ts";
+import { isStdin, STDIN_NAME } from "../standard_streams.ts";
 
 const MANIFEST_NAME = /\.ya?ml$/;
 
@@ -16,7 +17,7 @@ export function readManifestFiles(
   const filePaths = new Set<string>();
   for (const path of paths) {
     const previousCount = filePaths.size;
-    if (attempt(path, () => Deno.statSync(path)).isDirectory) {
+    if (!isStdin(path) && attempt(path, () => Deno.statSync(path)).isDirectory) {
       collectFiles(path, filePaths, 0);
       if (filePaths.size === previousCount) {
         throw new CommandError(`${path}: no .yaml or .yml files in this directory`);
@@ -29,9 +30,10 @@ export function readManifestFiles(
   const { totalBytes } = MANIFEST_LIMITS;
   const errors: ManifestError[] = [];
   let byteCount = 0;
-  for (const name of filePaths) {
+  for (const path of filePaths) {
+    const name = isStdin(path) ? STDIN_NAME : path;
     try {
-      const file = readFile(name);
+      const file = isStdin(path) ? readStdin() : readFile(path);
       byteCount += file.byteCount;
       files.push({ name, content: file.content });
     } catch (error) {
@@ -75,10 +77,22 @@ function addFile(filePaths: Set<string>, path: string): void {
   }
 }
 
-/** Stops reading at the limit. The size in the file system is not reliable, for example for devices. */
-function readFile(path: string): { content: string; byteCount: number } {
-  const { fileBytes } = MANIFEST_LIMITS;
+type Content = { readonly content: string; readonly byteCount: number };
+
+function readFile(path: string): Content {
   using file = attempt(path, () => Deno.openSync(path));
+  return readContent(path, file);
+}
+
+function readStdin(): Content {
+  const content = readContent(STDIN_NAME, Deno.stdin);
+  if (content.byteCount > 0) return content;
+  throw new CommandError(`${STDIN_NAME}: is empty; docker and kubectl pass it on only with -i`);
+}
+
+/** Stops reading at the limit. The size in the file system is not reliable, for example for devices. */
+function readContent(path: string, file: Pick<Deno.FsFile, "readSync">): Content {
+  const { fileBytes } = MANIFEST_LIMITS;
   const buffer = new Uint8Array(fileBytes + 1);
   let byteCount = 0;
   while (byteCount < buffer.length) {
@@ -107,7 +121,7 @@ function attempt<T>(path: string, operation: () => T): T {
     if (error instanceof Deno.errors.NotFound) {
       throw new CommandError(`${path}: no such file or directory`);
     }
-    if (!(error instanceof Error)) throw error;
+    if (!(error instanceof Error) || error instanceof Deno.errors.NotCapable) throw error;
     throw new CommandError(`${path}: cannot be read: ${error.message}`);
   }
 }

@@ -11,6 +11,7 @@ import type { PipelineSpec } from "../../../../model/pipeline/mod.ts";
 import { StepRecord } from "../../../../model/record/mod.ts";
 import { StepUnavailableError } from "../../../../steps/mod.ts";
 import { findCases } from "../../cases/find_cases.ts";
+import { withPipedSample } from "../../cases/piped_sample.ts";
 import { reportEarlyEnd, runCases } from "../../cases/run_cases.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
@@ -26,6 +27,7 @@ import {
   type RecordStep,
   recordStepData,
 } from "../../records/record_step.ts";
+import { isStdin } from "../../standard_streams.ts";
 
 /** What became of a record. */
 type Result = "reached" | "filtered" | "dead";
@@ -33,9 +35,10 @@ type Result = "reached" | "filtered" | "dead";
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   checkFlags(invocation);
   try {
-    return await runChecked(invocation, io);
+    if (!isStdin(invocation.input)) return await runChecked(invocation, io);
+    return await withPipedSample((input) => runChecked({ ...invocation, input }, io));
   } catch (error) {
-    await reportEarlyEnd(error, invocation);
+    await reportEarlyEnd(error, invocation, io);
     throw error;
   }
 }
@@ -68,6 +71,9 @@ function checkFlags({ flagValues: flags, input }: Invocation): void {
   }
   if (flags.get("expect")?.some((path) => resolve(path) === resolve(input))) {
     throw new UsageError("--expect: must be another file than --input");
+  }
+  if (flags.has("update") && isStdin(flags.get("expect")?.at(-1))) {
+    throw new UsageError("--update: rewrites the file of --expect, so that cannot be -");
   }
   const needless = (["update", "junit"] as const).find((name) => flags.has(name));
   if (needless !== undefined && !flags.has("expect")) {
