@@ -64,6 +64,8 @@ const RUN_TO_END: ReadonlySet<string> = new Set(
   "once copy apply validate test verify cutover doctor health".split(" "),
 );
 
+const JOBS: ReadonlySet<string> = new Set(["once", "copy"]);
+
 function createIo(command: { readonly name: string }): Io {
   return {
     // The reader of a pipe, such as `head`, has seen enough.
@@ -83,6 +85,10 @@ function createIo(command: { readonly name: string }): Io {
 
 export async function main(): Promise<number> {
   const program = selectProgram(Deno.args);
+  if (program.kind !== "command" || JOBS.has(program.command.name)) {
+    (await import("./lib/base/memory/mod.ts")).openProcessMemory();
+  }
+  for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
   const startsProgram = program.kind === "command" && program.command.arguments[0]?.isProgram;
   if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });
   switch (program.kind) {

@@ -23,6 +23,7 @@ import type { PipelineFiles } from "./pipeline_files/mod.ts";
 export type Components = {
   readonly log: LineBuffer;
   ports?: Ports;
+  stopWatchingMemory?: () => void;
   access?: NodeAccess;
   posts?: PostRoutes;
   dir?: DataDir;

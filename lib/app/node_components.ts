@@ -1,9 +1,10 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join, resolve } from "@std/path";
-import { type FatalError, STOP_GRACE_MS } from "../base/mod.ts";
+import { type FatalError, MIB, STOP_GRACE_MS } from "../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
+import { freeMemoryForSteps, MemoryGuard, memoryLimit } from "../base/memory/mod.ts";
 import { Descriptors, Ports } from "../base/ports/mod.ts";
 import {
   Balancer,
@@ -20,13 +21,7 @@ import {
 } from "../engine/mod.ts";
 import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts";
 import { NodeTrials } from "../engine/trial/mod.ts";
-import {
-  collectStartupGarbage,
-  freeMemoryForSteps,
-  MemoryGuard,
-  Metrics,
-  readNodeUsage,
-} from "../api/metrics/mod.ts";
+import { collectStartupGarbage, Metrics, readNodeUsage } from "../api/metrics/mod.ts";
 import { startGrpcServer } from "../api/grpc/mod.ts";
 import { raiseFormatWithCluster } from "./migration/mod.ts";
 import {
@@ -104,6 +99,8 @@ export async function start(
   components.ports = ports;
   metrics.attach({ resources: { dataDir: node.dataDir, descriptors, ports } });
   collectStartupGarbage();
+  const admission = new MemoryGuard(config.limits.memoryThreshold, systemClock);
+  components.stopWatchingMemory = admission.watch(systemTimers);
   const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
@@ -115,6 +112,7 @@ export async function start(
     metrics,
     stopping,
     posts,
+    admission,
     ports,
   });
   const tracing = await createTracing(info, logger);
@@ -157,6 +155,7 @@ export async function start(
   components.records = await RecordRouter.start({
     ...system,
     settings: buffer,
+    admission,
     makesCopies: config.records.copies > 1,
     ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
     nodeId,
@@ -248,7 +247,6 @@ export async function start(
     offsets,
     logger,
   });
-  const memory = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   components.grpc = await startGrpcServer({
     ...system,
     listenAddr: node.listenAddr.hostPort,
@@ -275,7 +273,7 @@ export async function start(
     access: { ...access.grpc, warnings },
     observer: metrics.grpc,
     metrics: () => metrics.values(),
-    overloadReason: () => memory.overloadReason(),
+    admission,
     tracing,
     logger,
   });
@@ -311,6 +309,8 @@ export function logAddresses(
   logger: Logger,
   { dir, grpc, port, http, dns }: Components,
 ): void {
+  const { bytes, origin } = memoryLimit();
+  logger.info(`the memory limit is ${Math.round(bytes / MIB)} MiB`, { bytes, origin });
   const data = Deno.realPathSync(node.dataDir);
   logger.info("serving", {
     node: dir?.identity.get().nodeId,
@@ -360,6 +360,7 @@ export async function stop(components: Components, logger: Logger): Promise<void
   await components.http?.drain();
   await components.http?.stop();
   components.metrics?.stop();
+  components.stopWatchingMemory?.();
   components.dir?.close();
   await components.access?.stop();
   logger.info("stopped");

@@ -3,7 +3,7 @@ import { checkReadiness, HttpApi, NodeUrls, PostRoutes, startHttpServer } from "
 import type { Metrics } from "../api/metrics/mod.ts";
 import { PageFiles } from "../api/web/mod.ts";
 import type { Config } from "../base/config/mod.ts";
-import { ConveyorError } from "../base/mod.ts";
+import { type Admission, ConveyorError } from "../base/mod.ts";
 import type { Ports } from "../base/ports/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
@@ -16,6 +16,7 @@ type HttpParts = {
   readonly metrics: Metrics;
   readonly stopping: AbortSignal;
   readonly posts: PostRoutes;
+  readonly admission: Admission;
   readonly ports: Ports;
 };
 
@@ -38,7 +39,7 @@ export function createPostRoutes(components: Components): PostRoutes {
 export async function startHttp(
   { http: { listenAddr, publicHost, isDefaultAddr, hostnames } }: Config,
   components: Components,
-  { version, logger, metrics, stopping, posts, ports }: HttpParts,
+  { version, logger, metrics, stopping, posts, admission, ports }: HttpParts,
 ): Promise<string | undefined> {
   if (listenAddr === undefined) return undefined;
   const getReadiness = (needsCopies: boolean) => {
@@ -64,6 +65,7 @@ export async function startHttp(
     clock: systemClock,
     timers: systemTimers,
     access: access.http,
+    admission,
     calls: () => components.grpc?.calls,
     runTrial: (spec, samples, given) =>
       components.trials?.run(spec, samples, given) ??
@@ -80,6 +82,7 @@ export async function startHttp(
       getReadiness,
       metrics,
       posts,
+      admission,
       stopping,
       api,
       page,

@@ -4,6 +4,7 @@
  *
  * Pure, except `system.ts` (the system's clock, timers and randomness), `concurrency.ts` and `wait.ts`.
  */
+export * from "./admission.ts";
 export * from "./backoff.ts";
 export * from "./bytes.ts";
 export * from "./endpoint.ts";

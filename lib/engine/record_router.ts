@@ -1,4 +1,5 @@
 import {
+  type Admission,
   type Clock,
   COPY_LIMITS,
   type FatalError,
@@ -53,6 +54,7 @@ import { ReadIntake } from "./sources/read_intake.ts";
 
 export type RecordRouterOptions = {
   readonly settings: BufferSettings;
+  readonly admission?: Admission | undefined;
   /** False for `records.copies: 1`. */
   readonly makesCopies?: boolean;
   /** False if no later start reads the store: built-in sources then wait for their sinks. */
@@ -396,6 +398,11 @@ export class RecordRouter {
   /** Why this node can neither accept nor finish records: its own disk, or those of all others. */
   get diskProblem(): StoreRepair["problem"] {
     return this.#repair.problem ?? this.copies.holders.problem;
+  }
+
+  /** Why this node accepts no records. */
+  get intakeProblem(): string | undefined {
+    return this.diskProblem?.reason ?? this.#options.admission?.overloadReason();
   }
 
   /** Whether this node may call services with its records. */

@@ -6,16 +6,7 @@ import { parseCommandLine } from "./command_line.ts";
 Deno.test("a binary has the permissions it needs and never prompts for more", () => {
   const args = compileArgs({ output: "out", target: undefined });
   const allowed = args.filter((arg) => arg.startsWith("--allow-"));
-  assert.deepEqual(allowed, [
-    ...[
-      "--allow-net",
-      "--allow-read",
-      "--allow-write",
-      "--allow-env",
-      "--allow-sys",
-      "--allow-run",
-    ],
-  ]);
+  assert.deepEqual(allowed, ["--allow-all"]);
   assert.ok(args.includes("--no-prompt"));
   assert.equal(args.filter((arg) => arg.startsWith("--v8-flags=")).length, 1);
   assert.deepEqual(args.slice(-2), ["--output=out", "dist/bundle/main.js"]);

@@ -16,9 +16,8 @@ export const PROGRAM_FLAGS: readonly string[] = [
   // Missing permissions are errors, not questions on the terminal.
   "--no-prompt",
   "--no-remote",
+  // main.ts opens the files of its cgroups, and then gives up what it does not need.
   ...START.filter((arg) => arg.startsWith("--allow-")),
-  // Only `register` starts a program. For all else, main.ts gives this permission up.
-  "--allow-run",
   // The code cache then has every function, not only those that a module runs when it loads.
   `--v8-flags=${V8_FLAGS},--no-lazy`,
 ];

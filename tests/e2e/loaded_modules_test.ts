@@ -47,7 +47,6 @@ Deno.test("a job on files loads only these packages and folders", () =>
       [
         "grpc/pipelines",
         "grpc/rpc",
-        "metrics/memory_guard",
         "operations/dead_letter_ids",
         "operations/format_yaml",
         "operations/load_pipelines",

@@ -1,7 +1,7 @@
 // A gRPC server with an in-memory control plane, and a client connected to it.
 
 import type { Client } from "@grpc/grpc-js";
-import { nodeId } from "../../lib/base/mod.ts";
+import { ADMIT_ALL, nodeId } from "../../lib/base/mod.ts";
 import { systemClock, systemTimers } from "../../lib/base/system.ts";
 import {
   type CallReport,
@@ -99,7 +99,8 @@ export async function withGrpcServer(
       ...(options.maxUnreadBytes && { maxUnreadBytes: options.maxUnreadBytes }),
       maxStreamsPerConnection: options.maxStreamsPerConnection ?? 1_024,
     },
-    ...(options.overloadReason && { overloadReason: options.overloadReason }),
+    ...(options.overloadReason &&
+      { admission: { ...ADMIT_ALL, overloadReason: options.overloadReason } }),
     version: "1.2.3",
     plane,
     intake: records.pushes,

@@ -1,9 +1,6 @@
 import { PROGRAM, ROOT } from "../../scripts/program.ts";
 import { until, withTimeout } from "./until.ts";
 
-/** From source, the program lacks the permission that its distributions have for `register`. */
-const COMMAND = PROGRAM.command.flatMap((it) => it === "main.ts" ? ["--allow-run", it] : [it]);
-
 /** A running `register`. */
 export class RegisterProcess implements AsyncDisposable {
   readonly #child: Deno.ChildProcess;
@@ -13,7 +10,7 @@ export class RegisterProcess implements AsyncDisposable {
   output = "";
 
   constructor(args: readonly string[], env: Record<string, string>, under: readonly string[] = []) {
-    const [program = "", ...programArgs] = [...under, ...COMMAND];
+    const [program = "", ...programArgs] = [...under, ...PROGRAM.command];
     this.#child = new Deno.Command(program, {
       args: [...programArgs, "register", "--interval=0.1", ...args],
       cwd: ROOT,

@@ -1,6 +1,8 @@
 import "./rpc/server/patch_http_status.ts";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import {
+  type Admission,
+  ADMIT_ALL,
   type Cancel,
   type Clock,
   ConveyorError,
@@ -21,7 +23,7 @@ import type { SearchAccess } from "./records/search.ts";
 import type { TapAccess } from "./records/tap.ts";
 import type { RemoveNode } from "./cluster/members.ts";
 import { registerServices } from "./register_services.ts";
-import { AdmissionControl, type OverloadReason } from "./rpc/server/admission_control.ts";
+import { AdmissionControl } from "./rpc/server/admission_control.ts";
 import {
   type CallObserver,
   type HandlerContext,
@@ -73,7 +75,7 @@ export type GrpcServerOptions = {
   /** For grpc.health.v1. Without it, the cluster always has a leader. */
   readonly hasLeader?: () => boolean;
   /** Without it, the server never considers itself overloaded. */
-  readonly overloadReason?: OverloadReason;
+  readonly admission?: Admission;
   /** Undefined if tracing is off. */
   readonly tracing?: Tracing | undefined;
   /** For GetMetrics. */
@@ -212,9 +214,12 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
 
 function handlerContext(options: GrpcServerOptions): HandlerContext {
   const { plane, clock, timers, settings, tracing } = options;
-  const { observer = {}, progress = NO_PROGRESS, overloadReason = () => undefined } = options;
+  const { observer = {}, progress = NO_PROGRESS } = options;
   const logger = rateLimited(options.logger, { clock, intervalMs: ERROR_LOG_INTERVAL_MS });
-  const admission = new AdmissionControl(overloadReason, settings.maxWatches ?? Infinity);
+  const admission = new AdmissionControl(
+    options.admission ?? ADMIT_ALL,
+    settings.maxWatches ?? Infinity,
+  );
   const guard = new CallGuard(options.access?.authenticator, plane);
   const audit = options.access?.audit;
   const unread = new UnreadBudget(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);

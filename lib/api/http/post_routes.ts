@@ -12,6 +12,8 @@ export type PostRequest = {
   /** Behind the `?` of the URL. */
   readonly query?: string;
   readonly body: AsyncIterable<Uint8Array>;
+  /** Reserves memory until the response, as `Admission.reserve` does. */
+  readonly reserve?: (bytes: number, laterBytes?: number) => void;
   /** Aborted when the client closes the connection. */
   readonly signal?: AbortSignal;
 };

@@ -1,7 +1,7 @@
 /** Serves the requests to `http` sources. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { matchesNames } from "../../base/auth/mod.ts";
-import { HTTP_LIMITS } from "../../base/mod.ts";
+import { type Admission, HTTP_LIMITS } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { PUSH_PERMISSION } from "../table/mod.ts";
 import { isSameOrigin, refuseHost } from "./browser_requests.ts";
@@ -10,6 +10,7 @@ import { type NoRoute, postRequest, type PostRoute, type PostRoutes } from "./po
 import { type HttpResponse, json, PLAIN_TEXT } from "./response.ts";
 
 export type PostOptions = {
+  readonly admission?: Admission;
   /** Names of the node in URLs of the page. */
   readonly hostnames?: readonly string[];
   /** Without it, every client may request everything. */
@@ -30,7 +31,7 @@ export async function servePost(
     const result = "reason" in route
       ? toResponse(route)
       : await posts.track(callRoute(route, response, options));
-    if (result.status === 503) await discardBody(request);
+    if (result.status === 503) await discardBody(request, options);
     return result;
   } finally {
     cancel();
@@ -54,17 +55,32 @@ async function callRoute(
     route.onRefusal?.(refusal.status, String(refusal.body).trim());
     return refusal;
   }
-  return { type: "application/json", ...await route.handler(postRequest(request, response)) };
+  let reservedBytes = 0;
+  const reserve = (bytes: number, laterBytes?: number): void => {
+    options.admission?.reserve(bytes, laterBytes);
+    reservedBytes += bytes;
+  };
+  try {
+    const result = await route.handler({ ...postRequest(request, response), reserve });
+    return { type: "application/json", ...result };
+  } finally {
+    options.admission?.release(reservedBytes);
+  }
 }
 
 /** Most clients read the response only after they have sent the body, and would see a reset connection. */
-async function discardBody(request: IncomingMessage): Promise<void> {
-  if (request.destroyed) return;
+async function discardBody(request: IncomingMessage, { admission }: PostOptions): Promise<void> {
+  if (request.destroyed || request.readableEnded) return;
+  const { promise, resolve } = Promise.withResolvers<void>();
   let bytes = 0;
-  for await (const { length } of request.iterator({ destroyOnReturn: false })) {
+  // An iterator would keep each chunk long enough to reach V8's old generation.
+  request.on("data", ({ length }: Uint8Array) => {
     bytes += length;
-    if (bytes > HTTP_LIMITS.discardedBytes) return;
-  }
+    admission?.discard(length);
+    if (bytes > HTTP_LIMITS.discardedBytes) resolve();
+  });
+  request.once("end", resolve).once("close", resolve).resume();
+  await promise;
 }
 
 export function refuseUnknownHost(

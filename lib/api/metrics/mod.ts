@@ -10,6 +10,5 @@
  */
 export { collectStartupGarbage } from "./startup_gc.ts";
 export { Metrics } from "./metrics.ts";
-export { freeMemoryForSteps, MemoryGuard } from "./memory_guard.ts";
 export { type NodeUsage, readNodeUsage } from "./node_usage.ts";
 export { timedLogStore } from "./timed_log_store.ts";

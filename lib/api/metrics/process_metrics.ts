@@ -2,7 +2,7 @@ import process from "node:process";
 import { Histogram } from "prom-client";
 import type { Cancel, Clock, Millis, Timers } from "../../base/mod.ts";
 import { type MetricFamilies, single } from "./metric_families.ts";
-import { memoryLimit } from "./memory_guard.ts";
+import { memoryLimit } from "../../base/memory/mod.ts";
 
 export type BuildInfo = {
   readonly version: string;
@@ -47,7 +47,7 @@ export function addProcessMetrics(families: MetricFamilies, build: BuildInfo, cl
   families.gauge({
     name: "conveyor_memory_limit_bytes",
     help: "Memory limit of the process: its cgroup's limit, or the machine's memory.",
-    read: () => single(memoryLimit()),
+    read: () => single(memoryLimit().bytes),
   });
 }
 

@@ -6,7 +6,7 @@ import type { Config } from "../../base/config/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
 import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
-import { freeMemoryForSteps } from "../../api/metrics/memory_guard.ts";
+import { freeMemoryForSteps, MemoryGuard } from "../../base/memory/mod.ts";
 import { openMigratedDataDir, raiseFormatWithCluster } from "../migration/mod.ts";
 import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
@@ -103,6 +103,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
   const records = await RecordRouter.start({
     ...{ ...common, onFatal },
     ...{ settings: config.buffer, store: dir.records },
+    admission: new MemoryGuard(config.limits.memoryThreshold, systemClock),
     hasLateWrites: dataDir !== undefined,
     unstoredSourceBytes: options.batchLimits?.unstoredSourceBytes,
   });

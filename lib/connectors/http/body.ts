@@ -2,6 +2,7 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createInflate } from "node:zlib";
+import { RECORD_LIMITS } from "../../base/mod.ts";
 import { readBodyRecords } from "../../steps/formats/body.ts";
 import { unpackBytes } from "../../steps/formats/compression.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
@@ -97,8 +98,16 @@ export function splitBody(bytes: Uint8Array, contentType: string): Uint8Array[] 
     if (!hasLines && !JSON_TYPE.test(type) && !JSON_START.test(trimmed)) return [body];
     throw error;
   }
+  checkCount(payloads.length);
   if (isUtf8(body)) return payloads.map((payload) => Buffer.from(payload));
   throw notIn("UTF-8");
+}
+
+/** Throws RequestError. */
+export function checkCount(recordCount: number): void {
+  const { batchRecords } = RECORD_LIMITS;
+  if (recordCount <= batchRecords) return;
+  throw new RequestError(413, `the request has more than ${batchRecords} records`);
 }
 
 function toUtf8(body: Uint8Array, declared: string | undefined): Uint8Array {

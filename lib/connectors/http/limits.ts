@@ -16,6 +16,9 @@ export const HTTP_STEP_LIMITS = {
   sourceRequestBytes: 16 * MIB,
   /** Bytes of all HTTP requests to one source. Above it requests are refused with status 503. */
   bytesInFlight: 64 * MIB,
+  /** Memory until a request is stored: for each of its bytes, and for each of its records. */
+  memoryPerByte: 8,
+  memoryPerRecord: 1_000,
   /** Bytes of the headers and parameters of a request that each of its records gets. */
   metadataBytes: 4 * KIB,
   /** Default of `signature.maxAge`, as in the libraries of the senders. */

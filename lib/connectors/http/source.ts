@@ -5,7 +5,14 @@ import { type Clock, concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from 
 import { source } from "../../steps/define_step.ts";
 import { type FormatOptions, noticesFor } from "../../steps/formats/read_options.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
-import { decompress, isCompressed, readAsFile, RequestError, splitBody } from "./body.ts";
+import {
+  checkCount,
+  decompress,
+  isCompressed,
+  readAsFile,
+  RequestError,
+  splitBody,
+} from "./body.ts";
 import { headerName } from "./headers.ts";
 import { Refusals } from "./refusals.ts";
 import {
@@ -100,7 +107,7 @@ Refused requests are a warning of the source, with their count and the last reas
 The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two. A request that cannot be
 stored within ${
     RECORD_LIMITS.postWaitMs / 1_000
-  } s gets status 503 and is dropped; \`error\` names the cause, such as a full pipeline or disk. Send it
+  } s gets status 503 and is dropped; \`error\` names the cause, such as a full pipeline, disk or memory. Send it
 again, with the same \`Idempotency-Key\` if \`error\` says that the outcome is unknown. A waiting request is also dropped if its
 client closes the connection.
 
@@ -217,6 +224,8 @@ class Receiver {
     if (Buffer.byteLength(key) > MAX_KEY_BYTES) {
       throw new RequestError(400, `the Idempotency-Key is longer than ${MAX_KEY_BYTES} bytes`);
     }
+    const { sourceRequestBytes, memoryPerByte, memoryPerRecord } = HTTP_STEP_LIMITS;
+    const announced = Number(headers["content-length"] ?? 0);
     let bytes = 0;
     const read = async (parts: AsyncIterable<Uint8Array>, name: string) => {
       const chunks: Uint8Array[] = [];
@@ -225,6 +234,10 @@ class Receiver {
         bytes += chunk.length;
         this.#bytesInFlight += chunk.length;
         this.#checkRoom(bytes - start, name);
+        // Such a body is read only up to its status 413.
+        if (announced > sourceRequestBytes) continue;
+        const restBytes = Math.max(0, announced - bytes);
+        request.reserve?.(chunk.length * memoryPerByte, restBytes * memoryPerByte);
         chunks.push(chunk);
       }
       return concatBytes(chunks);
@@ -249,6 +262,7 @@ class Receiver {
           ? splitBody(unpacked, type)
           : await readAsFile(unpacked, this.options),
       );
+      request.reserve?.(payloads.length * memoryPerRecord);
       const prefix = keyPrefix(key, payloads);
       const outcome = await this.push(
         payloads.map((payload, i): SourceRecord => ({
@@ -269,6 +283,9 @@ class Receiver {
       }
       if (error instanceof ConveyorError && error.code === "unavailable") {
         throw retryLater(error.message);
+      }
+      if (error instanceof ConveyorError && error.code === "resource_exhausted") {
+        throw retryLater(`${error.message}; retry later, or send smaller requests`);
       }
       throw error;
     } finally {
@@ -310,11 +327,8 @@ function equalTexts(a: string, b: string): boolean {
 }
 
 function checkSizes(payloads: Uint8Array[]): Uint8Array[] {
-  const { batchRecords, recordBytes } = RECORD_LIMITS;
-  if (payloads.length > batchRecords) {
-    throw new RequestError(413, `the request has more than ${batchRecords} records`);
-  }
-  const maxBytes = recordBytes - RECORD_LIMITS.headBytes;
+  checkCount(payloads.length);
+  const maxBytes = RECORD_LIMITS.recordBytes - RECORD_LIMITS.headBytes;
   const large = payloads.findIndex(({ length }) => length > maxBytes);
   if (large < 0) return payloads;
   throw new RequestError(413, `record ${large + 1} is larger than ${maxBytes} bytes`);

@@ -61,7 +61,7 @@ export class MemberRequestHandler {
         return reader.list(filter, after ?? undefined, limit, origin, decodeSelection(selected));
       },
       copied_sources: ({ owner }) => findCopiedSources(plane.localState, records, owner),
-      copy_problem: () => records.diskProblem?.reason ?? "",
+      copy_problem: () => records.intakeProblem ?? "",
       copied_letters: ({ origin }) => {
         const { removalCount } = plane.localState.removedNodes;
         const isComplete = copies.letterStore.isComplete(origin, removalCount);

@@ -1,4 +1,5 @@
 import {
+  type Admission,
   assertInvariant,
   ConveyorError,
   type Millis,
@@ -25,6 +26,7 @@ import type { LateWrites } from "./late_writes.ts";
 
 export type ReadIntakeOptions = NodeParts & {
   readonly intake: Intake;
+  readonly admission?: Admission | undefined;
   readonly lateWrites: LateWrites | undefined;
   readonly unstoredSourceBytes?: number | undefined;
   readonly positions: SourcePositions;
@@ -168,7 +170,8 @@ export class ReadIntake {
     const { unstoredSourceBytes = RECORD_LIMITS.unstoredSourceBytes } = this.options;
     const isAtLimit = provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
       provisional.bytesOf(sourceId) >= unstoredSourceBytes ||
-      provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes;
+      provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes ||
+      this.options.admission?.overloadReason() !== undefined;
     // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
     const hasBatch = lateWrites
       ? numbered.last?.run.provisional !== undefined

@@ -96,7 +96,7 @@ async function findObstacle(
   const stored = { sourceId: placement.sourceOfUnnumbered(sourceId), partition };
   const { owner = records.nodeId } = getOwnership(plane.localState, stored);
   const reason = owner === records.nodeId
-    ? records.diskProblem?.reason
+    ? records.intakeProblem
     : await prepareCall(plane, "copy_problem", {})(owner);
   return reason ? `node ${owner}: ${reason}` : "";
 }

@@ -32,6 +32,8 @@ export type HttpRequest = {
   /** The part of the URL after the `?`. */
   readonly query?: string;
   readonly body: AsyncIterable<Uint8Array>;
+  /** Reserves memory until the response, as `Admission.reserve` does. */
+  readonly reserve?: (bytes: number, laterBytes?: number) => void;
   /** The signal is aborted when the client closes the connection. */
   readonly signal?: AbortSignal;
 };

@@ -67,6 +67,7 @@ export const API: Layers = {
     purpose: "Prometheus metrics of a node",
     folders: [
       "base",
+      "base/memory",
       "base/ports",
       "cluster/node",
       "cluster/storage",

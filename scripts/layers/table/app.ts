@@ -55,7 +55,7 @@ export const APP: Layers = {
       "engine",
       "engine/buffer",
       "engine/catalog",
-      "api/metrics",
+      "base/memory",
       "app/migration",
     ],
     packages: ["@std/path"],

@@ -42,6 +42,10 @@ export const BASE: Layers = {
     purpose: "Frees closed HTTP/2 sessions",
     folders: [],
   }),
+  "base/memory": impure({
+    purpose: "Finds the memory limit, and admits requests below it",
+    folders: ["base"],
+  }),
   "base/ports": impure({
     purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
     folders: ["base", "base/telemetry"],

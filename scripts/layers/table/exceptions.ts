@@ -9,8 +9,6 @@ export const ENTRIES: readonly string[] = [
   "base/wait.ts",
   // Apart from engine/mod.ts, which loads the whole engine.
   "engine/trial/mod.ts",
-  // Apart from api/metrics/mod.ts, so that a job does not load prom-client.
-  "api/metrics/memory_guard.ts",
   // Apart from their mod.ts, so that a job loads neither protobufjs nor grpc-js.
   "cluster/transport/without_peers.ts",
   "api/operations/dead_letter_ids.ts",

@@ -1,9 +1,12 @@
-import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
+import { type Admission, ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
 
 export interface PushStream {
   /** Ends the stream with `error` after the batches read so far are acknowledged. */
   finish(error: Error): void;
 }
+
+/** Copies of a batch in memory until it is stored, besides the received one. */
+const MEMORY_FACTOR = 2;
 
 /** Limits the memory that all push streams use together. */
 export class PushBudget {
@@ -11,6 +14,8 @@ export class PushBudget {
   readonly #sentBytes = new Map<PushStream, number>();
   #totalSentBytes = 0;
   #queuedBytes = 0;
+
+  constructor(private readonly admission: Admission) {}
 
   open(stream: PushStream): void {
     this.#sentBytes.set(stream, 0);
@@ -45,10 +50,12 @@ export class PushBudget {
         GRPC_LIMITS.pushRetryAfterMs,
       );
     }
+    this.admission.reserve(bytes * MEMORY_FACTOR);
     this.#queuedBytes += bytes;
   }
 
   release(bytes: number): void {
+    this.admission.release(bytes * MEMORY_FACTOR);
     this.#queuedBytes -= bytes;
   }
 }

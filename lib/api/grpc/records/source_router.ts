@@ -22,7 +22,8 @@ export function addSourceRouter(
   context: HandlerContext,
   intake: PushRouter,
 ): void {
-  const dependencies = { method: PushRecords, intake, budget: new PushBudget(), context };
+  const budget = new PushBudget(context.admission.memory);
+  const dependencies = { method: PushRecords, intake, budget, context };
   methods.bidiWithDecoder(
     PushRecords.path,
     decodePush,

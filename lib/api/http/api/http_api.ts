@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { type Identity, mayCall } from "../../../base/auth/mod.ts";
 import {
+  type Admission,
   API_LIMITS,
   type Clock,
   ConveyorError,
@@ -27,6 +28,7 @@ import { checkTap, streamTap, type TapParameters } from "./tap.ts";
 import { type StateSize, WatchedPath } from "./watched_path.ts";
 
 export type HttpApiOptions = {
+  readonly admission?: Admission;
   readonly access: HttpAccess;
   /** Undefined until the node has started. */
   readonly calls: () => Pick<LocalCalls, "call" | "stream"> | undefined;
@@ -51,7 +53,7 @@ export class HttpApi {
 
   constructor(options: HttpApiOptions) {
     this.#options = options;
-    this.#bodies = new BodyReader(options.timers);
+    this.#bodies = new BodyReader(options.timers, options.admission);
     this.#rates = new RateMeter(options.clock);
     this.#streams = new EventStreams(options);
   }

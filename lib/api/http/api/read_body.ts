@@ -1,6 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { IncomingMessage } from "node:http";
 import {
+  type Admission,
+  ADMIT_ALL,
   API_LIMITS,
   ConveyorError,
   HTTP_LIMITS,
@@ -8,11 +10,16 @@ import {
   type Timers,
 } from "../../../base/mod.ts";
 
+/** Smaller bodies are always read, so that an overloaded node can be told to free memory. */
+const UNCHECKED_BYTES = 65_536;
+/** Memory for a byte of a body: its chunk, its text, and the parsed value. */
+const MEMORY_FACTOR = 4;
+
 /** Reads the JSON bodies of requests, within a limit for all that arrive at the same time. */
 export class BodyReader {
   #pendingBytes = 0;
 
-  constructor(private readonly timers: Timers) {}
+  constructor(private readonly timers: Timers, private readonly admission: Admission = ADMIT_ALL) {}
 
   /** Fails with ConveyorError `invalid_argument` or `resource_exhausted`. */
   async read(request: IncomingMessage, maxBytes: number): Promise<Record<string, unknown>> {
@@ -47,6 +54,7 @@ export class BodyReader {
       const message = `the bodies of all current requests exceed ${pendingBodyBytes} bytes`;
       throw new ConveyorError("resource_exhausted", message, 1_000);
     }
+    if (byteLength > UNCHECKED_BYTES) this.admission.reserve(0, this.#pendingBytes * MEMORY_FACTOR);
   }
 }
 

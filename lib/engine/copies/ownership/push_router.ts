@@ -1,4 +1,5 @@
 import {
+  type Admission,
   type Clock,
   ConveyorError,
   type ErrorCode,
@@ -36,6 +37,7 @@ export type PushRouterOptions = {
   readonly nodeId: NodeId;
   readonly plane: Pick<ControlPlane, "read" | "localState" | "checkRoom">;
   readonly intake: Intake;
+  readonly admission?: Admission | undefined;
   readonly claims: Claims;
   readonly losses: Losses;
   readonly placement: Pick<Placement, "sourceOfUnnumbered">;
@@ -143,6 +145,10 @@ export class PushRouter {
     const found = await claims.findOwners(partitions, () => false);
     if (found.some(({ owner }) => owner !== nodeId) || !await lease.renewIfExpired()) {
       throw new ConveyorError("unavailable", "this node doesn't own the partition");
+    }
+    // A hand-over brings records that are accepted already.
+    if (pipelineIds === undefined && this.#options.admission?.overloadReason() !== undefined) {
+      return { results: [], resumed, credits: 0, backpressure: PAUSE };
     }
     const resumedOffsets = new Map(resumed);
     const client = { signal: this.#stop.signal, onBackpressure: () => {} };

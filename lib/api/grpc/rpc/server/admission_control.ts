@@ -1,7 +1,4 @@
-import { ConveyorError, WAIT_LIMITS } from "../../../../base/mod.ts";
-
-/** Why this node is overloaded; undefined if it is not. */
-export type OverloadReason = () => string | undefined;
+import { type Admission, ConveyorError, WAIT_LIMITS } from "../../../../base/mod.ts";
 
 /**
  * Methods that add state or memory to a node. An overloaded node rejects them and still serves all
@@ -29,14 +26,14 @@ export class AdmissionControl {
   #watchCount = 0;
 
   constructor(
-    private readonly overloadReason: OverloadReason,
+    readonly memory: Admission,
     private readonly maxWatches: number,
   ) {}
 
   /** Throws ConveyorError `resource_exhausted` if the method at `path` is not served now. */
   admit(path: string): void {
     if (!LOAD_ADDING_METHODS.has(path)) return;
-    const reason = this.overloadReason();
+    const reason = this.memory.overloadReason();
     if (reason === undefined) return;
     const message =
       `${reason}; only heartbeats, reads and removals are served; retry later or use another node`;

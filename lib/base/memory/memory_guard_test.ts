@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryGuard, memoryUse } from "./memory_guard.ts";
+import { MemoryGuard } from "./memory_guard.ts";
+import { memoryUse } from "./process_memory.ts";
 
 function setup(threshold: number) {
   const use = { resident: 0, limit: 1_000, heap: 0, heapLimit: 500 };
@@ -32,7 +33,8 @@ Deno.test("overload ends below the threshold, to avoid flapping", () => {
 });
 
 Deno.test("memory use is read at most every 250 ms", () => {
-  let [now, readings] = [0, 0];
+  let now = 0;
+  let readings = 0;
   const read = () => {
     readings++;
     return { resident: 1, limit: 10, heap: 1, heapLimit: 10 };
@@ -48,4 +50,35 @@ Deno.test("memory use of the process is below its limits", () => {
   const { resident, limit, heap, heapLimit } = memoryUse();
   assert.ok(resident > 0 && resident < limit);
   assert.ok(heap > 0 && heap < heapLimit);
+});
+
+Deno.test("a request is admitted only if all of it fits beside the others", () => {
+  const { use, guard } = setup(0.8);
+  use.resident = 500;
+  guard.reserve(100, 150);
+  assert.throws(() => guard.reserve(10, 200), /uses 50 % .* would need/);
+  guard.reserve(150);
+  assert.equal(guard.overloadReason(), undefined);
+  guard.release(250);
+  guard.reserve(10, 200);
+});
+
+Deno.test("garbage is collected before a refusal, and rarely if that does not help", () => {
+  const use = { resident: 900, limit: 1_000, heap: 0, heapLimit: 1 };
+  let now = 0;
+  let liveBytes = 300;
+  let collectedMs = 0;
+  const guard = new MemoryGuard(0.8, { monotonic: () => now }, () => ({ ...use }), (effort) => {
+    if (effort !== "all") return;
+    now += 100;
+    collectedMs += 100;
+    use.resident = liveBytes;
+  });
+  assert.equal(guard.overloadReason(), undefined);
+  use.resident = liveBytes = 900;
+  for (now += 250; now < 60_000; now += 10) assert.throws(() => guard.reserve(1));
+  assert.ok(collectedMs < 3_000, `${collectedMs} ms`);
+  liveBytes = 300;
+  now += 3_000;
+  guard.reserve(400);
 });

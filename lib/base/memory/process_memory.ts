@@ -1,0 +1,81 @@
+/** The memory of this process, as the kernel, the C library and V8 see it. */
+import process from "node:process";
+import { getHeapStatistics } from "node:v8";
+import { findLimitFiles } from "./cgroups.ts";
+
+export type MemoryLimit = { readonly bytes: number; readonly origin: string };
+
+/** In bytes. */
+export type MemoryUse = {
+  readonly resident: number;
+  readonly limit: number;
+  readonly heap: number;
+  readonly heapLimit: number;
+};
+
+/** From cheap to costly: the free pages of the allocator, young garbage too, and all garbage. */
+export type Effort = "pages" | "young" | "all";
+
+/** V8's `gc`, available with `--expose-gc`. */
+type CollectGarbage = (options: { type: "minor" | "major"; flavor?: "last-resort" }) => void;
+
+type OpenLimit = { readonly file: Deno.FsFile; readonly origin: string };
+
+/** They stay open, since the limit of a running container can change. */
+let limitFiles: readonly OpenLimit[] = [];
+let trimAllocator: ((padBytes: bigint) => number) | undefined;
+
+/** Needs all permissions of Deno, which guards /proc and /sys. Without them, it does nothing. */
+export function openProcessMemory(): void {
+  if (Deno.build.os !== "linux") return;
+  if (Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
+  const read = (name: string): string =>
+    attempt(() => Deno.readTextFileSync(`/proc/self/${name}`)) ?? "";
+  limitFiles = findLimitFiles(read("cgroup"), read("mountinfo")).flatMap(({ version, path }) =>
+    attempt(() => ({ file: Deno.openSync(path), origin: `cgroup v${version}` })) ?? []
+  );
+  const symbols = { malloc_trim: { parameters: ["usize"], result: "i32" } } as const;
+  trimAllocator = attempt(() => Deno.dlopen("libc.so.6", symbols))?.symbols.malloc_trim;
+}
+
+/** The lowest limit of the cgroups, or the memory of the machine. */
+export function memoryLimit(): MemoryLimit {
+  const limits: MemoryLimit[] = [
+    { bytes: Deno.systemMemoryInfo().total, origin: "machine" },
+    ...limitFiles.map(({ file, origin }) => ({
+      bytes: attempt(() => readNumber(file)) ?? NaN,
+      origin,
+    })),
+    ...limitFiles.length === 0 ? [{ bytes: process.constrainedMemory(), origin: "cgroup" }] : [],
+  ];
+  // A group without a limit has 0, "max", or more than any machine.
+  return limits.reduce((lowest, it) => it.bytes > 0 && it.bytes < lowest.bytes ? it : lowest);
+}
+
+export function memoryUse(): MemoryUse {
+  const { rss: resident, heapUsed: heap } = Deno.memoryUsage();
+  const { heap_size_limit: heapLimit } = getHeapStatistics();
+  return { resident, limit: memoryLimit().bytes, heap, heapLimit };
+}
+
+/** Returns unused memory to the kernel, which neither V8 nor the allocator does by itself. Blocks the process. */
+export function freeUnusedMemory(effort: Effort): void {
+  const { gc } = globalThis as { readonly gc?: CollectGarbage };
+  if (effort === "young") gc?.({ type: "minor" });
+  if (effort === "all") gc?.({ type: "major", flavor: "last-resort" });
+  trimAllocator?.(0n);
+}
+
+function readNumber(file: Deno.FsFile): number {
+  const bytes = new Uint8Array(32);
+  file.seekSync(0, Deno.SeekMode.Start);
+  return Number(String.fromCharCode(...bytes.subarray(0, file.readSync(bytes) ?? 0)));
+}
+
+function attempt<T>(operation: () => T): T | undefined {
+  try {
+    return operation();
+  } catch {
+    return undefined;
+  }
+}
