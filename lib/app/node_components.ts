@@ -283,6 +283,7 @@ export async function start(
     components.dns = await startDnsServer({
       ...system,
       config: config.dns,
+      electionTimeoutMs: config.cluster.electionTimeoutMs,
       portShare: ports.share("dns"),
       plane,
       hasLeader: () => components.node?.hasLeader === true,

@@ -55,3 +55,28 @@ Deno.test("a client outside the allowed networks is refused and counted", async 
     await lab.close();
   }
 });
+
+Deno.test("an election causes no SERVFAIL", async () => {
+  await needs("dig");
+  const env = {
+    CONVEYOR_DNS__LISTEN_ADDR: "127.0.0.1:0",
+    CONVEYOR_CLUSTER__ELECTION_TIMEOUT_MS: "1000",
+  };
+  await withCluster({ env }, async (cluster) => {
+    await (await cluster.leader()).client.call(PROTOS.registry.Register, instance("a", "10.0.0.1"));
+    for (let round = 0; round < 3; round++) {
+      const leader = await cluster.leader();
+      await leader.kill();
+      await Promise.all(
+        cluster.others(leader).map(async ({ process }) => {
+          const { status, data } = await dig(
+            String((await process.event("serving")).dns),
+            "a.service.conveyor",
+          );
+          assert.deepEqual([status, data], ["NOERROR", ["10.0.0.1"]]);
+        }),
+      );
+      await leader.start();
+    }
+  });
+});

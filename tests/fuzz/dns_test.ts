@@ -11,7 +11,8 @@ import { Replica } from "../../lib/cluster/state/fixtures_test.ts";
 import { encodeQuery } from "../support/dns.ts";
 import { fuzz } from "./fuzz.ts";
 
-const ZONE = new Zone({ ttlSecs: 5, host: "10.0.0.1", onProblem() {} });
+const HOSTS = Object.assign(new Map(), { changeCount: 0 });
+const ZONE = new Zone({ hosts: HOSTS, ttlSecs: 5, host: "10.0.0.1", onProblem() {} });
 const QUERY = encodeQuery("enricher.service.conveyor", "SRV");
 
 function withHost(host: string): Replica {
@@ -24,12 +25,13 @@ function withHost(host: string): Replica {
 function respond(input: Buffer, { state }: Replica): void {
   const query = parseQuery(input);
   if (typeof query === "string") return;
-  const rcode = findRefusal(query);
+  const rcode = findRefusal(query, HOSTS);
   const answer = rcode ? { rcode } : ZONE.answer(query.question!, state.services, 0);
   const { bytes } = encodeResponse(query, answer, "udp");
   const { id, type } = packets.decode(bytes);
   assert.deepEqual([id, type, packets.decode.bytes], [query.id, "response", bytes.length]);
-  assert.ok(bytes.length <= (rcode ? input.length : DNS_LIMITS.udpBytes));
+  const offered = Math.max(DNS_LIMITS.plainUdpBytes, query.edns[0]?.udpBytes ?? 0);
+  assert.ok(bytes.length <= (rcode ? input.length : Math.min(offered, DNS_LIMITS.udpBytes)));
 }
 
 /** `QUERY` with one more record, given in hex. */

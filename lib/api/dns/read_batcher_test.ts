@@ -18,11 +18,19 @@ class TestReads {
       this.confirmations.push(() => resolve(query(new ReplicatedState(), 1)));
       signal?.addEventListener("abort", reject);
     });
-  readonly #batcher = new ReadBatcher({
-    plane: { read: this.#read },
-    hasLeader: () => this.hasLeader,
-    timers: this.time,
-  });
+  readonly #batcher: ReadBatcher;
+  staleCount = 0;
+
+  constructor(allowsStale = false) {
+    this.#batcher = new ReadBatcher({
+      plane: { read: this.#read, localState: new ReplicatedState() },
+      hasLeader: () => this.hasLeader,
+      timers: this.time,
+      electionTimeoutMs: 1_000,
+      allowsStale,
+      onStale: () => this.staleCount++,
+    });
+  }
 
   ask(count = 1): void {
     for (let i = 0; i < count; i++) this.#batcher.read((found) => this.results.push(!!found));
@@ -47,7 +55,7 @@ Deno.test("queries wait once for an election, then fail at once until there is a
   const reads = new TestReads();
   reads.hasLeader = false;
   reads.ask(2);
-  await reads.time.advance(DNS_LIMITS.readMs - 1);
+  await reads.time.advance(DNS_LIMITS.readMs + 4_000 - 1);
   assert.equal(reads.results.length, 0);
   await reads.time.advance(1);
   reads.ask();
@@ -62,4 +70,17 @@ Deno.test("the number of waiting queries is limited", () => {
   const reads = new TestReads();
   reads.ask(1 + DNS_LIMITS.waitingQueries + 1);
   assert.deepEqual(reads.results, [false]);
+});
+
+Deno.test("stale answers come after a short wait, but not from a node that has no state yet", async () => {
+  const reads = new TestReads(true);
+  reads.ask();
+  await reads.time.advance(DNS_LIMITS.staleReadMs);
+  reads.ask();
+  await reads.confirm();
+  reads.hasLeader = false;
+  reads.ask();
+  await reads.time.advance(DNS_LIMITS.staleReadMs);
+  reads.ask();
+  assert.deepEqual([reads.results, reads.staleCount], [[false, true, true, true], 2]);
 });

@@ -4,6 +4,7 @@ import { isInNetwork, isLoopbackIp, type Network, parseIp } from "../../base/con
 import type { Rng } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ReadonlyServiceTable } from "../../cluster/state/mod.ts";
+import type { HostNames } from "./host_names.ts";
 import type { ReadBatcher } from "./read_batcher.ts";
 import type { Warnings } from "./warnings.ts";
 import {
@@ -30,6 +31,7 @@ export type ResponderOptions = {
   /** If empty, every client is allowed. */
   readonly allowedNetworks: readonly Network[];
   readonly zone: Zone;
+  readonly hosts: Pick<HostNames, "has" | "refresh">;
   readonly reads: Pick<ReadBatcher, "read">;
   readonly warnings: Pick<Warnings, "add">;
   readonly rng: Rng;
@@ -74,14 +76,19 @@ export class Responder {
       this.counts.dropped[query]++;
       return false;
     }
-    const rcode = exchange.isAdmitted ? findRefusal(query) : "REFUSED";
+    const rcode = exchange.isAdmitted ? findRefusal(query, this.options.hosts) : "REFUSED";
     if (rcode !== undefined) this.#respond(query, { rcode }, exchange);
-    else {
-      this.options.reads.read((services) =>
-        this.#respond(query, this.#answer(query, services), exchange)
-      );
-    }
+    else this.options.reads.read((services) => this.#serve(query, services, exchange));
     return true;
+  }
+
+  #serve(query: Query, services: ReadonlyServiceTable | undefined, exchange: Exchange): void {
+    const answer = this.#answer(query, services);
+    const lookups = answer.hostNames?.length
+      ? this.options.hosts.refresh(answer.hostNames)
+      : undefined;
+    if (lookups === undefined) this.#respond(query, answer, exchange);
+    else void lookups.then(() => this.#respond(query, this.#answer(query, services), exchange));
   }
 
   #answer({ question }: Query, services: ReadonlyServiceTable | undefined): Answer {

@@ -1,15 +1,18 @@
 import type { Socket } from "node:dgram";
-import type { Address, DnsConfig } from "../../base/config/mod.ts";
+import { lookup } from "node:dns/promises";
+import { type Address, type DnsConfig, isLoopbackIp } from "../../base/config/mod.ts";
 import { type Clock, ConveyorError, messageOf, type Rng, type Timers } from "../../base/mod.ts";
 import type { PortShare } from "../../base/ports/mod.ts";
 import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/mod.ts";
+import { HostNames } from "./host_names.ts";
 import { ReadBatcher } from "./read_batcher.ts";
 import { type DnsCounts, Responder } from "./responder.ts";
 import { TcpListener, type TcpListenerOptions } from "./tcp.ts";
 import { listenUdp } from "./udp.ts";
 import { Warnings } from "./warnings.ts";
-import { Zone } from "./zone/mod.ts";
+import { watchInstances } from "./watch_instances.ts";
+import { findProblems, parseHost, Zone } from "./zone/mod.ts";
 
 const LOG_INTERVAL_MS = 60_000;
 /** With port 0, the free TCP port can be in use for UDP. */
@@ -18,6 +21,7 @@ const BIND_ATTEMPTS = 10;
 export type DnsServerOptions = {
   readonly config: DnsConfig;
   readonly plane: Pick<ControlPlane, "read" | "watchServices" | "localState">;
+  readonly electionTimeoutMs: number;
   readonly hasLeader: () => boolean;
   readonly portShare: PortShare;
   readonly clock: Clock;
@@ -36,24 +40,41 @@ export type DnsServer = {
 /** Throws ConveyorError if it cannot listen on both UDP and TCP. */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {
   const { config, plane, portShare, clock, timers, rng } = options;
-  const { listenAddr, publicHost, allowedNetworks, ttlSecs } = config;
+  const { listenAddr, publicHost, allowedNetworks, ttlSecs, allowsStale } = config;
   const logger = rateLimited(options.logger, { clock, intervalMs: LOG_INTERVAL_MS });
   const warnings = new Warnings(options.logger);
+  const own = parseHost(listenAddr.host);
+  const hosts = new HostNames({
+    lookUp: async (name) => (await lookup(name, { all: true })).map(({ address }) => address),
+    keepsLoopback: own.kind === "ip" && isLoopbackIp(own.ip),
+    clock,
+    timers,
+  });
   const zone = new Zone({
+    hosts,
     ttlSecs,
     host: publicHost ?? listenAddr.host,
     onProblem: (problem) => warnings.add(problem),
   });
-  const reads = new ReadBatcher(options);
-  const responder = new Responder({ allowedNetworks, zone, reads, warnings, rng, logger });
+  const onStale = (): void =>
+    logger.warn("dns: answering from this node's own state, since no majority responded in time");
+  const reads = new ReadBatcher({ ...options, allowsStale, onStale });
+  const responder = new Responder({ allowedNetworks, zone, hosts, reads, warnings, rng, logger });
   const { tcp, udp } = await listen(listenAddr, { responder, portShare, timers, logger });
   portShare.supervise(tcp.server);
-  warnings.watch(plane, timers);
+  const cancelWatch = watchInstances(plane, timers, {
+    onReset: () => hosts.clear(),
+    onRemoved: (instance) => hosts.remove(instance),
+    onRegistered(instance) {
+      hosts.add(instance);
+      for (const found of findProblems(plane.localState.services, instance)) warnings.add(found);
+    },
+  });
   return {
     address: listenAddr.hostPort.replace(/\d+$/, String(udp.address().port)),
     counts: responder.counts,
     stop() {
-      warnings.stop();
+      cancelWatch();
       tcp.close();
       return new Promise((resolve) => udp.close(resolve));
     },

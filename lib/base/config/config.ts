@@ -24,6 +24,7 @@ export type DnsConfig = {
   /** Whether everyone on the network gets answers, as `--insecure` allows. */
   readonly isOpen: boolean;
   readonly ttlSecs: number;
+  readonly allowsStale: boolean;
 };
 
 /** Validated configuration of a node, deeply frozen. schema.ts describes the settings. */
@@ -171,6 +172,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
       allowedNetworks: dns.allowed_networks,
       isOpen: isDnsOpen(dns),
       ttlSecs: dns.ttl_secs,
+      allowsStale: dns.allow_stale,
     },
     tls: {
       grpc: toCertificates(tls, "grpc"),

@@ -314,6 +314,10 @@ const dns = z.strictObject({
     description: "Time for which resolvers may cache a DNS answer",
     details: "It also applies to the answer that a name does not exist.",
   }),
+  allow_stale: allows(z.boolean(), "true or false").default(false).meta({
+    description: "Answer from this node's own state while it reaches no majority",
+    details: "Such an answer can lack the latest changes. With false, the node answers SERVFAIL.",
+  }),
 }).describe("Discovery of services by DNS. docs/discovery.md explains it.");
 
 const replacing = (setting: string, use: string) =>

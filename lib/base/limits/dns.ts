@@ -3,12 +3,20 @@ export const DNS_LIMITS = {
   queryBytes: 1_232,
   /** Size of a response over UDP to a client without EDNS; RFC 1035. */
   plainUdpBytes: 512,
-  /** Size of a response over UDP that fits into one IPv6 packet on every link. */
-  udpBytes: 1_232,
+  /** Size of a response over UDP, if the client offers as much. HAProxy never retries by TCP. */
+  udpBytes: 16_384,
   tcpBytes: 65_535,
-  /** Wait for a majority, before SERVFAIL. Resolvers give up on a server after about 2 s. */
+  /** Wait for a majority, beyond the time of an election. */
   readMs: 1_000,
-  /** Queries that wait for a majority. Further ones get SERVFAIL. */
+  /** The whole wait with `dns.allow_stale`. */
+  staleReadMs: 250,
+  /** Age at which the addresses of a host name are looked up again, and at which a query waits for that. */
+  hostRefreshMs: 5_000,
+  hostExpiryMs: 30_000,
+  hostWaitMs: 500,
+  /** Lookups of host names at a time. Each takes a thread. */
+  hostLookups: 8,
+  /** Queries that wait for a majority. Further ones are answered as without one. */
   waitingQueries: 4_096,
   /** UDP packets after which the node turns to its other work. */
   packetsPerTurn: 128,

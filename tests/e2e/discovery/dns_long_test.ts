@@ -72,9 +72,9 @@ test("A, AAAA and SRV have the healthy instances, and each target resolves", asy
   for (const name of ["shop", "_shop._tcp"]) {
     const { data, additional } = await dig(address, `${name}.service.conveyor SRV`);
     assert.deepEqual(data, [
-      `1 1 7001 ${v6Target}`,
-      "1 1 7002 10-1-0-1.addr.conveyor.",
-      "1 3 7001 10-1-0-1.addr.conveyor.",
+      `1 256 7001 ${v6Target}`,
+      "1 256 7002 10-1-0-1.addr.conveyor.",
+      "1 768 7001 10-1-0-1.addr.conveyor.",
     ]);
     assert.deepEqual(additional.toSorted(), [
       "10-1-0-1.addr.conveyor. 5 A 10.1.0.1",
@@ -121,10 +121,11 @@ test("an answer that does not fit is truncated, and dig gets all of it over TCP"
   const address = await dnsAddress(node);
   const hosts = Array.from({ length: 100 }, (_, i) => `10.3.0.${i}`).sort();
   await Promise.all(hosts.map((host) => node.register(instance("many", host))));
-  for (const [option, count] of [["+noedns", 29], ["+bufsize=4096", 73]] as const) {
+  for (const [option, count] of [["+noedns", 29], ["+bufsize=1232", 73]] as const) {
     const { flags, answer } = await dig(address, `${option} +ignore many.service.conveyor`);
     assert.deepEqual([flags.includes("tc"), answer.length], [true, count]);
   }
+  assert.deepEqual((await dig(address, "+bufsize=4096 +ignore many.service.conveyor")).data, hosts);
   const { text, data } = await dig(address, "many.service.conveyor");
   assert.match(text, /Truncated, retrying in TCP mode/);
   assert.deepEqual(data, hosts);

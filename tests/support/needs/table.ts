@@ -229,6 +229,20 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
     debian: ["dnsmasq-base"],
     isMet: hasPrograms("dnsmasq"),
   },
+  balancers: {
+    description: "HAProxy and nginx of Debian",
+    isForRelease: true,
+    ...downloaded(
+      "balancers",
+      `apt-get download haproxy nginx liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
+for file in *.deb; do dpkg -x "$file" .; done`,
+    ),
+  },
+  nginx: {
+    description: "an nginx that reads SRV records",
+    isForRelease: true,
+    ...downloaded("nginx", fromCondaForge("'nginx>=1.28'")),
+  },
   prometheus: {
     description: "Prometheus",
     isForRelease: true,

@@ -9,6 +9,14 @@ export type Host =
   | { readonly kind: "name"; readonly name: string }
   | { readonly kind: "unusable"; readonly reason: string };
 
+/** The addresses of registered host names. */
+export interface HostAddresses {
+  /** Rises with each change of an address. */
+  readonly changeCount: number;
+  /** Undefined before the first lookup has ended. */
+  get(name: string): readonly Ip[] | undefined;
+}
+
 export function parseHost(given: string): Host {
   const name = bareHost(given).toLowerCase().replace(/\.$/, "");
   const ip = parseIp(name === "localhost" ? "127.0.0.1" : name);

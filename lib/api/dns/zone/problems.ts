@@ -35,8 +35,8 @@ export function findProblems(services: ReadonlyServiceTable, instance: Service):
   }];
 }
 
-export function mixedHosts(service: string, host: string): Problem {
-  const message = "instances with a host name are only in SRV answers, since others have an " +
-    "IP address; register all with addresses";
+export function unresolvedHost(service: string, host: string): Problem {
+  const message = "this node finds no usable address for the host name of an instance, so most " +
+    "clients cannot reach it; register an address, or a name that the node resolves";
   return { message, service, details: { host } };
 }

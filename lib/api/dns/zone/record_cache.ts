@@ -1,5 +1,6 @@
 import { DNS_LIMITS, isDnsLabel } from "../../../base/mod.ts";
 import type { ReadonlyServiceTable, Service } from "../../../cluster/state/mod.ts";
+import type { HostAddresses } from "./hosts.ts";
 import { findSpellings } from "./names.ts";
 import { ServiceRecords } from "./service_records.ts";
 
@@ -16,7 +17,7 @@ export class RecordCache {
   readonly #entries = new Map<string, Entry>();
   #services: ReadonlyServiceTable | undefined;
 
-  constructor(private readonly ttl: number) {}
+  constructor(private readonly ttl: number, private readonly hosts: HostAddresses) {}
 
   /** Returns undefined if no instance has this name, in any case. */
   find(services: ReadonlyServiceTable, label: string): ServiceRecords | undefined {
@@ -24,14 +25,15 @@ export class RecordCache {
     if (services !== this.#services) this.#entries.clear();
     this.#services = services;
     const { changeCount } = services;
-    const entry = this.#entries.get(label);
+    const cached = this.#entries.get(label);
+    const entry = cached?.records.isCurrent ? cached : undefined;
     if (entry?.changeCount === changeCount) return entry.records;
     this.#entries.delete(label);
     const instances = findInstances(services, label);
     if (instances.length === 0) return undefined;
     const isSame = entry?.instances.length === instances.length &&
       entry.instances.every((instance, i) => instance === instances[i]);
-    const records = isSame ? entry.records : new ServiceRecords(instances, this.ttl);
+    const records = isSame ? entry.records : new ServiceRecords(instances, this.ttl, this.hosts);
     this.#entries.set(label, { changeCount, instances, records });
     if (this.#entries.size > DNS_LIMITS.cachedNames) {
       this.#entries.delete(this.#entries.keys().next().value ?? "");

@@ -25,6 +25,8 @@ export type Answer = {
   readonly records?: readonly EncodedRecord[];
   /** The response starts with this record, and wraps around. */
   readonly firstIndex?: number;
+  /** The host names whose addresses it depends on. */
+  readonly hostNames?: readonly string[];
   /** The SOA record, which lets resolvers cache an answer without records. */
   readonly authority?: Uint8Array;
 };
@@ -46,13 +48,18 @@ export function encodeResponse(query: Query, answer: Answer, transport: Transpor
   let freeBytes = maxBytes(query, transport) - HEADER_BYTES;
   for (const part of [...question, ...authorities, ...opt]) freeBytes -= part.length;
 
-  const answers: Uint8Array[] = [];
-  const allGlue = new Set<Uint8Array>();
-  while (answers.length < records.length) {
-    const { bytes, glue } = records[(firstIndex + answers.length) % records.length]!;
+  // A cut answer always has the same records: a client that does not retry would drop the missing ones each time.
+  let count = 0;
+  for (const { bytes } of records) {
     if (bytes.length > freeBytes) break;
     freeBytes -= bytes.length;
-    answers.push(bytes);
+    count++;
+  }
+  const answers: Uint8Array[] = [];
+  const allGlue = new Set<Uint8Array>();
+  for (let i = 0; i < count; i++) {
+    answers.push(records[(firstIndex + i) % count]!.bytes);
+    const { glue } = records[i]!;
     if (glue !== undefined) allGlue.add(glue);
   }
   // Glue only saves queries, so its lack is no truncation: RFC 2181, section 9.
@@ -87,7 +94,7 @@ function optRecord(rcode: Rcode, queryFlags: number): Uint8Array {
   const bytes = optRecords.get(extendedRcode | flags) ?? encodeRecord({
     name: ".",
     type: "OPT",
-    udpPayloadSize: DNS_LIMITS.udpBytes,
+    udpPayloadSize: DNS_LIMITS.queryBytes,
     extendedRcode,
     ednsVersion: 0,
     flags,

@@ -1,9 +1,9 @@
 /** Decides on the answer to a query. */
 import type { Ip } from "../../../base/config/mod.ts";
 import type { ReadonlyServiceTable } from "../../../cluster/state/mod.ts";
-import { parseHost } from "./hosts.ts";
+import { type HostAddresses, parseHost } from "./hosts.ts";
 import { NAME_SERVER, parseName, ZONE } from "./names.ts";
-import { mixedHosts, type Problem } from "./problems.ts";
+import { type Problem, unresolvedHost } from "./problems.ts";
 import type { Query, Question } from "./query.ts";
 import { RecordCache } from "./record_cache.ts";
 import { ASKED_NAME, encodeAddress, type EncodedRecord, encodeRecord } from "./records.ts";
@@ -14,6 +14,7 @@ export type ZoneOptions = {
   readonly ttlSecs: number;
   /** Host of this node, as the address of the name server. */
   readonly host: string;
+  readonly hosts: HostAddresses;
   readonly onProblem: (problem: Problem) => void;
 };
 
@@ -21,14 +22,20 @@ export type ZoneOptions = {
 const TRANSFER_FIELDS = { serial: 1, refresh: 3_600, retry: 600, expire: 86_400 } as const;
 
 /** The error for a query that needs no look at the services; undefined for any other. */
-export function findRefusal({ flags, question, edns }: Query): Rcode | undefined {
+export function findRefusal(
+  { flags, question, edns }: Query,
+  hostNames: Pick<ReadonlySet<string>, "has">,
+): Rcode | undefined {
   if (edns.length > 1) return "FORMERR";
   if ((edns[0]?.version ?? 0) > 0) return "BADVERS";
   if ((flags & OPCODE_MASK) !== 0) return "NOTIMP";
   if (question === undefined) return "FORMERR";
-  const isInZone = question.labels.at(-1) === ZONE && ["IN", "ANY"].includes(question.class);
-  const isTransfer = question.type === "AXFR" || question.type === "IXFR";
-  return isInZone && !isTransfer ? undefined : "REFUSED";
+  const { labels, type } = question;
+  // nginx and Go ask the same server for the targets of SRV records.
+  const isServed = labels.at(-1) === ZONE
+    ? type !== "AXFR" && type !== "IXFR"
+    : (type === "A" || type === "AAAA") && hostNames.has(labels.join("."));
+  return isServed && ["IN", "ANY"].includes(question.class) ? undefined : "REFUSED";
 }
 
 export class Zone {
@@ -40,7 +47,7 @@ export class Zone {
   constructor(private readonly options: ZoneOptions) {
     const { ttlSecs: ttl } = options;
     const host = parseHost(options.host);
-    this.#cache = new RecordCache(ttl);
+    this.#cache = new RecordCache(ttl, options.hosts);
     this.#ownIp = host.kind === "ip" ? host.ip : undefined;
     const mname = host.kind === "name" ? host.name : NAME_SERVER;
     const data = { ...TRANSFER_FIELDS, mname, rname: `hostmaster.${ZONE}`, minimum: ttl };
@@ -55,39 +62,33 @@ export class Zone {
    * `random`, from 0 to below 1, selects the first record. A counter would give a client that always
    * asks for A and AAAA the same one of two instances.
    */
-  answer(question: Question, services: ReadonlyServiceTable, random: number): Answer {
-    const records = this.#findRecords(question, services, random);
-    if (records === undefined) return { rcode: "NXDOMAIN", authority: this.#soa };
-    if (records.length === 0) return { rcode: "NOERROR", authority: this.#soa };
-    return { rcode: "NOERROR", records, firstIndex: Math.floor(random * records.length) };
-  }
-
-  /** Returns undefined if the name does not exist. ANY gets one type of record: RFC 8482. */
-  #findRecords(
-    { labels, type }: Question,
-    services: ReadonlyServiceTable,
-    random: number,
-  ): readonly EncodedRecord[] | undefined {
+  answer({ labels, type }: Question, services: ReadonlyServiceTable, random: number): Answer {
+    if (labels.at(-1) !== ZONE) return this.#ofHostName(labels.join("."), type);
     const name = parseName(labels);
     switch (name.kind) {
       case "unknown":
-        return undefined;
+        return { rcode: "NXDOMAIN", authority: this.#soa };
       case "branch":
-        return [];
+        return this.#with([]);
       case "apex":
-        if (type === "NS") return [this.#ns];
-        return type === "SOA" || type === "ANY" ? [{ bytes: this.#soa }] : [];
+        if (type === "NS") return this.#with([this.#ns]);
+        return this.#with(type === "SOA" || type === "ANY" ? [{ bytes: this.#soa }] : []);
       case "name_server":
-        return this.#ofAddress(this.#ownIp, type);
+        return this.#with(this.#encode(ASKED_NAME, this.#ownIp ? [this.#ownIp] : [], type));
       case "address":
-        return this.#ofAddress(name.ip, type);
-      case "srv_only": {
-        const service = this.#cache.find(services, name.label);
-        return service && (type === "SRV" || type === "ANY" ? service.ofType("SRV") : []);
-      }
+        return this.#with(this.#encode(ASKED_NAME, [name.ip], type));
+      case "srv_only":
       case "service": {
         const service = this.#cache.find(services, name.label);
-        return service && this.#ofService(name.label, service, type, random);
+        if (service === undefined) return { rcode: "NXDOMAIN", authority: this.#soa };
+        const { hosts, onProblem } = this.options;
+        const { hostNames } = service;
+        const unresolved = hostNames.find((it) => hosts.get(it)?.length === 0);
+        if (unresolved !== undefined) onProblem(unresolvedHost(name.label, unresolved));
+        const answer = name.kind === "service"
+          ? this.#ofService(service, type, random)
+          : this.#with(type === "SRV" || type === "ANY" ? service.ofType("SRV") : [], random);
+        return hostNames.length === 0 ? answer : { ...answer, hostNames };
       }
       default: {
         const rest: never = name;
@@ -96,33 +97,39 @@ export class Zone {
     }
   }
 
-  #ofAddress(ip: Ip | undefined, type: string): EncodedRecord[] {
-    if (ip === undefined || (type !== "ANY" && type !== (ip.family === 4 ? "A" : "AAAA"))) {
-      return [];
-    }
-    return [{ bytes: encodeAddress(ASKED_NAME, ip, this.options.ttlSecs) }];
+  #with(records: readonly EncodedRecord[], random = 0): Answer {
+    if (records.length === 0) return { rcode: "NOERROR", authority: this.#soa };
+    return { rcode: "NOERROR", records, firstIndex: Math.floor(random * records.length) };
   }
 
-  #ofService(
-    label: string,
-    service: ServiceRecords,
-    type: string,
-    random: number,
-  ): readonly EncodedRecord[] {
-    if (type === "SRV") return service.ofType(type);
-    if (!["A", "AAAA", "CNAME", "ANY"].includes(type)) return [];
-    const { hostNames, hasAddresses } = service;
-    const alias = hostNames[Math.floor(random * hostNames.length)];
-    if (alias !== undefined) {
-      // A name has one alias at most, and none beside addresses.
-      const { ttlSecs: ttl, onProblem } = this.options;
-      if (!hasAddresses) {
-        return [{ bytes: encodeRecord({ name: ASKED_NAME, type: "CNAME", ttl, data: alias }) }];
-      }
-      onProblem(mixedHosts(label, alias));
-    }
-    if (type === "A" || type === "AAAA") return service.ofType(type);
-    if (type === "CNAME") return [];
-    return service.ofType(service.ofType("A").length > 0 ? "A" : "AAAA");
+  #encode(name: string, ips: readonly Ip[], type: string): EncodedRecord[] {
+    return ips.filter(({ family }) => type === "ANY" || type === (family === 4 ? "A" : "AAAA"))
+      .map((ip) => ({ bytes: encodeAddress(name, ip, this.options.ttlSecs) }));
+  }
+
+  #ofHostName(name: string, type: string): Answer {
+    const ips = this.options.hosts.get(name) ?? [];
+    const records = this.#encode(ASKED_NAME, ips, type);
+    return { rcode: ips.length > 0 ? "NOERROR" : "REFUSED", records, hostNames: [name] };
+  }
+
+  /** ANY gets one type of record: RFC 8482. */
+  #ofService(service: ServiceRecords, type: string, random: number): Answer {
+    if (type === "SRV") return this.#with(service.ofType(type), random);
+    if (!["A", "AAAA", "CNAME", "ANY"].includes(type)) return this.#with([]);
+    if (service.hasOnlyNames) return this.#with(this.#alias(service.hostNames, type, random));
+    if (type === "A" || type === "AAAA") return this.#with(service.ofType(type), random);
+    if (type === "CNAME") return this.#with([]);
+    return this.#with(service.ofType(service.ofType("A").length > 0 ? "A" : "AAAA"), random);
+  }
+
+  /** A name has one alias at most. Its addresses follow, since only a recursive resolver would ask for them. */
+  #alias(names: readonly string[], type: string, random: number): EncodedRecord[] {
+    const { ttlSecs: ttl, hosts } = this.options;
+    const resolved = names.filter((name) => hosts.get(name)?.length);
+    const choices = resolved.length > 0 ? resolved : names;
+    const data = choices[Math.floor(random * choices.length)]!;
+    const bytes = encodeRecord({ name: ASKED_NAME, type: "CNAME", ttl, data });
+    return [{ bytes }, ...this.#encode(data, hosts.get(data) ?? [], type)];
   }
 }

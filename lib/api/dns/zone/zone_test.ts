@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 // @ts-types="@types/dns-packet"
 import packets from "dns-packet";
+import { type Ip, parseIp } from "../../../base/config/mod.ts";
 import { DNS_LIMITS } from "../../../base/mod.ts";
 import { Replica, restore } from "../../../cluster/state/fixtures_test.ts";
 import type { ReadonlyServiceTable, ServiceSpec } from "../../../cluster/state/mod.ts";
@@ -15,7 +16,13 @@ type AskOptions = {
 class TestZone {
   readonly replica = new Replica();
   readonly problems: Problem[] = [];
-  readonly #zone = new Zone({ ttlSecs: 5, host: "", onProblem: (it) => this.problems.push(it) });
+  readonly hosts = Object.assign(new Map<string, Ip[]>(), { changeCount: 0 });
+  readonly #zone = new Zone({
+    hosts: this.hosts,
+    ttlSecs: 5,
+    host: "",
+    onProblem: (it) => this.problems.push(it),
+  });
 
   add(name: string, host: string, rest: Partial<ServiceSpec> = {}): void {
     const id = `${name}@${host}`;
@@ -85,7 +92,7 @@ Deno.test("a name that is no label is a problem", () => {
   assert.equal(zone.data("x".repeat(63), "A").length, 1);
 });
 
-Deno.test("host names become one alias, or beside addresses only SRV targets", () => {
+Deno.test("host names without an address become one alias, or beside addresses only SRV targets", () => {
   const zone = new TestZone();
   zone.add("db", "One.example.");
   zone.add("db", "two.example");
@@ -94,8 +101,32 @@ Deno.test("host names become one alias, or beside addresses only SRV targets", (
   assert.deepEqual(zone.data("db", "A", { random: 0.5 }), ["two.example"]);
   assert.equal(zone.problems.length, 0);
   zone.add("db", "10.0.0.1");
+  zone.hosts.set("one.example", []);
   assert.deepEqual([zone.data("db", "A"), zone.data("db", "SRV").length], [["10.0.0.1"], 3]);
-  assert.match(zone.problems[0]?.message ?? "", /only in SRV answers/);
+  assert.match(zone.problems[0]?.message ?? "", /no usable address for the host name/);
+});
+
+Deno.test("the address of a host name follows its alias, or joins the other addresses", () => {
+  const zone = new TestZone();
+  zone.add("db", "one.example");
+  zone.add("db", "two.example");
+  zone.hosts.set("one.example", [parseIp("10.0.0.2")!]);
+  assert.deepEqual(zone.data("db", "A", { random: 0.9 }), ["one.example", "10.0.0.2"]);
+  zone.add("db", "10.0.0.1");
+  assert.deepEqual(zone.data("db", "A"), ["10.0.0.1", "10.0.0.2"]);
+  zone.hosts.set("one.example", [parseIp("10.0.0.1")!]).changeCount++;
+  assert.deepEqual(zone.data("db", "A"), ["10.0.0.1"]);
+});
+
+Deno.test("a cut answer has the same instances each time, on every node", () => {
+  const hosts = Array.from({ length: 50 }, (_, i) => hostOf(i));
+  const [first, second] = [hosts, hosts.toReversed()].map((order, i) => {
+    const zone = new TestZone();
+    for (const host of order) zone.add("a", host);
+    return zone.data("a", "A", { random: i * 0.9 });
+  });
+  assert.notDeepEqual(first, second);
+  assert.deepEqual(new Set(first), new Set(second));
 });
 
 Deno.test("a host that clients cannot use is left out, with a problem", () => {
