@@ -122,10 +122,12 @@ export class MemoryGuard implements Admission {
       if (this.#fits(bytes)) return;
       const startedAt = this.clock.monotonic();
       if (startedAt < this.#pausedUntil[effort] && !this.#isUrgent()) continue;
+      const { resident, limit } = this.#use;
       this.free(effort);
       this.#measure();
       if (effort === "all") this.#liveBytes = this.#use.resident;
-      const factor = PAUSES[effort][this.#fits(bytes) ? "helped" : "failed"];
+      const hasHelped = resident - this.#use.resident > GARBAGE_SHARE * limit;
+      const factor = PAUSES[effort][hasHelped ? "helped" : "failed"];
       this.#pausedUntil[effort] = this.#readAt + factor * (this.#readAt - startedAt);
     }
   }

@@ -11,6 +11,7 @@ const FLAT = {
   series: 700,
   objects: 30,
   stateBytes: 50_000,
+  nativeBytes: 100 * MIB,
   residentBytes: 150 * MIB,
 };
 
@@ -77,6 +78,13 @@ Deno.test("descriptors, files, their size, series and objects are judged too", (
   const perMinute = { descriptors: 1, files: 1, fileBytes: MIB / 2, series: 6, objects: 6 };
   for (const [gauge, rate] of Object.entries(perMinute)) {
     assert.deepEqual(judge(gauge as Gauge, (minute) => minute * rate), [`${gauge} grows`]);
+  }
+});
+
+Deno.test("resident memory may grow only by the leak of closed connections", () => {
+  for (const gauge of ["nativeBytes", "residentBytes"] as const) {
+    assert.deepEqual(judge(gauge, (minute) => minute * 0.6 * MIB), []);
+    assert.deepEqual(judge(gauge, (minute) => minute * 1.4 * MIB), [`${gauge} grows`]);
   }
 });
 

@@ -3,7 +3,7 @@
 
 import { setInterval } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { getHeapSpaceStatistics, writeHeapSnapshot } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, writeHeapSnapshot } from "node:v8";
 
 const FOLDER = Deno.env.get("SOAK_PROBE");
 const { gc } = globalThis as unknown as { readonly gc: () => void };
@@ -22,10 +22,11 @@ async function report(): Promise<void> {
   gc();
   const { heapUsed, external, rss } = Deno.memoryUsage();
   const heapBytes = heapUsed + external - codeBytes();
+  const nativeBytes = rss - external - getHeapStatistics().total_physical_size;
   const path = `${FOLDER}/${Deno.pid}`;
   const snapshot = await Deno.readTextFile(`${path}.snapshot`).catch(() => "");
   if (snapshot !== "") writeHeapSnapshot(snapshot);
-  const memory = { heapBytes, residentBytes: rss };
+  const memory = { heapBytes, nativeBytes, residentBytes: rss };
   await Deno.writeTextFile(`${path}.new`, JSON.stringify(memory));
   await Deno.rename(`${path}.new`, `${path}.json`);
 }

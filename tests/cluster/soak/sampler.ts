@@ -8,7 +8,7 @@ import type { Sample } from "./growth.ts";
 
 const OBJECTS = /^conveyor_(services|groups|pipelines|sidecars|watchers)[ {]/;
 
-type Memory = Pick<Sample["values"], "heapBytes" | "residentBytes">;
+type Memory = Pick<Sample["values"], "heapBytes" | "nativeBytes" | "residentBytes">;
 
 export type SamplerOptions = {
   readonly clients: Clients;

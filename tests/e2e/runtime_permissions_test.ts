@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { runDeno } from "../support/nodes.ts";
+
+const REPORT = `addEventListener("unload", () => console.log(
+  ["run", "ffi", "import"].filter((name) => Deno.permissions.querySync({ name }).state === "granted"),
+))`;
+
+Deno.test("the program gives up native code, imports and, except for register, other programs", async () => {
+  const preload = `--preload=data:text/javascript;base64,${btoa(REPORT)}`;
+  for (const [command, kept] of [["run", "[]"], ["register", '[ "run" ]']] as const) {
+    const { stdout, stderr } = await runDeno([
+      "run",
+      "--allow-all",
+      preload,
+      "main.ts",
+      command,
+      "--help",
+    ]);
+    assert.equal(stdout.trimEnd().split("\n").at(-1), kept, stderr);
+  }
+});
