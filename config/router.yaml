@@ -169,6 +169,11 @@ dns:
   # Allowed: an integer from 0 to 3600
   ttl_secs: 5
 
+  # Answer from this node's own state while it reaches no majority. Such an answer can lack the
+  # latest changes. With false, the node answers SERVFAIL.
+  # Allowed: true or false
+  allow_stale: false
+
 # Encrypted connections. `certs create` makes the files.
 tls:
   # Certificate of this node, for all ports (--tls-cert). A PEM file, like the others. Changed files
