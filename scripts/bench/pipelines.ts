@@ -36,7 +36,7 @@ function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
   };
 }
 
-const JOBS: readonly Job[] = [
+export const JOBS: readonly Job[] = [
   fileJob,
   nestedJob,
   postgresJob,

@@ -61,21 +61,21 @@ async function startNginx(
   );
   await Deno.writeTextFile(
     join(dir, "nginx.conf"),
-    `daemon off; user root; pid pid; events {} http { access_log off; ${
+    `daemon off; user root; pid pid; error_log error.log; events {} http { access_log off; ${
       folders.join(" ")
     } ${text} }`,
   );
   const program = isOld
     ? `${toolPath("balancers")}/usr/sbin/nginx`
     : `${toolPath("nginx")}/bin/nginx`;
-  const args = ["-p", dir, "-e", "stderr", "-c", "nginx.conf"];
+  const args = ["-p", dir, "-e", "error.log", "-c", "nginx.conf"];
   stack.use(new Deno.Command(program, { args }).spawn());
   return { name: program, heavyShare: isOld ? 0.1 : 0.5, call: () => fetchAll(url) };
 }
 
 async function buildGo({ cluster, recipe }: Shop): Promise<Client> {
   const path = join(cluster.dir, "client");
-  const head = 'package main\nimport ("context"; "fmt"; "net"; "sync/atomic")';
+  const head = 'package main\nimport ("context"; "fmt"; "net"; "time")';
   await Deno.writeTextFile(`${path}.go`, [head, recipe("go").text, GO_MAIN].join("\n"));
   await run("env", "CGO_ENABLED=0", "go", "build", "-o", path, `${path}.go`);
   const call = async () => (await run(path)).trim().split("\n").map(Number);
@@ -106,7 +106,7 @@ Deno.test("HAProxy, nginx and Go use all 50 servers by weight, also without a ma
     for (const client of clients) {
       await retry(`${client.name} has all servers`, () => judge(client));
     }
-    await shop.cluster.node(2).kill();
+    await shop.cluster.node(1).kill();
     await shop.cluster.node(3).kill();
     for (const end = performance.now() + OUTAGE_MS; performance.now() < end;) {
       await judge(clients[0]!);
