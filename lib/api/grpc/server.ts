@@ -34,6 +34,7 @@ import {
 import { CallGuard } from "./rpc/call_guard.ts";
 import { LocalCalls } from "./rpc/local_calls.ts";
 import { AnonymousBudget } from "./rpc/server/anonymous_budget.ts";
+import { admitArrivingMessages } from "./rpc/server/arriving_messages.ts";
 import type { PortShare } from "../../base/ports/mod.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
@@ -138,6 +139,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
   const interceptors = access?.authenticator.isEnabled
     ? [new AnonymousBudget(context.guard).interceptor]
     : [];
+  interceptors.push(admitArrivingMessages(context.admission.memory));
   const server = new Server({ ...channelOptions(settings), interceptors });
   const streams = new OpenStreams();
   const calls = new LocalCalls(server);
