@@ -16,9 +16,9 @@ const UNPACKED = "opt/conveyor-etl-router";
 
 /**
  * The image has no shell, so Deno runs the command. The kernel passes one argument: quiet, with
- * permission to read, write, and use the network, the environment and system information.
+ * all permissions. main.ts opens the files of its cgroups, and then gives up what it does not need.
  */
-const COMMAND = `#!/${UNPACKED}/deno -qRWNES
+const COMMAND = `#!/${UNPACKED}/deno -qA
 Deno.env.set("ROUTER_STARTED_AS", "/${PROGRAM}");
 const { main } = await import("/${UNPACKED}/${UNPACKED_PACKAGE}/${BUNDLE}/main.js");
 Deno.exit(await main());
