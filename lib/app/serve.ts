@@ -4,6 +4,7 @@ import { systemClock, systemTimers } from "../base/system.ts";
 import { EXIT, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import type { Components } from "./components.ts";
+import { locateDataDir } from "./migration/mod.ts";
 import { logAddresses, start, stop } from "./node_components.ts";
 import {
   createLogger,
@@ -16,7 +17,9 @@ import {
 const DUPLICATE_SIGNAL_MS = 150;
 
 /** Resolves with the exit code once the node has stopped. */
-export async function serve(config: Config, build: VersionInfo): Promise<number> {
+export async function serve(settings: Config, build: VersionInfo): Promise<number> {
+  const dataDir = locateDataDir(settings.node.dataDir);
+  const config: Config = { ...settings, node: { ...settings.node, dataDir } };
   const log = new LineBuffer({
     timers: systemTimers,
     write: (lines) => writeStandardOutput(concatBytes(lines)),
@@ -28,6 +31,11 @@ export async function serve(config: Config, build: VersionInfo): Promise<number>
     clock: systemClock,
     write: (line) => log.add(line),
   });
+  if (dataDir !== settings.node.dataDir) {
+    logger.info(
+      `using the existing data directory ${dataDir} in place of ${settings.node.dataDir}`,
+    );
+  }
   const stopping = new AbortController();
   const ended = Promise.withResolvers<number>();
   let lastSignalAt = -Infinity;

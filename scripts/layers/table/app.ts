@@ -81,6 +81,7 @@ export const APP: Layers = {
       "api/grpc",
       "api/operations",
       "app/doctor",
+      "app/migration",
       "app/once",
       "app/restore",
     ],

@@ -8,13 +8,15 @@ import {
 import { openNodeCredentials } from "../../../../base/credentials/mod.ts";
 import { silentLogger } from "../../../../base/telemetry/mod.ts";
 import { checkDataDir, type Diagnosis, type Findings } from "../../../doctor/mod.ts";
+import { locateDataDir } from "../../../migration/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
-  const { errors, warnings = [], dataDir, id } = readConfiguration(invocation, io);
+  const { errors, warnings = [], dataDir: configured, id } = readConfiguration(invocation, io);
+  const dataDir = configured && locateDataDir(configured);
   const diagnosis = dataDir === undefined
     ? undefined
     : await diagnose(dataDir, invocation.scratch, id);
