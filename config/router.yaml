@@ -33,7 +33,8 @@ node:
   # Allowed: a list of at most 30 addresses host:port, not 0.0.0.0, [::] or port 0
   peers: []
 
-  # Data directory; every node needs its own (--data-dir).
+  # Data directory; every node needs its own (--data-dir). If it is named node and has no data, but
+  # its parent folder has, the parent is used.
   # Allowed: a path of 1 to 4096 bytes
   data_dir: ./data
 
@@ -65,6 +66,12 @@ cluster:
   # without TLS: it does not encrypt connections. Create it with openssl rand -hex 32.
   # Allowed: empty, or 32 to 1024 characters
   secret: ""
+
+  # Name that the certificates of other nodes must have, in place of their address. For nodes whose
+  # addresses are not known in advance, such as workers in Kubernetes. Set it on all nodes. Every
+  # certificate of the CA with this DNS name counts as a node's.
+  # Allowed: empty, or a DNS name
+  certificate_name: ""
 
 # Queues for records that sources push to this node.
 buffer:

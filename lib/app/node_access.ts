@@ -79,7 +79,7 @@ export function openNodeAccess(
         handshakeLogger.info(`${port}: TLS handshake failed`, { from: address, reason }),
     };
   const plainOrTls = tls.raft?.ca !== undefined && credentials.tls.raft !== undefined
-    ? tlsSockets(credentials.tls.raft, systemTimers, throttle)
+    ? tlsSockets(credentials.tls.raft, systemTimers, throttle, cluster.certificateName)
     : plainSockets;
   const openness = security.openAddresses.map((address) =>
     `everyone who can reach ${address} has full access (--insecure)`

@@ -12,7 +12,11 @@ import {
   type Sockets,
   tlsSockets,
 } from "../../lib/cluster/transport/mod.ts";
-import { openTestCertificates, TestAuthority } from "../support/certificates.ts";
+import {
+  type CertificatePaths,
+  openTestCertificates,
+  TestAuthority,
+} from "../support/certificates.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { encode, helloTo } from "../support/network/raw_peer.ts";
 import {
@@ -64,11 +68,15 @@ async function challenge({ port }: TransportNode, answer: Uint8Array): Promise<U
 }
 
 /** The error of an introduction to `address` through other sockets. */
-async function introduce(sockets: Sockets, address: string): Promise<string> {
+async function introduce(
+  sockets: Sockets,
+  address: string,
+  introduction: Introduction = INTRODUCTION,
+): Promise<string> {
   const lab = new TransportNodes(tcpTransports({}, systemTimers, sockets));
   try {
     const { port } = await lab.node({ id: 2 });
-    return await port.sendIntroduction(address, INTRODUCTION).then(
+    return await port.sendIntroduction(address, introduction).then(
       () => "",
       ({ message }) => message,
     );
@@ -150,6 +158,27 @@ Deno.test("with TLS, only the certificate of a node opens the port", () =>
         const answer = await helloAs(node, client, encode(frame));
         assert.match(answer, /not valid for the address of any member/);
         assert.doesNotMatch(answer, /cluster-1|node 1/);
+      }
+    });
+  }));
+
+Deno.test("with a shared name, a certificate needs that DNS name, and not the address of its node", () =>
+  withTempDir(async (dir) => {
+    const authority = await TestAuthority.create(dir);
+    const socketsOf = (files: CertificatePaths, sharedName: string): Sockets => {
+      const certificates = openTestCertificates(files);
+      certificates.stop();
+      return tlsSockets(certificates, systemTimers, throttle, sharedName);
+    };
+    const files = await authority.node("conveyor");
+    await withNode(socketsOf(files, "conveyor"), async ({ port }) => {
+      port.onIntroduction(() => INTRODUCTION);
+      const worker = { ...INTRODUCTION, address: "in-no-certificate.invalid:9", worker: {} };
+      const join = (sockets: Sockets) => introduce(sockets, port.address, worker);
+      assert.equal(await join(socketsOf(files, "conveyor")), "");
+      assert.match(await join(socketsOf(files, "other")), /certificate/);
+      for (const refused of [await authority.node("other"), await authority.client("conveyor")]) {
+        assert.match(await join(socketsOf(refused, "conveyor")), /not valid for the name conveyor/);
       }
     });
   }));

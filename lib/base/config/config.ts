@@ -46,6 +46,7 @@ export type Config = {
     readonly heartbeatIntervalMs: number;
     readonly snapshotInterval: number;
     readonly secret: string | undefined;
+    readonly certificateName: string | undefined;
   };
   readonly buffer: {
     readonly maxTotalRecords: number;
@@ -139,6 +140,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
       heartbeatIntervalMs: cluster.heartbeat_interval_ms,
       snapshotInterval: cluster.snapshot_interval,
       secret: cluster.secret || undefined,
+      certificateName: cluster.certificate_name || undefined,
     },
     buffer: {
       maxTotalRecords: buffer.max_total_records,

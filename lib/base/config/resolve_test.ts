@@ -36,6 +36,7 @@ Deno.test("only the node id is required", () => {
       heartbeatIntervalMs: 100,
       snapshotInterval: 10_000,
       secret: undefined,
+      certificateName: undefined,
     },
     buffer: { maxTotalRecords: 100_000, maxPerStage: 10_000, backpressureThreshold: 0.8 },
     records: {

@@ -127,6 +127,7 @@ const node = z.strictObject({
   }),
   data_dir: directory().default("./data").meta({
     description: "Data directory; every node needs its own",
+    details: "If it is named node and has no data, but its parent folder has, the parent is used.",
   }),
   pipelines_dir: allows(z.string().refine((path) => !path.includes("\0")), "empty, or a path")
     .default("").meta({
@@ -185,6 +186,14 @@ const cluster = z.strictObject({
     details: "All nodes need the same one. For clusters without TLS: it does not encrypt " +
       "connections. Create it with openssl rand -hex 32.",
     isSecret: true,
+  }),
+  certificate_name: allows(
+    z.string().regex(/^(([a-z0-9-]{1,63}\.)*[a-z][a-z0-9-]{0,62})?$/i),
+    "empty, or a DNS name",
+  ).default("").meta({
+    description: "Name that the certificates of other nodes must have, in place of their address",
+    details: "For nodes whose addresses are not known in advance, such as workers in Kubernetes. " +
+      "Set it on all nodes. Every certificate of the CA with this DNS name counts as a node's.",
   }),
 }).refine((it) => it.heartbeat_interval_ms * 2 < it.election_timeout_ms, {
   when: whenValid("election_timeout_ms", "heartbeat_interval_ms"),

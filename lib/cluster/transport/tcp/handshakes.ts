@@ -93,7 +93,9 @@ class PendingHandshake {
   #onHello({ purpose }: HelloFrame): void {
     if (!this.#hasNodeCertificate(purpose)) {
       const address = workerAddressOf(purpose) ?? "the address of any member";
-      const message = `the caller's certificate is not valid for ${address}`;
+      const { sharedName } = this.#context.sockets;
+      const needed = sharedName ? `the name ${sharedName} (cluster.certificate_name)` : address;
+      const message = `the caller's certificate is not valid for ${needed}`;
       return this.#refuse({ reason: "not_member", message });
     }
     switch (purpose?.type) {

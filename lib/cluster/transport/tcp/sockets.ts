@@ -29,6 +29,8 @@ export interface Sockets {
   dial(to: HostPort, ready: () => void): Socket;
   /** Whether the other side has a certificate for its address `at`. Absent without certificates. */
   isValidFor?(socket: Socket, at: HostPort): boolean;
+  /** The name that `isValidFor` requires in place of the address. */
+  readonly sharedName?: string | undefined;
 }
 
 /**
