@@ -11,6 +11,9 @@ import { ROOT } from "../program.ts";
 /** Path of the binary in the image. */
 const PROGRAM = "conveyor-etl-router";
 
+/** The folder in the image's `PATH`. */
+const COMMANDS = "usr/local/bin";
+
 /** Path of the contents of a self-extracting file in the image. */
 const UNPACKED = "opt/conveyor-etl-router";
 
@@ -45,8 +48,10 @@ export function librariesOf(ldd: string): string[] {
 export async function prepareContext(context: string, binary: string): Promise<string[]> {
   await Deno.remove(context, { recursive: true }).catch(ignoreAbsent);
   const root = join(context, "root");
-  await Deno.mkdir(join(context, "data"), { recursive: true, mode: 0o750 });
-  await Deno.mkdir(root, { recursive: true });
+  await createFolder(join(context, "volume", "data"), 0o775);
+  await createFolder(join(root, "tmp"), 0o1777);
+  await createFolder(join(root, COMMANDS), 0o755);
+  await Deno.symlink(`../../../${PROGRAM}`, join(root, COMMANDS, PROGRAM));
   const executable = await isSelfExtracting(binary)
     ? await copyUnpacked(binary, root)
     : await copy(binary, join(root, PROGRAM));
@@ -85,6 +90,12 @@ async function copyUnpacked(binary: string, root: string): Promise<string> {
   const config = { unstable: manifest.unstable, lock: false, nodeModulesDir: "manual" };
   await Deno.writeTextFile(join(root, "deno.json"), JSON.stringify(config));
   return join(root, UNPACKED, "deno");
+}
+
+/** Sets the mode separately, since `mkdir` applies the umask. */
+async function createFolder(path: string, mode: number): Promise<void> {
+  await Deno.mkdir(path, { recursive: true });
+  await Deno.chmod(path, mode);
 }
 
 async function copy(from: string, to: string, mode = 0o755): Promise<string> {

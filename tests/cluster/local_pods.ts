@@ -7,11 +7,11 @@ import { NodeProcess } from "../../scripts/node_process.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { PROGRAM } from "../../scripts/program.ts";
 import type { TestAuthority } from "../support/certificates.ts";
-import { MANIFEST_TEXT, parseManifests, resolvePod } from "../support/kubernetes.ts";
+import { ADMIN_TOKEN, MANIFEST_TEXT, parseManifests, resolvePod } from "../support/kubernetes.ts";
 import { type CommandResult, runProgram } from "../support/nodes.ts";
 import { retry } from "../support/until.ts";
 
-export const TOKEN = "the-admin-token-of-this-test";
+export const TOKEN = ADMIN_TOKEN;
 
 export class LocalPods implements AsyncDisposable {
   manifest = MANIFEST_TEXT;
@@ -54,6 +54,7 @@ export class LocalPods implements AsyncDisposable {
       await Deno.mkdir(dirname(this.#localize(ordinal, path)), { recursive: true });
       await Deno.writeTextFile(this.#localize(ordinal, path), text);
     }
+    await Deno.mkdir(this.#localize(ordinal, "/pipelines"), { recursive: true });
     // `NodeProcess.run` would add --node-id.
     const args = pod.args.map((arg) => this.#localize(ordinal, arg));
     const process = NodeProcess.exec([...PROGRAM.command, ...args], this.#env(ordinal));
@@ -75,12 +76,12 @@ export class LocalPods implements AsyncDisposable {
 
   /** Runs one line of the manual's procedure. */
   async follow(line: string): Promise<NodeProcess | undefined> {
-    const exec = /^kubectl exec conveyor-(\d) -- \/conveyor-etl-router (.*)/.exec(line);
+    const exec = /^kubectl exec conveyor-(\d) -- conveyor-etl-router (.*)/.exec(line);
     const edit = /^sed -i 's\/(.*)\/(.*)\/' conveyor\.yaml$/.exec(line);
     const deletion = /^kubectl delete pvc\/data-conveyor-(\d) pod\/conveyor-\1$/.exec(line);
     if (exec !== null) {
       const ordinal = Number(exec[1]);
-      const args = this.#localize(ordinal, exec[2]!).replace('"$TOKEN"', TOKEN).split(" ");
+      const args = this.#localize(ordinal, exec[2]!).split(" ");
       await retry(line, async () => {
         const { code, stderr } = await this.exec(ordinal, args);
         assert.ok(code === 0 || /is not a member/.test(stderr), stderr);
@@ -91,7 +92,7 @@ export class LocalPods implements AsyncDisposable {
     } else if (deletion !== null) {
       await this.destroy(Number(deletion[1]));
       return await this.start(Number(deletion[1]));
-    } else assert.match(line, /^TOKEN=|^kubectl apply -f conveyor\.yaml$/);
+    } else assert.match(line, /^kubectl apply -k \.$/);
     return undefined;
   }
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
 import { ConfigMap, Service } from "kubernetes-models/v1";
-import { StatefulSet } from "kubernetes-models/apps/v1";
+import { Deployment, StatefulSet } from "kubernetes-models/apps/v1";
 import { parseDocument } from "yaml";
 import { type Config, resolveConfig } from "../../lib/base/config/mod.ts";
 import { type Manifest, parseManifests, resolvePod } from "../support/kubernetes.ts";
@@ -51,7 +51,7 @@ Deno.test("the image listens on all interfaces and stores its data in the volume
   const { node, http } = configOf(["--node-id", "1", "--insecure"], imageEnv());
   assert.deepEqual(
     [node.listenAddr.hostPort, node.raftAddr.hostPort, http.listenAddr?.hostPort, node.dataDir],
-    ["0.0.0.0:50051", "0.0.0.0:50052", "0.0.0.0:9090", "/data"],
+    ["0.0.0.0:50051", "0.0.0.0:50052", "0.0.0.0:9090", "/data/node"],
   );
   assert.match(read("Containerfile"), /^EXPOSE 50051 50052 9090$/m);
 });
@@ -103,7 +103,10 @@ Deno.test("services, probes and the disruption budget select the pods and their 
   });
   for (const probe of ["startupProbe", "livenessProbe", "readinessProbe"]) {
     const { path, port } = container[probe].httpGet;
-    assert.deepEqual([path, port], [probe === "readinessProbe" ? "/readyz" : "/livez", "http"]);
+    assert.deepEqual([path, port], [
+      probe === "readinessProbe" ? "/readyz?copies=whole" : "/livez",
+      "http",
+    ]);
   }
   const { labels } = spec.template.metadata;
   const budget = manifest("PodDisruptionBudget").spec;
@@ -126,6 +129,37 @@ Deno.test("services, probes and the disruption budget select the pods and their 
   }
 });
 
+Deno.test("the pods of workers have the credentials and protections of voters, and another label", () => {
+  const [workers] = parseManifests(read("kubernetes", "workers.yaml"));
+  new Deployment(workers).validate();
+  const { args, env } = resolvePod(7, [workers]);
+  const worker = configOf(args, { ...imageEnv(), ...env });
+  const voter = podConfig(1);
+  assert.deepEqual([worker.node.id, worker.node.raftAdvertiseAddr?.host], [
+    undefined,
+    "10.244.0.7",
+  ]);
+  assert.deepEqual([worker.tls, worker.cluster], [voter.tls, voter.cluster]);
+  assert.equal(worker.security.adminTokenFile, voter.security.adminTokenFile);
+  const { metadata, spec } = workers.spec.template;
+  const { template } = manifest("StatefulSet").spec;
+  for (const field of ["image", "envFrom", "ports", "securityContext"]) {
+    assert.deepEqual(spec.containers[0][field], template.spec.containers[0][field]);
+  }
+  const label = "app.kubernetes.io/name";
+  assert.notEqual(metadata.labels[label], template.metadata.labels[label]);
+});
+
+Deno.test("the kustomizations and the restore use the image and the claim of the voters", () => {
+  const { template, volumeClaimTemplates } = manifest("StatefulSet").spec;
+  for (const folder of ["kubernetes", "kubernetes/restore"]) {
+    const [{ images: [{ name, newTag }] }] = parseManifests(read(folder, "kustomization.yaml"));
+    assert.equal(`${name}:${newTag}`, template.spec.containers[0].image);
+  }
+  const [claim] = parseManifests(read("kubernetes", "restore", "restore.yaml"));
+  assert.deepEqual(claim.spec, volumeClaimTemplates[0].spec);
+});
+
 Deno.test("the compose file defines a cluster of three nodes with volumes and ports", () => {
   const { services, volumes } = parseDocument(read("compose.yaml"), { merge: true }).toJS();
   const nodes = IDS.map((id) => {
@@ -139,7 +173,13 @@ Deno.test("the compose file defines a cluster of three nodes with volumes and po
     return configOf([], { ...imageEnv(), ...service.environment }).node;
   });
   assertCluster(nodes);
-  assert.equal(Object.keys(services).length, IDS.length);
+  for (const name of IDS.map((id) => `worker-${id}`)) {
+    const { command, environment, profiles } = services[name];
+    const { node } = configOf(command, { ...imageEnv(), ...environment });
+    assert.deepEqual([node.id, node.raftAdvertiseAddr?.host], [undefined, name]);
+    assert.deepEqual(profiles, ["workers"]);
+  }
+  assert.equal(Object.keys(services).length, 2 * IDS.length);
 });
 
 const UNIT = "conveyor-etl-router.service";
@@ -155,7 +195,12 @@ Deno.test("the example settings of the systemd unit are valid and use its state 
   const { node } = configOf([], Object.fromEntries([...example, ...own]));
   assert.deepEqual([node.id, node.peers.length], [1, 2]);
   assert.match(text, /^StateDirectory=conveyor$/m);
-  assert.equal(node.dataDir, "/var/lib/conveyor");
+  assert.equal(node.dataDir, "/var/lib/conveyor/node");
+});
+
+Deno.test("the unit of workers has the protections of the voter's unit", () => {
+  const protections = (unit: string) => /^UMask=.*/ms.exec(read("systemd", unit))![0];
+  assert.equal(protections("conveyor-etl-router-worker@.service"), protections(UNIT));
 });
 
 Deno.test("systemd accepts the unit and rates its security as good", async () => {

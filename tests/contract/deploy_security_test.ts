@@ -32,6 +32,7 @@ Deno.test("the certificate of the nodes is valid for every address at which they
   for (const host of [...hosts, ...services.map(({ metadata }) => metadata.name), "localhost"]) {
     assert.ok(node.spec.dnsNames.includes(host), host);
   }
+  assert.ok(node.spec.dnsNames.includes(resolvePod(1).env["CONVEYOR_CLUSTER__CERTIFICATE_NAME"]));
   assert.deepEqual(node.spec.usages.slice(1), ["server auth", "client auth"]);
   const mounted = volumes.find(({ name }: Manifest) => name === "tls");
   assert.equal(mounted.secret.secretName, node.spec.secretName);
@@ -57,7 +58,7 @@ Deno.test("pods use TLS and authentication, and their probes do too", () => {
 
 Deno.test("the compose file says that it is open, and is reached from its own machine only", () => {
   const { services } = parseDocument(read("compose.yaml"), { merge: true }).toJS();
-  for (const { environment, ports } of Object.values<Manifest>(services)) {
+  for (const { environment, ports = [] } of Object.values<Manifest>(services)) {
     assert.equal(environment.CONVEYOR_SECURITY__INSECURE, "true");
     for (const port of ports) assert.match(port, /^127\.0\.0\.1:/);
   }

@@ -2,4 +2,7 @@
 
 import { PAGES, testCommands } from "./commands.ts";
 
-for (const page of PAGES) if (page !== "README.md") await testCommands(page);
+/** docs_test.ts and `task test:platform` run these. */
+const TESTED_ELSEWHERE: readonly string[] = ["README.md", "docs/kubernetes.md"];
+
+for (const page of PAGES) if (!TESTED_ELSEWHERE.includes(page)) await testCommands(page);

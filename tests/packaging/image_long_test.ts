@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { filesBelow } from "../../scripts/files.ts";
 import { TextLineStream } from "../../scripts/cluster/lines.ts";
+import { run } from "../support/commands.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
 import { crun, type Image, withImage, writeBundle } from "../support/image.ts";
 import { needs } from "../support/needs/mod.ts";
@@ -97,11 +98,15 @@ Deno.test("the image has only the program, its libraries and licenses, and runs 
     assert.equal(config.Labels["org.opencontainers.image.version"], info?.version);
     assert.equal(config.Labels["org.opencontainers.image.revision"], info?.commit);
     const libraries = filesBelow(root).filter((path) =>
-      !/^(conveyor-etl-router$|deno\.json$|licenses\/|opt\/conveyor-etl-router\/)/.test(path)
+      !/^((usr\/local\/bin\/)?conveyor-etl-router$|deno\.json$|licenses\/|opt\/conveyor-etl-router\/)/
+        .test(path)
     );
     assert.ok(libraries.every((path) => /^(usr\/)?lib(64)?\/.*\.so/.test(path)), libraries.join());
     assert.ok(libraries.length <= 8, libraries.join());
-    assert.equal((await Deno.stat(join(root, "data"))).uid, 65_532);
+    assert.equal(
+      await run("stat", "--format=%u:%g %a", root, join(root, "data"), join(root, "tmp")),
+      "0:0 755\n65532:0 775\n0:0 1777\n",
+    );
     for (const [file, text] of Object.entries(LICENSES)) {
       assert.match(await Deno.readTextFile(join(root, "licenses", file)), text, file);
     }

@@ -15,6 +15,9 @@ export type Pod = {
   readonly files: ReadonlyMap<string, string>;
 };
 
+/** The value of the secret `conveyor-admin`. */
+export const ADMIN_TOKEN = "the-admin-token-of-this-test";
+
 export const MANIFEST_TEXT: string = Deno.readTextFileSync(
   join(ROOT, "config/deploy/kubernetes/conveyor.yaml"),
 );
@@ -25,12 +28,16 @@ export function parseManifests(text: string = MANIFEST_TEXT): Manifest[] {
 
 /** Resolves the variables, `$(NAME)` in arguments, and the mounts of ConfigMaps. */
 export function resolvePod(ordinal: number, manifests: Manifest[] = parseManifests()): Pod {
-  const set = manifests.find(({ kind }) => kind === "StatefulSet");
+  const set = manifests.find(({ kind }) => kind === "StatefulSet" || kind === "Deployment");
   const { containers: [container], volumes } = set.spec.template.spec;
-  const fields: Record<string, string> = { "metadata.name": `${set.metadata.name}-${ordinal}` };
+  const fields: Record<string, string> = {
+    "metadata.name": `${set.metadata.name}-${ordinal}`,
+    "status.podIP": `10.244.0.${ordinal}`,
+  };
   const env: Record<string, string> = {};
   for (const { name, value, valueFrom } of container.env) {
-    env[name] = value ?? fields[valueFrom.fieldRef.fieldPath] ?? assert.fail(name);
+    if (valueFrom?.secretKeyRef?.name === "conveyor-admin") env[name] = ADMIN_TOKEN;
+    else env[name] = value ?? fields[valueFrom.fieldRef.fieldPath] ?? assert.fail(name);
   }
   const args = container.args.map((arg: string) =>
     arg.replace(/\$\((\w+)\)/g, (_, name: string) => env[name] ?? assert.fail(name))

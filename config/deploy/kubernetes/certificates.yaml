@@ -33,7 +33,8 @@ metadata:
 spec:
   secretName: conveyor-node-tls
   commonName: conveyor-node
-  # The Raft addresses of all nodes, the services of the clients, and the node itself.
+  # Voters and workers recognize each other by the name `conveyor`; nodes of 0.6.0 need the Raft addresses.
+  # The other names are for clients.
   dnsNames:
     - conveyor-1.conveyor-raft
     - conveyor-2.conveyor-raft

@@ -1,17 +1,7 @@
-# Three nodes on Kubernetes 1.28 or newer, with TLS and authentication. cert-manager must be installed:
+# Three voters with TLS and authentication. docs/kubernetes.md explains how to install and operate them.
 #
-#   kubectl create secret generic conveyor-admin --from-literal=token=$(openssl rand -hex 32)
-#   kubectl apply -f certificates.yaml -f conveyor.yaml
-#
-# To try it without both, replace the volumes `tls` and `admin`, their mounts and their variables by the
-# argument --insecure, and remove `scheme: HTTPS` from the probes.
-#
-# Webhooks post to https://conveyor-http:9090/push/PIPELINE. For the web page at https://localhost:9090:
-#
-#   kubectl port-forward service/conveyor-http 9090
-#
-# The name of a pod in the headless service is its Raft address. The members are fixed at the first start:
-# increasing `replicas` does not add nodes to the cluster.
+# The name of a pod in the headless service is its Raft address. Increasing `replicas` alone does not add
+# nodes to the cluster.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -87,12 +77,6 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: conveyor-etl-router }
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "9090"
-        prometheus.io/path: /metrics
-        # Prometheus needs a token: token create prometheus --role viewer.
-        prometheus.io/scheme: https
     spec:
       # The generated variables start with CONVEYOR_, like those of the settings.
       enableServiceLinks: false
@@ -118,6 +102,9 @@ spec:
             - --config=/nodes/$(POD_NAME).yaml
             - --raft-advertise-addr=$(POD_NAME).conveyor-raft:50052
             - --peers=conveyor-1.conveyor-raft:50052,conveyor-2.conveyor-raft:50052,conveyor-3.conveyor-raft:50052
+            - --pipelines=/pipelines
+          envFrom:
+            - secretRef: { name: conveyor-secrets, optional: true }
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -129,7 +116,12 @@ spec:
             - { name: CONVEYOR_TLS__CERT, value: /tls/tls.crt }
             - { name: CONVEYOR_TLS__KEY, value: /tls/tls.key }
             - { name: CONVEYOR_TLS__CA, value: /tls/ca.crt }
+            # Workers have the addresses of their pods, which are in no certificate.
+            - { name: CONVEYOR_CLUSTER__CERTIFICATE_NAME, value: conveyor }
             - { name: CONVEYOR_SECURITY__ADMIN_TOKEN_FILE, value: /admin/token }
+            # The token of commands that run by `kubectl exec`.
+            - name: CONVEYOR_TOKEN
+              valueFrom: { secretKeyRef: { name: conveyor-admin, key: token } }
           ports:
             - { name: grpc, containerPort: 50051 }
             - { name: raft, containerPort: 50052 }
@@ -144,10 +136,14 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # A rollout stops the next pod only when all accepted records are on two disks again.
           readinessProbe:
-            httpGet: { path: /readyz, port: http, scheme: HTTPS }
+            httpGet: { path: "/readyz?copies=whole", port: http, scheme: HTTPS }
             periodSeconds: 5
             timeoutSeconds: 5
+          # The node keeps serving until the Services have stopped sending it new connections.
+          lifecycle:
+            preStop: { sleep: { seconds: 5 } }
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 2Gi }
@@ -160,11 +156,15 @@ spec:
             - { name: tls, mountPath: /tls, readOnly: true }
             - { name: admin, mountPath: /admin, readOnly: true }
             - { name: nodes, mountPath: /nodes, readOnly: true }
+            - { name: pipelines, mountPath: /pipelines, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
       volumes:
         # cert-manager renews the certificate, and nodes use it without a restart.
         - { name: tls, secret: { secretName: conveyor-node-tls, defaultMode: 0440 } }
         - { name: admin, secret: { secretName: conveyor-admin, defaultMode: 0440 } }
         - { name: nodes, configMap: { name: conveyor-nodes } }
+        - { name: pipelines, configMap: { name: conveyor-pipelines, optional: true } }
+        - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

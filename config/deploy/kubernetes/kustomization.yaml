@@ -1,0 +1,10 @@
+# The whole cluster: kubectl apply -k . (docs/kubernetes.md).
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - certificates.yaml
+  - conveyor.yaml
+  - workers.yaml
+images:
+  # Set newName to the image in your registry.
+  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.6.0 }

@@ -1,0 +1,8 @@
+# Restores a backup into a new volume for the pod conveyor-1 (docs/kubernetes.md).
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - restore.yaml
+images:
+  # Set newName to the image in your registry.
+  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.6.0 }
