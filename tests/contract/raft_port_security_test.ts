@@ -173,7 +173,11 @@ Deno.test("with a shared name, a certificate needs that DNS name, and not the ad
     const files = await authority.node("conveyor");
     await withNode(socketsOf(files, "conveyor"), async ({ port }) => {
       port.onIntroduction(() => INTRODUCTION);
-      const worker = { ...INTRODUCTION, address: "in-no-certificate.invalid:9", worker: {} };
+      const worker = {
+        ...INTRODUCTION,
+        address: "in-no-certificate.invalid:9",
+        worker: { id: 0, proof: "", isRemoved: false },
+      };
       const join = (sockets: Sockets) => introduce(sockets, port.address, worker);
       assert.equal(await join(socketsOf(files, "conveyor")), "");
       assert.match(await join(socketsOf(files, "other")), /certificate/);
