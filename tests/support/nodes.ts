@@ -55,6 +55,12 @@ export class TestNode extends GrpcClient {
     return this.call(PROTOS.registry.Register, request);
   }
 
+  /** Registers as another process does, through a connection of its own. */
+  async registerApart(request: RegisterRequest): Promise<RegisterResponse__Output> {
+    using client = new GrpcClient(this.address);
+    return await client.call(PROTOS.registry.Register, request);
+  }
+
   /** Lists all services, also unhealthy ones. */
   list(): Promise<ListServicesResponse__Output> {
     return this.call(PROTOS.registry.ListServices, { include_unhealthy: true });

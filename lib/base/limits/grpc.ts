@@ -14,6 +14,8 @@ export const GRPC_LIMITS = {
   statusBytes: 4 * KIB,
   /** Unanswered heartbeats per stream; at this number the stream is not read. */
   pendingHeartbeats: 1_024,
+  /** Services of one connection that do not suspend each other; above it the least recently used one can be. */
+  siblingServices: 256,
   /**
    * Response bytes per heartbeat stream before it ends with UNAVAILABLE. The platform does not
    * report whether a client reads its responses.

@@ -28,6 +28,11 @@ export type CallOptions = {
   onCommitted?(revision: Revision): void;
 };
 
+export type ProposeOptions = CallOptions & {
+  /** For `register`: the ids of the services of the same process, which it does not suspend. */
+  readonly siblingIds?: readonly string[];
+};
+
 /** The state of an older cluster, with which a new one begins. */
 export interface ClusterBackup {
   read(): Promise<{
@@ -210,7 +215,7 @@ export interface ControlPlane {
    * Of `claim_partitions`, the leader refuses entries whose owner it has confirmed within
    * `records.owner_timeout_secs`, unless that owner proposes the claim.
    */
-  propose<C extends Command>(command: C, options?: CallOptions): Promise<Committed<C>>;
+  propose<C extends Command>(command: C, options?: ProposeOptions): Promise<Committed<C>>;
 
   /**
    * Replicates data that exceeds a log entry, for the command that `publish` proposes. Drops the data if

@@ -17,6 +17,7 @@ import {
   isOutcomeOf,
   type ReplicatedState,
   type SaveCheckpoint,
+  SIBLINGS_VERSION,
 } from "../state/mod.ts";
 import type { Identity } from "../storage/mod.ts";
 import type { Tracing } from "../../base/telemetry/mod.ts";
@@ -33,6 +34,7 @@ import type {
   NewCheckpoint,
   OwnerConfirmation,
   OwnershipListener,
+  ProposeOptions,
   PublishUpload,
   ReadOptions,
   Registration,
@@ -155,18 +157,35 @@ export class NodeControlPlane implements ControlPlane {
     return this.#options.core.membership?.members ?? NO_MEMBERS;
   }
 
-  async propose<C extends Command>(command: C, options: CallOptions = {}): Promise<Committed<C>> {
+  async propose<C extends Command>(
+    command: C,
+    options: ProposeOptions = {},
+  ): Promise<Committed<C>> {
     checkFeature(command, this.localState.featureVersion);
     const encoded = encodeCommand({ at: 0, command });
     this.#checkSize(command, encoded.length);
+    const { siblingIds = [] } = options;
+    const sendsSiblings = siblingIds.length > 0 &&
+      this.localState.featureVersion >= SIBLINGS_VERSION;
     const { outcome, revision } = await traceProposal(
       options,
       command.type,
       (span) =>
         this.#leader.execute({
           executeLocally: () =>
-            this.#handler.propose(command, encoded, this.#options.identity.nodeId, span),
-          request: { type: "propose", command: encoded, traceparent: span?.traceparent },
+            this.#handler.propose(
+              command,
+              encoded,
+              this.#options.identity.nodeId,
+              span,
+              siblingIds,
+            ),
+          request: {
+            type: "propose",
+            command: encoded,
+            traceparent: span?.traceparent,
+            siblingIds: sendsSiblings ? siblingIds : undefined,
+          },
           decodeResponse: decodeProposalResult,
         }, options.signal),
     );

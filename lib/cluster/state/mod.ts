@@ -43,6 +43,7 @@ export {
   RETENTION_VERSION,
   REWINDS_VERSION,
   SAFE_REMOVALS_VERSION,
+  SIBLINGS_VERSION,
   STAMPS_VERSION,
   UNSTARTED_VERSION,
   WORKERS_VERSION,
@@ -64,7 +65,7 @@ export { checkPipelineCommand, findUnchanged, type StoreCommand } from "./pipeli
 export type * from "./retention/commands.ts";
 export { findExpiredTokens, findIdleGroups } from "./retention/rules.ts";
 export * from "./state_size.ts";
-export { isSameAddress } from "./services/addresses.ts";
+export { hashAddress, isSameAddress, NO_ADDRESS } from "./services/addresses.ts";
 export type * from "./services/commands.ts";
 export * from "./services/filter.ts";
 export {

@@ -60,7 +60,7 @@ test("A, AAAA and SRV have the healthy instances, and each target resolves", asy
   await node.register(instance("shop", "10.1.0.2"));
   await node.register(instance("shop", "10.1.0.3"));
   await node.call(PROTOS.registry.Deregister, { service_id: "shop@10.1.0.2:7001", graceful: true });
-  await node.register(instance("suspends-shop", "10.1.0.3"));
+  await node.registerApart(instance("suspends-shop", "10.1.0.3"));
   const v6Target = "fd00-0000-0000-0000-0000-0000-0000-0001.addr.conveyor.";
   for (const transport of ["+notcp", "+tcp"]) {
     const a = await dig(address, `${transport} sHoP.Service.CONVEYOR A`);

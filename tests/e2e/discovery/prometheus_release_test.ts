@@ -59,7 +59,7 @@ test("parameters select targets, also beyond the first page", async (node) => {
   await Promise.all(Array.from({ length: count }, (_, i) => {
     return node.register(instance("many", "10.0.0.1", i + 1, { labels: { n: `=${i}` } }));
   }));
-  await node.register(instance("suspends-one", "10.0.0.1", 5));
+  await node.registerApart(instance("suspends-one", "10.0.0.1", 5));
   const find = async (filter: object) =>
     (await api.call(ROUTE, { name: "many", ...filter })).flatMap(({ targets }) => targets);
   assert.equal(new Set(await find({ type: "sink" })).size, count);

@@ -4,7 +4,7 @@ import type { CallOptions, ReadOptions } from "../../../cluster/node/api.ts";
 import type { Span, Tracing } from "../../../base/telemetry/mod.ts";
 import { CallAccess } from "./call_access.ts";
 import type { HandlerContext } from "./handler_context.ts";
-import type { RawCall } from "./raw_call.ts";
+import { http2StreamOf, type RawCall, readProperty } from "./raw_call.ts";
 import { codeName, isInternal, type Status, statusOf } from "./status.ts";
 
 /** Attribute names follow OpenTelemetry's conventions for gRPC. */
@@ -49,6 +49,12 @@ export class Call implements CallOptions {
   get signal(): AbortSignal {
     this.#abort ??= new AbortController();
     return this.#abort.signal;
+  }
+
+  /** The same object for all calls of one connection; undefined if it is closed, or for a call within the node. */
+  get connection(): object | undefined {
+    const session = readProperty(http2StreamOf(this.#raw), "session");
+    return typeof session === "object" && session !== null ? session : undefined;
   }
 
   onCommitted(revision: Revision): void {

@@ -13,6 +13,7 @@ import { DeliveredCommands } from "./delivered_commands.ts";
 import { HeartbeatBatcher } from "./heartbeat_batcher.ts";
 import { parseHeartbeat } from "./requests.ts";
 import { toRouterCommand } from "./responses.ts";
+import type { Siblings } from "./siblings.ts";
 
 type HeartbeatMethod = Method<HeartbeatRequest__Output, HeartbeatResponse>;
 
@@ -20,9 +21,18 @@ type HeartbeatMethod = Method<HeartbeatRequest__Output, HeartbeatResponse>;
 export function heartbeatHandler(
   method: HeartbeatMethod,
   { plane }: HandlerContext,
+  siblings: Siblings,
 ): BidiHandler<HeartbeatRequest__Output> {
   const batcher = new HeartbeatBatcher(plane);
-  return (stream, flow) => new HeartbeatSession(method, batcher, stream, flow);
+  return (stream, flow) => {
+    const { connection } = stream;
+    // After a reconnect, only their heartbeats show which services belong to one process.
+    const onAcknowledged = (serviceId: string): void => {
+      const service = plane.localState.services.get(serviceId);
+      if (service !== undefined) siblings.add(connection, serviceId, service.addressHash);
+    };
+    return new HeartbeatSession(method, batcher, stream, flow, onAcknowledged);
+  };
 }
 
 /**
@@ -43,6 +53,7 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
     private readonly batcher: HeartbeatBatcher,
     private readonly stream: ResponseStream,
     private readonly flow: RequestFlow,
+    private readonly onAcknowledged: (serviceId: string) => void,
   ) {}
 
   next(request: HeartbeatRequest__Output): void {
@@ -92,6 +103,7 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
   #respond(heartbeats: readonly Heartbeat[], answers: readonly HeartbeatResult[]): void {
     for (const [i, answer] of answers.entries()) {
       const { registrationId } = heartbeats[i]!;
+      if (answer.acknowledged) this.onAcknowledged(answer.serviceId);
       const commands = this.#deliveredCommands.selectUndelivered(
         registrationId,
         answer.pendingCommands,

@@ -2,6 +2,7 @@ import type { Revision } from "../../../base/mod.ts";
 import type { PushRouter } from "../../../engine/mod.ts";
 import {
   type EndpointSearch,
+  hashAddress,
   listServiceNames,
   matchesFilter,
   searchEndpoints,
@@ -33,6 +34,7 @@ import {
 } from "./requests.ts";
 import { toServiceName } from "./responses.ts";
 import { encodeEndpoints, encodeServices } from "./service_writer.ts";
+import { Siblings } from "./siblings.ts";
 import { watchHandler } from "./watch.ts";
 
 export function addServiceRegistry(
@@ -41,11 +43,12 @@ export function addServiceRegistry(
   context: HandlerContext,
   intake: PushRouter,
 ): void {
-  addRegistration(methods, definition, context, intake);
+  const siblings = new Siblings();
+  addRegistration(methods, definition, context, intake, siblings);
   addQueries(methods, definition, context);
   addGroupMembership(methods, definition, context);
   addGroupList(methods, definition, context);
-  methods.bidi(definition.Heartbeat, heartbeatHandler(definition.Heartbeat, context));
+  methods.bidi(definition.Heartbeat, heartbeatHandler(definition.Heartbeat, context, siblings));
   methods.serverStream(definition.WatchServices, watchHandler(context));
 }
 
@@ -54,10 +57,21 @@ function addRegistration(
   { Register, Deregister }: ServiceRegistryDefinition,
   { plane, progress }: HandlerContext,
   intake: PushRouter,
+  siblings: Siblings,
 ): void {
   methods.unary(Register, async (request, call, requestBytes): Promise<RegisterResponse> => {
     const service = parseServiceSpec(request, requestBytes);
-    const { result, revision } = await plane.propose({ type: "register", service }, call);
+    const { connection } = call;
+    const addressHash = hashAddress(service);
+    const siblingIds = siblings.find(connection, service.serviceId, addressHash);
+    // Before the proposal, since the connection's next registration need not wait for it.
+    siblings.add(connection, service.serviceId, addressHash);
+    const { result, revision } = await plane.propose({ type: "register", service }, {
+      signal: call.signal,
+      span: call.span,
+      onCommitted: (revision) => call.onCommitted(revision),
+      siblingIds,
+    });
     const isSource = service.serviceType === "source";
     return {
       success: true,

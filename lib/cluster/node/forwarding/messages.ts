@@ -35,6 +35,21 @@ type Component = ServiceHealth["components"] extends ReadonlyMap<string, infer V
 const status = name(["healthy", "degraded", "unhealthy"]);
 const partitions = list(c.integer);
 
+type ProposalWithSiblings = {
+  readonly command: Uint8Array;
+  readonly siblingIds: readonly string[];
+  readonly traceparent?: string | undefined;
+};
+
+export const PROPOSAL_WITH_SIBLINGS: Message<ProposalWithSiblings> = message(
+  c.inline<ProposalWithSiblings>({
+    command: c.bytes,
+    siblingIds: list(string),
+    traceparent: optional(string),
+  }),
+  "registration",
+);
+
 export const HEARTBEATS: Message<readonly Heartbeat[]> = message(
   c.rest(tuple<Heartbeat>({
     serviceId: string,

@@ -20,6 +20,8 @@ export type ForwardedRequest =
     readonly command: Uint8Array;
     /** W3C Trace Context; undefined if the call is not traced. */
     readonly traceparent?: string | undefined;
+    /** See `ProposeOptions`. */
+    readonly siblingIds?: readonly string[] | undefined;
   }
   | { readonly type: "heartbeat"; readonly heartbeats: readonly Heartbeat[] }
   | { readonly type: "sidecar_heartbeat"; readonly heartbeat: SidecarHeartbeat }
@@ -48,6 +50,7 @@ const LAST_HEARTBEATS = 7;
 const CONFIRM_OWNER = 8;
 const CHANGE_MEMBERS = 9;
 const TRANSFER_LEADERSHIP = 10;
+const PROPOSE_WITH_SIBLINGS = 11;
 const MEMBER_AUDIT = 20;
 const FEATURE_VERSION = 30;
 
@@ -57,6 +60,10 @@ const TOPIC_TAGS: Readonly<Record<MemberTopic, number>> = { records: MEMBER, aud
 export function encodeForwarded(request: ForwardedRequest): Uint8Array {
   switch (request.type) {
     case "propose":
+      if (request.siblingIds !== undefined) {
+        const proposal = { ...request, siblingIds: request.siblingIds };
+        return addTag(PROPOSE_WITH_SIBLINGS, messages.PROPOSAL_WITH_SIBLINGS.encode(proposal));
+      }
       return request.traceparent === undefined
         ? addTag(PROPOSE, request.command)
         : addTag(TRACED_PROPOSE, addTraceparent(request.traceparent, request.command));
@@ -94,6 +101,10 @@ export function decodeForwarded(bytes: Uint8Array): ForwardedRequest {
     case TRACED_PROPOSE: {
       const traceparent = UTF8.decode(body.subarray(0, TRACEPARENT_BYTES));
       return { type: "propose", command: body.slice(TRACEPARENT_BYTES), traceparent };
+    }
+    case PROPOSE_WITH_SIBLINGS: {
+      const proposal = messages.PROPOSAL_WITH_SIBLINGS.decode(body);
+      return { type: "propose", ...proposal, command: new Uint8Array(proposal.command) };
     }
     case HEARTBEAT:
       return { type: "heartbeat", heartbeats: messages.HEARTBEATS.decode(body) };

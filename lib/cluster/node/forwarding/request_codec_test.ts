@@ -33,6 +33,17 @@ Deno.test("a traced command is decoded with its traceparent", () => {
   assert.deepEqual(request, { type: "propose", command, traceparent });
 });
 
+Deno.test("a registration is decoded with its siblings", () => {
+  const command = encodeCommand({ at: 5, command: { type: "register", service: spec("a") } });
+  for (const trace of [{}, { traceparent: "00-a-b-01" }]) {
+    const sent = { type: "propose", command, siblingIds: ["b", "c"], ...trace } as const;
+    const { view, reuse } = receivedBytes(encodeForwarded(sent));
+    const request = decodeForwarded(view);
+    reuse();
+    assert.deepEqual(request, sent);
+  }
+});
+
 Deno.test("requests without content can be encoded", () => {
   const requests = [
     { type: "heartbeat", heartbeats: [] },

@@ -70,7 +70,8 @@ export class RequestHandler {
         if (leadership.status.role !== "leader") throw notLeader();
         // Throws for commands of a newer version, which must not get into the log.
         const { command } = decodeProposal(request.command);
-        const submit = (span?: Span) => this.propose(command, request.command, from, span);
+        const submit = (span?: Span) =>
+          this.propose(command, request.command, from, span, request.siblingIds);
         return encodeProposalResult(
           await traceForwardedProposal(tracing, request.traceparent, submit),
         );
@@ -109,9 +110,10 @@ export class RequestHandler {
     encoded: Uint8Array,
     from: NodeId,
     span?: Span,
+    siblingIds: readonly string[] = [],
   ): Promise<ProposalResult> {
     const { proposals, owners } = this.#options;
-    if (command.type === "register") return this.#register(command, encoded, span);
+    if (command.type === "register") return this.#register(command, encoded, span, siblingIds);
     if (command.type !== "claim_partitions") return proposals.submit(encoded, span);
     return owners.claim(
       this.#withPossibleCopies(command),
@@ -134,9 +136,10 @@ export class RequestHandler {
     { service }: RegisterService,
     encoded: Uint8Array,
     span: Span | undefined,
+    siblingIds: readonly string[],
   ): Promise<ProposalResult> {
     const result = await this.#options.proposals.submit(encoded, span);
-    await this.#options.leases.suspendDisplaced(service.serviceId);
+    await this.#options.leases.suspendDisplaced(service.serviceId, siblingIds);
     return result;
   }
 

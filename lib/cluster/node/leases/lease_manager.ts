@@ -154,12 +154,13 @@ export class LeaseManager {
 
   /**
    * Call after a registration is applied. Expires the leases of the services whose address it has taken, until
-   * their next heartbeat. Fails with `outcome_unknown`, after which a client registers again.
+   * their next heartbeat, except for `siblingIds`. Fails with `outcome_unknown`, after which a client registers again.
    */
-  async suspendDisplaced(serviceId: string): Promise<void> {
+  async suspendDisplaced(serviceId: string, siblingIds: readonly string[] = []): Promise<void> {
     const { services, pipelines } = this.#options.applier.state;
     const service = services.get(serviceId);
-    const displaced = service ? services.addresses.findDisplaced(service, pipelines) : [];
+    const neighbours = service ? services.addresses.findDisplaced(service, pipelines) : [];
+    const displaced = neighbours.filter((it) => !siblingIds.includes(it.serviceId));
     if (displaced.length === 0) return;
     try {
       await Promise.all(displaced.map((older) => this.#suspend(older, serviceId)));

@@ -21,7 +21,7 @@ import type { Command, CommandType } from "../command.ts";
  * 6: steps, options and functions with `since: 6`; receipts and adoptions in the record store;
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
- * 7: the plan of all partitions; workers.
+ * 7: the plan of all partitions; workers; siblings of a registration; options with `since: 7`.
  */
 export const FEATURE_VERSION = 7;
 
@@ -83,6 +83,9 @@ export const FENCING_VERSION = 6;
 
 /** Members can be workers. */
 export const WORKERS_VERSION = 7;
+
+/** A forwarded registration names the services that it does not suspend. */
+export const SIBLINGS_VERSION = 7;
 
 /** The feature version of a new cluster until its leader raises it. */
 export const FIRST_FEATURE_VERSION = 1;

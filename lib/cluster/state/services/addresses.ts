@@ -19,15 +19,16 @@ const LOOPBACK = "127.0.0.1";
 const LOOPBACK_NAMES: ReadonlySet<string> = new Set(["localhost", "::1", "0.0.0.0", "::"]);
 
 /** The hash of a service that shares its address with no other, whatever it has registered. */
-const NO_ADDRESS = -1;
+export const NO_ADDRESS = -1;
 
 /**
- * FNV-1a, cut to a small integer of V8. Nodes never call a source, and the loopback address behind a sidecar is
- * that of its own pod.
+ * FNV-1a, cut to a small integer of V8. Nodes never call a source or a lookup, and the loopback address behind a
+ * sidecar is that of its own pod.
  */
 export function hashAddress({ serviceType, endpoint, sidecarId }: ServiceSpec): number {
   const host = normalizeHost(endpoint.host);
-  if (serviceType === "source" || (sidecarId !== "" && host === LOOPBACK)) return NO_ADDRESS;
+  const getsRecords = serviceType === "transform" || serviceType === "sink";
+  if (!getsRecords || (sidecarId !== "" && host === LOOPBACK)) return NO_ADDRESS;
   let hash = 0x811c9dc5 ^ endpoint.port;
   for (let i = 0; i < host.length; i++) hash = Math.imul(hash ^ host.charCodeAt(i), 0x01000193);
   return hash >>> 2;

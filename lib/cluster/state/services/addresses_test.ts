@@ -41,11 +41,12 @@ Deno.test("a service displaces an older one at its address, however that is spel
   assert.ok(displaces({ sidecarId: "a" }, { sidecarId: "b" }));
 });
 
-Deno.test("other addresses, sources and the services of a sidecar are not displaced", () => {
+Deno.test("other addresses, sources, lookups and the services of a sidecar are not displaced", () => {
   assert.ok(!displaces({}, at("10.0.0.1", 9001)));
   assert.ok(!displaces({}, at("10.0.0.2")));
   assert.ok(!displaces({ serviceType: "source" }, {}));
   assert.ok(!displaces({}, { serviceType: "source" }));
+  assert.ok(!displaces({ serviceType: "lookup" }, { serviceType: "lookup" }));
   assert.ok(!displaces({ sidecarId: "a" }, { sidecarId: "a" }));
   const local = at("localhost");
   assert.ok(!displaces({ ...local, sidecarId: "a" }, { ...local, sidecarId: "b" }));
