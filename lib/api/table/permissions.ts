@@ -7,6 +7,7 @@ import {
   allow,
   enroll,
   EVERYONE,
+  ofInstance,
   operate,
   type Permission,
   PUBLIC,
@@ -33,18 +34,18 @@ type AllPermissions<Service> = {
 };
 
 const REGISTRY: Permissions<"registry"> = {
-  Register: enroll(["source", "worker"], ({ identity }) => [
+  Register: ofInstance(enroll(["source", "worker"], ({ identity }) => [
     identity?.service_id ?? "",
     identity?.name ?? "",
-  ]),
-  Deregister: enroll(["source", "worker"], ({ service_id }) => [service_id]),
-  Heartbeat: allow(["source", "worker"], ({ service_id }) => [service_id]),
+  ])),
+  Deregister: ofInstance(enroll(["source", "worker"], ({ service_id }) => [service_id])),
+  Heartbeat: ofInstance(allow(["source", "worker"], ({ service_id }) => [service_id])),
   ListServices: allow(EVERYONE),
   ListServiceNames: allow(EVERYONE),
   WatchServices: allow(EVERYONE),
   GetServiceEndpoints: allow(EVERYONE),
-  JoinGroup: enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
-  LeaveGroup: enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id]),
+  JoinGroup: ofInstance(enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id])),
+  LeaveGroup: ofInstance(enroll(["worker"], ({ service_id, group_id }) => [service_id, group_id])),
   ListGroups: allow([...READERS, "worker"]),
 };
 

@@ -8,6 +8,7 @@
  */
 export { Authenticator, type Client } from "./authenticator.ts";
 export { ANONYMOUS, FULL_ACCESS, type Identity, matchesNames } from "./identity.ts";
+export { mayUseInstance } from "./instance_id.ts";
 export { isNamePattern } from "./name_pattern.ts";
 export * from "./permission.ts";
 export { type Role, ROLES } from "./role.ts";

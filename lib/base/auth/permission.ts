@@ -7,6 +7,8 @@ export type Permission<Request = never> = {
   readonly roles: readonly Role[] | undefined;
   /** Names that the request is about. The patterns of a token must match all of them. */
   readonly names?: (request: Request) => readonly string[];
+  /** The first name is a service id, which can also be made from an allowed name. */
+  readonly startsWithServiceId?: boolean;
   /** Whether the audit log records the call. It records every refused call. */
   readonly isAudited?: (request: Request, client: Identity) => boolean;
 };
@@ -40,6 +42,11 @@ export function enroll<Request = unknown>(
   names: Names<Request>,
 ): Permission<Request> {
   return { roles, names, isAudited: (_, { name }) => name !== "" };
+}
+
+/** A call about one instance of a service, whose id is the first of the names. */
+export function ofInstance<Request>(permission: Permission<Request>): Permission<Request> {
+  return { ...permission, startsWithServiceId: true };
 }
 
 /** A change by an operator, which the audit log records. */

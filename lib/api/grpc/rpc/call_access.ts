@@ -1,5 +1,11 @@
 import { status as Code } from "@grpc/grpc-js";
-import { ANONYMOUS, type Identity, matchesNames, mayCall } from "../../../base/auth/mod.ts";
+import {
+  ANONYMOUS,
+  type Identity,
+  matchesNames,
+  mayCall,
+  mayUseInstance,
+} from "../../../base/auth/mod.ts";
 import { ConveyorError, GRPC_LIMITS, type Revision } from "../../../base/mod.ts";
 import type { RawCall } from "./raw_call.ts";
 import { describe } from "./call_guard.ts";
@@ -16,6 +22,8 @@ export class CallAccess {
   #identity: Identity = ANONYMOUS;
   #names: readonly string[] = [];
   #isAudited = false;
+  /** The service id of the request, if only the name that it is made from allows it. */
+  #instanceId: string | undefined;
   /** Revision of the last change that the call has made. */
   revision: Revision = 0;
 
@@ -54,11 +62,32 @@ export class CallAccess {
 
   /** Throws ConveyorError `permission_denied` if the request names what the client may not use. */
   checkRequest(request: unknown): void {
-    const { names, isAudited } = this.#permission;
+    const { names, isAudited, startsWithServiceId } = this.#permission;
     this.#isAudited ||= isAudited?.(request, this.#identity) ?? false;
     if (names === undefined || !(this.#isAudited || this.#identity.only.length > 0)) return;
-    this.#names = [...new Set(names(request))];
-    this.checkNames(this.#names);
+    const all = names(request);
+    this.#names = [...new Set(all)];
+    const [id = "", ...others] = all;
+    const isInstance = startsWithServiceId && !this.mayUse(id) && this.#mayUseInstance(id);
+    this.#instanceId = isInstance ? id : undefined;
+    this.checkNames(isInstance ? others : this.#names);
+  }
+
+  /**
+   * Call after `checkRequest`, which misses a new registration of the id on a follower that lags. Returns a promise
+   * only if it has to wait.
+   */
+  confirmInstance(): Promise<void> | undefined {
+    const id = this.#instanceId;
+    if (id === undefined) return undefined;
+    return this.#context.plane.read(() => {
+      if (!this.#mayUseInstance(id)) this.checkNames([id]);
+    }, { consistency: "linearizable" });
+  }
+
+  #mayUseInstance(serviceId: string): boolean {
+    const registered = this.#context.plane.localState.services.get(serviceId);
+    return mayUseInstance(this.#identity, serviceId, registered?.name);
   }
 
   checkNames(names: readonly string[] | ReadonlySet<string>): void {

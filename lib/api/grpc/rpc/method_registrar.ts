@@ -74,6 +74,8 @@ export class MethodRegistrar {
         this.context.admission.admit(method.path);
         const request = decodeRequest(method, raw.request);
         call.access.checkRequest(request);
+        const confirmed = call.access.confirmInstance();
+        if (confirmed !== undefined) await confirmed;
         const response = await handler(request, call, raw.request.length);
         await this.#respond(raw, call, response, reply);
       } catch (error) {
