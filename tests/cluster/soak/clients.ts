@@ -3,6 +3,7 @@
 import { type ClientReadableStream, Metadata, status as Code } from "@grpc/grpc-js";
 import type { ClusterNode, TestCluster } from "../../support/cluster.ts";
 import type { ClientMethod } from "../../support/grpc_client.ts";
+import { NodeClient } from "../../support/node_client.ts";
 import { until } from "../../support/until.ts";
 
 export const ADMIN_TOKEN = "the-admin-token-of-the-soak";
@@ -31,6 +32,14 @@ export class Clients {
     return (await this.#repeat(method, request, token, []))!;
   }
 
+  /** Calls as another process does, through a connection of its own. */
+  async callApart<In, Out>(method: ClientMethod<In, Out>, request: NoInfer<In>): Promise<Out> {
+    using stack = new DisposableStack();
+    const connect = ({ addresses }: ClusterNode): NodeClient =>
+      stack.adopt(new NodeClient(addresses.grpc), (it) => it.close());
+    return (await this.#repeat(method, request, ADMIN_TOKEN, [], connect))!;
+  }
+
   /** For a call whose repeat is rejected with one of `codes`; the result is then undefined. */
   callOnce<In, Out>(
     method: ClientMethod<In, Out>,
@@ -45,10 +54,11 @@ export class Clients {
     request: In,
     token: string,
     allowed: readonly Code[],
+    connect = (node: ClusterNode): NodeClient => node.client,
   ): Promise<Out | undefined> {
     let last = "";
     const result = await until(method.path, async () => {
-      const result = await this.nextNode().client.tryCall(method, request, { token });
+      const result = await connect(this.nextNode()).tryCall(method, request, { token });
       if (result.type === "done") return result;
       last = result.details;
       return result.type === "rejected" ? result : undefined;

@@ -17,12 +17,16 @@ async function startSink(port = 0) {
   return Object.assign(service, { received });
 }
 
-function register(node: TestNode, name: string, { port }: UserService) {
-  return node.register({
+function register(node: TestNode, name: string, service: UserService) {
+  return node.registerApart(describe(name, service));
+}
+
+function describe(name: string, { port }: UserService) {
+  return {
     identity: { service_id: `${name}-1`, service_type: "SERVICE_TYPE_SINK", name },
     endpoint: { host: "127.0.0.1", port },
     heartbeat_interval: { seconds: 600 },
-  });
+  } as const;
 }
 
 /** Pushes 20 records to a new pipeline for the sink. */
@@ -62,6 +66,13 @@ test("records wait for their service when another one has registered at its addr
   await register(node, "billing", next);
   await until("billing has its records", () => next.received.length === 20 || undefined);
   assert.deepEqual(mailer.received, []);
+});
+
+test("a process with two services gets the records of both", async (node) => {
+  using process = await startSink();
+  for (const name of ["first", "second"]) await node.register(describe(name, process));
+  for (const name of ["first", "second"]) await pushFor(node, name);
+  await until("both have their records", () => process.received.length === 40 || undefined);
 });
 
 test("a process at an address that was closed has time to register", async (node) => {

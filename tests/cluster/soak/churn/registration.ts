@@ -72,7 +72,13 @@ export class Registration implements AsyncDisposable {
   }
 
   async #register(): Promise<void> {
-    this.#registrationId = (await this.world.clients.call(Register, this.request)).registration_id;
+    const { world: { clients }, request } = this;
+    // Sinks take each other's ports, and those of one connection would count as one process.
+    const isSink = request.identity?.service_type === "SERVICE_TYPE_SINK";
+    const response = isSink
+      ? clients.callApart(Register, request)
+      : clients.call(Register, request);
+    this.#registrationId = (await response).registration_id;
   }
 
   async #keepLease(): Promise<void> {
