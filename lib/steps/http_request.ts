@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { messageOf, type Millis, STEP_LIMITS } from "../base/mod.ts";
 import { startTimeLimit } from "../base/wait.ts";
+import type { HttpClient } from "./http_client.ts";
 import { type StepContext, StepUnavailableError } from "./step.ts";
 import { TimeLimitError, withTimeLimit } from "./time_limit.ts";
 
@@ -30,18 +31,20 @@ export type Limit = { readonly signal: AbortSignal; readonly limitMs: Millis };
 
 /** Sends a request and reads the response within the time limit. Fails with StepUnavailableError. */
 export async function exchange<T>(
+  client: HttpClient,
   url: string,
   init: RequestInit,
   context: StepContext,
   limit: Limit,
   read: (response: Response) => Promise<T>,
 ): Promise<T> {
-  const { host, origin } = new URL(url);
+  const target = new URL(url);
+  const { host, origin } = target;
   try {
     return await withTimeLimit(
       context,
       { waitsFor: host, ...limit },
-      (signal) => fetch(url, { ...init, redirect: "manual", signal }).then(read),
+      (signal) => client.fetch(target, { ...init, signal }).then(read),
     );
   } catch (error) {
     if (error instanceof TimeLimitError) throw new NoResponseError(error.message);

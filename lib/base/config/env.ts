@@ -12,7 +12,11 @@ const KUBERNETES_VARIABLE =
   /^CONVEYOR(_[A-Z0-9]+)*_(SERVICE_(HOST|PORT(_[A-Z0-9_]+)?)|PORT(_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$/;
 
 /** Variables of the other commands. A node ignores them. */
-const CLIENT_VARIABLES: readonly string[] = ["CONVEYOR_SERVER", "CONVEYOR_TOKEN"];
+const CLIENT_VARIABLES: readonly string[] = [
+  "CONVEYOR_SERVER",
+  "CONVEYOR_TOKEN",
+  "CONVEYOR_TOKEN_FILE",
+];
 
 /** Name of the environment variable of a setting. */
 export function variableOf(setting: Setting): string {

@@ -8,24 +8,48 @@ export type CertificateParts = {
   readonly usages: readonly string[] | undefined;
   /** False if it has a key usage without `keyCertSign`. */
   readonly maySign: boolean;
+  /** The number of CAs that may follow this one in a chain. */
+  readonly maxPathLength: number;
+  /** It has name constraints, or a critical extension that is not read here. */
+  readonly hasOtherConstraints: boolean;
 };
 
 type Element = { readonly tag: number; readonly bytes: Buffer; readonly content: Buffer };
 
-const TAG = { bitString: 0x03, sequence: 0x30, version: 0xa0, extensions: 0xa3 } as const;
+const TAG = {
+  integer: 0x02,
+  bitString: 0x03,
+  sequence: 0x30,
+  version: 0xa0,
+  extensions: 0xa3,
+} as const;
 const VERSION_3 = Buffer.from("a003020102", "hex");
 const EXTENDED_KEY_USAGE = Buffer.from("0603551d25", "hex");
 const KEY_USAGE = Buffer.from("0603551d0f", "hex");
+const BASIC_CONSTRAINTS = Buffer.from("0603551d13", "hex");
+const NAME_CONSTRAINTS = Buffer.from("0603551d1e", "hex");
+const ALTERNATIVE_NAMES = Buffer.from("0603551d11", "hex");
+const KNOWN_EXTENSIONS = [EXTENDED_KEY_USAGE, KEY_USAGE, BASIC_CONSTRAINTS, ALTERNATIVE_NAMES];
 const KEY_CERT_SIGN = 0x04;
 
 /** Throws unless the certificate has version 3 and its unsigned bytes have their only valid form. */
 export function readParts(der: Buffer): CertificateParts {
+  if (!hasVersion3(der)) throw new Error("it must have X.509 version 3");
+  return readPartsOfAnyVersion(der);
+}
+
+export function hasVersion3(der: Buffer): boolean {
+  const [signed] = childrenOf(readElements(der)[0]);
+  return childrenOf(signed)[0]?.bytes.equals(VERSION_3) === true;
+}
+
+/** Deno does not verify that the other side has the key of a certificate of version 1. The caller must. */
+export function readPartsOfAnyVersion(der: Buffer): CertificateParts {
   const [certificate, trailing] = readElements(der);
   const [signed, algorithm, signature, extra] = childrenOf(certificate);
-  const fields = childrenOf(signed);
-  if (!fields[0]?.bytes.equals(VERSION_3)) throw new Error("it must have X.509 version 3");
+  const fields = fieldsOf(der);
   if (certificate?.tag !== TAG.sequence || trailing || extra) throw malformed();
-  if (!signed || !algorithm || !fields[2]?.bytes.equals(algorithm.bytes)) throw malformed();
+  if (!signed || !algorithm || !fields[1]?.bytes.equals(algorithm.bytes)) throw malformed();
   if (signature?.tag !== TAG.bitString || signature.content[0] !== 0) throw malformed();
   const [extensions] = childrenOf(fields.find(({ tag }) => tag === TAG.extensions));
   const findExtension = (wanted: Buffer) =>
@@ -33,17 +57,29 @@ export function readParts(der: Buffer): CertificateParts {
   const usage = findExtension(EXTENDED_KEY_USAGE);
   const [keyUsage] = childrenOf(findExtension(KEY_USAGE)?.at(-1));
   const [usages] = childrenOf(usage?.at(-1));
+  const [constraints] = childrenOf(findExtension(BASIC_CONSTRAINTS)?.at(-1));
+  const pathLength = childrenOf(constraints).find(({ tag }) => tag === TAG.integer);
+  // Only a critical extension has a flag between its id and its value.
+  const hasUnknown = childrenOf(extensions).map(childrenOf).some(([id, ...rest]) =>
+    rest.length > 1 && !KNOWN_EXTENSIONS.some((known) => id?.bytes.equals(known))
+  );
   return {
     signedBytes: signed.bytes,
     signature: signature.content.subarray(1),
     usages: usage && childrenOf(usages).map(({ content }) => content.toString("hex")),
     maySign: keyUsage === undefined || ((keyUsage.content[1] ?? 0) & KEY_CERT_SIGN) !== 0,
+    maxPathLength: pathLength?.content.length === 1 ? pathLength.content.readUInt8() : Infinity,
+    hasOtherConstraints: hasUnknown || findExtension(NAME_CONSTRAINTS) !== undefined,
   };
 }
 
 /** Compares the encoded names, of certificates of any version. */
 export function namesIssuer(certificate: Buffer, issuer: Buffer): boolean {
-  return fieldsOf(certificate)[2]?.bytes.equals(subjectOf(issuer)) === true;
+  return issuerOf(certificate)?.equals(subjectOf(issuer)) === true;
+}
+
+export function issuerOf(certificate: Buffer): Buffer | undefined {
+  return fieldsOf(certificate)[2]?.bytes;
 }
 
 export function subjectOf(certificate: Buffer): Buffer {

@@ -5,9 +5,10 @@
 import { Buffer } from "node:buffer";
 import { isIP } from "node:net";
 import { env } from "node:process";
-import { type PeerCertificate, rootCertificates } from "node:tls";
+import type { PeerCertificate } from "node:tls";
 import { type ChannelCredentials, type ChannelOptions, credentials } from "@grpc/grpc-js";
 import type { Endpoint } from "../mod.ts";
+import { readDefaultAuthorities } from "./authorities.ts";
 import type { Certificates } from "./certificates.ts";
 import { bypassesProxy } from "./proxy.ts";
 import type { Reloaded } from "./reloaded.ts";
@@ -23,6 +24,8 @@ export type ClientCertificates = {
   readonly ca: Buffer | undefined;
   readonly cert?: Buffer | undefined;
   readonly key?: Buffer | undefined;
+  /** Accepts any certificate of the server. */
+  readonly insecure?: boolean | undefined;
 };
 
 export const PLAIN: ChannelSecurity = { credentials: credentials.createInsecure(), options: {} };
@@ -30,16 +33,19 @@ export const PLAIN: ChannelSecurity = { credentials: credentials.createInsecure(
 /** TLS to a server whose certificate must be valid for `host`. */
 export function tlsChannel(
   host: string,
-  { ca, cert = undefined, key = undefined }: ClientCertificates,
+  { ca, cert = undefined, key = undefined, insecure = false }: ClientCertificates,
 ): ChannelSecurity {
   // Deno's handshake fails without explicit authorities.
-  const authorities = ca ?? Buffer.from(rootCertificates.join("\n"));
+  const authorities = ca ?? Buffer.from(readDefaultAuthorities().pem);
   const address = host.replace(/^\[|\]$/g, "");
   const pair = [key ?? null, cert ?? null] as const;
   const checkServerIdentity = (_name: string, certificate: PeerCertificate) =>
     serverCheck(authorities)(address, certificate);
   return {
-    credentials: credentials.createSsl(authorities, ...pair, { checkServerIdentity }),
+    credentials: credentials.createSsl(authorities, ...pair, {
+      checkServerIdentity,
+      rejectUnauthorized: !insecure,
+    }),
     // Deno rejects an IP address as the name of a server.
     options: isIP(address) === 0 ? {} : { "grpc.ssl_target_name_override": "address.invalid" },
   };
@@ -58,7 +64,7 @@ export function serviceChannel(
   if (!useTls) return PLAIN;
   const { ca, cert, key } = certificates?.current ?? {};
   return tlsChannel(host, {
-    ca: Buffer.from([...rootCertificates, ca ?? ""].join("\n")),
+    ca: Buffer.from(`${readDefaultAuthorities().pem}${ca ?? ""}`),
     cert,
     key,
   });

@@ -7,11 +7,15 @@
  * Owns: the content of these files in memory.
  * Never: decides what an identified client may do; `auth/` does.
  */
+export { readDefaultAuthorities } from "./authorities.ts";
+export { hasVersion3 } from "./certificate_parts.ts";
 export { type Certificates, openCertificates } from "./certificates.ts";
+export { authoritiesOf, type ClientTls, toConnectionOptions } from "./client_tls.ts";
 export { connectionFailure } from "./connection_failure.ts";
 export { HandshakeThrottle } from "./handshake_throttle.ts";
 export { type NodeCredentials, openNodeCredentials } from "./node_credentials.ts";
 export { formatCertificates, type PemFile, readCertificates, readKeyPair } from "./pem.ts";
+export { bypassesProxy } from "./proxy.ts";
 export type { Reloaded } from "./reloaded.ts";
 export {
   acceptTls,
@@ -22,4 +26,7 @@ export {
   type TlsServerOptions,
   tlsServerOptions,
 } from "./tls_connections.ts";
-export { serverCheck } from "./verify_chain.ts";
+export { explainTlsFailure, type TlsFailure, type TlsSettingNames } from "./tls_failure.ts";
+export { setTlsReading } from "./tls_flow.ts";
+export { findChainError, serverCheck } from "./verify_chain.ts";
+export { verifyServer } from "./verify_server.ts";

@@ -12,7 +12,7 @@ import { constants, verify, X509Certificate } from "node:crypto";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { TLS_LIMITS } from "../mod.ts";
 import { systemClock } from "../system.ts";
-import { namesIssuer, readParts } from "./certificate_parts.ts";
+import { issuerOf, readParts, subjectOf } from "./certificate_parts.ts";
 
 /** A certificate with those that were sent behind it, as `getPeerCertificate(true)` returns it. */
 export type PeerChain = {
@@ -20,16 +20,21 @@ export type PeerChain = {
   readonly issuerCertificate?: PeerChain | undefined;
 };
 
-const USAGES = { server: "2b06010505070301", client: "2b06010505070302" } as const;
+export const USAGES = { server: "2b06010505070301", client: "2b06010505070302" } as const;
 const HASH_BITS = [256, 384, 512];
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+type Names = { readonly issuer: Buffer | undefined; readonly subject: Buffer };
+
+/** Each connection compares its chain with all authorities. */
+const NAMES = new WeakMap<X509Certificate, Names>();
 
 /** A CA has signed the certificate, but may not. */
 class IssuerError extends Error {}
 
 /** The option `checkServerIdentity` of every TLS client that has a `ca`. */
 export function serverCheck(
-  ca: Buffer | string,
+  ca: Buffer | string | readonly X509Certificate[],
 ): (host: string, peer: PeerCertificate) => Error | undefined {
   return (host, peer) => findChainError(peer, ca, "server") ?? checkServerIdentity(host, peer);
 }
@@ -92,35 +97,40 @@ function findError(side: keyof typeof USAGES, check: () => void): Error | undefi
   }
 }
 
-function verifyChain(
+/** Returns the issuers, from that of the certificate up to one of `authorities`. Throws if there is no such path. */
+export function verifyChain(
   [leaf, ...intermediates]: readonly X509Certificate[],
   authorities: readonly X509Certificate[],
   side: keyof typeof USAGES,
-): void {
+  read: typeof readParts = readParts,
+): readonly X509Certificate[] {
   if (leaf === undefined) throw new Error("it is missing");
-  if (!hasUsage(leaf, side)) {
+  if (read(leaf.raw).usages?.includes(USAGES[side]) === false) {
     throw new Error(`it is not for a ${side}: its extended key usage lacks ${side}Auth`);
   }
   if (!isCurrent(leaf)) throw new Error(`it is valid from ${leaf.validFrom} to ${leaf.validTo}`);
-  verifySignatures([leaf, ...intermediates], authorities);
+  return verifySignatures([leaf, ...intermediates], authorities, read);
 }
 
 function verifySignatures(
   [leaf, ...intermediates]: readonly [X509Certificate, ...X509Certificate[]],
   authorities: readonly X509Certificate[],
-): void {
-  if (authorities.some(({ raw }) => raw.equals(leaf.raw))) return;
+  read: typeof readParts = readParts,
+): readonly X509Certificate[] {
+  if (authorities.some(({ raw }) => raw.equals(leaf.raw))) return [];
   // From the top, so that no key is used before it is trusted: parsing a hostile one can take minutes.
-  const trusted = new Set(authorities);
+  const trusted = new Map(authorities.map((it) => [it, [it]]));
   let refusal: IssuerError | undefined;
-  for (const issuer of trusted) {
+  for (const [issuer, path] of trusted) {
     const signed = [leaf, ...intermediates].filter((next) =>
-      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next)
+      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next, read)
     );
     const problem = signed.length === 0 ? undefined : findIssuerProblem(issuer);
     if (problem !== undefined) refusal = new IssuerError(`its CA ${nameOf(issuer)} ${problem}`);
-    else if (signed.includes(leaf)) return;
-    else for (const next of signed) if (next.ca && isCurrent(next)) trusted.add(next);
+    else if (signed.includes(leaf)) return path;
+    else {for (const next of signed) {
+        if (next.ca && isCurrent(next)) trusted.set(next, [next, ...path]);
+      }}
   }
   throw refusal ?? new Error("the CA has not signed it");
 }
@@ -135,7 +145,7 @@ function findIssuerProblem(issuer: X509Certificate): string | undefined {
   }
 }
 
-function listCertificates(chain: PeerChain): X509Certificate[] {
+export function listCertificates(chain: PeerChain): X509Certificate[] {
   // A root refers to itself.
   const links = new Set(chain.raw === undefined ? [] : [chain]);
   for (const { issuerCertificate: next } of links) {
@@ -155,11 +165,22 @@ function isCurrent({ validFrom, validTo }: X509Certificate): boolean {
   return Date.parse(validFrom) <= now && now <= Date.parse(validTo);
 }
 
-export function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
+function namesOf(certificate: X509Certificate): Names {
+  const names = NAMES.get(certificate) ??
+    { issuer: issuerOf(certificate.raw), subject: subjectOf(certificate.raw) };
+  NAMES.set(certificate, names);
+  return names;
+}
+
+export function hasSigned(
+  issuer: X509Certificate,
+  certificate: X509Certificate,
+  read: typeof readParts = readParts,
+): boolean {
   try {
-    if (!namesIssuer(certificate.raw, issuer.raw)) return false;
+    if (!namesOf(certificate).issuer?.equals(namesOf(issuer).subject)) return false;
     const { publicKey: key } = issuer;
-    const { signedBytes, signature } = readParts(certificate.raw);
+    const { signedBytes, signature } = read(certificate.raw);
     if (key.asymmetricKeyType === "ed25519") return certificate.verify(key);
     // `X509Certificate.verify` knows only one hash for each curve and for PSS, and accepts SHA-1.
     return HASH_BITS.some((bits) => {

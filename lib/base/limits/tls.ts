@@ -6,6 +6,10 @@ export const TLS_LIMITS = {
   reloadIntervalMs: 5_000,
   /** Time for a TLS handshake. */
   handshakeMs: 5_000,
+  /** Time for a connection to an HTTPS server, with its proxy and handshake. */
+  connectMs: 30_000,
+  /** Time after which an unused connection to an HTTPS server is closed. Many servers close it after 5 s. */
+  idleMs: 4_000,
   /** Unfinished handshakes per port; above it the oldest of them is closed. */
   pendingHandshakes: 1_000,
   /** Bytes that a client can send before its handshake starts: two TLS records. */

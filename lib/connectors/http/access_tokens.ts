@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/mod.ts";
+import { HttpClient, type HttpClientOptions } from "../../steps/http_client.ts";
 import type { Limit } from "../../steps/http_request.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
@@ -26,8 +27,16 @@ export class AccessTokens {
   /** The same for 403. Successes do not end it, since one URL can be forbidden for good. */
   #keepForbiddenUntil: Millis = -Infinity;
   #authentication: ClientAuthentication = "header";
+  readonly #client: HttpClient;
 
-  constructor(readonly options: OAuth2Options, private readonly context: StepContext) {}
+  /** `api` has the URL and the option `tls` of the step. */
+  constructor(
+    readonly options: OAuth2Options,
+    readonly api: HttpClientOptions,
+    private readonly context: StepContext,
+  ) {
+    this.#client = new HttpClient(clientOptionsOf(options, api));
+  }
 
   /**
    * Calls `send` with the value for the header Authorization, and after status 401 or 403 once more with a new
@@ -89,7 +98,7 @@ export class AccessTokens {
     const refusals: string[] = [];
     for (const authentication of new Set([this.#authentication, ...authenticationsFor(options)])) {
       try {
-        const grant = await requestGrant(options, authentication, context, limit);
+        const grant = await requestGrant(this.#client, options, authentication, context, limit);
         this.#authentication = authentication;
         return grant;
       } catch (error) {
@@ -101,6 +110,18 @@ export class AccessTokens {
     const cause = refusals.reduce((best, it) => vaguenessOf(it) < vaguenessOf(best) ? it : best);
     throw new GrantRefusedError(cause);
   }
+}
+
+/** Without `oauth2.tls`, a token server at another origin shares only the CA of the step. */
+function clientOptionsOf(
+  { tokenUrl: url, tls }: OAuth2Options,
+  api: HttpClientOptions,
+): HttpClientOptions {
+  const tlsPath = "oauth2.tls";
+  if (tls !== undefined) return { url, tls, tlsPath };
+  if (new URL(url).origin === new URL(api.url).origin) return api;
+  const ca = api.tls?.ca;
+  return { url, tls: ca === undefined ? undefined : { ca }, tlsPath, keepsDefaults: true };
 }
 
 /** Errors of RFC 6749, 5.2, from the one that says the most. An answer without a known one ranks in between. */

@@ -4,6 +4,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
+import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { OAUTH2_OPTION, OAUTH2_SECRETS } from "./oauth2.ts";
 
@@ -11,7 +12,7 @@ import { OAUTH2_OPTION, OAUTH2_SECRETS } from "./oauth2.ts";
 const SECRET_HEADERS = /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
 
 export const REQUEST_SECRETS: RegExp = new RegExp(
-  `${SECRET_HEADERS.source}|${OAUTH2_SECRETS.source}`,
+  `${SECRET_HEADERS.source}|${OAUTH2_SECRETS.source}|^tls\\.key$`,
   "i",
 );
 
@@ -22,6 +23,7 @@ export const REQUEST_OPTIONS = {
         "Further headers, which replace the defaults; those with credentials must be references",
     }),
   oauth2: OAUTH2_OPTION,
+  tls: TLS_OPTION,
   timeoutMs: integer(1, HTTP_STEP_LIMITS.timeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
     since: 3,
     description: "Time for the service to answer a request",
@@ -40,6 +42,13 @@ const VALUE = /^[\t -~\x80-\xff]*$/;
 const AUTOMATIC = /^(host|content-length|transfer-encoding)$/i;
 const NO_EXPRESSIONS = "has ${…}, which is not evaluated in a header; write a fixed value, " +
   "or a reference such as { env: NAME }";
+
+export function checkRequestTls(
+  { url, tls, oauth2 }: Readonly<Record<string, unknown>>,
+): Finding[] {
+  const { tokenUrl, tls: tokenTls } = Object(oauth2);
+  return [...checkTls(tls, "tls", url), ...checkTls(tokenTls, "oauth2.tls", tokenUrl)];
+}
 
 export function checkHeaders({ headers = {} }: Readonly<Record<string, unknown>>): Finding[] {
   const names = new Map<string, string>();

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import type { Millis } from "../../base/mod.ts";
+import type { HttpClient } from "../../steps/http_client.ts";
 import { answerOf, exchange, type Limit, readStart } from "../../steps/http_request.ts";
 import {
   type Finding,
@@ -9,6 +10,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../steps/step.ts";
+import { TLS_FIELDS } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { HTTP_URL } from "./url_template.ts";
 
@@ -18,6 +20,7 @@ export const OAUTH2_OPTION = z.strictObject({
   clientSecret: z.string().min(1),
   scopes: z.array(z.string().min(1)).default([]),
   parameters: z.record(z.string().min(1), z.string(), { error: "must be a map" }).default({}),
+  tls: TLS_FIELDS.optional().meta({ since: 7 }),
 }).optional().meta({
   since: 5,
   description: "Gets a bearer token with [client credentials](../apis.md#oauth2)",
@@ -26,7 +29,7 @@ export const OAUTH2_OPTION = z.strictObject({
 export type OAuth2Options = NonNullable<z.output<typeof OAUTH2_OPTION>>;
 
 export const OAUTH2_SECRETS =
-  /^oauth2\.(clientSecret|parameters\..*(secret|password|token|assertion))$/i;
+  /^oauth2\.(clientSecret|tls\.key|parameters\..*(secret|password|token|assertion))$/i;
 
 /** Where a request has the id and secret. Many servers do not URL-decode the header, and need `rawHeader`. */
 export type ClientAuthentication = "header" | "body" | "rawHeader";
@@ -70,6 +73,7 @@ export function checkOAuth2(
 
 /** Throws StepUnavailableError. */
 export async function requestGrant(
+  client: HttpClient,
   options: OAuth2Options,
   authentication: ClientAuthentication,
   context: StepContext,
@@ -87,11 +91,19 @@ export async function requestGrant(
     throw new GrantRefusedError(`${message}; check the options of oauth2`);
   };
   try {
-    return await exchange(tokenUrl, toRequest(options, authentication), context, limit, read);
+    return await exchange(
+      client,
+      tokenUrl,
+      toRequest(options, authentication),
+      context,
+      limit,
+      read,
+    );
   } catch (error) {
     if (error instanceof GrantRefusedError || error instanceof GrantDelayedError) throw error;
     // A sink would blame its records for a request without a response.
-    throw new StepUnavailableError(`cannot get a token: ${(error as Error).message}`);
+    const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
+    throw new Kind(`cannot get a token: ${(error as Error).message}`);
   }
 }
 

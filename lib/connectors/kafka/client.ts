@@ -1,11 +1,11 @@
-import { createPrivateKey } from "node:crypto";
 import type { ConnectionOptions } from "node:tls";
 import type * as Kafka from "@platformatic/kafka";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { serverCheck } from "../../base/credentials/mod.ts";
+import { toConnectionOptions } from "../../base/credentials/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { type WaitContext, withTimeLimit } from "../../steps/time_limit.ts";
-import { type Connection, isPem } from "./options.ts";
+import { toClientTls } from "../../steps/tls_option.ts";
+import type { Connection } from "./options.ts";
 
 type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
   close(force: boolean): Promise<void>;
@@ -27,7 +27,7 @@ export function clientOptions({ brokers, tls, sasl }: Omit<Connection, "topic">)
     // Behind the limit of `callBrokers`, whose message is better.
     requestTimeout: 2 * STEP_LIMITS.callTimeoutMs,
     autocreateTopics: false,
-    ...(tls !== false && { tls: tls === true ? {} : tlsOptions(tls) }),
+    ...(tls !== false && { tls: toConnectionOptions(tls === true ? {} : toClientTls(tls, "tls")) }),
     ...(sasl && { sasl }),
   };
 }
@@ -41,27 +41,6 @@ type ClientOptions = {
   readonly tls?: ConnectionOptions;
   readonly sasl?: NonNullable<Connection["sasl"]>;
 };
-
-function tlsOptions(tls: Exclude<Connection["tls"], boolean>): ConnectionOptions {
-  for (const [name, text] of Object.entries(tls)) {
-    if (text === undefined || isPem(text)) continue;
-    throw new PermanentError(
-      `tls.${name} is not PEM text, which has a line -----BEGIN; to read a file, write { file: PATH }`,
-    );
-  }
-  const { ca, cert, key } = tls;
-  try {
-    // TLS would connect without a certificate.
-    if (key !== undefined) createPrivateKey(key);
-  } catch {
-    throw new PermanentError("tls.key is not a private key in PEM without a passphrase");
-  }
-  return {
-    ...(ca !== undefined && { ca, checkServerIdentity: serverCheck(ca) }),
-    ...(cert !== undefined && { cert }),
-    ...(key !== undefined && { key }),
-  };
-}
 
 /** Runs a call with the time limit. */
 export function callBrokers<T>(

@@ -58,7 +58,7 @@ export async function testConnections(
     );
     assertBoth(
       await connect(broker, { tls: true }),
-      /:\d+ is not trusted: .*set tls.ca \(permanent/,
+      /:\d+ is not trusted: .*set tls.ca to the certificate of its CA \(permanent/,
     );
     assertBoth(await connect(broker, {}), /:\d+ requires TLS.*permanent/);
     assertBoth(await connect(kafka.address, { tls }), /remove tls/);

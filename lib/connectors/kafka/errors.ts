@@ -1,6 +1,8 @@
 /** Messages for the errors of the Kafka client. */
+import { explainTlsFailure } from "../../base/credentials/mod.ts";
 import type { Message } from "../../base/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import { tlsSettingNames } from "../../steps/tls_option.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { Connection } from "./options.ts";
 
@@ -80,10 +82,8 @@ function diagnose(
     const remedy = "if it does not use TLS, remove tls";
     return { text: `${broker} closed the connection in the TLS handshake; ${remedy}` };
   }
-  if (/verify|self.signed|UnknownIssuer/i.test(reason)) {
-    const text = `the certificate of ${broker} is not trusted: ${reason}; set tls.ca`;
-    return { text, isLasting: true };
-  }
+  const failure = explainTlsFailure(reason, broker, tlsSettingNames("tls"));
+  if (failure !== undefined) return { text: failure.message, isLasting: failure.isLasting };
   if (/^Connection closed|ECONNRESET|EPIPE|alert/i.test(reason)) {
     return { text: `${broker} closed the connection${credentialsHint(connection)}` };
   }

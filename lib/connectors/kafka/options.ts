@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { parseAddress } from "../../base/config/mod.ts";
 import type { Finding } from "../../steps/step.ts";
+import { checkTls, TLS_FIELDS } from "../../steps/tls_option.ts";
 
 const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
@@ -16,16 +17,11 @@ export const CONNECTION = {
     description: "Addresses of some brokers, as `host:port`; the others are found through them",
   }),
   topic: TOPIC.meta({ description: "Name of the topic" }),
-  tls: z.union([
-    z.boolean(),
-    z.strictObject({
-      ca: z.string().optional(),
-      cert: z.string().optional(),
-      key: z.string().optional(),
-    }),
-  ], { error: "must be true, or a map with ca, cert and key" }).default(false).meta({
+  tls: z.union([z.boolean(), TLS_FIELDS], {
+    error: "must be true, or a map with ca, cert and key",
+  }).default(false).meta({
     description:
-      "Whether to use TLS; `ca`, `cert` and `key` are in PEM format, such as `{ file: ca.pem }`",
+      "Whether to use TLS, or [`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps)",
   }),
   sasl: z.strictObject({
     mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512"),
@@ -41,14 +37,10 @@ export type Connection = z.output<z.ZodObject<typeof CONNECTION>>;
 
 export const SECRETS = /^(sasl\.password|(registry\.)?tls\.key|registry\.(password|token))$/;
 
-export function isPem(text: string): boolean {
-  return text.includes("-----BEGIN ");
-}
-
 export function checkConnection({ tls, registry }: Readonly<Record<string, unknown>>): Finding[] {
   const written = (registry ?? {}) as Readonly<Record<string, unknown>>;
   const { tls: own, username, password } = written;
-  const findings = checkTls(own);
+  const findings: Finding[] = [];
   if (password !== undefined && username === undefined) {
     findings.push({
       severity: "error",
@@ -69,19 +61,9 @@ export function checkConnection({ tls, registry }: Readonly<Record<string, unkno
       message: `is missing; ${references} needs it`,
     });
   }
-  return [...checkTls(tls), ...findings.map((it) => ({ ...it, path: `registry.${it.path}` }))];
-}
-
-function checkTls(tls: unknown): Finding[] {
-  if (typeof tls !== "object" || tls === null) return [];
-  const findings = Object.entries(tls).flatMap(([name, value]): Finding[] => {
-    if (!["ca", "cert"].includes(name) || typeof value !== "string" || isPem(value)) return [];
-    const path = /^[\w./~-]{1,200}$/.test(value) ? value : "PATH";
-    const message = `is not PEM text; to read a file, write \`${name}: { file: ${path} }\``;
-    return [{ severity: "error", path: `tls.${name}`, message }];
-  });
-  if ("cert" in tls === "key" in tls) return findings;
-  const path = "cert" in tls ? "tls.key" : "tls.cert";
-  const message = "is missing; a client certificate needs both cert and key";
-  return [...findings, { severity: "error", path, message }];
+  return [
+    ...checkTls(tls, "tls"),
+    ...checkTls(own, "registry.tls"),
+    ...findings.map((it) => ({ ...it, path: `registry.${it.path}` })),
+  ];
 }

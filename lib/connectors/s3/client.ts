@@ -1,11 +1,20 @@
 /** The SDK's client for a bucket. Only `import()` loads this file. */
 import { S3Client, type S3ClientConfig } from "@aws-sdk/client-s3";
+import { VerifyingAgent } from "../../base/https/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
+import { forOtherOrigins, toClientTls } from "../../steps/tls_option.ts";
 import { concernsCredentials } from "./errors.ts";
 import type { BucketOptions } from "./options.ts";
 
-type Http = { path: string; readonly headers: Record<string, string> };
+type Http = {
+  path: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly headers: Record<string, string>;
+};
 
+/** The default of the SDK. */
+const MAX_SOCKETS = 50;
 const QUIET = { debug() {}, info() {}, warn() {}, error() {} };
 
 /** The SDK has no setting for unsigned requests. */
@@ -17,10 +26,19 @@ const ANONYMOUS: S3ClientConfig = {
 export class Client {
   readonly #config: S3ClientConfig;
   #current: S3Client;
+  /** `host:port` of the store. The providers of credentials use the same agent for other servers. */
+  readonly #addresses = new Set<string>();
 
   constructor(options: BucketOptions, context: StepContext) {
-    this.#config = configOf(options, context);
-    this.#current = createClient(this.#config);
+    const tls = toClientTls(options.tls ?? {}, "tls");
+    const httpsAgent = new VerifyingAgent({
+      tlsFor: (host, port) => this.#addresses.has(`${host}:${port}`) ? tls : forOtherOrigins(tls),
+      usesProxy: false,
+      keepAlive: true,
+      maxSockets: MAX_SOCKETS,
+    });
+    this.#config = { ...configOf(options, context), requestHandler: { httpsAgent } };
+    this.#current = createClient(this.#config, this.#addresses);
   }
 
   /** After a refusal, repeats `request` once if the node's credentials have been renewed. */
@@ -32,7 +50,9 @@ export class Client {
       if (this.#config.credentials !== undefined || !concernsCredentials(error)) throw error;
       // A client keeps credentials without an expiry for good. Other requests still use its connections.
       const { requestHandler } = used.config;
-      if (this.#current === used) this.#current = createClient({ ...this.#config, requestHandler });
+      if (this.#current === used) {
+        this.#current = createClient({ ...this.#config, requestHandler }, this.#addresses);
+      }
       const renewed = this.#current;
       if (await credentialsOf(renewed) === await credentialsOf(used)) throw error;
       return await request(renewed);
@@ -63,11 +83,14 @@ function configOf(options: BucketOptions, context: StepContext): S3ClientConfig 
   };
 }
 
-function createClient(config: S3ClientConfig): S3Client {
+/** Adds the address of each request to `addresses`. */
+function createClient(config: S3ClientConfig, addresses: Set<string>): S3Client {
   // The providers of credentials get this setting. Without it, a process reads `~/.aws` once.
   const uncached = { ...config, ignoreCache: true };
   const client = new S3Client(uncached);
   client.middlewareStack.add((next) => async (args) => {
+    const { hostname, port = 443 } = args.request as Http;
+    addresses.add(`${hostname.replace(/^\[|\]$/g, "")}:${port}`);
     // Otherwise a store may unpack an object, whose ranges then do not fit its size.
     (args.request as Http).headers["accept-encoding"] = "identity";
     const result = await next(args);

@@ -1,6 +1,8 @@
 /** What the errors of the SDK mean for a stage. */
+import { explainTlsFailure } from "../../base/credentials/mod.ts";
 import type { Message } from "../../base/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import { tlsSettingNames, toTlsError } from "../../steps/tls_option.ts";
 import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
 /** Stands between `cannot` and the bucket. */
@@ -67,6 +69,9 @@ export function explain(
   if (name === "InvalidObjectState") {
     return new ObjectError("is archived; restore it, and copy it to a new key", "unreadable");
   }
+  const host = URL.parse(options.endpoint ?? "")?.host ?? "the store";
+  const failure = status === undefined && explainTlsFailure(text, host, tlsSettingNames("tls"));
+  if (failure) return toTlsError(failure, `${what}: ${failure.message}`);
   if (name === "CredentialsProviderError") {
     return new StepUnavailableError({
       text:

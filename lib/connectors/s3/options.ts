@@ -3,6 +3,7 @@ import { Minimatch } from "minimatch";
 import * as z from "zod";
 import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import type { Finding } from "../../steps/step.ts";
+import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
 
 export const BUCKET_OPTIONS = {
   bucket: z.string().regex(/^[\w.-]{1,255}$/, {
@@ -26,6 +27,7 @@ export const BUCKET_OPTIONS = {
   }).optional().meta({
     description: "`accessKeyId`, `secretAccessKey` and `sessionToken`, in place of the node's",
   }),
+  tls: TLS_OPTION,
   anonymous: z.boolean().optional().meta({
     since: 5,
     description: "Whether requests have no credentials, for a public bucket",
@@ -49,11 +51,11 @@ export type EncryptionOptions = z.output<z.ZodObject<typeof ENCRYPTION_OPTIONS>>
 
 export type BucketOptions = z.output<z.ZodObject<typeof BUCKET_OPTIONS>>;
 
-export const SECRETS = /^credentials\.(secretAccessKey|sessionToken)$/;
+export const SECRETS = /^(credentials\.(secretAccessKey|sessionToken)|tls\.key)$/;
 
 export function checkAccess(written: Readonly<Record<string, unknown>>): Finding[] {
   const { anonymous, credentials, requesterPays, encryption = "AES256", kmsKeyId } = written;
-  const findings: Finding[] = [];
+  const findings = checkTls(written.tls, "tls", written.endpoint);
   if (anonymous === true && (credentials !== undefined || requesterPays === true)) {
     const message = "cannot be combined with credentials or requesterPays; remove one";
     findings.push({ severity: "error", path: "anonymous", message });

@@ -121,3 +121,25 @@ Deno.test("nested JSON, workbooks, lists and the byte order mark need more than 
     assert.equal(findNewerFeature(changed, 6), undefined);
   }
 });
+
+Deno.test("the option tls and its new fields need feature version 7", () => {
+  const spec = pipelineOf("p", [["source", "step"], ["step", "sink"]]);
+  const featureOf = (builtin: string, option: string, value: object, version = 6) => {
+    const config = new Map([[option, JSON.stringify(value)]]);
+    const id = builtin === "lookup" ? "step" : "sink";
+    const stages = spec.stages.map((it) => it.id === id ? { ...it, builtin, config } : it);
+    return findNewerFeature({ ...spec, stages }, version)?.replace(/^the option | of .*/g, "");
+  };
+  const tls = { ca: { file: "ca.pem" } };
+  assert.equal(featureOf("http", "tls", tls), "tls");
+  assert.equal(featureOf("http", "tls", tls, 7), undefined);
+  assert.equal(featureOf("http", "oauth2", { tls }), "oauth2.tls");
+  assert.equal(featureOf("lookup", "http", { tls }), "http.tls");
+  assert.equal(featureOf("s3", "tls", tls), "tls");
+  assert.equal(featureOf("kafka", "tls", tls), undefined);
+  assert.equal(featureOf("kafka", "tls", { insecure: true }), "tls.insecure");
+  assert.equal(
+    featureOf("kafka", "registry", { tls: { serverName: "a" } }),
+    "registry.tls.serverName",
+  );
+});

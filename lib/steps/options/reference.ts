@@ -1,6 +1,6 @@
 import type { FileUse, StepContext } from "../step.ts";
 import { PermanentError, StepUnavailableError } from "../step.ts";
-import { ConveyorError, STEP_LIMITS } from "../../base/mod.ts";
+import { ConveyorError, STEP_LIMITS, TLS_LIMITS } from "../../base/mod.ts";
 
 /** Stands for a value that only the node that runs the step reads, such as a password. */
 export type Reference =
@@ -32,7 +32,7 @@ export function referenceError(reference: Reference): string | undefined {
 
 /** What the option at `path` reads a file for. */
 export function fileUseOf(path: string): FileUse {
-  return /^(registry\.)?tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
+  return /^(registry\.|(http\.)?(oauth2\.)?)tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
 }
 
 /** Throws StepUnavailableError if the value cannot be read now. */
@@ -58,7 +58,7 @@ async function readSecretFile(
   use: FileUse,
 ): Promise<string> {
   const path = await files.resolve(file, use);
-  const { secretBytes } = STEP_LIMITS;
+  const secretBytes = use === "tls" ? TLS_LIMITS.fileBytes : STEP_LIMITS.secretBytes;
   try {
     const { size } = await Deno.stat(path);
     if (size > secretBytes) {

@@ -67,6 +67,7 @@ export const APP: Layers = {
       "base/auth",
       "base/config",
       "base/credentials",
+      "base/https",
       "base/protobuf",
       "model/manifest",
       "model/pipeline",

@@ -55,4 +55,8 @@ export const BASE: Layers = {
     folders: ["base", "base/auth"],
     packages: ["@grpc/grpc-js"],
   }),
+  "base/https": impure({
+    purpose: "Requests with the TLS settings that `fetch` lacks",
+    folders: ["base", "base/credentials"],
+  }),
 };

@@ -6,6 +6,8 @@ export const STEPS: Layers = {
     folders: [
       "base",
       "base/config",
+      "base/credentials",
+      "base/https",
       "base/protobuf",
       "model/expressions",
       "model/pipeline",

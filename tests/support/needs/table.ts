@@ -64,6 +64,11 @@ function hasIpv6(): Promise<boolean> {
 }
 
 export const NEEDS = {
+  curl: {
+    description: "curl and openssl",
+    isMet: hasPrograms("curl", "openssl"),
+    debian: ["curl", "openssl"],
+  },
   postgres: {
     description: "PostgreSQL",
     debian: ["postgresql"],

@@ -135,7 +135,8 @@ export class FlagHints {
 
   #hasOption(role: Role, name: string): boolean {
     const kind = findStep(role, this.steps[role].name);
-    return kind !== undefined && name in (optionsSchema(kind).properties ?? {});
+    const [option = ""] = name.split(".");
+    return kind !== undefined && option in (optionsSchema(kind).properties ?? {});
   }
 }
 

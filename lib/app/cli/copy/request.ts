@@ -66,10 +66,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   const types = all("type").map((text) => splitAt("type", text, text.lastIndexOf("=")));
   const conversions = all("convert").map((text) => splitAt("convert", text, text.lastIndexOf("=")));
   const optionsOf = (flag: "read" | "write"): Options =>
-    Object.fromEntries(
-      all(flag).map((text) => splitAt(flag, text, text.indexOf("=")))
-        .map(([name, value]) => [name, parseValue(value)]),
-    );
+    toOptions(all(flag).map((text) => splitAt(flag, text, text.indexOf("="))));
   return {
     into: all("into")[0],
     tables: all("table"),
@@ -93,6 +90,19 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
       ...optionsOf("write"),
     },
   };
+}
+
+/** `tls.ca=FILE` and the like set one field of `tls`. */
+function toOptions(pairs: readonly (readonly [string, string])[]): Options {
+  const options = new Map<string, unknown>();
+  for (const [name, text] of pairs) {
+    const [, field] = /^tls\.(.+)/.exec(name) ?? [];
+    const isPath = /^(ca|cert|key)$/.test(field ?? "") && !text.startsWith("{");
+    const value = isPath ? { file: text } : parseValue(text);
+    if (field === undefined) options.set(name, value);
+    else options.set("tls", { ...Object(options.get("tls")), [field]: value });
+  }
+  return Object.fromEntries(options);
 }
 
 function sheetOptionsOf(names: readonly string[], exclude: readonly string[]): Options {

@@ -9,9 +9,11 @@ import {
 } from "../../../steps/formats/compression.ts";
 import type { ReadableFile } from "../../../steps/formats/input.ts";
 import { readFrom } from "../../../steps/formats/text_stream.ts";
+import { HttpClient } from "../../../steps/http_client.ts";
 import { answerOf, exchange, type Limit } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
+import type { TlsOptions } from "../../../steps/tls_option.ts";
 import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { REDIRECTS, withoutUnpacking } from "../poll/page_fetch.ts";
@@ -21,6 +23,7 @@ import { fileNameOf, isWebPage } from "./file_name.ts";
 export type DownloadOptions = {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
+  readonly tls?: TlsOptions | undefined;
   readonly timeoutMs: number;
   readonly format?: string | undefined;
   readonly encoding?: string | undefined;
@@ -95,21 +98,25 @@ async function request(
 ): Promise<Answered> {
   const first = withoutUser(options.url);
   const { pollRedirects } = HTTP_STEP_LIMITS;
+  const client = new HttpClient(options);
   let url = first;
   for (let count = 0; count <= pollRedirects; count++) {
     const isOwn = url.origin === first.origin;
     const headers = isOwn ? mergeHeaders(userOf(options.url), options.headers) : new Headers();
     const init = { headers: withoutUnpacking(headers) };
-    const response = await exchange(url.href, init, context, limit, (it) => Promise.resolve(it))
+    const response = await exchange(
+      client,
+      url.href,
+      init,
+      context,
+      limit,
+      (it) => Promise.resolve(it),
+    )
       .catch((error: unknown) => {
-        if (!(error instanceof StepUnavailableError)) throw error;
-        throw new PermanentError(
-          `${error.message}; check the URL and the network${
-            url.protocol === "https:"
-              ? ", or name a private certificate authority in DENO_CERT"
-              : ""
-          }`,
-        );
+        if (!(error instanceof StepUnavailableError) || error instanceof PermanentError) {
+          throw error;
+        }
+        throw new PermanentError(`${error.message}; check the URL and the network`);
       });
     const { status } = response;
     if (status === 200 || status === 203) return { response, url };

@@ -9,13 +9,14 @@ import {
 import { checkTyping, TYPING } from "../../../steps/options/typing_options.ts";
 import { SpooledFiles } from "../../../steps/files/spooled_file.ts";
 import { readWholeFiles, requireWholeJob } from "../../../steps/files/whole_files.ts";
-import { checkHeaders, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
 import { HTTP_URL } from "../url_template.ts";
 import { fetchFile } from "./fetch_file.ts";
 
 const OPTIONS = z.strictObject({
   url: HTTP_URL.meta({ description: "URL of the file" }),
   headers: REQUEST_OPTIONS.headers,
+  tls: REQUEST_OPTIONS.tls,
   timeoutMs: REQUEST_OPTIONS.timeoutMs.meta({
     description: "Time for the server to answer, and to send each part of the file",
   }),
@@ -36,13 +37,14 @@ have any [format](file.md#formats), and a zip archive is detected. To read an AP
 
 The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
 Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login of the URL.
-\`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply, and \`DENO_CERT\` names a file with further certificate authorities.`,
+\`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply.`,
   example: 'download: { url: "https://example.com/orders.csv", detectTypes: true }',
   shorthand: "url",
   secrets: REQUEST_SECRETS,
   options: OPTIONS,
   check: (written) => [
     ...checkHeaders(written),
+    ...checkRequestTls(written),
     ...checkFileDialect(written),
     ...checkTyping(written),
   ],

@@ -3,7 +3,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { LookupSystem } from "../../../steps/lookup/system.ts";
 import { integer } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
-import { checkHeaders, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { urlTemplate } from "../url_template.ts";
 import { HttpFinder } from "./http_finder.ts";
@@ -25,6 +25,7 @@ export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
   check: (written) => [
     ...checkTemplate("url", written.url),
     ...checkHeaders(written),
+    ...checkRequestTls(written),
     ...checkOAuth2(written),
   ],
   hasColumns: false,

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
 import type { FileRecord } from "../../../steps/formats/input.ts";
+import type { HttpClient } from "../../../steps/http_client.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type PageRequest, withoutUser } from "./page_request.ts";
 import {
@@ -42,7 +43,11 @@ export class PageError extends StepUnavailableError {
   }
 }
 
-export type Api = { readonly origin: string; readonly tokens: AccessTokens | undefined };
+export type Api = {
+  readonly origin: string;
+  readonly client: HttpClient;
+  readonly tokens: AccessTokens | undefined;
+};
 
 type Redirection = { readonly status: number; readonly target: URL };
 
@@ -58,7 +63,7 @@ const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 /** Only the API's origin gets the headers, the token and the body. Throws StepUnavailableError. */
 export async function fetchPage(
   request: PageRequest,
-  { origin, tokens }: Api,
+  { origin, client, tokens }: Api,
   context: StepContext,
   limit: Limit,
 ): Promise<PageResponse> {
@@ -72,6 +77,7 @@ export async function fetchPage(
     const send = (authorization?: string) => {
       if (authorization !== undefined) headers.set("authorization", authorization);
       return exchange(
+        client,
         url.href,
         { ...init, headers: withoutUnpacking(headers) },
         context,

@@ -8,8 +8,8 @@ import {
   StepUnavailableError,
 } from "../../../steps/step.ts";
 import { noticesFor } from "../../../steps/formats/read_options.ts";
+import { HttpClient } from "../../../steps/http_client.ts";
 import { AccessTokens } from "../access_tokens.ts";
-import { GrantRefusedError } from "../oauth2.ts";
 import { unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
 import type { PageCursor, PageRequest } from "./page_request.ts";
@@ -30,6 +30,7 @@ export class PageReader {
   #readAt: Millis = -Infinity;
   /** Requests for the latest page. */
   tryCount = 0;
+  readonly #client: HttpClient;
   readonly #tokens: AccessTokens | undefined;
 
   constructor(
@@ -37,7 +38,8 @@ export class PageReader {
     private readonly context: StepContext,
     private readonly signal: AbortSignal,
   ) {
-    this.#tokens = options.oauth2 && new AccessTokens(options.oauth2, context);
+    this.#client = new HttpClient(options);
+    this.#tokens = options.oauth2 && new AccessTokens(options.oauth2, options, context);
   }
 
   /**
@@ -107,11 +109,11 @@ export class PageReader {
         status.report({ kind: "wait", key: "pause", text: undefined })
       );
     }
-    const api = { origin, tokens: this.#tokens };
+    const api = { origin, client: this.#client, tokens: this.#tokens };
     const response = await fetchPage(request, api, context, { signal, limitMs: timeoutMs })
       .catch((error: unknown) => {
         if (error instanceof PageError) this.#pausedUntil = clock.monotonic() + error.pauseMs;
-        throw error instanceof GrantRefusedError ? new PageError(error.message, "none") : error;
+        throw error instanceof PermanentError ? new PageError(error.message, "none") : error;
       });
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
     const notices = noticesFor(status, `the response of ${response.url.host}`);

@@ -1,5 +1,5 @@
 import { source } from "../../../steps/define_step.ts";
-import { checkHeaders, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
+import { checkHeaders, checkRequestTls, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { describeFields, findItems } from "./page_content.ts";
 import { templatesIn } from "./page_request.ts";
@@ -38,6 +38,7 @@ export const POLL = source({
     [
       checkHeaders,
       checkOAuth2,
+      checkRequestTls,
       checkCsvOptions,
       checkPaths,
       checkPaging,

@@ -6,7 +6,7 @@ import { readText } from "../../../steps/options/read_text.ts";
 import { jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import type { Finding } from "../../../steps/step.ts";
-import { checkHeaders, REQUEST_OPTIONS } from "../headers.ts";
+import { checkHeaders, checkRequestTls, REQUEST_OPTIONS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { urlTemplate } from "../url_template.ts";
 import { responseCondition, responseValue } from "./response_expression.ts";
@@ -82,6 +82,7 @@ export function checkSinkOptions(written: Readonly<Record<string, unknown>>): Fi
   return [
     ...checkTemplate("url", written.url),
     ...checkHeaders(written),
+    ...checkRequestTls(written),
     ...checkOAuth2(written),
     ...checkOutput(written, written.batch ?? "none", "batch"),
     ...checkBody(written),

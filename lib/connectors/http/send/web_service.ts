@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
 import type { Millis } from "../../../base/mod.ts";
+import { HttpClient } from "../../../steps/http_client.ts";
 import { answerOf, exchange, rateLimitMs, readStart } from "../../../steps/http_request.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { AccessTokens } from "../access_tokens.ts";
@@ -19,7 +20,7 @@ export type Reply = {
   readonly location?: string | undefined;
 };
 
-export type ServiceOptions = Pick<Options, "headers" | "oauth2" | "timeoutMs">;
+export type ServiceOptions = Pick<Options, "url" | "tls" | "headers" | "oauth2" | "timeoutMs">;
 
 /** Reads the whole body of a 2xx. Returns undefined if it is too large. */
 export type ReadBody = (response: Response) => Promise<string | undefined>;
@@ -33,6 +34,7 @@ const LIMITING_STATUSES: readonly number[] = [403, 429];
 
 /** Sends the requests of a sink or a lookup with its token, and none while the service has asked for a pause. */
 export class WebService {
+  readonly #client: HttpClient;
   readonly #tokens: AccessTokens | undefined;
   /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
@@ -43,9 +45,11 @@ export class WebService {
     private readonly context: StepContext,
     private readonly readBody?: ReadBody,
   ) {
+    const api = { url: options.url.sample("x"), tls: options.tls };
+    this.#client = new HttpClient(api);
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));
-    if (!isDeepStrictEqual(kept.tokens?.options, options.oauth2)) {
-      kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, context);
+    if (!isDeepStrictEqual([kept.tokens?.options, kept.tokens?.api], [options.oauth2, api])) {
+      kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, api, context);
     }
     this.#tokens = kept.tokens;
     this.#pause = context.keep("pause", () => ({ until: -Infinity, reason: "" }));
@@ -68,7 +72,7 @@ export class WebService {
     const send = async (authorization?: string): Promise<PausingReply> => {
       if (authorization !== undefined) init.headers.set("authorization", authorization);
       const read = (it: Response) => this.#readSuccess(it, url);
-      const answer = await exchange(url, init, this.context, limit, read);
+      const answer = await exchange(this.#client, url, init, this.context, limit, read);
       return answer instanceof Response ? await this.#readError(answer, url) : answer;
     };
     const tokens = init.isForeign ? undefined : this.#tokens;

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { STEP_LIMITS } from "../../../base/mod.ts";
+import { HttpClient } from "../../../steps/http_client.ts";
 import { exchange } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import type { ReadingOptions } from "./options.ts";
@@ -43,6 +44,7 @@ export class RegistryClient {
   readonly name: string;
   /** The one that has last responded comes first. */
   #urls: readonly URL[];
+  readonly #clients = new Map<string, HttpClient>();
 
   constructor(private readonly options: ReadingOptions, private readonly context: StepContext) {
     this.#urls = [options.url].flat().map((url) => new URL(url));
@@ -111,9 +113,8 @@ export class RegistryClient {
   ): Promise<T | undefined> {
     const { logicalCluster, identityPool } = this.options;
     const url = `${base.origin}${base.pathname.replace(/\/+$/, "")}/${path}`;
-    using client = this.#httpClient();
+    const client = this.#clientFor(base);
     const init = {
-      ...client && { client },
       ...body && { method: "POST", body: JSON.stringify(body) },
       headers: {
         accept: `${CONTENT_TYPE}, application/json`,
@@ -125,12 +126,12 @@ export class RegistryClient {
     };
     // An address that hangs leaves time for the others.
     const limit = { signal, limitMs: Math.ceil(STEP_LIMITS.callTimeoutMs / this.#urls.length) };
-    const { status, json } = await exchange(url, init, this.context, limit, readJson).catch(
+    const { status, json } = await exchange(client, url, init, this.context, limit, readJson).catch(
       (error: Error) => {
-        const hint = /UnknownIssuer/.test(error.message) ? "; set registry.tls.ca" : "";
-        throw signal.aborted
-          ? error
-          : new StepUnavailableError(`registry: ${error.message}${hint}`);
+        // Another address can have a valid certificate.
+        const isLasting = error instanceof PermanentError && this.#urls.length === 1;
+        const Kind = isLasting ? PermanentError : StepUnavailableError;
+        throw signal.aborted ? error : new Kind(`registry: ${error.message}`);
       },
     );
     const [answer, error] = [shape.safeParse(json), ERROR.safeParse(json).data];
@@ -155,14 +156,12 @@ export class RegistryClient {
     return { authorization: `Basic ${Buffer.from(pair).toString("base64")}` };
   }
 
-  #httpClient(): Deno.HttpClient | undefined {
-    const { ca, cert, key } = this.options.tls ?? {};
-    if ((ca ?? cert) === undefined) return undefined;
-    try {
-      return Deno.createHttpClient({ ...ca && { caCerts: [ca] }, ...cert && key && { cert, key } });
-    } catch (error) {
-      throw new PermanentError(`registry.tls cannot be used: ${(error as Error).message}`);
-    }
+  #clientFor({ origin: url }: URL): HttpClient {
+    // Stored pipelines rely on public authorities beside `registry.tls.ca`.
+    const client = this.#clients.get(url) ??
+      new HttpClient({ url, tls: this.options.tls, tlsPath: "registry.tls", keepsDefaults: true });
+    this.#clients.set(url, client);
+    return client;
   }
 }
 

@@ -1,5 +1,6 @@
 /** The option `registry` of the Kafka source and sink. */
 import * as z from "zod";
+import { TLS_FIELDS } from "../../../steps/tls_option.ts";
 
 const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
 const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
@@ -20,11 +21,7 @@ const CONNECTION = {
   token: z.string().regex(/^[!-~]+$/, { error: "must be a token without spaces" }).optional(),
   logicalCluster: CLOUD_ID,
   identityPool: CLOUD_ID,
-  tls: z.strictObject({
-    ca: z.string().optional(),
-    cert: z.string().optional(),
-    key: z.string().optional(),
-  }).optional(),
+  tls: TLS_FIELDS.optional(),
   keys: z.boolean().optional(),
 };
 

@@ -1,6 +1,13 @@
 /** Opens a connection: the hosts in turn, with TLS as `ssl-mode` says. */
 import { connect as openSocket, type Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
 import type { Connection, SslOptions } from "mysql2";
+import {
+  explainTlsFailure,
+  findChainError,
+  readDefaultAuthorities,
+  type TlsSettingNames,
+} from "../../../base/credentials/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { withTimeLimit } from "../../../steps/time_limit.ts";
@@ -10,8 +17,14 @@ import type { Address, Target } from "./url.ts";
 
 export type Context = Pick<StepContext, "timers" | "status" | "files">;
 
+type Internals = { readonly stream: TLSSocket; startTLS(onSecure: (error?: Error) => void): void };
+
 const NO_TLS = "HANDSHAKE_NO_SSL_SUPPORT";
-const UNTRUSTED = /self.signed|unable to (verify|get)|UnknownIssuer/;
+const TLS_NAMES: TlsSettingNames = {
+  ca: "ssl-ca",
+  pair: "ssl-cert and ssl-key",
+  insecure: "ssl-mode=required",
+};
 const NO_PUBLIC_KEY = /allowPublicKeyRetrieval/;
 
 export async function connect(target: Target, context: Context, stop: AbortSignal): Promise<Link> {
@@ -38,17 +51,17 @@ export async function connect(target: Target, context: Context, stop: AbortSigna
     } catch (error) {
       stop.throwIfAborted();
       const message = messageOf(error);
+      const failure = explainTlsFailure(message, "the server", TLS_NAMES);
       isPermanent &&= error instanceof PermanentError || isLasting(error) ||
         codeOf(error) === NO_TLS ||
-        UNTRUSTED.test(message) || NO_PUBLIC_KEY.test(message);
-      errors.push(`cannot connect to ${name}: ${explain(message)}`);
+        failure?.isLasting === true || NO_PUBLIC_KEY.test(message);
+      errors.push(`cannot connect to ${name}: ${failure?.message ?? explain(message)}`);
     }
   }
   throw new (isPermanent ? PermanentError : StepUnavailableError)(`MySQL: ${errors.join("; ")}`);
 }
 
 function explain(message: string): string {
-  if (UNTRUSTED.test(message)) return `${message}; name the file of its CA in ssl-ca`;
   return NO_PUBLIC_KEY.test(message)
     ? "the login needs TLS; turn it on, or add get-server-public-key=true to the URL"
     : message;
@@ -82,6 +95,7 @@ async function logIn(
     ),
     connectAttributes: { program_name: "conveyor-etl-router" },
   });
+  if (ssl?.rejectUnauthorized && !parameters.has("ssl-ca")) verifyBeforeLogin(connection);
   try {
     await new Promise((resolve, reject) => connection.on("connect", resolve).on("error", reject));
     return { connection, socket };
@@ -90,6 +104,17 @@ async function logIn(
     if (sslMode !== "preferred" || codeOf(error) !== NO_TLS) throw error;
     return await logIn({ ...target, sslMode: "disabled" }, address, context, signal);
   }
+}
+
+/** The library has no option for the second check that Deno needs. */
+function verifyBeforeLogin(connection: Connection): void {
+  const internals = connection as unknown as Internals;
+  const startTls = internals.startTLS.bind(connection);
+  const verify = (): Error | undefined => {
+    const chain = internals.stream.getPeerCertificate(true);
+    return findChainError(chain, readDefaultAuthorities().certificates, "server");
+  };
+  internals.startTLS = (onSecure) => startTls((error) => onSecure(error ?? verify()));
 }
 
 async function tlsOptions(
@@ -113,6 +138,7 @@ async function tlsOptions(
   const rejectUnauthorized = sslMode.startsWith("verify");
   // Public authorities sign for everyone, so verify_ca needs the name as well.
   const verifyIdentity = sslMode === "verify_identity" || (rejectUnauthorized && !pems.ca);
+  if (rejectUnauthorized) pems.ca ??= readDefaultAuthorities().pem;
   return { ...pems, rejectUnauthorized, verifyIdentity };
 }
 

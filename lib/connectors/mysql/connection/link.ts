@@ -6,7 +6,7 @@ import type { Connection, FieldPacket, ResultSetHeader, TypeCast } from "mysql2"
 import type { StepContext } from "../../../steps/step.ts";
 import { UTC_NAMES } from "../../../steps/options/server_settings.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
-import { setTlsReading } from "../../../steps/tls_flow.ts";
+import { setTlsReading } from "../../../base/credentials/mod.ts";
 import { errorNumber } from "./errors.ts";
 import { parseVersion } from "./version.ts";
 import { MYSQL_LIMITS } from "../limits.ts";

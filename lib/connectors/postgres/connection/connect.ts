@@ -5,6 +5,7 @@ import type { Duplex } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 // @ts-types="@types/pg"
 import type { Client, ClientConfig } from "pg";
+import { explainTlsFailure, type TlsSettingNames } from "../../../base/credentials/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { withTimeLimit } from "../../../steps/time_limit.ts";
@@ -20,7 +21,11 @@ type Context = Pick<StepContext, "timers" | "status" | "files">;
 
 const FILTERS = new WeakMap<Client, CopyDataFilter>();
 const NO_TLS = "The server does not support SSL connections";
-const UNTRUSTED = /self.signed|unable to (verify|get)|UnknownIssuer/;
+const TLS_NAMES: TlsSettingNames = {
+  ca: "sslrootcert",
+  pair: "sslcert and sslkey",
+  insecure: "sslmode=require without sslrootcert",
+};
 const NO_PASSWORD = "the server needs a password; add it to the URL";
 const NO_BINDING = "channel_binding=require needs TLS and SCRAM, which the server does not use";
 
@@ -105,13 +110,13 @@ async function connectTo(
 function isRefusal(error: unknown): boolean {
   const message = messageOf(error);
   return isLastingState(sqlState(error)) || [NO_TLS, NO_BINDING, NO_PASSWORD].includes(message) ||
-    UNTRUSTED.test(message);
+    explainTlsFailure(message, "the server", TLS_NAMES)?.isLasting === true;
 }
 
 function explain(error: unknown): string {
   const [message, state] = [messageOf(error), sqlState(error)];
   if (state !== undefined) return `${message} [${state}]`;
-  return UNTRUSTED.test(message) ? `${message}; name the file of its CA in sslrootcert` : message;
+  return explainTlsFailure(message, "the server", TLS_NAMES)?.message ?? message;
 }
 
 async function createClient(

@@ -112,7 +112,7 @@ Deno.test("connections to PostgreSQL", (test) =>
         [`plain@${address}/postgres?sslmode=require`]: /no pg_hba.conf entry/,
         [`${secure}?sslmode=require&sslrootcert=${client.ca}`]: /certificate/,
         [`${secure}?sslmode=verify-ca&${root}`]: "secure postgres tls",
-        [`${secure}?sslmode=verify-full`]: /name the file of its CA in sslrootcert/,
+        [`${secure}?sslmode=verify-full`]: /set sslrootcert to the certificate of its CA/,
         [`${secure}?sslmode=verify-full&${root}`]: /127.0.0.1 is not in the cert's list/,
         [`${secure}?sslmode=verify-full&${root}&host=localhost&hostaddr=127.0.0.1`]:
           "secure postgres tls",

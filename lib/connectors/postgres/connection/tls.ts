@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
-import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from "node:tls";
-import { serverCheck } from "../../../base/credentials/mod.ts";
+import type { ConnectionOptions, PeerCertificate } from "node:tls";
+import { serverCheck, toConnectionOptions } from "../../../base/credentials/mod.ts";
 import { type FileAccess, PermanentError } from "../../../steps/step.ts";
 import type { Server, Target } from "./url.ts";
 
@@ -32,7 +32,7 @@ async function tlsOptions(
   if (ca === undefined) {
     if (!sslMode.startsWith("verify")) return { ...common, rejectUnauthorized: false };
     // Public authorities sign for everyone, so verify-ca needs the name as well.
-    return { ...common, checkServerIdentity: (_, peer) => checkServerIdentity(host, peer) };
+    return { ...common, ...toConnectionOptions({ serverName: host }) };
   }
   const check = (_: string, peer: PeerCertificate) => {
     const error = serverCheck(ca)(host, peer);

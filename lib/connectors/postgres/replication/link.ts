@@ -9,7 +9,7 @@ import type { TypedColumn } from "../read/fields.ts";
 import { parseUrl } from "../connection/url.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type TimeLimit, withTimeLimit } from "../../../steps/time_limit.ts";
-import { setTlsReading } from "../../../steps/tls_flow.ts";
+import { setTlsReading } from "../../../base/credentials/mod.ts";
 import { Inbox } from "./inbox.ts";
 import { isKeepalive } from "./pgoutput.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";

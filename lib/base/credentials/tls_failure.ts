@@ -1,0 +1,71 @@
+/** The message of every TLS client for a failed handshake. Libraries pass on only the text of its error. */
+import { findUnusableCertFile } from "./authorities.ts";
+
+/** The names of a client's settings, such as `tls.ca` or `--check-ca`. */
+export type TlsSettingNames = {
+  readonly ca: string;
+  /** Those of the client's certificate and key. */
+  readonly pair: string;
+  readonly serverName?: string;
+  /** What turns off the check. */
+  readonly insecure?: string;
+};
+
+export type TlsFailure = {
+  readonly message: string;
+  /** Whether it repeats until a certificate or a setting changes. */
+  readonly isLasting: boolean;
+};
+
+const UNKNOWN_ISSUER =
+  /self.signed cert|unable to (verify the|get .*issuer)|UnknownIssuer|the CA has not signed it/;
+const OTHER_NAME = /does not match certificate's altnames: (.*)/;
+const INVALID =
+  /invalid (?:server|peer) certificate: (.*)|(certificate (?:has expired|is not yet valid))/;
+const CLIENT_REFUSED =
+  /alert:? (certificate ?[a-z]+|(bad|unsupported) ?certificate|unknown ?ca|access ?denied)/i;
+const NO_AGREEMENT =
+  /alert:? (handshake ?failure|protocol ?version|unrecogni[sz]ed ?name|decrypt ?error)/i;
+
+/** Undefined if `reason` is another error. */
+export function explainTlsFailure(
+  reason: string,
+  host: string,
+  names: TlsSettingNames,
+): TlsFailure | undefined {
+  const distrust = explainDistrust(reason, names);
+  if (distrust !== undefined) {
+    return { message: `the certificate of ${host} is not trusted: ${distrust}`, isLasting: true };
+  }
+  const [, refusal] = CLIENT_REFUSED.exec(reason) ?? [];
+  if (refusal !== undefined) {
+    const message =
+      `${host} requires a client certificate that it trusts (${refusal}); set ${names.pair} to one`;
+    return { message, isLasting: true };
+  }
+  const [, alert] = NO_AGREEMENT.exec(reason) ?? [];
+  if (alert === undefined) return undefined;
+  const name = names.serverName === undefined ? "" : `, or ${names.serverName}`;
+  const message =
+    `${host} refuses the TLS handshake (${alert}); check that it has TLS 1.2 or newer, ` +
+    `and whether it needs ${names.pair}${name}`;
+  return { message, isLasting: false };
+}
+
+function explainDistrust(reason: string, names: TlsSettingNames): string | undefined {
+  const orSet = (setting: string | undefined): string => setting ? `, or set ${setting}` : "";
+  if (UNKNOWN_ISSUER.test(reason)) {
+    const file = findUnusableCertFile();
+    const note = file === undefined ? "" : ` (SSL_CERT_FILE ${file} has no readable certificate)`;
+    return `no known CA has signed it${note}; set ${names.ca} to the certificate of its CA`;
+  }
+  const [, mismatch] = OTHER_NAME.exec(reason) ?? [];
+  if (mismatch !== undefined) {
+    return `it is for another name (${mismatch.trim()}); connect by that name${
+      orSet(names.serverName)
+    }`;
+  }
+  const [, problem, validity] = INVALID.exec(reason) ?? [];
+  if ((problem ?? validity) === undefined) return undefined;
+  return `${problem ?? validity}; replace it on the server${orSet(names.insecure)}`;
+}

@@ -1,0 +1,95 @@
+import { explainTlsFailure } from "../base/credentials/mod.ts";
+import type { VerifyingAgent } from "../base/https/mod.ts";
+import { messageOf } from "../base/mod.ts";
+import { StepUnavailableError } from "./step.ts";
+import {
+  forOtherOrigins,
+  type TlsOptions,
+  tlsSettingNames,
+  toClientTls,
+  toTlsError,
+} from "./tls_option.ts";
+
+export type HttpClientOptions = {
+  /** `tls` is for the origin of this URL. */
+  readonly url: string;
+  readonly tls?: TlsOptions | undefined;
+  /** The path of the option, for messages; by default `tls`. */
+  readonly tlsPath?: string;
+  /** Whether `tls.ca` adds to the default authorities. */
+  readonly keepsDefaults?: boolean;
+};
+
+/** `fetch` has sent nothing before this error. */
+const REFUSED_BY_FETCH = /client error \(Connect\): invalid peer certificate/;
+
+/** Loaded when it is needed: a node without such a request saves the memory. */
+let https: typeof import("../base/https/mod.ts") | undefined;
+
+/** Sends the requests of a step with its option `tls`. It follows no redirect. */
+export class HttpClient {
+  readonly #options: HttpClientOptions;
+  readonly #origin: string;
+  readonly #path: string;
+  readonly #agents: { own?: VerifyingAgent; other?: VerifyingAgent } = {};
+  /** Whether `fetch`, which is faster and has HTTP/2, cannot serve the own origin. */
+  #needsAgent: boolean;
+
+  constructor(options: HttpClientOptions) {
+    this.#options = options;
+    this.#origin = new URL(options.url).origin;
+    this.#path = options.tlsPath ?? "tls";
+    this.#needsAgent = options.tls !== undefined;
+  }
+
+  /** Throws StepUnavailableError if TLS fails, and else as `fetch` does. */
+  async fetch(url: URL, init: RequestInit): Promise<Response> {
+    const isOwn = url.origin === this.#origin;
+    if (isOwn && this.#needsAgent && url.protocol === "https:") {
+      return await this.#send(url, init, isOwn);
+    }
+    try {
+      return await fetch(url.href, { ...init, redirect: "manual" });
+    } catch (error) {
+      if (url.protocol !== "https:") throw error;
+      if (!REFUSED_BY_FETCH.test(messageOf(error))) throw this.#explain(error, url) ?? error;
+    }
+    // `fetch` knows fewer authorities and kinds of certificates.
+    const response = await this.#send(url, init, isOwn);
+    this.#needsAgent ||= isOwn;
+    return response;
+  }
+
+  async #send(url: URL, init: RequestInit, isOwn: boolean): Promise<Response> {
+    const { ConnectError, sendRequest, VerifyingAgent } = https ??= await import(
+      "../base/https/mod.ts"
+    );
+    const createAgent = (): VerifyingAgent => {
+      const { tls: options = {}, keepsDefaults } = this.#options;
+      const own = { ...toClientTls(options, this.#path), keepsDefaults };
+      const tls = isOwn ? own : forOtherOrigins(own);
+      return new VerifyingAgent({ tlsFor: () => tls, usesProxy: true, keepAlive: true });
+    };
+    const agent = this.#agents[isOwn ? "own" : "other"] ??= createAgent();
+    try {
+      return await sendRequest(url, init, agent);
+    } catch (error) {
+      const failure = this.#explain(error, url);
+      if (failure !== undefined || !(error instanceof ConnectError)) throw failure ?? error;
+      throw new StepUnavailableError(
+        `${url.host} does not answer: ${error.message}`,
+        [],
+        url.origin,
+      );
+    }
+  }
+
+  #explain(error: unknown, { host, origin }: URL): StepUnavailableError | undefined {
+    const failure = explainTlsFailure(messageOf(error), host, tlsSettingNames(this.#path));
+    if (failure === undefined) return undefined;
+    const note = origin === this.#origin
+      ? ""
+      : `; only ${this.#path}.ca applies to another origin than ${this.#origin}`;
+    return toTlsError(failure, failure.message + note);
+  }
+}
