@@ -15,9 +15,8 @@ import { until } from "../../support/until.ts";
 import { checkServiceId, checkSink, checkTransform, HEALTH_CHECK } from "./calls.ts";
 import { TOOLCHAINS } from "./languages.ts";
 import { Project } from "./project.ts";
-import { SecureCluster } from "./secure_cluster.ts";
+import { KINDS, SecureCluster } from "./secure_cluster.ts";
 
-const KINDS = ["sink", "transform", "source"] as const;
 /** The changed transform and sink fail for these orders. */
 const FAILING_IDS = [55, 77];
 
@@ -149,7 +148,11 @@ async function checkWrongToken(stage: Stage): Promise<void> {
   const { secure } = stage;
   await Promise.all(
     ofKind(stage, "sink").map(async (sink) => {
-      sink.start({ ...secure.serviceEnv("sink", secure.contact), CONVEYOR_TOKEN: "wrong" });
+      sink.start({
+        ...secure.serviceEnv("sink", secure.contact),
+        CONVEYOR_TOKEN_FILE: "",
+        CONVEYOR_TOKEN: "wrong",
+      });
       assert.equal(await sink.waitForExit(), 1);
       assert.match(sink.read("log"), /the router refuses the registration: .*token/);
     }),
@@ -192,6 +195,33 @@ export async function restartAll(stage: Stage): Promise<void> {
   await waitForRecovery(stage);
 }
 
+/** The sinks start with a certificate that the nodes refuse, and get a valid one while they run. */
+export async function renewCertificates(stage: Stage): Promise<void> {
+  const { cluster, clientFiles, contact } = stage.secure;
+  const { cert, key } = await (await TestAuthority.create(join(cluster.dir, "old"))).client(
+    "client",
+  );
+  const env = {
+    ...stage.secure.serviceEnv("sink", contact),
+    CONVEYOR_TLS__CERT: cert,
+    CONVEYOR_TLS__KEY: key,
+  };
+  await Promise.all(
+    ofKind(stage, "sink").map(async (sink) => {
+      await sink.stop();
+      const start = sink.read("log").length;
+      sink.start(env);
+      await until(
+        `${sink.name} is refused`,
+        () => sink.read("log").includes("trying the next node", start) || undefined,
+      );
+    }),
+  );
+  await Deno.copyFile(clientFiles.cert, cert);
+  await Deno.copyFile(clientFiles.key, key);
+  await waitForRecovery(stage);
+}
+
 async function play(
   stage: Stage,
   languages: readonly Language[],
@@ -216,6 +246,7 @@ async function play(
   await checkCalls(stage);
   await checkDrains(stage);
 
+  await secure.replaceTokens();
   await deregister(stage, projects, false);
   await waitForRegistrations(stage);
   for (const fault of faults) await fault(stage);

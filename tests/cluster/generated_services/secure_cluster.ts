@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import { LANGUAGES } from "../../../lib/app/cli/flags.ts";
 import type { StepKind } from "../../../lib/app/cli/starters/project.ts";
 import {
   type CertificatePaths,
@@ -15,6 +16,8 @@ import { runProgram } from "../../support/nodes.ts";
 import { ADMIN_TOKEN, bearer } from "../../support/secure_node.ts";
 import { retry, until } from "../../support/until.ts";
 
+export const KINDS = ["sink", "transform", "source"] as const;
+
 type Env = Record<string, string>;
 
 function tlsEnv(prefix: string, { ca, cert, key }: CertificatePaths): Env {
@@ -24,7 +27,6 @@ function tlsEnv(prefix: string, { ca, cert, key }: CertificatePaths): Env {
 export class SecureCluster {
   /** The node that the test calls. */
   contact: ClusterNode;
-  readonly #tokens = { source: "", worker: "" };
 
   private constructor(
     readonly cluster: TestCluster,
@@ -41,11 +43,29 @@ export class SecureCluster {
     const clientFiles = await authority.client("client");
     const secure = new SecureCluster(cluster, authority, clientFiles, await authority.node("svc"));
     await secure.startNodes();
-    for (const name of ["source", "worker"] as const) {
-      const role = name === "source" ? "ROLE_SOURCE" : "ROLE_WORKER";
-      secure.#tokens[name] = (await secure.call(PROTOS.access.CreateToken, { name, role })).token;
-    }
+    await secure.#writeTokens("first");
     return secure;
+  }
+
+  /** Each token allows only the names of the services, not their ids. */
+  async #writeTokens(prefix: string): Promise<void> {
+    for (const kind of KINDS) {
+      const { token } = await this.call(PROTOS.access.CreateToken, {
+        name: `${prefix}-${kind}`,
+        role: kind === "source" ? "ROLE_SOURCE" : "ROLE_WORKER",
+        only: LANGUAGES.map((language) => `My-${language}-${kind}`),
+      });
+      await Deno.writeTextFile(this.#tokenFile(kind), `${token}\n`);
+    }
+  }
+
+  #tokenFile(kind: StepKind): string {
+    return join(this.cluster.dir, `${kind}.token`);
+  }
+
+  async replaceTokens(): Promise<void> {
+    await this.#writeTokens("second");
+    for (const kind of KINDS) await this.call(PROTOS.access.RevokeToken, { name: `first-${kind}` });
   }
 
   async startNodes(): Promise<void> {
@@ -84,9 +104,9 @@ export class SecureCluster {
 
   /** The service serves with TLS too, and tries `first` before the other nodes. */
   serviceEnv(kind: StepKind, first: ClusterNode): Env {
-    const token = this.#tokens[kind === "source" ? "source" : "worker"];
     return {
-      ...this.#clientEnv([first, ...this.cluster.others(first)], token),
+      ...this.#clientEnv([first, ...this.cluster.others(first)], ""),
+      CONVEYOR_TOKEN_FILE: this.#tokenFile(kind),
       ...tlsEnv("SERVICE_TLS__", this.serviceFiles),
     };
   }

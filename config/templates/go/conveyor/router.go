@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log"
 	"os"
 	"strings"
 	"sync"
@@ -12,7 +13,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/keepalive"
-	"google.golang.org/grpc/metadata"
 )
 
 // The lease of three heartbeats leaves time to try the other nodes.
@@ -35,10 +35,47 @@ type turn struct {
 
 func newTurn(index int) *turn {
 	ctx, end := context.WithCancel(context.Background())
-	if token := os.Getenv("CONVEYOR_TOKEN"); token != "" {
-		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
-	}
 	return &turn{index: index, ctx: ctx, end: end}
+}
+
+func readToken() (string, error) {
+	path := os.Getenv("CONVEYOR_TOKEN_FILE")
+	if path == "" {
+		return os.Getenv("CONVEYOR_TOKEN"), nil
+	}
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return "", fmt.Errorf("CONVEYOR_TOKEN_FILE: %w", err)
+	}
+	words := strings.Fields(string(content))
+	if len(words) != 1 {
+		return "", fmt.Errorf("CONVEYOR_TOKEN_FILE: the file must have one token")
+	}
+	return words[0], nil
+}
+
+// A bearer adds the current token to each call.
+type bearer struct {
+	mutex sync.Mutex
+	token string
+}
+
+func (b *bearer) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if token, err := readToken(); err != nil {
+		log.Printf("%v; using the previous token", err)
+	} else {
+		b.token = token
+	}
+	if b.token == "" {
+		return nil, nil
+	}
+	return map[string]string{"authorization": "Bearer " + b.token}, nil
+}
+
+func (*bearer) RequireTransportSecurity() bool {
+	return false
 }
 
 func connect() (*router, error) {
@@ -46,6 +83,11 @@ func connect() (*router, error) {
 	if err != nil {
 		return nil, err
 	}
+	token, err := readToken()
+	if err != nil {
+		return nil, err
+	}
+	login := &bearer{token: token}
 	reconnect := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: callTimeout}
 	reconnect.Backoff.MaxDelay = 2 * time.Second
 	r := &router{current: newTurn(0)}
@@ -53,6 +95,7 @@ func connect() (*router, error) {
 		node, err := grpc.NewClient(
 			strings.TrimSpace(address),
 			grpc.WithTransportCredentials(security),
+			grpc.WithPerRPCCredentials(login),
 			grpc.WithConnectParams(reconnect),
 			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second}),
 		)

@@ -1,9 +1,11 @@
 package conveyor
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"os"
 
 	"google.golang.org/grpc/credentials"
@@ -45,7 +47,24 @@ func clientCredentials() (credentials.TransportCredentials, error) {
 	if config == nil {
 		return insecure.NewCredentials(), err
 	}
-	return credentials.NewTLS(config), nil
+	return rereadTLS{credentials.NewTLS(config)}, nil
+}
+
+// rereadTLS reads the files for each connection, so that it uses a renewed certificate.
+type rereadTLS struct {
+	credentials.TransportCredentials
+}
+
+func (rereadTLS) ClientHandshake(ctx context.Context, name string, conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	config, err := loadTLS("CONVEYOR_TLS__")
+	if err != nil {
+		return nil, nil, err
+	}
+	return credentials.NewTLS(config).ClientHandshake(ctx, name, conn)
+}
+
+func (r rereadTLS) Clone() credentials.TransportCredentials {
+	return r
 }
 
 // serverCredentials returns nil for a service without TLS.

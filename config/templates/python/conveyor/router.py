@@ -1,14 +1,16 @@
 """Calls the nodes of the router."""
 
 import os
+import re
 import threading
 from collections.abc import Generator, Iterator
 from typing import Any
 
 import grpc
 
+from .failures import log
 from .messages import find_types
-from .tls import read_tls_files
+from .tls import FileError, TlsFiles, read_file, read_tls_files
 
 # The lease of three heartbeats leaves time to try the other nodes.
 CALL_SECONDS = 3
@@ -22,8 +24,21 @@ CHANNEL_OPTIONS = [
 ]
 
 
-def connect(address: str) -> grpc.Channel:
-    files = read_tls_files("CONVEYOR_TLS__")
+def read_token() -> str | None:
+    content = read_file("CONVEYOR_TOKEN_FILE")
+    if content is None:
+        return os.environ.get("CONVEYOR_TOKEN")
+    if not re.fullmatch(rb"[!-~]+", content.strip()):
+        raise FileError("CONVEYOR_TOKEN_FILE: the file must have one token")
+    return content.strip().decode()
+
+
+def connect_all(files: TlsFiles) -> list[grpc.Channel]:
+    addresses = (os.environ.get("CONVEYOR_SERVER") or "127.0.0.1:50051").split(",")
+    return [connect(address.strip(), files) for address in addresses]
+
+
+def connect(address: str, files: TlsFiles) -> grpc.Channel:
     if any(files):
         credentials = grpc.ssl_channel_credentials(*files)
         return grpc.secure_channel(address, credentials, CHANNEL_OPTIONS)
@@ -34,13 +49,20 @@ class Router:
     """After a failed call, all calls go to the next node."""
 
     def __init__(self) -> None:
-        addresses = (os.environ.get("CONVEYOR_SERVER") or "127.0.0.1:50051").split(",")
-        self.channels = [connect(address.strip()) for address in addresses]
-        token = os.environ.get("CONVEYOR_TOKEN")
-        self.metadata = [("authorization", f"Bearer {token}")] if token else []
+        self.files = read_tls_files("CONVEYOR_TLS__")
+        self.channels = connect_all(self.files)
+        self.token = read_token()
         self.lock = threading.Lock()
         self.turn = 0
         self.open_stream: Any = None
+
+    @property
+    def metadata(self) -> list[tuple[str, str]]:
+        try:
+            self.token = read_token()
+        except FileError as error:
+            log.warning("%s; using the previous token", error)
+        return [("authorization", f"Bearer {self.token}")] if self.token else []
 
     def call(self, method: str, request: Any) -> Any:
         """Sends one request and returns its response. On the wire, this is also a valid stream."""
@@ -78,3 +100,16 @@ class Router:
                 self.turn += 1
                 if self.open_stream is not None:
                     self.open_stream.cancel()
+                self.renew_certificates()
+
+    def renew_certificates(self) -> None:
+        """A channel reconnects with the certificates that it was created with. Another thread can
+        still use the previous channels, so they are left to the garbage collector."""
+        try:
+            files = read_tls_files("CONVEYOR_TLS__")
+        except FileError as error:
+            log.warning("%s; using the previous certificates", error)
+            return
+        if files != self.files:
+            self.files = files
+            self.channels = connect_all(files)

@@ -1,9 +1,12 @@
 """Reads certificates from the files that environment variables name."""
 
 import os
-import sys
 from pathlib import Path
 from typing import NamedTuple
+
+
+class FileError(SystemExit):
+    """Ends the service with its message, unless the caller has an earlier value."""
 
 
 class TlsFiles(NamedTuple):
@@ -15,7 +18,7 @@ class TlsFiles(NamedTuple):
 def read_tls_files(prefix: str) -> TlsFiles:
     files = TlsFiles(*(read_file(prefix + part) for part in ("CA", "KEY", "CERT")))
     if (files.cert is None) != (files.key is None):
-        sys.exit(f"set both {prefix}CERT and {prefix}KEY")
+        raise FileError(f"set both {prefix}CERT and {prefix}KEY")
     return files
 
 
@@ -24,7 +27,7 @@ def read_file(variable: str) -> bytes | None:
     try:
         content = Path(path).read_bytes() if path else None
     except OSError as error:
-        sys.exit(f"{variable}: {error}")
+        raise FileError(f"{variable}: {error}") from error
     if content == b"":
-        sys.exit(f"{variable}: {path} is empty")
+        raise FileError(f"{variable}: {path} is empty")
     return content

@@ -29,3 +29,11 @@ export function exitWithError(text: string): never {
   log(text);
   process.exit(1);
 }
+
+export function orExit<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    return exitWithError((error as Error).message);
+  }
+}

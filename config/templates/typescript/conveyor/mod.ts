@@ -6,6 +6,7 @@
  *
  * CONVEYOR_SERVER   nodes of the router, separated by commas; the default is 127.0.0.1:50051
  * CONVEYOR_TOKEN    token, if the router requires one
+ * CONVEYOR_TOKEN_FILE or a file with it, which is read for each call
  * CONVEYOR_TLS__CA, CONVEYOR_TLS__CERT, CONVEYOR_TLS__KEY   files, if the router uses TLS
  * SERVICE_ADDR      where the router reaches this service; the default is 127.0.0.1 with a free port
  * SERVICE_TLS__CERT, SERVICE_TLS__KEY   files, to serve with TLS

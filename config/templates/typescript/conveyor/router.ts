@@ -1,8 +1,10 @@
 /** Calls the nodes of the router. */
 import { type Client, type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import process from "node:process";
+import { isDeepStrictEqual } from "node:util";
+import { log, orExit } from "./failures.ts";
 import { findMethod, type Message } from "./messages.ts";
-import { connect } from "./tls.ts";
+import { connect, readFile, readTlsFiles, type TlsFiles } from "./tls.ts";
 
 /** The lease of three heartbeats leaves time to try the other nodes. */
 const CALL_MS = 3_000;
@@ -17,17 +19,35 @@ const CHANNEL_OPTIONS = {
 
 export type Stream = ClientDuplexStream<Message, Message>;
 
+function readToken(): string | undefined {
+  const token = readFile("CONVEYOR_TOKEN_FILE")?.toString().trim();
+  if (token === undefined) return process.env.CONVEYOR_TOKEN;
+  if (!/^[!-~]+$/.test(token)) throw new Error("CONVEYOR_TOKEN_FILE: the file must have one token");
+  return token;
+}
+
+function connectAll(files: TlsFiles): Client[] {
+  return (process.env.CONVEYOR_SERVER || "127.0.0.1:50051").split(",")
+    .map((address) => connect(address.trim(), files, CHANNEL_OPTIONS));
+}
+
 /** After a failed call, all calls go to the next node. */
 export class Router {
-  readonly #clients = (process.env.CONVEYOR_SERVER || "127.0.0.1:50051").split(",")
-    .map((address) => connect(address.trim(), CHANNEL_OPTIONS));
-  readonly #metadata = new Metadata();
+  #files = orExit(() => readTlsFiles("CONVEYOR_TLS__"));
+  #clients = connectAll(this.#files);
+  #token = orExit(readToken);
   #turn = 0;
   #stream: Stream | undefined;
 
-  constructor() {
-    const token = process.env.CONVEYOR_TOKEN;
-    if (token) this.#metadata.set("authorization", `Bearer ${token}`);
+  get #metadata(): Metadata {
+    try {
+      this.#token = readToken();
+    } catch (error) {
+      log(`${(error as Error).message}; using the previous token`);
+    }
+    const metadata = new Metadata();
+    if (this.#token) metadata.set("authorization", `Bearer ${this.#token}`);
+    return metadata;
   }
 
   get size(): number {
@@ -79,5 +99,20 @@ export class Router {
     if (this.#turn !== turn) return;
     this.#turn += 1;
     this.#stream?.cancel();
+    this.#renewCertificates();
+  }
+
+  /** A client reconnects with the certificates that it was created with. */
+  #renewCertificates(): void {
+    try {
+      const files = readTlsFiles("CONVEYOR_TLS__");
+      if (isDeepStrictEqual(files, this.#files)) return;
+      const previous = this.#clients;
+      this.#clients = connectAll(files);
+      this.#files = files;
+      for (const client of previous) client.close();
+    } catch (error) {
+      log(`${(error as Error).message}; using the previous certificates`);
+    }
   }
 }

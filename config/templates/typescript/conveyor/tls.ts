@@ -6,9 +6,9 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import process from "node:process";
 import { checkServerIdentity, type PeerCertificate, rootCertificates } from "node:tls";
-import { exitWithError } from "./failures.ts";
+import { exitWithError, orExit } from "./failures.ts";
 
-type TlsFiles = Readonly<Record<"ca" | "cert" | "key", Buffer | null>>;
+export type TlsFiles = Readonly<Record<"ca" | "cert" | "key", Buffer | null>>;
 
 type Chain = { readonly raw: Uint8Array; readonly issuerCertificate?: Chain };
 
@@ -38,19 +38,21 @@ function isSignedBy(ca: Buffer, peer: Chain | undefined): boolean {
   return false;
 }
 
-function readFile(variable: string): Buffer | null {
+export function readFile(variable: string): Buffer | null {
   const path = process.env[variable];
   try {
     return path ? readFileSync(path) : null;
   } catch (error) {
-    return exitWithError(`${variable}: ${(error as Error).message}`);
+    throw new Error(`${variable}: ${(error as Error).message}`);
   }
 }
 
-function readTlsFiles(prefix: string): TlsFiles {
+export function readTlsFiles(prefix: string): TlsFiles {
   const cert = readFile(`${prefix}CERT`);
   const key = readFile(`${prefix}KEY`);
-  if ((cert === null) !== (key === null)) exitWithError(`set both ${prefix}CERT and ${prefix}KEY`);
+  if ((cert === null) !== (key === null)) {
+    throw new Error(`set both ${prefix}CERT and ${prefix}KEY`);
+  }
   return { ca: readFile(`${prefix}CA`), cert, key };
 }
 
@@ -58,8 +60,11 @@ export function hostOf(address: string): string {
   return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
 }
 
-export function connect(address: string, options: ChannelOptions): Client {
-  const { ca, cert, key } = readTlsFiles("CONVEYOR_TLS__");
+export function connect(
+  address: string,
+  { ca, cert, key }: TlsFiles,
+  options: ChannelOptions,
+): Client {
   if (!ca && !cert) return new Client(address, credentials.createInsecure(), options);
   const host = hostOf(address);
   // Deno's handshake fails without explicit authorities, and with an IP address as the server's name.
@@ -81,7 +86,7 @@ export type ServerTls = {
 
 /** Returns undefined for a service without TLS. */
 export function readServerTls(): ServerTls | undefined {
-  const { ca, cert, key } = readTlsFiles("SERVICE_TLS__");
+  const { ca, cert, key } = orExit(() => readTlsFiles("SERVICE_TLS__"));
   if (!cert || !key) {
     return ca ? exitWithError("set both SERVICE_TLS__CERT and SERVICE_TLS__KEY") : undefined;
   }

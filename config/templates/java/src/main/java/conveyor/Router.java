@@ -3,6 +3,7 @@ package conveyor;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
@@ -33,24 +34,59 @@ final class Router {
     }
   }
 
-  private final List<ManagedChannel> nodes = new ArrayList<>();
+  private volatile List<ManagedChannel> nodes;
   private volatile Turn current = new Turn(0);
+  private volatile String token;
+  private String tlsFiles;
 
   Router() throws IOException {
+    token = Settings.readToken();
+    tlsFiles = Settings.readClientFiles();
+    nodes = connect();
+  }
+
+  private static List<ManagedChannel> connect() throws IOException {
     ChannelCredentials credentials = Settings.clientCredentials();
+    List<ManagedChannel> channels = new ArrayList<>();
+    for (String address : Settings.get("CONVEYOR_SERVER", "127.0.0.1:50051").split(",")) {
+      channels.add(
+          Grpc.newChannelBuilder("dns:///" + address.trim(), credentials)
+              .keepAliveTime(10, TimeUnit.SECONDS)
+              .disableRetry()
+              .build());
+    }
+    return channels;
+  }
+
+  /** Returns the node of the turn, for one call with the current token. */
+  private Channel nodeOf(Turn turn) {
+    try {
+      token = Settings.readToken();
+    } catch (IOException error) {
+      Log.print(error.getMessage() + "; using the previous token");
+    }
     Metadata headers = new Metadata();
-    String token = Settings.get("CONVEYOR_TOKEN", null);
     if (token != null) {
       headers.put(
           Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
     }
-    for (String address : Settings.get("CONVEYOR_SERVER", "127.0.0.1:50051").split(",")) {
-      nodes.add(
-          Grpc.newChannelBuilder("dns:///" + address.trim(), credentials)
-              .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-              .keepAliveTime(10, TimeUnit.SECONDS)
-              .disableRetry()
-              .build());
+    return ClientInterceptors.intercept(
+        nodes.get(turn.index()), MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /** A channel reconnects with the certificates that it was created with. */
+  private void renewCertificates() {
+    try {
+      String files = Settings.readClientFiles();
+      if (files.equals(tlsFiles)) {
+        return;
+      }
+      List<ManagedChannel> previous = nodes;
+      nodes = connect();
+      tlsFiles = files;
+      previous.forEach(ManagedChannel::shutdown);
+    } catch (IOException | RuntimeException error) {
+      Log.print(error.getMessage() + "; using the previous certificates");
     }
   }
 
@@ -63,7 +99,7 @@ final class Router {
     Turn turn = current;
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
     try {
-      return ClientCalls.blockingV2UnaryCall(nodes.get(turn.index()), method, options, request);
+      return ClientCalls.blockingV2UnaryCall(nodeOf(turn), method, options, request);
     } catch (StatusException error) {
       skip(turn);
       throw error;
@@ -72,7 +108,7 @@ final class Router {
 
   <I, O> Stream<I, O> open(MethodDescriptor<I, O> method) {
     Turn turn = current;
-    Channel node = nodes.get(turn.index());
+    Channel node = nodeOf(turn);
     Context previous = turn.streams().attach();
     try {
       return new Stream<>(
@@ -89,6 +125,7 @@ final class Router {
     }
     current = new Turn((failed.index() + 1) % nodes.size());
     failed.streams().cancel(null);
+    renewCertificates();
     // The pause between attempts to connect would grow to two minutes, which outlasts the lease.
     nodes.get(current.index()).resetConnectBackoff();
   }

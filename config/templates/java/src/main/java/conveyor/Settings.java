@@ -7,6 +7,8 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 
 /** Reads the environment variables. */
 final class Settings {
@@ -15,6 +17,29 @@ final class Settings {
   static String get(String variable, String fallback) {
     String value = System.getenv(variable);
     return value == null || value.isEmpty() ? fallback : value;
+  }
+
+  /** Returns null without a token. */
+  static String readToken() throws IOException {
+    File file = TlsFiles.find("CONVEYOR_TOKEN_FILE");
+    if (file == null) {
+      return get("CONVEYOR_TOKEN", null);
+    }
+    String token = read(file).strip();
+    if (!token.matches("[!-~]+")) {
+      throw new IOException("CONVEYOR_TOKEN_FILE: the file must have one token");
+    }
+    return token;
+  }
+
+  /** Returns the contents of the client's TLS files, to notice a change. */
+  static String readClientFiles() throws IOException {
+    TlsFiles files = TlsFiles.of("CONVEYOR_TLS__");
+    return read(files.ca()) + read(files.cert()) + read(files.key());
+  }
+
+  private static String read(File file) throws IOException {
+    return file == null ? "" : Files.readString(file.toPath(), StandardCharsets.ISO_8859_1);
   }
 
   static ChannelCredentials clientCredentials() throws IOException {
