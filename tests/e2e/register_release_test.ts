@@ -154,7 +154,7 @@ test("a check over TLS passes only with the authority of the server", (node) =>
     const check = [`--check=https://${endpoint}/`, "--endpoint-tls"];
     await using doubting = register(node, "doubted", endpoint, ...check);
     await using _ = register(node, "trusted", endpoint, ...check, "--check-ca", files.ca);
-    await doubting.waitFor(/UnknownIssuer/);
+    await doubting.waitFor(/is not trusted: .*set --check-ca/);
     await expect(node, "trusted", "endpoint");
     assert.equal((await find(node, "trusted"))?.endpoint?.use_tls, true);
   }));
@@ -177,6 +177,41 @@ test("a command gets its arguments and signals, and gives its exit code", async 
   const isInOrder = /deregistered.*got SIGTERM/s.test(process.output);
   assert.ok(isInOrder || performance.now() - stoppedAt >= 2_000, process.output);
   assert.equal(await find(node, "child"), undefined);
+});
+
+test("a command serves for --stop-delay after it is deregistered", async (node) => {
+  const endpoint = freeAddress();
+  await using process = register(
+    node,
+    "slow",
+    endpoint,
+    "--stop-delay=2s",
+    ...serverCommand(endpoint),
+  );
+  await expect(node, "slow", "endpoint");
+  const stoppedAt = performance.now();
+  process.signal("SIGTERM");
+  await process.waitFor(/got SIGTERM/);
+  assert.ok(performance.now() - stoppedAt >= 2_000);
+  assert.match(process.output, /deregistered.*got SIGTERM/s);
+  assert.equal(await process.exitCode(), 7);
+});
+
+test("a check has its Host, and fails only after --check-failures in a row", async (node) => {
+  const endpoint = freeAddress();
+  const statuses = [200, 500, 500, 200, 501, 502, 503];
+  await using _ = serve(endpoint, ({ headers }) => {
+    const isNamed = headers.get("host")?.startsWith("shop.test:");
+    return new Response(null, { status: isNamed ? statuses.shift() ?? 200 : 404 });
+  });
+  const check = [
+    `--check=http://${endpoint}/`,
+    "--check-server-name=shop.test",
+    "--check-failures=3",
+  ];
+  await using process = register(node, "patient", endpoint, ...check);
+  await process.waitFor(/the check passes/, 2);
+  assert.deepEqual(process.output.match(/status \d+/g), ["status 503"]);
 });
 
 test("a command that is killed or cannot start gives the exit code of a shell", async (node) => {

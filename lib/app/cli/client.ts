@@ -9,7 +9,11 @@ import {
 import type { MethodDefinition } from "@grpc/proto-loader";
 import { CLI_LIMITS } from "../../base/mod.ts";
 import type { Address } from "../../base/config/mod.ts";
-import { connectionFailure } from "../../base/credentials/mod.ts";
+import {
+  connectionFailure,
+  explainTlsFailure,
+  type TlsSettingNames,
+} from "../../base/credentials/mod.ts";
 import { PLAIN, proxyOptions, tlsChannel } from "../../base/credentials/channel.ts";
 import type { Connection } from "./connection.ts";
 import { CommandError, TLS_HINT } from "./errors.ts";
@@ -22,6 +26,7 @@ export type ClientMethod<Request, Response> = Pick<
 >;
 
 const CONNECTION_FAILED = "connection failed";
+const TLS_NAMES: TlsSettingNames = { ca: "--tls-ca", pair: "--tls-cert and --tls-key" };
 
 /** Trailer of a failed write that may have been applied. It must not be retried automatically. */
 const OUTCOME_TRAILER = "x-conveyor-outcome";
@@ -44,6 +49,8 @@ export class NoNodeError extends CommandError {}
 /** Client of a cluster: uses one node, and another one if that is unavailable. */
 export class ClusterClient {
   #client: Client | undefined;
+  /** The certificates of `#client`. */
+  #tls: Connection["tls"];
   #serverIndex = 0;
   /** Finds a node. Other calls wait for it: each failure would skip a server. */
   #firstCall: Promise<unknown> | undefined;
@@ -101,6 +108,7 @@ export class ClusterClient {
   async tryNodes<Result>(
     use: (client: Client, metadata: Metadata) => Promise<Result>,
   ): Promise<Result> {
+    this.#closeIfOutdated();
     const failures: string[] = [];
     for (let attempt = 0; attempt < this.servers.length; attempt++) {
       const address = this.servers[this.#serverIndex];
@@ -145,6 +153,14 @@ export class ClusterClient {
     this.#serverIndex = (this.#serverIndex + 1) % this.servers.length;
   }
 
+  /** A channel reconnects with the certificates that it was created with. */
+  #closeIfOutdated(): void {
+    const state = this.#client?.getChannel().getConnectivityState(false);
+    if (state !== undefined && state !== State.READY && this.connection.tls !== this.#tls) {
+      this.close();
+    }
+  }
+
   /** Adds what probably helps to the details of a failed connection. */
   #describe(details: string): string {
     const { reason, isOfProxy } = connectionFailure(details) ?? {};
@@ -157,7 +173,7 @@ export class ClusterClient {
     }
     // A server that requires a certificate closes the connection after the handshake.
     const isClosed = /EPIPE|ECONNRESET|socket hang up|CertificateRequired/.test(reason);
-    if (!isClosed) return /unable to verify/.test(reason) ? `${reason}; check --tls-ca` : reason;
+    if (!isClosed) return explainTlsFailure(reason, "the node", TLS_NAMES)?.message ?? reason;
     return tls.cert === undefined
       ? "requires a certificate; set --tls-cert and --tls-key"
       : "closed the connection; check that --tls-cert is of the node's CA and has not expired";
@@ -172,6 +188,7 @@ export class ClusterClient {
 
   async #connect({ host, port, hostPort }: Address): Promise<Client> {
     const { tls } = this.connection;
+    this.#tls = tls;
     const { credentials, options } = tls === undefined ? PLAIN : tlsChannel(host, tls);
     const client = new Client(hostPort, credentials, {
       ...options,

@@ -7,9 +7,10 @@ import {
   readKeyPair,
 } from "../../base/credentials/mod.ts";
 import { UsageError } from "./errors.ts";
-import { type FlagName, TLS_VARIABLES, TOKEN_VARIABLE } from "./flags.ts";
+import { type FlagName, TLS_VARIABLES, TOKEN_FILE_VARIABLE, TOKEN_VARIABLE } from "./flags.ts";
+import { type FileIo, type FlagFile, rereadFiles } from "./reread_files.ts";
 
-/** How commands identify themselves to nodes, and nodes to them. */
+/** How commands identify themselves to nodes, and nodes to them. Each use of a property reads its files again. */
 export type Connection = {
   readonly token: string | undefined;
   /** Undefined to connect without TLS. */
@@ -24,51 +25,57 @@ export type ClientCertificates = {
   readonly key: Buffer | undefined;
 };
 
+type FlagValues = ReadonlyMap<FlagName, readonly string[]>;
+type ConnectionIo = FileIo & { readonly env: Readonly<Record<string, string>> };
+
 /** Reads the connection flags, or else the environment. Throws UsageError for invalid ones. */
-export function readConnection(
-  flagValues: ReadonlyMap<FlagName, readonly string[]>,
-  { env, readFile }: {
-    readonly env: Readonly<Record<string, string>>;
-    readonly readFile: (path: string) => string | undefined;
-  },
-): Connection {
-  const valueOf = (flag: FlagName, variable: string) =>
-    flagValues.get(flag)?.at(-1) || env[variable] || undefined;
-  const pem = (flag: keyof typeof TLS_VARIABLES) => {
-    const path = valueOf(flag, TLS_VARIABLES[flag]);
-    return path === undefined ? undefined : readPem(flag, path, readFile);
-  };
-  const [ca, cert, key] = [pem("tls-ca"), pem("tls-cert"), pem("tls-key")];
-  if ((cert === undefined) !== (key === undefined)) {
-    throw new UsageError("--tls-cert and --tls-key: are only useful together");
-  }
-  const token = valueOf("token", TOKEN_VARIABLE)?.trim();
-  if (token !== undefined && /[^!-~]/.test(token)) {
-    throw new UsageError("--token: must be one word of printable ASCII characters");
-  }
+export function readConnection(flagValues: FlagValues, io: ConnectionIo): Connection {
+  const fileOf = (flag: keyof typeof TLS_VARIABLES): FlagFile => ({
+    flag,
+    path: flagValues.get(flag)?.at(-1) || io.env[TLS_VARIABLES[flag]] || undefined,
+  });
+  const readTls = openCertificateFiles(
+    [fileOf("tls-ca"), fileOf("tls-cert"), fileOf("tls-key")],
+    io,
+  );
+  const readToken = openToken(flagValues, io);
   return {
-    token,
-    tls: ca === undefined && cert === undefined ? undefined : parseFiles(ca, cert, key),
+    get token(): string | undefined {
+      return readToken();
+    },
+    get tls(): ClientCertificates | undefined {
+      return readTls();
+    },
   };
 }
 
-/** Reads the certificates of a flag. Throws UsageError. */
-export function readAuthority(
-  flag: FlagName,
-  path: string,
-  readFile: (path: string) => string | undefined,
-): Buffer | undefined {
-  return parseFiles(readPem(flag, path, readFile)).ca;
+/** Returns a function that reads the current certificates; undefined without any file. Throws UsageError. */
+export function openCertificateFiles(
+  files: readonly [ca: FlagFile, cert: FlagFile, key: FlagFile],
+  io: FileIo,
+): () => ClientCertificates | undefined {
+  return rereadFiles(files, ([ca, cert, key]) => {
+    if ((cert === undefined) !== (key === undefined)) {
+      throw new UsageError(`--${files[1].flag} and --${files[2].flag}: are only useful together`);
+    }
+    return ca === undefined && cert === undefined ? undefined : parseFiles(ca, cert, key);
+  }, io);
 }
 
-function readPem(
-  flag: FlagName,
-  path: string,
-  readFile: (path: string) => string | undefined,
-): PemFile {
-  const content = readFile(path);
-  if (content === undefined) throw new UsageError(`--${flag}: ${path} not found`);
-  return { path: `--${flag} ${path}`, content };
+/** A flag wins over a variable. Of the two variables, the file wins. */
+function openToken(flagValues: FlagValues, io: ConnectionIo): () => string | undefined {
+  const given = flagValues.get("token")?.at(-1);
+  const givenPath = flagValues.get("token-file")?.at(-1);
+  if (given && givenPath) throw new UsageError("--token and --token-file: set only one of them");
+  const path = given ? undefined : givenPath || io.env[TOKEN_FILE_VARIABLE] || undefined;
+  return rereadFiles([{ flag: "token-file", path }], ([file]) => {
+    const token = (file?.content ?? (given || io.env[TOKEN_VARIABLE] || undefined))?.trim();
+    if (file !== undefined && token === "") throw new UsageError(`${file.path}: is empty`);
+    if (token === undefined || !/[^!-~]/.test(token)) return token;
+    throw new UsageError(
+      `${file?.path ?? "--token"}: must be one word of printable ASCII characters`,
+    );
+  }, io);
 }
 
 /** Otherwise the handshake fails with an error that names no file. */

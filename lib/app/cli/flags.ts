@@ -54,11 +54,18 @@ export type FlagName =
   | "tls-key"
   | "to"
   | "token"
+  | "token-file"
   | "update"
   | "watch";
 
 /** Every command with the flag `server` has these too. */
-export const CONNECTION_FLAGS: readonly FlagName[] = ["token", "tls-ca", "tls-cert", "tls-key"];
+export const CONNECTION_FLAGS: readonly FlagName[] = [
+  "token",
+  "token-file",
+  "tls-ca",
+  "tls-cert",
+  "tls-key",
+];
 
 export type CommandFlag = FlagSyntax<FlagName> & {
   readonly choices?: readonly string[];
@@ -80,6 +87,7 @@ export type GraphFormat = typeof GRAPH_FORMATS[number];
 export const DEFAULT_SERVER = "127.0.0.1:50051";
 export const SERVER_VARIABLE = "CONVEYOR_SERVER";
 export const TOKEN_VARIABLE = "CONVEYOR_TOKEN";
+export const TOKEN_FILE_VARIABLE = "CONVEYOR_TOKEN_FILE";
 /** The same as those of a node, so that commands in its container need no flags. */
 export const TLS_VARIABLES = {
   "tls-ca": "CONVEYOR_TLS__CA",
@@ -223,6 +231,11 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     name: "token",
     value: "TOKEN",
     help: `Token for clusters with authentication (default $${TOKEN_VARIABLE})`,
+  },
+  "token-file": {
+    name: "token-file",
+    value: "FILE",
+    help: `File with the token, read for each call (default $${TOKEN_FILE_VARIABLE})`,
   },
   "tls-ca": {
     name: "tls-ca",

@@ -14,6 +14,28 @@ export const REGISTER_FLAGS = {
     value: "FILE",
     help: "CA of the server, for a check over TLS (default: --tls-ca)",
   },
+  "check-cert": {
+    name: "check-cert",
+    value: "FILE",
+    help: "Client certificate of the check (default: --tls-cert)",
+  },
+  "check-key": { name: "check-key", value: "FILE", help: "Private key of that certificate" },
+  "check-server-name": {
+    name: "check-server-name",
+    value: "NAME",
+    help: "Name in the server's certificate, and Host of the check",
+  },
+  "check-insecure": { name: "check-insecure", help: "The check accepts any certificate" },
+  "check-failures": {
+    name: "check-failures",
+    value: "N",
+    help: "Failed checks in a row that make it unhealthy (default 1)",
+  },
+  "stop-delay": {
+    name: "stop-delay",
+    value: "TIME",
+    help: "Wait between deregistering and stopping, such as 10s (default 0)",
+  },
   id: { name: "id", value: "ID", help: "Id of this instance (default NAME-HOST:PORT)" },
   label: {
     name: "label",

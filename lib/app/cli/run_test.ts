@@ -75,6 +75,7 @@ Flags:
   -o, --output FORMAT         Output format: table, json, yaml (default table)
   -s, --server HOST:PORT,...  Addresses of nodes, tried in order (default $CONVEYOR_SERVER or 127.0.0.1:50051)
       --token TOKEN           Token for clusters with authentication (default $CONVEYOR_TOKEN)
+      --token-file FILE       File with the token, read for each call (default $CONVEYOR_TOKEN_FILE)
       --tls-ca FILE           CA of the nodes; connects with TLS (default $CONVEYOR_TLS__CA)
       --tls-cert FILE         Certificate of this client (default $CONVEYOR_TLS__CERT)
       --tls-key FILE          Private key of the certificate (default $CONVEYOR_TLS__KEY)

@@ -1,11 +1,13 @@
 import { CLI_LIMITS, isDnsLabel } from "../../../base/mod.ts";
 import { isLoopback } from "../../../base/config/mod.ts";
+import type { ClientTls } from "../../../base/credentials/mod.ts";
 import { createLogger, type Logger } from "../../../base/telemetry/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { withClient } from "../client.ts";
 import type { Invocation } from "../command.ts";
-import { type ClientCertificates, readAuthority } from "../connection.ts";
+import { openCertificateFiles } from "../connection.ts";
 import { EXIT } from "../errors.ts";
+import type { FlagName } from "../flags.ts";
 import type { Io } from "../io.ts";
 import { type CheckerOptions, checkOnce, checkRepeatedly } from "../register/checker.ts";
 import { type Child, startChild, StartError } from "../register/child.ts";
@@ -14,6 +16,7 @@ import { Registrar } from "../register/registrar.ts";
 import { RegistryClient } from "../register/registry_client.ts";
 import { type Listing, parseListing } from "../register/request.ts";
 import { isHangUpIgnored, listenForSignals, withoutHangUp } from "../register/signals.ts";
+import type { FlagFile } from "../reread_files.ts";
 
 type Job = {
   readonly invocation: Invocation;
@@ -22,6 +25,8 @@ type Job = {
   readonly checks: CheckerOptions;
   readonly logger: Logger;
   readonly stopping: AbortController;
+  /** Aborted by a second signal, which is passed on at once. */
+  readonly hurrying: AbortController;
 };
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
@@ -36,9 +41,28 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (!isDnsLabel(listing.name)) {
     logger.warn("DNS cannot serve this name; use up to 63 letters, digits, _ and -");
   }
-  const probe = createProbe(listing.check, readCheckCertificates(invocation, io));
-  const checks = { probe, timers, intervalMs, timeoutMs: listing.checkTimeoutMs };
-  const job = { invocation, io, listing, checks, logger, stopping: new AbortController() };
+  if (flagValues.has("check-insecure")) {
+    logger.warn(
+      "the check accepts any certificate, so another server can pass it; set --check-ca instead",
+    );
+  }
+  const probe = createProbe(listing.check, openCheckTls(invocation, listing, io));
+  const checks = {
+    probe,
+    timers,
+    intervalMs,
+    timeoutMs: listing.checkTimeoutMs,
+    failureLimit: listing.failureLimit,
+  };
+  const job = {
+    invocation,
+    io,
+    listing,
+    checks,
+    logger,
+    stopping: new AbortController(),
+    hurrying: new AbortController(),
+  };
   try {
     return args.length === 0 ? await runAlone(job) : await runWithCommand(job);
   } catch (error) {
@@ -48,10 +72,31 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   }
 }
 
-function readCheckCertificates({ flagValues }: Invocation, io: Io): ClientCertificates {
-  const { ca, cert, key } = io.connection?.tls ?? {};
-  const path = flagValues.get("check-ca")?.at(-1);
-  return { ca: path === undefined ? ca : readAuthority("check-ca", path, io.readFile), cert, key };
+/** The certificates of the connection to the nodes are the defaults. */
+function openCheckTls(
+  { flagValues }: Invocation,
+  { serverName }: Listing,
+  io: Io,
+): () => ClientTls {
+  const fileOf = (flag: FlagName): FlagFile => ({ flag, path: flagValues.get(flag)?.at(-1) });
+  const readOwn = openCertificateFiles([
+    fileOf("check-ca"),
+    fileOf("check-cert"),
+    fileOf("check-key"),
+  ], io);
+  return () => {
+    const own = readOwn();
+    const shared = io.connection?.tls;
+    const pair = own?.cert === undefined ? shared : own;
+    return {
+      ca: (own?.ca ?? shared?.ca)?.toString(),
+      keepsDefaults: true,
+      cert: pair?.cert?.toString(),
+      key: pair?.key?.toString(),
+      serverName,
+      insecure: flagValues.has("check-insecure"),
+    };
+  };
 }
 
 async function runAlone(job: Job): Promise<number> {
@@ -63,6 +108,7 @@ async function runAlone(job: Job): Promise<number> {
     stopping.abort();
   });
   await keepListed(job);
+  await waitForClients(job);
   return EXIT.ok;
 }
 
@@ -96,12 +142,16 @@ async function runWithCommand(job: Job): Promise<number> {
 
 /** Deregisters first, so that no new request reaches a server that stops. */
 async function stopCommand(
-  { io, checks, stopping }: Job,
+  job: Job,
   signal: Deno.Signal,
   child: Child,
   listed: Promise<void>,
 ): Promise<void> {
-  if (stopping.signal.aborted) return child.signal(signal);
+  const { io, checks, stopping, hurrying } = job;
+  if (stopping.signal.aborted) {
+    hurrying.abort();
+    return child.signal(signal);
+  }
   stopping.abort();
   const delay = sleep(io.timers, CLI_LIMITS.signalDelayMs);
   const hasTerminal = [Deno.stdin, Deno.stdout, Deno.stderr].some((it) => it.isTerminal());
@@ -112,8 +162,18 @@ async function stopCommand(
     if ((await checkOnce(checks)).kind === "fails") {
       await Promise.race([child.ended, sleep(io.timers, CLI_LIMITS.interruptGraceMs)]);
     }
-  } else await Promise.race([listed.catch(() => {}), delay]);
-  child.signal(signal);
+  } else {
+    await Promise.race([listed.catch(() => {}), delay]);
+    await waitForClients(job);
+  }
+  if (!hurrying.signal.aborted) child.signal(signal);
+}
+
+/** Clients keep the address for a while, as in the cache of a resolver. */
+async function waitForClients({ io, listing: { stopDelayMs }, logger }: Job): Promise<void> {
+  if (stopDelayMs === 0) return;
+  logger.info(`waiting ${stopDelayMs / 1_000} s before stopping`);
+  await sleep(io.timers, stopDelayMs);
 }
 
 /** Resolves when the job has been stopped and the service is deregistered. */

@@ -11,6 +11,8 @@ export type CheckerOptions = {
   readonly timers: Timers;
   readonly intervalMs: Millis;
   readonly timeoutMs: Millis;
+  /** After a check has passed, fewer failures in a row are not reported. */
+  readonly failureLimit: number;
 };
 
 /** A server that starts is listed soon, also with a long interval. */
@@ -25,16 +27,21 @@ export async function checkRepeatedly(
   onChange: (result: CheckResult) => void,
   stop: AbortSignal,
 ): Promise<void> {
-  const { timers, intervalMs } = options;
+  const { timers, intervalMs, failureLimit } = options;
   let pauseMs = Math.min(intervalMs, STARTUP_INTERVAL_MS);
   let last: string | undefined;
+  let failureCount = failureLimit;
   for (let count = 1; !stop.aborted; count++) {
     if (count % CHECKS_PER_COLLECTION === 0) (globalThis as { gc?: () => void }).gc?.();
     const result = await checkOnce(options);
     if (stop.aborted) return;
     if (result.kind === "passes") pauseMs = intervalMs;
-    if (JSON.stringify(result) !== last) onChange(result);
-    last = JSON.stringify(result);
+    failureCount = result.kind === "passes" ? 0 : failureCount + 1;
+    const isTolerated = result.kind === "fails" && failureCount < failureLimit;
+    if (!isTolerated && JSON.stringify(result) !== last) {
+      last = JSON.stringify(result);
+      onChange(result);
+    }
     await sleep(timers, pauseMs, stop).catch(() => {});
   }
 }

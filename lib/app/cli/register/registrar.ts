@@ -22,6 +22,7 @@ export type RegistrarOptions = {
 
 const RETRY_MS: Millis = 1_000;
 const DEREGISTER_ATTEMPTS = 3;
+const MAX_REASONS = 100;
 
 /** Keeps the registry equal to the last result of the check. Makes one call at a time. */
 export class Registrar {
@@ -29,8 +30,8 @@ export class Registrar {
   #result: CheckResult | undefined;
   /** Aborted to end the pause before the next call. */
   #pause = new AbortController();
-  /** The kind of the problem that was logged last, until a call succeeds. */
-  #problem: "refused" | "unavailable" | undefined;
+  /** The reasons that were logged since the last call that succeeded. */
+  readonly #reasons = new Set<string>();
 
   constructor(private readonly options: RegistrarOptions) {}
 
@@ -79,8 +80,8 @@ export class Registrar {
   }
 
   #onAnswer(): void {
-    if (this.#problem !== undefined) this.options.logger.info("the cluster answers again");
-    this.#problem = undefined;
+    if (this.#reasons.size > 0) this.options.logger.info("the cluster answers again");
+    this.#reasons.clear();
   }
 
   #onError(error: unknown): Millis {
@@ -88,12 +89,14 @@ export class Registrar {
     if (!(error instanceof CommandError)) throw error;
     if (isRefusal(error) && (this.#state.kind === "new" || !survivesRefusals)) throw error;
     const problem = isRefusal(error) ? "refused" : "unavailable";
-    if (problem !== this.#problem) {
+    const reasons = listReasons(error).filter((it) => !this.#reasons.has(it));
+    if (reasons.length > 0) {
       const fields = { error: error.message };
       if (problem === "refused") logger.error("the service cannot stay listed; retrying", fields);
       else logger.warn("cannot reach the cluster; retrying", fields);
     }
-    this.#problem = problem;
+    if (this.#reasons.size > MAX_REASONS) this.#reasons.clear();
+    for (const reason of reasons) this.#reasons.add(reason);
     return problem === "refused" ? CLI_LIMITS.heartbeatIntervalMs : RETRY_MS;
   }
 
@@ -111,4 +114,9 @@ export class Registrar {
       }
     }
   }
+}
+
+/** Returns one reason for each node, without the times that differ between attempts. */
+function listReasons({ message }: Error): string[] {
+  return message.replaceAll(/ \(\d{4}-[^)]*\)|[\d.]+ ?m?s\b/g, "").split("\n");
 }

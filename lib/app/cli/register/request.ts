@@ -25,6 +25,11 @@ export type Listing = {
   readonly request: RegisterRequest;
   readonly check: Check;
   readonly checkTimeoutMs: Millis;
+  /** Replaces the host of the check in the handshake and in the request. */
+  readonly serverName: string | undefined;
+  /** Failed checks in a row that make the server unhealthy. */
+  readonly failureLimit: number;
+  readonly stopDelayMs: Millis;
 };
 
 const WIRE_TYPES = {
@@ -35,6 +40,8 @@ const WIRE_TYPES = {
 } as const;
 
 const MAX_WEIGHT = 2 ** 32 - 1;
+const MAX_FAILURES = 1_000;
+const TLS_FLAGS: readonly FlagName[] = ["check-cert", "check-key", "check-insecure"];
 
 /** Throws UsageError. */
 export function parseListing(flagValues: Invocation["flagValues"]): Listing {
@@ -54,13 +61,35 @@ export function parseListing(flagValues: Invocation["flagValues"]): Listing {
     endpoint: { host: endpoint.host, port: endpoint.port, use_tls: useTls },
     metadata: {
       labels: parseLabels(flagValues.get("label") ?? []),
-      weight: parseWeight(valueOf("weight") ?? "1"),
+      weight: parseCount("weight", valueOf("weight") ?? "1", MAX_WEIGHT),
     },
     heartbeat_interval: { seconds: CLI_LIMITS.heartbeatIntervalMs / 1_000 },
   };
   const check = parseCheck(valueOf("check") ?? "tcp", endpoint, useTls);
-  const checkTimeoutMs = parseTimeout(valueOf("timeout") ?? "2s");
-  return { serviceId, name, endpoint, request, check, checkTimeoutMs };
+  refuseUnusedFlags(check, flagValues);
+  return {
+    serviceId,
+    name,
+    endpoint,
+    request,
+    check,
+    checkTimeoutMs: parseTime("timeout", valueOf("timeout") ?? "2s", 0.1),
+    serverName: parseServerName(valueOf("check-server-name")),
+    failureLimit: parseCount("check-failures", valueOf("check-failures") ?? "1", MAX_FAILURES),
+    stopDelayMs: parseTime("stop-delay", valueOf("stop-delay") ?? "0", 0),
+  };
+}
+
+function refuseUnusedFlags(check: Check, flagValues: Invocation["flagValues"]): void {
+  if (check.kind === "tcp" && flagValues.has("check-server-name")) {
+    throw new UsageError("--check-server-name: needs a --check with a URL, or grpc");
+  }
+  const usesTls = check.kind === "url"
+    ? check.url.protocol === "https:"
+    : check.kind === "grpc" && check.useTls;
+  const flag = TLS_FLAGS.find((it) => flagValues.has(it));
+  if (usesTls || flag === undefined) return;
+  throw new UsageError(`--${flag}: needs a --check with https://, or grpc with --endpoint-tls`);
 }
 
 function invalid(flag: FlagName, rule: string, value: string): UsageError {
@@ -97,15 +126,20 @@ function parseLabels(values: readonly string[]): Record<string, string> {
   return Object.fromEntries(labels);
 }
 
-function parseWeight(value: string): number {
-  if (/^[1-9]\d*$/.test(value) && Number(value) <= MAX_WEIGHT) return Number(value);
-  throw invalid("weight", `1 to ${MAX_WEIGHT}`, value);
+function parseCount(flag: FlagName, value: string, max: number): number {
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= max) return Number(value);
+  throw invalid(flag, `1 to ${max}`, value);
 }
 
-function parseTimeout(value: string): Millis {
-  const seconds = /^\d+(\.\d+)?$/.test(value) ? Number(value) : parseSeconds("timeout", value);
-  if (seconds >= 0.1 && seconds <= 3_600) return seconds * 1_000;
-  throw invalid("timeout", "0.1 to 3600 seconds", value);
+function parseTime(flag: FlagName, value: string, minSeconds: number): Millis {
+  const seconds = /^\d+(\.\d+)?$/.test(value) ? Number(value) : parseSeconds(flag, value);
+  if (seconds >= minSeconds && seconds <= 3_600) return seconds * 1_000;
+  throw invalid(flag, `${minSeconds} to 3600 seconds`, value);
+}
+
+function parseServerName(value: string | undefined): string | undefined {
+  if (value === undefined || /^[\w-]+(\.[\w-]+)*$/.test(value)) return value;
+  throw invalid("check-server-name", "a host name without a scheme or a port", value);
 }
 
 function parseCheck(value: string, address: Address, useTls: boolean): Check {
