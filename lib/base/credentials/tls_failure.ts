@@ -61,7 +61,7 @@ function explainDistrust(reason: string, names: TlsSettingNames): string | undef
   }
   const [, mismatch] = OTHER_NAME.exec(reason) ?? [];
   if (mismatch !== undefined) {
-    return `it is for another name (${mismatch.trim()}); connect by that name${
+    return `it is for another name (${mismatch.trim().slice(0, 150)}); connect by that name${
       orSet(names.serverName)
     }`;
   }

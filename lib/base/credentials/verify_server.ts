@@ -64,7 +64,7 @@ function verifyName(peer: PeerCertificate, name: string): void {
   const named = usesCommonName ? peer : { ...peer, subject: { ...peer.subject, CN: "" } };
   if (checkServerIdentity(name, named) === undefined) return;
   const names = usesCommonName ? `CN=${peer.subject?.CN ?? ""}` : peer.subjectaltname;
-  throw new Error(`${name} does not match certificate's altnames: ${names?.slice(0, 200)}`);
+  throw new Error(`${name} does not match certificate's altnames: ${names}`);
 }
 
 function hasAlternativeNames({ subjectaltname }: PeerCertificate): boolean {

@@ -18,7 +18,7 @@ export const CLI_LIMITS = {
   /** How long a command that may have got Ctrl-C has to end, before `register` passes on SIGINT. */
   interruptGraceMs: 10_000,
   /** Characters of the reason why a check has failed. */
-  checkReasonLength: 200,
+  checkReasonLength: 300,
   /** Pause of `get --watch` after all nodes have failed. */
   watchRetryMs: 1_000,
   /** Time for a node to create a snapshot of a large state. */

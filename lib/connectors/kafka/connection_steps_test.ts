@@ -65,7 +65,7 @@ export async function testConnections(
     assertBoth(await connect(broker, { tls: { ca: { env: "BAD" } } }), /tls.ca is not PEM/);
     assertBoth(
       await connect(broker, { tls: { ...tls, key: { env: "BROKEN" } } }),
-      /tls.key is not/,
+      /tls.key: .*private key/,
     );
   });
 

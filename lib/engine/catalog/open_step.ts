@@ -278,6 +278,10 @@ class Opener<T extends Step | SourceStep> {
     const values = new ReferencedValues(this.#context);
     const step = resolveOptions(this.kind, this.options, async (reference, path) => {
       const text = await values.resolve(reference, path);
+      // Certificates are public, and a bundle of them would fill the redactor.
+      if (/tls\.ca$/.test(path) && /BEGIN CERTIFICATE/.test(text) && !/PRIVATE KEY/.test(text)) {
+        return text;
+      }
       const namesFile = (path === "path" || path === "file") && "env" in reference;
       this.#redactor.add(text, namesFile ? `$${reference.env}` : undefined);
       return text;

@@ -175,7 +175,7 @@ function casesOf(kind: StepKind, places: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { tls, registry, signature, cursor, body } = Object(options);
+  const { registry, signature, cursor, body } = Object(options);
   if (body?.action) yield { ...options as object, batch: "lines" };
   if (body?.envelope) yield { ...options as object, batch: "json" };
   if (cursor?.parameter) yield { ...options as object, cursor: { field: "next", ...cursor } };
@@ -186,7 +186,10 @@ function* variantsOf({ options }: Case): Generator<unknown> {
     yield { ...options as object, registry: { username: OTHER, ...registry, tls: pair } };
     yield { ...options as object, registry: { schema: OTHER, keySchema: OTHER, ...registry } };
   }
-  if (tls) yield { ...options as object, tls: { cert: OTHER, key: OTHER, ...tls } };
+  for (const path of [["tls"], ["oauth2", "tls"], ["http", "tls"], ["http", "oauth2", "tls"]]) {
+    const tls = path.reduce((value, name) => value?.[name], Object(options));
+    if (tls) yield withValueAt(options, path, { cert: OTHER, key: OTHER, ...tls });
+  }
   const entries = Object.entries(options as object);
   const kept = entries.filter(([, it]) => !JSON.stringify(it).includes('"HERE"'));
   for (const [name] of kept) yield Object.fromEntries(entries.filter(([it]) => it !== name));
