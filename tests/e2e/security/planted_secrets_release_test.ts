@@ -188,7 +188,9 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   }
   for (const path of [["tls"], ["oauth2", "tls"], ["http", "tls"], ["http", "oauth2", "tls"]]) {
     const tls = path.reduce((value, name) => value?.[name], Object(options));
-    if (tls) yield withValueAt(options, path, { cert: OTHER, key: OTHER, ...tls });
+    // The header of the example excludes `oauth2`.
+    const { headers: _headers, ...others } = Object(options);
+    if (tls) yield withValueAt(others, path, { cert: OTHER, key: OTHER, ...tls });
   }
   const entries = Object.entries(options as object);
   const kept = entries.filter(([, it]) => !JSON.stringify(it).includes('"HERE"'));

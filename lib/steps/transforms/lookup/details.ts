@@ -68,7 +68,7 @@ steps:
 | Option                           | Description                                                |
 | -------------------------------- | ---------------------------------------------------------- |
 | \`url\`                            | address with \`\${…}\` for the key, in its path or query      |
-| \`headers\`, \`oauth2\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
+| \`headers\`, \`oauth2\`, \`tls\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
 | \`concurrency\`                    | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
 The step sends one \`GET\` for each distinct URL of a batch that is not in the cache. Each value is percent-encoded, so it
