@@ -23,10 +23,13 @@ for (const recordCount of [1, 4_000, 40_000]) {
       await posting.node.process.event("the memory limit is 256 MiB");
       const file = `${posting.folder}/out.jsonl`;
       await posting.apply({ hooks: { sink: { file } } });
+      let unknownCount = 0;
       const statuses: number[] = [];
       await Promise.all(Array.from({ length: SENDERS }, async () => {
         for (let i = 0; i < REQUESTS_EACH; i++) {
-          statuses.push((await posting.request("/push/hooks", init)).status);
+          const { status, text } = await posting.request("/push/hooks", init);
+          statuses.push(status);
+          if (text.includes("outcome unknown")) unknownCount++;
         }
       }));
       assert.deepEqual(new Set([200, ...statuses]), new Set([200, 503]));
@@ -34,7 +37,13 @@ for (const recordCount of [1, 4_000, 40_000]) {
       const bytes = statuses.filter((it) => it === 200).length * init.body.length + "{}\n".length;
       await retry(
         "the file is whole",
-        async () => assert.equal((await Deno.stat(file)).size, bytes),
+        async () => {
+          const surplus = (await Deno.stat(file)).size - bytes;
+          assert.ok(
+            surplus >= 0 && surplus <= unknownCount * init.body.length,
+            `${surplus} bytes more`,
+          );
+        },
       );
     }).finally(() => group.remove());
   });

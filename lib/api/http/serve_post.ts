@@ -6,6 +6,7 @@ import { systemTimers } from "../../base/system.ts";
 import { PUSH_PERMISSION } from "../table/mod.ts";
 import { isSameOrigin, refuseHost } from "./browser_requests.ts";
 import { type HttpAccess, identifyClient, recordRefusal } from "./client_identity.ts";
+import { discardBody } from "./discard_body.ts";
 import { type NoRoute, postRequest, type PostRoute, type PostRoutes } from "./post_routes.ts";
 import { type HttpResponse, json, PLAIN_TEXT } from "./response.ts";
 
@@ -31,7 +32,7 @@ export async function servePost(
     const result = "reason" in route
       ? toResponse(route)
       : await posts.track(callRoute(route, response, options));
-    if (result.status === 503) await discardBody(request, options);
+    if (result.status === 503) await discardBody(request, options.admission);
     return result;
   } finally {
     cancel();
@@ -66,21 +67,6 @@ async function callRoute(
   } finally {
     options.admission?.release(reservedBytes);
   }
-}
-
-/** Most clients read the response only after they have sent the body, and would see a reset connection. */
-async function discardBody(request: IncomingMessage, { admission }: PostOptions): Promise<void> {
-  if (request.destroyed || request.readableEnded) return;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  let bytes = 0;
-  // An iterator would keep each chunk long enough to reach V8's old generation.
-  request.on("data", ({ length }: Uint8Array) => {
-    bytes += length;
-    admission?.discard(length);
-    if (bytes > HTTP_LIMITS.discardedBytes) resolve();
-  });
-  request.once("end", resolve).once("close", resolve).resume();
-  await promise;
 }
 
 export function refuseUnknownHost(
