@@ -6,6 +6,8 @@ import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { testChanges } from "../../../lib/steps/database/sql/changes_steps_test.ts";
 import { testRefusals } from "../../../lib/steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../../lib/steps/database/sql/values_steps_test.ts";
+import { StageNotices } from "../../../lib/steps/mod.ts";
+import { withVersion1 } from "../../support/forged_certificates.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
 export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<void> {
@@ -170,6 +172,26 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
       write([{ id: 1 }], { url: `${trusted}&ssl-mode=VERIFY_IDENTITY` }),
       /127.0.0.1 is not in the cert|NotValidForName/,
     );
+    const status = new StageNotices(context.clock);
+    const connect = () =>
+      withSink(
+        MYSQL_SINK,
+        { url: trusted, table: "t", key: ["id"] },
+        { ...context, status },
+        async (sink) => {
+          await call(sink, [record({ id: 1 })]);
+        },
+      );
+    await connect();
+    assert.doesNotMatch(status.warnings.join(), /ssl-ca/);
+    const path = join(server.dir, "data/server-cert.pem");
+    const genuine = await Deno.readTextFile(path);
+    await Deno.writeTextFile(path, withVersion1(genuine));
+    await server.run("alter instance reload tls");
+    await connect();
+    await Deno.writeTextFile(path, genuine);
+    await server.run("alter instance reload tls");
+    assert.match(status.warnings.join(), /ssl-ca does not prove the identity/);
   });
 
   await testValues(t, { kind: MYSQL_SINK, options: { url }, run });

@@ -98,6 +98,9 @@ async function logIn(
   if (ssl?.rejectUnauthorized && !parameters.has("ssl-ca")) verifyBeforeLogin(connection);
   try {
     await new Promise((resolve, reject) => connection.on("connect", resolve).on("error", reject));
+    if (ssl?.rejectUnauthorized && parameters.has("ssl-ca")) {
+      warnIfUnverified(connection, `${ssl.ca}`, context);
+    }
     return { connection, socket };
   } catch (error) {
     socket.destroy();
@@ -115,6 +118,16 @@ function verifyBeforeLogin(connection: Connection): void {
     return findChainError(chain, readDefaultAuthorities().certificates, "server");
   };
   internals.startTLS = (onSecure) => startTls((error) => onSecure(error ?? verify()));
+}
+
+/** A refusal would stop stored pipelines: the manual of MySQL creates certificates of version 1. */
+function warnIfUnverified(connection: Connection, ca: string, { status }: Context): void {
+  const chain = (connection as unknown as Internals).stream.getPeerCertificate(true);
+  const error = findChainError(chain, ca, "server");
+  const text = error &&
+    `MySQL: ssl-ca does not prove the identity of this server: ${error.message}; ` +
+      "give it a certificate of X.509 version 3 from that CA";
+  if (text !== undefined) status.report({ kind: "warning", key: "ssl-ca", text });
 }
 
 async function tlsOptions(
