@@ -1,6 +1,12 @@
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { type Clock, HTTP_LIMITS, type Millis, type Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  HTTP_LIMITS,
+  type Millis,
+  STOP_GRACE_MS,
+  type Timers,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 
 const POLL_MS: Millis = 10;
@@ -21,12 +27,21 @@ export class Senders {
   }
 
   /** Resolves when all connections are closed or quiet, or after `drainMs`. */
-  async drain(): Promise<void> {
+  whenQuiet(): Promise<void> {
     const { drainMs } = HTTP_LIMITS;
-    const isRecent = (at: Millis): boolean => this.clock.monotonic() - at < drainMs;
-    const startedAt = this.clock.monotonic();
-    while (isRecent(startedAt) && this.#answeredAt.values().some(isRecent)) {
-      await sleep(this.timers, POLL_MS);
-    }
+    return this.#waitWhile((at) => this.clock.monotonic() - at < drainMs, drainMs);
+  }
+
+  /** Resolves when no request runs, or after `STOP_GRACE_MS`. */
+  whenAnswered(): Promise<void> {
+    return this.#waitWhile((at) => at === Infinity, STOP_GRACE_MS);
+  }
+
+  async #waitWhile(isBusy: (answeredAt: Millis) => boolean, limitMs: Millis): Promise<void> {
+    const deadline = this.clock.monotonic() + limitMs;
+    // The first pause lets a connection that was just accepted bring its request.
+    do await sleep(this.timers, POLL_MS); while (
+      this.clock.monotonic() < deadline && this.#answeredAt.values().some(isBusy)
+    );
   }
 }

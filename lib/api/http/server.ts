@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
+import { Server as TcpServer } from "node:net";
 import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";
 import {
@@ -48,7 +49,7 @@ export type HttpServerOptions = PostOptions & {
 export interface HttpServer {
   /** `host:port` with the actual port. */
   readonly address: string;
-  /** Waits briefly until busy senders have learned of the stop: a request on a closing connection gets no answer. */
+  /** Stops listening once busy senders have learned of the stop, and waits briefly for their last requests. */
   drain(): Promise<void>;
   /** Closes all connections. */
   stop(): Promise<void>;
@@ -74,7 +75,12 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   const { host } = options;
   return {
     address: `${host.includes(":") ? `[${host}]` : host}:${port}`,
-    drain: () => senders.drain(),
+    async drain() {
+      await senders.whenQuiet();
+      // Unlike the HTTP server's own `close`, this one leaves all connections open.
+      TcpServer.prototype.close.call(server);
+      await senders.whenAnswered();
+    },
     stop: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { until } from "../../../tests/support/until.ts";
 import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
+import { systemTimers } from "../../base/system.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { PostRoutes } from "./post_routes.ts";
 import type { Readiness } from "./readiness.ts";
@@ -184,4 +186,33 @@ Deno.test("a client that leaves within its body is no error of the node", async 
     { posts, logger },
   );
   assert.deepEqual(errors, []);
+});
+
+Deno.test("a stopping server answers an upload that ends after it has stopped listening", async () => {
+  const posts = new PostRoutes(() => Promise.resolve());
+  await posts.stop(0, systemTimers);
+  await withServer(
+    async (server, url) => {
+      const address = { hostname: "127.0.0.1", port: Number(new URL(url).port) };
+      const connection = await Deno.connect(address);
+      const write = (text: string) => connection.write(new TextEncoder().encode(text));
+      await write(
+        "POST /push/a HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\ncontent-length: 2\r\n\r\n",
+      );
+      await connection.read(new Uint8Array(100));
+      const stopped = server.drain().then(() => server.stop());
+      await until(
+        "the port is closed",
+        () => Deno.connect(address).then((it) => void it.close(), () => true),
+      );
+      await write("{}");
+      assert.match(
+        await new Response(connection.readable).text(),
+        /^HTTP.1.1 503.*connection: close/s,
+      );
+      await stopped;
+    },
+    {},
+    { posts, stopping: AbortSignal.abort() },
+  );
 });
