@@ -47,7 +47,7 @@ export function explainTlsFailure(
   if (alert === undefined) return undefined;
   const name = names.serverName === undefined ? "" : `, or ${names.serverName}`;
   const message =
-    `${host} refuses the TLS handshake (${alert}); check that it has TLS 1.2 or newer, ` +
+    `${host} refuses the TLS handshake (${alert}); check that it has TLS 1.2 or newer with GCM or ChaCha20, ` +
     `and whether it needs ${names.pair}${name}`;
   return { message, isLasting: false };
 }

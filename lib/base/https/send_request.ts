@@ -7,6 +7,8 @@ import type { AgentRequest } from "./agent.ts";
 import { addressOf, basicLoginOf } from "./tunnel.ts";
 
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
+/** As many as `fetch` reads. */
+const HEADER_BYTES = 400 * 1_024;
 
 /** The agent must be one for the protocol of the URL. Unlike `fetch`, it sends a header `Host` as it is given. */
 export async function sendRequest(url: URL, init: RequestInit, agent: Agent): Promise<Response> {
@@ -27,6 +29,7 @@ export async function sendRequest(url: URL, init: RequestInit, agent: Agent): Pr
       ...body !== undefined && { "content-length": body.length },
     },
     agent,
+    maxHeaderSize: HEADER_BYTES,
     signal,
     connectSignal: signal,
   };
@@ -37,13 +40,23 @@ export async function sendRequest(url: URL, init: RequestInit, agent: Agent): Pr
       resolve(response);
     });
     request.on("error", reject).end(body);
-  });
+  }).catch(toMalformedSuccess);
+  if (message instanceof Response) return message;
   try {
     return toResponse(message, !headers.get("accept-encoding")?.startsWith("identity"));
   } catch (error) {
     message.destroy();
     throw error;
   }
+}
+
+/** A server with malformed headers has still accepted the request, which must not be sent again. Rethrows other errors. */
+function toMalformedSuccess(error: Error & { readonly rawPacket?: Uint8Array }): Response {
+  const start = String.fromCharCode(...error.rawPacket?.subarray(0, 12) ?? []);
+  const status = Number(/^HTTP\/1\.[01] (2\d\d)/.exec(start)?.[1]);
+  if (Number.isNaN(status)) throw error;
+  const body = new ReadableStream({ type: "bytes", pull: (controller) => controller.error(error) });
+  return new Response(WITHOUT_BODY.includes(status) ? null : body, { status });
 }
 
 /** Sets the content type of a form. */

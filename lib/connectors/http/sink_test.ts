@@ -224,3 +224,18 @@ Deno.test("a redirection is reported with its target", () =>
     () => new Response(null, { status: 308, headers: { location: "/new" } }),
     (send) => assert.rejects(send(), /308: it redirects to http:\/\/127.0.0.1:\d+\/new; /),
   ));
+
+Deno.test("status 400 of nginx for a client certificate is an outage", async () => {
+  const page = "<html>\r\n<head><title>400 The SSL certificate error</title></head>";
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen: () => {} },
+    () => new Response(page, { status: 400, headers: { "content-type": "text/html" } }),
+  );
+  const url = `http://127.0.0.1:${server.addr.port}/`;
+  await withSink(
+    HTTP_SINK,
+    { url },
+    testContext(),
+    (sink) => assert.rejects(call(sink, [record(1)]), /set tls.cert/),
+  );
+});

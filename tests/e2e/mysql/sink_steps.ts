@@ -167,7 +167,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
     await Deno.copyFile(join(server.dir, "data/ca.pem"), join(server.dir, "ca.pem"));
     const trusted = `${url}?ssl-ca=${server.dir}/ca.pem`;
     await writeAll([{ id: 1 }], { url: trusted });
-    await assert.rejects(write([{ id: 1 }], { url: `${url}?ssl-mode=verify_ca` }), /in ssl-ca/);
+    await assert.rejects(write([{ id: 1 }], { url: `${url}?ssl-mode=verify_ca` }), /set ssl-ca to/);
     await assert.rejects(
       write([{ id: 1 }], { url: `${trusted}&ssl-mode=VERIFY_IDENTITY` }),
       /127.0.0.1 is not in the cert|NotValidForName/,

@@ -54,6 +54,21 @@ Deno.test("the client of steps", async (t) => {
     }
   });
 
+  await t.step("reads large headers, and the status of a success with malformed ones", async () => {
+    using large = await serveHttps(
+      `${dir}/named`,
+      (_, it) => it.setHeader("x", "x".repeat(20_000)).end("ok"),
+    );
+    assert.equal(await get(large.url, { insecure: true }), "ok");
+    using twice = await serveHttps(`${dir}/named`, ({ socket }) => {
+      socket.write("HTTP/1.1 201 Created\r\ncontent-length: 2\r\ncontent-length: 2\r\n\r\nok");
+    });
+    const client = new HttpClient({ url: twice.url, tls: { insecure: true } });
+    const response = await client.fetch(new URL(twice.url), {});
+    assert.equal(response.status, 201);
+    await assert.rejects(response.text(), /Parse Error/);
+  });
+
   await t.step("relaxes the check only for the own origin", async () => {
     using server = await serveHttps(`${dir}/named`, showClient);
     for (const tls of [{ ca, serverName: "a.example.test" }, { insecure: true }]) {

@@ -31,6 +31,9 @@ type Request = RequestInit & { readonly headers: Headers; readonly isForeign?: b
 type PausingReply = Reply & { readonly retryAfterMs: Millis; readonly resetMs: Millis };
 
 const LIMITING_STATUSES: readonly number[] = [403, 429];
+/** nginx completes the handshake without a valid client certificate, and then answers with status 400. */
+const CERTIFICATE_REFUSED =
+  /^<html>\s*<head><title>400 (The SSL certificate error|No required SSL certificate)/;
 
 /** Sends the requests of a sink or a lookup with its token, and none while the service has asked for a pause. */
 export class WebService {
@@ -111,6 +114,12 @@ export class WebService {
   async #readError(response: Response, url: string): Promise<PausingReply> {
     const answer = await answerOf(response, url, this.context);
     const { status, headers } = response;
+    if (status === 400 && CERTIFICATE_REFUSED.test(answer.text ?? "")) {
+      const { host } = new URL(url);
+      throw new StepUnavailableError(
+        `${host} requires a client certificate that it trusts and that has not expired; set tls.cert and tls.key to one`,
+      );
+    }
     const location = headers.get("location") ?? undefined;
     const resetMs = this.options.waitsForReset && LIMITING_STATUSES.includes(status)
       ? rateLimitMs(status, headers, this.context.clock.wall())
