@@ -19,34 +19,39 @@ const STORAGE_CLASS = {
 const POD_DIAGNOSIS = `kubectl get pods,pvc -o wide; kubectl events --types=Warning | tail -n 20
   for pod in $(kubectl get pods -o name); do echo "--- $pod"; kubectl logs --tail=40 "$pod"; done`;
 
-/** Registers a test. Its namespace is the current one, and the box resolves names like a pod in it. */
+/** Makes a namespace the current one, and creates volumes. The box then resolves names like a pod in it. */
+export async function useNamespace(namespace: string): Promise<void> {
+  await sh(`kubectl config set-context --current --namespace=${namespace}`);
+      const search = `search ${namespace}.svc.cluster.local`;
+      await writeFile("/etc/resolv.conf", `nameserver ${BOX_ADDRESS}\n${search}\n`);
+      await applyObjects([STORAGE_CLASS, ...Array.from({ length: VOLUME_COUNT }, () => createVolume(namespace))]);
+      await untilSh("kubectl get serviceaccount default");
+}
+
+/** Registers a test that runs in a new namespace. */
 export function kubernetesTest(name: string, body: () => Promise<void>): void {
   Deno.test(name, async () => {
     await startKubernetes();
     const namespace = `test-${crypto.randomUUID().slice(0, 8)}`;
     await sh(`kubectl create namespace ${namespace}
-      kubectl label namespace ${namespace} pod-security.kubernetes.io/enforce=restricted
-      kubectl config set-context --current --namespace=${namespace}`);
+      kubectl label namespace ${namespace} pod-security.kubernetes.io/enforce=restricted`);
     try {
-      const search = `search ${namespace}.svc.cluster.local`;
-      await writeFile("/etc/resolv.conf", `nameserver ${BOX_ADDRESS}\n${search}\n`);
-      await applyObjects([STORAGE_CLASS, ...Array.from({ length: VOLUME_COUNT }, createVolume)]);
-      await untilSh("kubectl get serviceaccount default");
+      await useNamespace(namespace);
       await withDiagnosis(POD_DIAGNOSIS, body);
     } finally {
       // The controller of namespaces waits for half the grace period of the pods that it finds.
       await sh(`kubectl delete statefulsets,deployments,daemonsets,pods --all --now
-        kubectl delete namespace ${namespace}; kubectl delete pv --all`);
+        kubectl delete namespace ${namespace} --wait=false; kubectl delete pv -l test=${namespace}`);
     }
   });
 }
 
-function createVolume(): object {
+function createVolume(namespace: string): object {
   const onBox = { key: "kubernetes.io/hostname", operator: "In", values: ["box"] };
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
-    metadata: { name: crypto.randomUUID() },
+    metadata: { name: crypto.randomUUID(), labels: { test: namespace } },
     spec: {
       storageClassName: STORAGE_CLASS.metadata.name,
       capacity: { storage: "10Gi" },

@@ -45,8 +45,10 @@ export class Machine {
     // Credentials of units need shared mounts, which systemd does not set up in a container.
     const init = "umount -R /sys/fs/cgroup; mount -t cgroup2 cgroup2 /sys/fs/cgroup; " +
       "mount --make-rshared /; exec /lib/systemd/systemd";
+    // With `ProtectProc`, systemd needs SYS_PTRACE to set up the user namespace of a unit.
     await sh(`docker run --detach --name ${address} --network ${NETWORK} --ip ${address} \
-      --cgroupns private --cap-add SYS_ADMIN --security-opt seccomp=unconfined --env container=docker \
+      --cgroupns private --cap-add SYS_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined \
+      --env container=docker \
       --volume /usr:/usr:ro --tmpfs /usr/local/bin:exec,mode=755 --tmpfs /run ${IMAGE} sh -ec '${init}'`);
     await untilSh(`docker exec ${address} systemctl is-active multi-user.target`);
     return new Machine(address);

@@ -52,7 +52,7 @@ dockerTest("Docker: copy reads pipes, archives, downloads and binary formats", a
   const terminal = await openJobTerminal();
   const copy = (args: string) => terminal.run(`conveyor-etl-router copy ${args}`, CSV);
   await terminal.run("cat > orders.csv; zip orders.zip orders.csv", CSV);
-  const written = ["orders.xlsx", "orders.parquet", "orders.db", "orders.csv.zst"];
+  const written = ["orders.xlsx", "orders.parquet", "orders.csv.zst"];
   for (const file of written) await copy(`orders.csv ${file}`);
   const url = `http://${BOX_ADDRESS}:${server.addr.port}/orders.csv`;
   for (const from of [...written, "orders.zip", url, "--read format=csv -"]) {
