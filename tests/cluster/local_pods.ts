@@ -7,11 +7,11 @@ import { NodeProcess } from "../../scripts/node_process.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { PROGRAM } from "../../scripts/program.ts";
 import type { TestAuthority } from "../support/certificates.ts";
-import { ADMIN_TOKEN, MANIFEST_TEXT, parseManifests, resolvePod } from "../support/kubernetes.ts";
+import { MANIFEST_TEXT, parseManifests, resolvePod } from "../support/kubernetes.ts";
 import { type CommandResult, runProgram } from "../support/nodes.ts";
 import { retry } from "../support/until.ts";
 
-export const TOKEN = ADMIN_TOKEN;
+export const TOKEN = "the-admin-token-of-this-test";
 
 export class LocalPods implements AsyncDisposable {
   manifest = MANIFEST_TEXT;

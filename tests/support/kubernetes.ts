@@ -15,9 +15,6 @@ export type Pod = {
   readonly files: ReadonlyMap<string, string>;
 };
 
-/** The value of the secret `conveyor-admin`. */
-export const ADMIN_TOKEN = "the-admin-token-of-this-test";
-
 export const MANIFEST_TEXT: string = Deno.readTextFileSync(
   join(ROOT, "config/deploy/kubernetes/conveyor.yaml"),
 );
@@ -36,8 +33,7 @@ export function resolvePod(ordinal: number, manifests: Manifest[] = parseManifes
   };
   const env: Record<string, string> = {};
   for (const { name, value, valueFrom } of container.env) {
-    if (valueFrom?.secretKeyRef?.name === "conveyor-admin") env[name] = ADMIN_TOKEN;
-    else env[name] = value ?? fields[valueFrom.fieldRef.fieldPath] ?? assert.fail(name);
+    env[name] = value ?? fields[valueFrom.fieldRef.fieldPath] ?? assert.fail(name);
   }
   const args = container.args.map((arg: string) =>
     arg.replace(/\$\((\w+)\)/g, (_, name: string) => env[name] ?? assert.fail(name))

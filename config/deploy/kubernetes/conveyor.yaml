@@ -120,8 +120,7 @@ spec:
             - { name: CONVEYOR_CLUSTER__CERTIFICATE_NAME, value: conveyor }
             - { name: CONVEYOR_SECURITY__ADMIN_TOKEN_FILE, value: /admin/token }
             # The token of commands that run by `kubectl exec`.
-            - name: CONVEYOR_TOKEN
-              valueFrom: { secretKeyRef: { name: conveyor-admin, key: token } }
+            - { name: CONVEYOR_TOKEN_FILE, value: /admin/token }
           ports:
             - { name: grpc, containerPort: 50051 }
             - { name: raft, containerPort: 50052 }
