@@ -5,6 +5,9 @@ import { retry } from "../../support/until.ts";
 
 const ROOT = "/sys/fs/cgroup";
 
+/** By default, a whole group gets the CPU time of one process. The box has about eight busy ones. */
+const CPU_WEIGHTS = { "cpu.shares": 8 * 1024, "cpu.weight": 8 * 100 } as const;
+
 export type Cgroup = {
   readonly path: string;
   /** The mount point of its hierarchy. */
@@ -29,6 +32,9 @@ export function planCgroups(name: string): Cgroup[] {
 
 export function createCgroup({ path, controllers }: Cgroup): void {
   Deno.mkdirSync(path);
+  for (const [file, weight] of Object.entries(CPU_WEIGHTS)) {
+    if (existsSync(join(path, file))) Deno.writeTextFileSync(join(path, file), `${weight}`);
+  }
   if (controllers !== "cpuset") return;
   // A new cpuset is empty, and accepts no process.
   for (const file of ["cpuset.cpus", "cpuset.mems"]) {

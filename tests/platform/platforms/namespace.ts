@@ -22,10 +22,13 @@ const POD_DIAGNOSIS = `kubectl get pods,pvc -o wide; kubectl events --types=Warn
 /** Makes a namespace the current one, and creates volumes. The box then resolves names like a pod in it. */
 export async function useNamespace(namespace: string): Promise<void> {
   await sh(`kubectl config set-context --current --namespace=${namespace}`);
-      const search = `search ${namespace}.svc.cluster.local`;
-      await writeFile("/etc/resolv.conf", `nameserver ${BOX_ADDRESS}\n${search}\n`);
-      await applyObjects([STORAGE_CLASS, ...Array.from({ length: VOLUME_COUNT }, () => createVolume(namespace))]);
-      await untilSh("kubectl get serviceaccount default");
+  const search = `search ${namespace}.svc.cluster.local`;
+  await writeFile("/etc/resolv.conf", `nameserver ${BOX_ADDRESS}\n${search}\n`);
+  await applyObjects([
+    STORAGE_CLASS,
+    ...Array.from({ length: VOLUME_COUNT }, () => createVolume(namespace)),
+  ]);
+  await untilSh("kubectl get serviceaccount default");
 }
 
 /** Registers a test that runs in a new namespace. */

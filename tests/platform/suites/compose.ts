@@ -35,10 +35,8 @@ async function up({ deploy, image, binary }: Build, warehouse: Warehouse): Promi
 dockerTest("Compose: a rolling restart loses and repeats no post", async () => {
   await using warehouse = new Warehouse();
   const traffic = await up(CURRENT, warehouse);
-  // No load balancer hides a stopped node, and Docker's proxy accepts a connection before it finds the
-  // port closed. A post with one of these errors must not arrive.
-  const refusals = ["503", "ECONNREFUSED", "ECONNRESET"];
-  await withTraffic({ ...traffic, refusals }, async () => {
+  // No load balancer hides a node that closes its port.
+  await withTraffic({ ...traffic, refusals: ["503", "new connection failed"] }, async () => {
     for (const node of ["node-1", "node-2", "node-3"]) {
       await compose(`restart ${node}`);
       await untilWhole();

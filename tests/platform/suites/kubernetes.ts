@@ -129,6 +129,17 @@ pageTest("a voter is added and removed", async ({ cli, traffic, follow }) => {
   });
 });
 
+pageTest("a voter that loses its volume is replaced", async ({ terminal, cli, traffic }) => {
+  const section = readSections("cluster.md").get("A lost volume in Kubernetes") ?? "";
+  const [, commands = ""] = /```bash\n(.*?)```/s.exec(section) ?? assert.fail();
+  await withBacklog(traffic, async () => {
+    await sh("kubectl delete pvc/data-conveyor-2 pod/conveyor-2");
+    await untilSh("kubectl logs conveyor-2 | grep 'with another data directory'");
+    await terminal.run(commands);
+    await untilMembers(cli, THREE_VOTERS);
+  });
+});
+
 pageTest("pipelines follow their ConfigMap", async ({ terminal, follow }) => {
   for (const name of ["created", "changed"]) {
     const manifests = MANIFESTS.replaceAll("orders-", `${name}-`);

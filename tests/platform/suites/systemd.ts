@@ -78,7 +78,7 @@ async function install(build: Build, warehouse: Warehouse): Promise<Installation
   await cli(`apply -f ${await writeFile(join(cwd, "orders.yaml"), MANIFESTS)}`);
   const ca = await Deno.readTextFile(join(cwd, "ca.crt"));
   const endpoints = ADDRESSES.map((it) => ({ origin: `https://${it}:9090`, ca, token: TOKEN }));
-  const traffic = { endpoints, warehouse, refusals: ["503"] };
+  const traffic: TrafficOptions = { endpoints, warehouse, refusals: ["503"] };
   return { machines, first: machines[0]!, cli, traffic };
 }
 
@@ -90,8 +90,8 @@ function unitTest(name: string, build: Build, body: (it: Installation) => Promis
 }
 
 unitTest("a rolling restart loses and repeats no post", CURRENT, async ({ machines, traffic }) => {
-  // No load balancer hides a stopped node.
-  await withTraffic({ ...traffic, refusals: ["503", "ECONNREFUSED"] }, async () => {
+  // No load balancer hides a node that closes its port.
+  await withTraffic({ ...traffic, refusals: ["503", "new connection failed"] }, async () => {
     for (const machine of machines) await restart(machine);
   });
 });

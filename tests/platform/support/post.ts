@@ -12,8 +12,13 @@ export type Endpoint = {
   readonly localAddress?: string;
 };
 
-/** `outcome` is a status such as "200", or the code of an error such as "ECONNRESET". */
-export type Answer = { readonly outcome: string; readonly text: string };
+export type Outcome = `${number}` | "timeout" | "new connection failed" | "open connection failed";
+export type Answer = {
+  readonly outcome: Outcome;
+  readonly text: string;
+  /** Whether the connection has carried an earlier request. */
+  readonly isReused: boolean;
+};
 
 /** A client with one connection at a time. */
 export class Poster implements Disposable {
@@ -35,13 +40,18 @@ export class Poster implements Disposable {
       signal: AbortSignal.timeout(TIMEOUT_MS),
     };
     return new Promise((resolve) => {
-      const fail = ({ code, message }: NodeJS.ErrnoException): void =>
-        resolve({ outcome: code ?? "error", text: message });
-      this.#protocol.request(origin + path, options, (response) => {
+      const answer = (outcome: Outcome, text: string): void =>
+        resolve({ outcome, text, isReused: request.reusedSocket });
+      const fail = ({ message }: Error): void => {
+        if (options.signal.aborted) return answer("timeout", message);
+        answer(`${request.reusedSocket ? "open" : "new"} connection failed`, message);
+      };
+      const request = this.#protocol.request(origin + path, options, (response) => {
         let text = "";
         response.on("data", (chunk) => text += chunk).on("error", fail);
-        response.on("end", () => resolve({ outcome: `${response.statusCode}`, text }));
-      }).on("error", fail).end(body);
+        response.on("end", () => answer(`${response.statusCode ?? 0}`, text));
+      });
+      request.on("error", fail).end(body);
     });
   }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { sleep, until } from "../../support/until.ts";
 import { PIPELINES } from "./cluster.ts";
-import { type Answer, type Endpoint, Poster } from "./post.ts";
+import { type Answer, type Endpoint, type Outcome, Poster } from "./post.ts";
 import type { Warehouse } from "./warehouse.ts";
 
 /** A new connection costs a TLS handshake, and all nodes share the cores of one machine. */
@@ -19,7 +19,7 @@ export type TrafficOptions = {
   readonly endpoints: readonly Endpoint[];
   readonly warehouse: Warehouse;
   /** The outcomes that a post may have besides 200. */
-  readonly refusals: readonly string[];
+  readonly refusals: readonly Outcome[];
 };
 
 let nextId = 1;
@@ -91,6 +91,7 @@ async function assertDelivered(
   { warehouse: { arrivals }, refusals }: TrafficOptions,
 ): Promise<void> {
   console.log(summarize(posts));
+  assert.ok(posts.some(({ isReused }) => isReused), "no connection was kept alive");
   const missing = (): Post[] => posts.filter((post) => isAccepted(post) && !arrivals.has(post.id));
   await until("every accepted post arrives", () => missing().length === 0 || undefined, {
     everyMs: 200,
