@@ -43,7 +43,7 @@ export class LocalPods implements AsyncDisposable {
 
   async start(ordinal: number): Promise<NodeProcess> {
     const pod = resolvePod(ordinal, parseManifests(this.manifest));
-    const { cert, key, ca } = await this.authority.node("127.0.0.1");
+    const { cert, key, ca } = await this.authority.node("conveyor");
     const secrets: [string, string][] = [
       ["/tls/tls.crt", await Deno.readTextFile(cert)],
       ["/tls/tls.key", await Deno.readTextFile(key)],

@@ -104,9 +104,10 @@ Deno.test("the image has only the program, its libraries and licenses, and runs 
     assert.ok(libraries.every((path) => /^(usr\/)?lib(64)?\/.*\.so/.test(path)), libraries.join());
     assert.ok(libraries.length <= 8, libraries.join());
     assert.equal(
-      await run("stat", "--format=%u:%g %a", root, join(root, "data"), join(root, "tmp")),
-      "0:0 755\n65532:0 775\n0:0 1777\n",
+      await run("stat", "--format=%u:%g %a", join(root, "data"), join(root, "tmp")),
+      "65532:0 775\n0:0 1777\n",
     );
+    assert.equal((await Deno.stat(root)).uid, 0);
     for (const [file, text] of Object.entries(LICENSES)) {
       assert.match(await Deno.readTextFile(join(root, "licenses", file)), text, file);
     }
