@@ -7,8 +7,13 @@ import { testChanges } from "../../../lib/steps/database/sql/changes_steps_test.
 import { testRefusals } from "../../../lib/steps/database/sql/refusals_steps_test.ts";
 import { testValues } from "../../../lib/steps/database/sql/values_steps_test.ts";
 import { StageNotices } from "../../../lib/steps/mod.ts";
-import { withVersion1 } from "../../support/forged_certificates.ts";
+import { run as runTool } from "../../support/commands.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
+
+/** From OpenSSL 3.2 on, version 1 needs a flag. */
+const WRITE_VERSION_1 =
+  `cd "$0" && openssl req -config /dev/null -new -key server-key.pem -subj /CN=old \
+-CA ca.pem -CAkey ca-key.pem -out server-cert.pem $(openssl req -help 2>&1 | grep -o -m1 -- -x509v1)`;
 
 export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<void> {
   await server.run("create database sink character set latin1");
@@ -186,7 +191,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
     assert.doesNotMatch(status.warnings.join(), /ssl-ca/);
     const path = join(server.dir, "data/server-cert.pem");
     const genuine = await Deno.readTextFile(path);
-    await Deno.writeTextFile(path, withVersion1(genuine));
+    await runTool("sh", "-c", WRITE_VERSION_1, join(server.dir, "data"));
     await server.run("alter instance reload tls");
     await connect();
     await Deno.writeTextFile(path, genuine);
