@@ -80,3 +80,19 @@ Deno.test("an election causes no SERVFAIL", async () => {
     }
   });
 });
+
+Deno.test("a node that restarts without a majority lists what it knows, and denies no name", async () => {
+  await needs("dig");
+  const env = { CONVEYOR_DNS__LISTEN_ADDR: "127.0.0.1:0", CONVEYOR_DNS__ALLOW_STALE: "true" };
+  await withCluster({ env }, async (cluster) => {
+    const node = await cluster.leader();
+    for (const i of [1, 2, 3]) {
+      await node.client.call(PROTOS.registry.Register, instance(`s${i}`, `10.0.0.${i}`));
+    }
+    for (const it of cluster.nodes) await it.kill();
+    await node.start();
+    const address = String((await node.process.event("serving")).dns);
+    assert.deepEqual((await dig(address, "s1.service.conveyor")).data, ["10.0.0.1"]);
+    assert.equal((await dig(address, "absent.service.conveyor")).status, "SERVFAIL");
+  });
+});

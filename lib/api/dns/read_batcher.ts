@@ -28,6 +28,11 @@ export class ReadBatcher {
 
   constructor(private readonly options: ReadBatcherOptions) {}
 
+  /** False until a majority has confirmed a read. A restart can forget that the last entries were committed. */
+  get hasCaughtUp(): boolean {
+    return this.#hasCaughtUp;
+  }
+
   /** Calls `reader` once. It must not throw. */
   read(reader: Reader): void {
     // An election is worth one wait. After that, resolvers should try the next node at once.
@@ -55,8 +60,7 @@ export class ReadBatcher {
 
   #unconfirmed(): ReadonlyServiceTable | undefined {
     const { plane: { localState: { services } }, allowsStale, onStale } = this.options;
-    // A new node would deny every name.
-    if (!allowsStale || (services.size === 0 && !this.#hasCaughtUp)) return undefined;
+    if (!allowsStale) return undefined;
     onStale();
     return services;
   }

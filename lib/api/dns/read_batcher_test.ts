@@ -72,7 +72,7 @@ Deno.test("the number of waiting queries is limited", () => {
   assert.deepEqual(reads.results, [false]);
 });
 
-Deno.test("stale answers come after a short wait, but not from a node that has no state yet", async () => {
+Deno.test("stale answers come after a short wait, and at once without a leader", async () => {
   const reads = new TestReads(true);
   reads.ask();
   await reads.time.advance(DNS_LIMITS.staleReadMs);
@@ -82,5 +82,5 @@ Deno.test("stale answers come after a short wait, but not from a node that has n
   reads.ask();
   await reads.time.advance(DNS_LIMITS.staleReadMs);
   reads.ask();
-  assert.deepEqual([reads.results, reads.staleCount], [[false, true, true, true], 2]);
+  assert.deepEqual([reads.results, reads.staleCount], [[true, true, true, true], 3]);
 });

@@ -32,7 +32,7 @@ export type ResponderOptions = {
   readonly allowedNetworks: readonly Network[];
   readonly zone: Zone;
   readonly hosts: Pick<HostNames, "has" | "refresh">;
-  readonly reads: Pick<ReadBatcher, "read">;
+  readonly reads: Pick<ReadBatcher, "read" | "hasCaughtUp">;
   readonly warnings: Pick<Warnings, "add">;
   readonly rng: Rng;
   /** Must limit its rate: any client can cause its events. */
@@ -92,9 +92,10 @@ export class Responder {
   }
 
   #answer({ question }: Query, services: ReadonlyServiceTable | undefined): Answer {
-    const { zone, rng, logger } = this.options;
+    const { zone, reads, rng, logger } = this.options;
     try {
-      if (question && services) return zone.answer(question, services, rng.next());
+      const answer = question && services && zone.answer(question, services, rng.next());
+      if (answer && (answer.rcode !== "NXDOMAIN" || reads.hasCaughtUp)) return answer;
       logger.warn("dns: answering SERVFAIL, since no majority of the cluster responded in time");
     } catch (error) {
       logger.error("dns: query failed", { error: String(error) });
