@@ -274,7 +274,8 @@ class Receiver {
         })),
         request.signal,
       );
-      const duplicates = outcome?.duplicateCount ?? 0;
+      // Without a key, only the node itself can have repeated the request, for a new owner.
+      const duplicates = key === "" ? 0 : outcome?.duplicateCount ?? 0;
       return { accepted: payloads.length, ...(duplicates > 0 && { duplicates }) };
     } catch (error) {
       if (signal.aborted || request.signal?.aborted) {

@@ -137,11 +137,12 @@ Deno.test("the response counts the records that were repeats", async () => {
       signal: controller.signal,
     });
   const handler = await until("the path is added", () => posts.handlers.get("/push/orders"));
-  const { body } = await handler({
-    headers: {},
-    body: ReadableStream.from([Buffer.from("[1,2]")]),
-  });
-  assert.deepEqual(JSON.parse(body), { accepted: 2, duplicates: 2 });
+  const send = async (headers: Record<string, string>) =>
+    JSON.parse(
+      (await handler({ headers, body: ReadableStream.from([Buffer.from("[1,2]")]) })).body,
+    );
+  assert.deepEqual(await send({ "idempotency-key": "k" }), { accepted: 2, duplicates: 2 });
+  assert.deepEqual(await send({}), { accepted: 2 });
   controller.abort();
   await running;
 });
