@@ -63,7 +63,10 @@ Deno.test("a command line selects by suite and path, and refuses what matches no
   const slow = "tests/e2e/restart_test.ts";
   assert.equal(tierOf(slow), "test:slow");
   assert.deepEqual(filesOf("test", slow), [slow]);
-  assert.deepEqual(filesOf("test:release", "bench"), ["tests/bench/bench_release_test.ts"]);
+  assert.deepEqual(filesOf("test:release", "bench"), [
+    "tests/bench/bench_release_test.ts",
+    "tests/bench/memory_release_test.ts",
+  ]);
   assert.throws(() => filesOf("test:full", own), /no test file of test:full; use task test$/);
   assert.throws(() => filesOf("test", "bench"), /no such suite/);
   assert.throws(() => filesOf("test", "--repeat=0"), /positive integer/);
