@@ -65,11 +65,11 @@ steps:
       into: item
 \`\`\`
 
-| Option                           | Description                                                |
-| -------------------------------- | ---------------------------------------------------------- |
-| \`url\`                            | address with \`\${…}\` for the key, in its path or query      |
+| Option                                  | Description                                                |
+| --------------------------------------- | ---------------------------------------------------------- |
+| \`url\`                                   | address with \`\${…}\` for the key, in its path or query      |
 | \`headers\`, \`oauth2\`, \`tls\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
-| \`concurrency\`                    | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
+| \`concurrency\`                           | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
 The step sends one \`GET\` for each distinct URL of a batch that is not in the cache. Each value is percent-encoded, so it
 stays one segment. A null or empty value is a miss without a request, and one such as \`..\` is a dead letter.
