@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
-import { ConveyorError } from "../../../base/mod.ts";
+import { ADMIT_ALL, ConveyorError } from "../../../base/mod.ts";
 import { systemClock, systemTimers } from "../../../base/system.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
 import { MemoryPlane } from "../../../../tests/support/memory_plane.ts";
@@ -40,7 +40,7 @@ function open() {
     logger: silentLogger(),
     observer: { onCall: ({ code }: { code: string }) => reports.push(code) },
     progress: NO_PROGRESS,
-    admission: new AdmissionControl(() => undefined, Infinity),
+    admission: new AdmissionControl(ADMIT_ALL, Infinity),
     guard: new CallGuard(undefined, new MemoryPlane()),
     audit: undefined,
     unread: new UnreadBudget(Infinity),
