@@ -33,7 +33,7 @@ Deno.test("the binary runs unprivileged with only a libc and a read-only root, a
   const binary = binaryUnderTest();
   await withTempDir(async (dir) => {
     await prepareContext(dir, binary);
-    const [root, data] = [join(dir, "root"), join(dir, "data")];
+    const [root, data] = [join(dir, "root"), join(dir, "volume", "data")];
     await Deno.mkdir(join(root, "proc"));
     await Deno.mkdir(join(root, "data"));
     await Deno.mkdir(join(root, "etc"));
