@@ -1,5 +1,6 @@
 // Disks with little space.
 
+import { statfsSync } from "node:fs";
 import { run } from "../commands.ts";
 import { needs } from "../needs/mod.ts";
 
@@ -25,11 +26,15 @@ export async function fillDisk(dir: string, freeBytes = 0): Promise<string> {
   using file = await Deno.open(filler, { write: true, create: true });
   const block = new Uint8Array(64 * 1_024);
   try {
-    for (;;) await file.write(block);
+    // A disk that is full for a moment would stop a node that writes its log.
+    for (;;) {
+      const { bavail, bsize } = statfsSync(dir);
+      const surplus = bavail * bsize - freeBytes;
+      if (surplus <= 0) break;
+      await file.write(block.subarray(0, surplus));
+    }
   } catch {
     // The disk is full.
   }
-  const { size } = await file.stat();
-  await file.truncate(Math.max(0, size - freeBytes));
   return filler;
 }
