@@ -1,0 +1,143 @@
+/** Compares what the source has delivered and reported with what was written. It reads no position. */
+import type { Delivery, Report, SourceHost } from "./host.ts";
+import type { Generation } from "./log_files.ts";
+import type { Fault, Scenario } from "./scenario.ts";
+import { BANNER, type Line, type LogWriters } from "./writers.ts";
+
+export const LOG_CHECKS = {
+  whole: "each record is a whole line",
+  once: "only a crash repeats a line",
+  order: "lines keep their order",
+  silent: "a lost line has a notice",
+  avoidable: "a line is lost only if the source could not read it",
+  needless: "a notice has a cause",
+  healthy: "the source neither fails, stalls nor warns",
+  handles: "a stopped source has no open file",
+} as const;
+
+export type Violation = { readonly check: string; readonly detail: string };
+
+/** A time in which the source did not run. */
+export type Outage = { readonly fault: Fault; readonly from: number; readonly to: number };
+
+export type History = {
+  readonly scenario: Scenario;
+  readonly logs: readonly LogWriters[];
+  readonly host: SourceHost;
+  readonly outages: readonly Outage[];
+  /** Counts what a run has covered. */
+  readonly count: (name: string) => void;
+};
+
+/** Within this time, a running source has seen a file. */
+const NOTICED_MS = 2_500;
+
+export function* judge(history: History): Generator<Violation> {
+  const { host, logs, scenario } = history;
+  const deliveries = scenario.isExactlyOnce
+    ? withoutKnownNumbers(host.deliveries)
+    : host.deliveries;
+  const written = new Set([BANNER, ...logs.flatMap(({ lines }) => lines.map(({ text }) => text))]);
+  const byText = Map.groupBy(deliveries, ({ text }) => text);
+  const broken = deliveries.find(({ text }) => !written.has(text));
+  const isSplit = (line: Line): boolean => line.files.size > 1 && !byText.has(line.text);
+  if (
+    broken !== undefined &&
+    !logs.some(({ lines }) => lines.some((it) => isSplit(it) || it.isErased))
+  ) {
+    yield { check: LOG_CHECKS.whole, detail: broken.text.slice(0, 60) };
+  }
+  const bannerCount = logs.reduce((sum, it) => sum + it.bannerCount, 0);
+  for (const [text, copies] of byText) {
+    const counted = copies.filter((it) => it.isCommitted || scenario.isExactlyOnce);
+    if (!written.has(text) || counted.length <= (text === BANNER ? bannerCount : 1)) continue;
+    yield { check: LOG_CHECKS.once, detail: text.slice(0, 12) };
+  }
+  if (host.notices.size === 0 && (byText.get(BANNER)?.length ?? 0) < bannerCount) {
+    yield { check: LOG_CHECKS.silent, detail: BANNER };
+  }
+  for (const log of logs) {
+    yield* judgeOrder(log, deliveries, scenario);
+    yield* judgeLosses(log, byText, history);
+  }
+  const problem = host.errors[0] ?? host.warnings.find(({ text }) => !isOfBackup(text))?.text;
+  if (problem !== undefined) yield { check: LOG_CHECKS.healthy, detail: problem };
+}
+
+/** A copy that is not truncated yet cannot be told from a backup. */
+function isOfBackup(warning: string): boolean {
+  return /equals the first \d+ bytes/.test(warning);
+}
+
+function withoutKnownNumbers(deliveries: readonly Delivery[]): Delivery[] {
+  const highest = new Map<number, bigint>();
+  return deliveries.filter(({ partition, sequence }) =>
+    sequence > (highest.get(partition) ?? 0n) && highest.set(partition, sequence)
+  );
+}
+
+function* judgeOrder(
+  { lines }: LogWriters,
+  deliveries: readonly Delivery[],
+  { hasLateWriter }: Scenario,
+): Generator<Violation> {
+  // A single writer finishes the old file first, so its late lines are in order too.
+  const ordered = lines.filter((it) => !it.isLate || !hasLateWriter);
+  const ranks = new Map(ordered.map(({ text }, rank) => [text, rank]));
+  const last = new Map<number, number>();
+  for (const { text, partition, isCommitted } of deliveries) {
+    const rank = ranks.get(text);
+    if (rank === undefined || !isCommitted) continue;
+    if (rank < (last.get(partition) ?? 0)) {
+      yield { check: LOG_CHECKS.order, detail: text.slice(0, 12) };
+    }
+    last.set(partition, rank);
+  }
+}
+
+function* judgeLosses(
+  { lines, files }: LogWriters,
+  byText: ReadonlyMap<string, readonly Delivery[]>,
+  { host, outages, scenario, count }: History,
+): Generator<Violation> {
+  const notices = [...host.notices.values()].filter(({ text }) => text.includes(`/${files.stem}`));
+  /** When a line of a later file was first committed. */
+  const passedAt = ({ index }: Generation): number =>
+    Math.min(
+      ...lines.filter((it) => it.files.values().every((file) => file.index > index))
+        .map(({ text }) => byText.get(text)?.find((it) => it.isCommitted)?.at ?? Infinity),
+    );
+  const hasOutage = (from: number, to: number): boolean =>
+    outages.some((it) => it.to + NOTICED_MS >= from && it.from <= to);
+  const wasRestarted = ({ bornAt }: Generation): boolean =>
+    outages.some((it) => it.fault !== "pause" && it.to >= bornAt);
+  /** Whether the file was gone before the source could know its end and its successor. */
+  const isInDoubt = (file: Generation): boolean => {
+    const { bornAt, rotatedAt = 0, goneAt = Infinity } = file;
+    const isQuick = goneAt - rotatedAt < NOTICED_MS && scenario.style !== "removal";
+    return goneAt < passedAt(file) && (isQuick || hasOutage(bornAt, passedAt(file)));
+  };
+  const causes = files.generations.filter(isInDoubt);
+  for (const line of lines) {
+    if (line.isLate) count("late lines");
+    if (line.files.size > 1 && byText.has(line.text)) count("lines joined over a rotation");
+    if (byText.has(line.text)) continue;
+    const own = [...line.files];
+    const detail = line.text.slice(0, 12);
+    causes.push(own[0]!);
+    const isGoneInStop = own.some((it) => it.goneAt !== undefined && wasRestarted(it));
+    if (line.isErased || (line.isLate && isGoneInStop)) {
+      count("losses that nothing shows");
+      continue;
+    }
+    count("lost lines");
+    const isCut = own.length > 1 && (scenario.style === "copytruncate" || isGoneInStop);
+    if (!notices.some(({ at }) => at >= (own[0]!.rotatedAt ?? Infinity))) {
+      yield { check: LOG_CHECKS.silent, detail };
+    } else if (!isCut && !own.some(isInDoubt)) yield { check: LOG_CHECKS.avoidable, detail };
+  }
+  const hasCause = ({ at }: Report, rank: number): boolean =>
+    rank < 2 * causes.filter(({ rotatedAt = Infinity }) => rotatedAt <= at).length;
+  const needless = notices.sort((a, b) => a.at - b.at).find((it, rank) => !hasCause(it, rank));
+  if (needless !== undefined) yield { check: LOG_CHECKS.needless, detail: needless.text };
+}
