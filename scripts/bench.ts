@@ -15,6 +15,7 @@ import { mirror } from "./bench/mirror.ts";
 import { cutover } from "./bench/cutover.ts";
 import { verify } from "./bench/mirror_verify.ts";
 import { mysqlMirror } from "./bench/mysql_mirror.ts";
+import { logs } from "./bench/logs.ts";
 import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
@@ -46,6 +47,7 @@ const BENCHES: readonly Bench[] = [
   steps,
   start,
   pipelines,
+  logs,
   copy,
   mirror,
   mysqlMirror,

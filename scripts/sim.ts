@@ -9,6 +9,7 @@
 //   --sources                                built-in sources whose input changes while records wait
 //   --routing                                pushes right after changes; addresses that are reused
 //   --balance                                nodes that join, stop, return and pause: the work evens out
+//   --logs                                   the file source alone, on rotating logs; --disk: in a real folder
 //   --orderly                                with --records to --sources: stops only, and no repeat
 
 import { parseArgs } from "@std/cli";
@@ -35,12 +36,13 @@ import {
   sweepRouting,
   sweepSources,
 } from "../tests/simulation/mod.ts";
+import { explainLogs, type Place, sweepLogs } from "../tests/simulation/logs/sweep.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --logs [--disk]] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -79,14 +81,27 @@ async function runOne(simulator: Simulator, seed: number, traceLines: number): P
   return result.violation === undefined;
 }
 
-async function runMany(simulator: Simulator, range: string): Promise<boolean> {
+function parseRange(range: string): { from: number; to: number } {
   const [, from, to] = /^(\d+)\.\.(\d+)$/.exec(range) ?? [];
   if (from === undefined || to === undefined) {
     throw new UsageError(`--seeds=${range}: must be FROM..TO\n${USAGE}`);
   }
+  return { from: Number(from), to: Number(to) };
+}
+
+async function runLogs(range: string, place: Place, traceLines: number): Promise<boolean> {
+  const { from, to } = parseRange(range);
+  const { failures, counts } = await sweepLogs(from, to, place);
+  for (const [name, count] of counts) console.log(`${count}\t${name}`);
+  for (const failure of failures) console.log(explainLogs(failure, from === to ? traceLines : 0));
+  console.log(`${to - from + 1} runs, ${failures.length} failed`);
+  return failures.length === 0;
+}
+
+async function runMany(simulator: Simulator, range: string): Promise<boolean> {
   const startedAt = performance.now();
   const { runs, events, coverage, failures, missing } = await simulator.sweep(
-    { from: Number(from), to: Number(to) },
+    parseRange(range),
     (result) => console.log(summary(result)),
   );
   for (const [name, count] of coverage.entries()) console.log(`${count}\t${name}`);
@@ -109,10 +124,25 @@ function findOrderly(flags: Readonly<Record<string, unknown>>): Simulator {
 await runProgram(async (args) => {
   const flags = parseArgs([...args], {
     string: ["seed", "seeds", "steps", "trace"],
-    boolean: ["records", "edits", "exactly-once", "sources", "routing", "balance", "orderly"],
+    boolean: [
+      "records",
+      "edits",
+      "exactly-once",
+      "sources",
+      "routing",
+      "balance",
+      "orderly",
+      "logs",
+      "disk",
+    ],
   });
   const { seed, seeds, steps, trace, records, edits, sources, "exactly-once": once } = flags;
   if ((seed === undefined) === (seeds === undefined)) throw new UsageError(USAGE);
+  const traceLines = parseNumber("trace", trace, DEFAULT_TRACE_LINES);
+  if (flags.logs) {
+    const range = String(seeds ?? `${seed}..${seed}`);
+    return await runLogs(range, flags.disk ? "disk" : "memory", traceLines) ? 0 : 1;
+  }
   const stepCount = parseNumber("steps", steps, DEFAULT_STEPS);
   const simulator: Simulator = flags.orderly
     ? findOrderly(flags)
@@ -139,7 +169,7 @@ await runProgram(async (args) => {
     ? await runOne(
       simulator,
       parseNumber("seed", seed, 1),
-      parseNumber("trace", trace, DEFAULT_TRACE_LINES),
+      traceLines,
     )
     : await runMany(simulator, String(seeds));
   return isOk ? 0 : 1;

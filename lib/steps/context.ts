@@ -39,6 +39,8 @@ export type SourceContext<Names = never> =
     readonly featureVersion?: () => number;
     /** Returns the position at which each partition continues. */
     readonly positions?: () => ReadonlyMap<number, Uint8Array>;
+    /** Returns the number of the record before that position. */
+    readonly sequenceOf?: (partition: number) => bigint | undefined;
   };
 
 /** The context of a transform that declares the capabilities `Names`. */

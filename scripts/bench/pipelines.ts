@@ -6,6 +6,7 @@ import { mysqlTableJob } from "./pipelines/copy/mysql_table_job.ts";
 import { loadSqliteJob } from "./pipelines/copy/sqlite_job.ts";
 import { tableJob } from "./pipelines/copy/table_job.ts";
 import { fileJob, nestedJob } from "./pipelines/file_job.ts";
+import { followJob } from "./pipelines/follow_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
 import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
@@ -38,6 +39,7 @@ function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
 
 export const JOBS: readonly Job[] = [
   fileJob,
+  followJob,
   nestedJob,
   postgresJob,
   mysqlJob,

@@ -26,7 +26,8 @@ export function checkSource(source: ts.SourceFile, connectors: Connectors): Viol
   }
   if (file.endsWith("_test.ts")) return [];
   const mayReadClock = CLOCK_FILES.includes(file);
-  const isPure = place.layer.pure && !ASYNC_FILES.includes(file);
+  const isPurePart = connector?.pure?.includes(partOf(place, connector)) === true;
+  const isPure = (place.layer.pure || isPurePart) && !ASYNC_FILES.includes(file);
   const imported = importedNames(source);
   return findViolations(source, (node) => {
     const specifier = specifierOf(node);

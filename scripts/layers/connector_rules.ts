@@ -9,6 +9,8 @@ export const RULES_FILE = "layer.json";
 const RULES = z.strictObject({
   purpose: z.string(),
   packages: z.array(z.string()),
+  /** The parts without `await`, timers, clock, randomness, input or output. */
+  pure: z.array(z.string()).optional(),
   /**
    * A part is a sub-folder, a file, or `.` for the other files directly in the folder. It lists the
    * parts and the sub-folders of `steps` that it may import.

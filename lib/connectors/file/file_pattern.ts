@@ -1,64 +1,95 @@
-import { join } from "@std/path";
+import { basename, join, resolve } from "@std/path";
 import { Minimatch } from "minimatch";
-import type { Clock, Millis } from "../../base/mod.ts";
-import { type FileState, isMissing, isSameState, readState } from "../../steps/files/open_file.ts";
+import { Semaphore } from "../../base/concurrency.ts";
+import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
 import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
+import type { StepContext } from "../../steps/step.ts";
+import { FolderListings } from "./folder_listings.ts";
 
-/** A folder that has changed within this time may change again without a new time. */
-export const FOLDER_SETTLE_MS: Millis = 2_000;
+export type FileChoice = {
+  readonly path: string;
+  readonly exclude?: readonly string[] | undefined;
+};
 
 export function isPattern(path: string): boolean {
   return /[*?[{]/.test(path);
 }
 
-/** Finds the files that match a pattern. It lists folders again only when they have changed. */
+/** Undefined if the path names one file. */
+export function patternOf(choice: FileChoice, context: StepContext): FilePattern | undefined {
+  return isPattern(choice.path) ? new FilePattern(choice, context) : undefined;
+}
+
+/** An exclusion without a slash is for the name of a file. Others are for its path, or that of a folder above it. */
+export function excluding(patterns: readonly string[] = []): (path: string) => boolean {
+  const options = { ...PATTERN_OPTIONS, dot: true };
+  const tests = patterns.flatMap((text) => {
+    const isPath = text.includes("/");
+    const whole = isPath && !text.startsWith("**") ? resolve(text) : text.replace(/\/$/, "");
+    return (isPath ? [whole, `${whole}/**`] : [whole]).map((it) => {
+      const pattern = new Minimatch(it, options);
+      return (path: string): boolean => {
+        const subject = isPath ? resolve(path) : basename(path);
+        return subject === it || pattern.match(subject);
+      };
+    });
+  });
+  return (path) => tests.some((test) => test(path));
+}
+
+/** Finds the files that match a pattern. */
 export class FilePattern {
   readonly #pattern: Minimatch;
-  #folders = new Map<string, FileState | undefined>();
+  /** The pattern as the paths of `match` are written. */
+  readonly #normalized: Minimatch;
+  readonly #isExcluded: (path: string) => boolean;
+  readonly #folders: FolderListings;
+  readonly #lock = new Semaphore(1);
   #files: readonly string[] | undefined;
 
-  /** `checkFolder` throws if a folder must not be listed. */
-  constructor(
-    pattern: string,
-    private readonly clock: Clock,
-    private readonly checkFolder: (path: string) => Promise<unknown>,
-  ) {
-    this.#pattern = new Minimatch(pattern, PATTERN_OPTIONS);
+  constructor({ path, exclude }: FileChoice, { clock, files }: StepContext) {
+    this.#pattern = new Minimatch(path, PATTERN_OPTIONS);
+    this.#normalized = new Minimatch(join(path), PATTERN_OPTIONS);
+    this.#isExcluded = excluding(exclude);
+    this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
 
   /** Returns the same array while no folder has changed. */
-  async match(): Promise<readonly string[]> {
-    if (this.#files !== undefined && await this.#isCurrent()) return this.#files;
-    [this.#files, this.#folders] = [undefined, new Map()];
-    const found = new Set<string>();
+  match(): Promise<readonly string[]> {
+    return this.#lock.run(async () => {
+      const before = this.#files;
+      this.#files = undefined;
+      if (!await this.#folders.dropChanged() && before !== undefined) return this.#files = before;
+      const found = new Set<string>();
+      await this.#folders.keepListed(() => this.#walkAll(found));
+      return this.#files = [...found].filter((path) => !this.#isExcluded(path)).sort();
+    });
+  }
+
+  /** Whether `match` would find a file with this path. */
+  matches(path: string): boolean {
+    const pattern = this.#normalized;
+    return (path === pattern.pattern || pattern.match(path)) && !this.#isExcluded(path);
+  }
+
+  /** The last change of the folders that `match` has listed. Undefined if none of them exists. */
+  get changedMs(): Millis | undefined {
+    return this.#folders.changedMs;
+  }
+
+  /** All entries of those folders. */
+  get seenPaths(): string[] {
+    return this.#folders.paths;
+  }
+
+  async #walkAll(found: Set<string>): Promise<void> {
     const { set, globParts } = this.#pattern;
     for (const [i, parts] of set.entries()) {
       const segments = parts.map((part, at) => ({ part, text: globParts[i]![at]! }));
       const isAbsolute = parts[0] === "";
       await this.#walk(isAbsolute ? "/" : ".", segments.slice(isAbsolute ? 1 : 0), found);
     }
-    const now = this.clock.wall();
-    const isSettled = this.#folders.values().every((it) =>
-      now - (it?.changedMs ?? 0) > FOLDER_SETTLE_MS
-    );
-    const files = [...found].sort();
-    if (isSettled) this.#files = files;
-    return files;
-  }
-
-  /** The last change of the folders that `match` has listed. Undefined if none of them exists. */
-  get changedMs(): Millis | undefined {
-    const times = this.#folders.values().flatMap((state) => state ? [state.changedMs] : [])
-      .toArray();
-    return times.length === 0 ? undefined : times.reduce((a, b) => Math.max(a, b));
-  }
-
-  async #isCurrent(): Promise<boolean> {
-    for (const [path, state] of this.#folders) {
-      if (!isSameState(state, await readState(path))) return false;
-    }
-    return true;
   }
 
   async #walk(folder: string, [first, ...rest]: Segments, found: Set<string>): Promise<void> {
@@ -67,7 +98,7 @@ export class FilePattern {
     if (typeof part === "string" && !isPattern(text) && rest.length > 0) {
       return await this.#walk(join(folder, part), rest, found);
     }
-    const entries = await this.#list(folder);
+    const entries = await this.#folders.list(folder);
     if (typeof part === "symbol") {
       await this.#walk(folder, rest.length > 0 ? rest : ANY_NAME, found);
     }
@@ -75,7 +106,9 @@ export class FilePattern {
       const path = join(folder, name);
       if (typeof part === "symbol") {
         // Links can form a cycle.
-        if (isDirectory && name[0] !== "." && !isWorkFolder(name) && await this.#mayList(path)) {
+        if (
+          isDirectory && name[0] !== "." && !isWorkFolder(name) && await this.#folders.mayList(path)
+        ) {
           await this.#walk(path, [first, ...rest], found);
         }
         continue;
@@ -84,25 +117,9 @@ export class FilePattern {
       if (name !== text && !(typeof part === "string" ? part === name : part.test(name))) continue;
       if (rest.length > 0) {
         if (isWorkFolder(name) && !namesHidden(text)) continue;
-        if (!isFile && await this.#mayList(path)) await this.#walk(path, rest, found);
+        if (!isFile && await this.#folders.mayList(path)) await this.#walk(path, rest, found);
       } else if (isLockFile(name) && !/^\.?~/.test(text)) continue;
       else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
-    }
-  }
-
-  /** A wildcard skips the folders that must not be listed, such as the data directory. */
-  #mayList(folder: string): Promise<boolean> {
-    return this.checkFolder(folder).then(() => true, () => false);
-  }
-
-  async #list(folder: string): Promise<Deno.DirEntry[]> {
-    await this.checkFolder(folder);
-    this.#folders.set(folder, await readState(folder));
-    try {
-      return await Array.fromAsync(Deno.readDir(folder));
-    } catch (error) {
-      if (isMissing(error)) return [];
-      throw error;
     }
   }
 }

@@ -34,31 +34,27 @@ export type HeadPosition = {
 /** Since when a log is followed that has had no record. `inode` is that of its file then, or -1. */
 export type Origin = Pick<FileState, "inode" | "modifiedMs">;
 
-const BASE = z.string().regex(/^\d+$/).transform(BigInt);
+const BASE = z.string().regex(/^-?\d+$/).transform(BigInt);
 const VERSION_1 = z.tuple([z.number(), z.int().min(0), z.string(), BASE]);
-const VERSION_2 = z.object({
-  v: z.literal(2),
+
+/** Versions 2 and 3. A position without a record has only some of the fields. */
+const FIELDS = z.object({
+  /** Version 3 can have `log`, and a base below 0 for lines that were skipped. */
+  v: z.literal([2, 3]),
   base: BASE,
   mark: z.tuple([z.int(), z.int()]),
   file: z.tuple([z.number(), z.int(), z.number(), z.number()]),
-  settled: z.boolean().default(false),
-  open: z.int().default(0),
-  detected: z.string().default(""),
-  failed: z.int().default(0),
-});
-const END = z.object({ end: z.literal(true) });
-const PENDING = z.object({ pending: z.tuple([BASE, z.string()]) });
-const ORIGIN = z.object({
-  origin: z.tuple([z.number(), z.number()]).optional(),
-  file: VERSION_2.shape.file.optional(),
-});
-
-const UNREAD = z.object({
-  base: z.string().optional(),
-  file: VERSION_2.shape.file.optional(),
-  more: z.union([z.literal(true), z.string()]).optional(),
-  reported: z.boolean().default(false),
-});
+  settled: z.boolean(),
+  open: z.int(),
+  detected: z.string(),
+  failed: z.int(),
+  end: z.boolean(),
+  pending: z.tuple([BASE, z.string()]),
+  origin: z.tuple([z.number(), z.number()]),
+  more: z.union([z.literal(true), z.string()]),
+  reported: z.boolean(),
+  log: z.unknown(),
+}).partial();
 
 /** Set if the file can have records after a position. From feature version 5 on, it is the file's name. */
 export type More = string | true;
@@ -77,11 +73,20 @@ export type Unread = {
 /** Empty lines or a closing bracket after the last record of a file. */
 export const TRAILING_BYTES = 4;
 
-/** Without the offset, which is the sequence number minus `base`. */
+/** Returns no fields for version 1, or for a position of another kind of source. */
+export function parsePosition(position: Uint8Array): z.output<typeof FIELDS> {
+  return FIELDS.safeParse(parseJson(position)).data ?? {};
+}
+
 export function encodeFilePosition(position: FilePosition, more?: More): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify({ ...toPositionFields(position), more }));
+}
+
+/** Without the offset, which is the sequence number minus `base`. */
+export function toPositionFields(position: FilePosition): z.input<typeof FIELDS> {
   const { base, mark, file, isSettled, openBytes, detected, failedOptions } = position;
-  return new TextEncoder().encode(JSON.stringify({
-    v: 2,
+  return {
+    v: base < 0n ? 3 : 2,
     base: String(base),
     mark: [mark.lineBreaks, mark.checksum],
     file: [file.inode, file.size, file.modifiedMs, file.changedMs],
@@ -89,32 +94,34 @@ export function encodeFilePosition(position: FilePosition, more?: More): Uint8Ar
     open: openBytes || undefined,
     detected: detected || undefined,
     failed: failedOptions || undefined,
-    more,
-  }));
+  };
 }
 
-/** Returns undefined for a position of another kind of source. */
+/** Returns undefined for a position without a record, or of another kind of source. */
 export function decodeFilePosition(
   { sequence, position }: ResumePoint,
 ): FilePosition | HeadPosition | undefined {
-  const json = parseJson(position);
-  const first = VERSION_1.safeParse(json).data;
-  if (first !== undefined) {
-    const [inode, headBytes, head, base] = first;
-    return { base, offset: Number(sequence - base), inode, headBytes, head };
+  const { v, base, mark, file, settled, open, detected, failed } = parsePosition(position);
+  if (v === undefined || base === undefined || mark === undefined || file === undefined) {
+    return decodeHeadPosition({ sequence, position });
   }
-  const second = VERSION_2.safeParse(json).data;
-  if (second === undefined) return undefined;
-  const { base, mark: [lineBreaks, checksum], file: [inode, size, modifiedMs, changedMs] } = second;
+  const [inode, size, modifiedMs, changedMs] = file;
   return {
     base,
-    mark: { offset: Number(sequence - base), lineBreaks, checksum },
+    mark: { offset: Number(sequence - base), lineBreaks: mark[0], checksum: mark[1] },
     file: { inode, size, modifiedMs, changedMs },
-    isSettled: second.settled,
-    openBytes: second.open,
-    detected: second.detected,
-    failedOptions: second.failed,
+    isSettled: settled ?? false,
+    openBytes: open ?? 0,
+    detected: detected ?? "",
+    failedOptions: failed ?? 0,
   };
+}
+
+function decodeHeadPosition({ sequence, position }: ResumePoint): HeadPosition | undefined {
+  const fields = VERSION_1.safeParse(parseJson(position)).data;
+  if (fields === undefined) return undefined;
+  const [inode, headBytes, head, base] = fields;
+  return { base, offset: Number(sequence - base), inode, headBytes, head };
 }
 
 /**
@@ -132,10 +139,16 @@ export function withPending(
   return new TextEncoder().encode(JSON.stringify({ ...json ?? {}, pending: point, more }));
 }
 
-export function decodePending({ position }: ResumePoint): FilePosition | HeadPosition | undefined {
-  const [sequence, text] = PENDING.safeParse(parseJson(position)).data?.pending ?? [];
-  if (sequence === undefined) return undefined;
-  return decodeFilePosition({ sequence, position: new TextEncoder().encode(text) });
+export function pendingPointOf(
+  { position }: Pick<ResumePoint, "position">,
+): ResumePoint | undefined {
+  const { pending } = parsePosition(position);
+  return pending && { sequence: pending[0], position: new TextEncoder().encode(pending[1]) };
+}
+
+export function decodePending(from: ResumePoint): FilePosition | HeadPosition | undefined {
+  const pending = pendingPointOf(from);
+  return pending && decodeFilePosition(pending);
 }
 
 /** Whether the file is known to have had records after the position. */
@@ -152,7 +165,7 @@ export function isReadToEnd(
 ): boolean {
   const read = decodeFilePosition({ sequence: 0n, position });
   if (read === undefined || !("mark" in read) || isUnfinished(position)) return false;
-  if (!END.safeParse(parseJson(position)).success) return false;
+  if (!parsePosition(position).end) return false;
   // A file that was read right after a change can have had another one with the same times.
   return read.isSettled && isSameState(read.file, now) && !decodeUnread(position).isReported &&
     [0, optionsChecksum].includes(read.failedOptions);
@@ -175,35 +188,31 @@ export function encodeOrigin({ inode, modifiedMs }: Origin): Uint8Array {
 
 /** For a position without a record, also that of a listed file. */
 export function decodeOrigin(position: Uint8Array): Origin | undefined {
-  const { origin, file: listed } = ORIGIN.safeParse(parseJson(position)).data ?? {};
+  const { origin, file: listed } = parsePosition(position);
   if (origin !== undefined) return { inode: origin[0], modifiedMs: origin[1] };
   return listed && { inode: listed[0], modifiedMs: listed[3] };
 }
 
 /** The last change of its file that a position knows; 0 if it knows none. */
 export function lastChangeOf(position: Uint8Array): Millis {
-  return ORIGIN.safeParse(parseJson(position)).data?.file?.[3] ?? 0;
+  return parsePosition(position).file?.[3] ?? 0;
 }
 
 /** A time at which the source was following the file of a position. */
 export function followedAt(position: Uint8Array): Millis | undefined {
-  const base = VERSION_2.safeParse(parseJson(position)).data?.base;
-  if (base !== undefined) return timeOfBase("bytes", base);
-  return ORIGIN.safeParse(parseJson(position)).data?.origin?.[1];
+  const { v, base, origin } = parsePosition(position);
+  return v === 2 && base !== undefined ? timeOfBase("bytes", base) : origin?.[1];
 }
 
 export function decodeUnread(position: Uint8Array): Unread {
-  const json = parseJson(position);
-  const own = UNREAD.safeParse(json).data;
-  const pending = PENDING.safeParse(json).data?.pending[1];
-  const newest = pending === undefined
-    ? own
-    : UNREAD.safeParse(parseJson(new TextEncoder().encode(pending))).data;
+  const own = parsePosition(position);
+  const pending = pendingPointOf({ position });
+  const newest = pending === undefined ? own : parsePosition(pending.position);
   return {
-    key: `${newest?.base} ${newest?.file}`,
-    name: typeof own?.more === "string" ? own.more : undefined,
-    size: newest?.file?.[1] ?? 0,
-    isReported: own?.reported ?? false,
+    key: `${newest.base} ${newest.file}`,
+    name: typeof own.more === "string" ? own.more : undefined,
+    size: newest.file?.[1] ?? 0,
+    isReported: own.reported ?? false,
   };
 }
 
@@ -216,7 +225,7 @@ export function withEnd(
   { file: { inode, size, modifiedMs, changedMs }, isSettled }: FilePosition,
 ): Uint8Array | undefined {
   const json = parseJson(position);
-  if (!VERSION_2.safeParse(json).success) return undefined;
+  if (parsePosition(position).mark === undefined) return undefined;
   const file = [inode, size, modifiedMs, changedMs];
   const ended = { ...json as object, file, settled: isSettled || undefined, end: true };
   return new TextEncoder().encode(JSON.stringify(ended));

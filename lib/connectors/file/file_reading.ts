@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import type { Clock, Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import {
@@ -16,6 +15,7 @@ import { openReader, type ReadOptions } from "../../steps/formats/record_reader.
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import type { Typing } from "../../steps/formats/typing/typing.ts";
 import { FILE_LIMITS } from "./limits.ts";
+import { reachesMark, readerAtMark, readerAtOffset } from "./resume_reader.ts";
 
 export type ReadingOptions = ReadOptions & {
   /** Checksum of the options that decide which lines are dead letters. */
@@ -76,8 +76,12 @@ export class FileReading {
     const options = await withTyping(given);
     const state = await file.readState();
     const reader = "mark" in position
-      ? await readerAtMark(options, file, state, position)
-      : await readerAtOffset(options, file, position);
+      ? await readerAtMark(position, {
+        open: () => openReader(file, options, position.detected || undefined),
+        isVerified: position.isSettled && isSameState(position.file, state),
+        onContinuedLine: options.onContinuedLine,
+      })
+      : await readerAtOffset(file, position, () => openReader(file, options));
     if (reader === undefined) return undefined;
     const reading = new FileReading(options, file, reader, position.base, state);
     reading.#detectedBefore = "mark" in position ? position.detected : "";
@@ -106,12 +110,9 @@ export class FileReading {
 
   /** Time until the file counts as complete, if nothing more is written. */
   get untilRestMs(): Millis {
-    return this.#untilRestFrom(this.state.modifiedMs);
-  }
-
-  /** As `untilRestMs`, but a new name also counts as a change. */
-  get untilUnchangedMs(): Millis {
-    return this.#untilRestFrom(this.state.changedMs);
+    const { clock } = this.options;
+    const age = Math.max(clock.wall() - this.state.modifiedMs, clock.monotonic() - this.#seenAt);
+    return Math.max(0, FILE_LIMITS.restMs - age);
   }
 
   /** Time until `update` has work to do even if the file does not change. */
@@ -143,31 +144,15 @@ export class FileReading {
     return this.#toRecords(await this.reader.read(ending));
   }
 
-  /** The next records in what was read from a file that is gone. A line that was cut is dead. */
   readRest(ending: FileEnding): SourceRecords {
-    const records = this.reader.readRest(ending);
-    const { rest: payload, mark: start, waitsFor } = this.reader;
-    if (records.length > 0 || waitsFor === "" || payload.length === 0) {
-      return this.#toRecords(records);
-    }
-    const mark = advance(start, payload, 0);
-    this.reader.seek(mark);
-    const error = "the file was replaced before the end of this line was read";
-    return this.#toRecords(FileRecords.ofFailure(payload, error, start.lineBreaks + 1, mark));
-  }
-
-  #untilRestFrom(wallMs: Millis): Millis {
-    const { clock } = this.options;
-    const age = Math.max(clock.wall() - wallMs, clock.monotonic() - this.#seenAt);
-    return Math.max(0, FILE_LIMITS.restMs - age);
+    return this.#toRecords(readRest(this.reader, ending));
   }
 
   /** Compares all that was read. For a large file that keeps growing, this happens rarely. */
   async #check(): Promise<void> {
     const { mark } = this.reader;
     const again = await openReader(this.file, this.options);
-    const isSame = await again.skipTo(mark.offset) && again.mark.checksum === mark.checksum;
-    if (!isSame) throw new FileChangedError();
+    if (!await reachesMark(again, mark)) throw new FileChangedError();
     const pauseMs = mark.offset / FILE_LIMITS.checkBytesPerSecond * 1_000;
     [this.#needsCheck, this.#nextCheckAt] = [false, this.options.clock.monotonic() + pauseMs];
   }
@@ -197,30 +182,13 @@ async function withTyping(given: ReadingOptions): Promise<ReadingOptions> {
   return { ...given, typing: await given.findTyping?.(), offersItems: true };
 }
 
-async function readerAtMark(
-  options: ReadingOptions,
-  file: OpenFile,
-  state: FileState,
-  { mark, openBytes, detected, isSettled, file: before }: FilePosition,
-): Promise<RecordReader | undefined> {
-  const open = () => openReader(file, options, detected || undefined);
-  const reader = await open();
-  if (isSettled && isSameState(before, state) && reader.isPlain) reader.seek(mark);
-  if (!await reader.skipTo(mark.offset) || reader.mark.checksum !== mark.checksum) return undefined;
-  if (openBytes === 0 || !await reader.isMidLine()) return reader;
-  // The last line was not complete after all, so it is delivered again in full.
-  options.onContinuedLine();
-  const earlier = await open();
-  return await earlier.skipTo(mark.offset - openBytes) ? earlier : undefined;
-}
-
-async function readerAtOffset(
-  options: ReadOptions,
-  file: OpenFile,
-  { inode, headBytes, head, offset }: HeadPosition,
-): Promise<RecordReader | undefined> {
-  const isSame = file.inode === inode &&
-    hash("sha256", await file.read(0, headBytes), "hex").startsWith(head);
-  const reader = isSame ? await openReader(file, options) : undefined;
-  return reader?.isPlain && await reader.skipTo(offset) ? reader : undefined;
+/** The next records in what was read from a file that is gone. A line that was cut is dead. */
+export function readRest(reader: RecordReader, ending: FileEnding): Records {
+  const records = reader.readRest(ending);
+  const { rest: payload, mark: start, waitsFor } = reader;
+  if (records.length > 0 || waitsFor === "" || payload.length === 0) return records;
+  const mark = advance(start, payload, 0);
+  reader.seek(mark);
+  const error = "the file was replaced before the end of this line was read";
+  return FileRecords.ofOne(payload, error, start.lineBreaks + 1, mark);
 }

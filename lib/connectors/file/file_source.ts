@@ -1,20 +1,20 @@
-/** Finds the files of a source, and gives each a partition and a reader. */
-import { hash } from "node:crypto";
-import { crc32 } from "node:zlib";
+/** Finds the files of a source without `follow`, and gives each a partition and a loader. */
 import { resolve } from "@std/path";
-import type { Message, Millis } from "../../base/mod.ts";
+import type { Message } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
-import { FilePattern, isPattern } from "./file_pattern.ts";
-import { followedAt, isReadToEnd, isUnfinished } from "./file_position.ts";
+import { type FilePattern, isPattern, patternOf } from "./file_pattern.ts";
+import { isReadToEnd, isUnfinished, lastChangeOf } from "./file_position.ts";
 import { TableWarnings } from "./find_tables.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { FileTurns } from "./file_turns.ts";
 import { FileWatcher } from "./file_watcher.ts";
-import { FolderNames } from "./folder_names.ts";
+import { FirstRun, MARKER_PARTITION } from "./first_run.ts";
 import { wasRemoved } from "./gone_files.ts";
 import { checkNewFiles } from "./new_files.ts";
-import { PathReader } from "./path_reader.ts";
+import { FileLoader } from "./file_loader.ts";
+import { partitionOf, toPartitions, warnIfForgotten } from "./path_partitions.ts";
+import { checksumOfOptions } from "./repair.ts";
 import { noticesFor } from "../../steps/formats/read_options.ts";
 import { InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping } from "../../steps/formats/typing/typing.ts";
@@ -33,9 +33,8 @@ import {
 import { FILE_LIMITS } from "./limits.ts";
 import { UnreadInput } from "./unread_input.ts";
 import { readState } from "../../steps/files/open_file.ts";
-import { reportReadAgain } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
-import type { SourceOptions } from "./source_options.ts";
+import type { LoadOptions } from "./source_options.ts";
 
 /** How often the run of a removed file checks whether that matches again. */
 const REMOVED_POLL_MS = 1_000;
@@ -44,7 +43,6 @@ const REMOVED_POLL_MS = 1_000;
 type Shared = {
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
-  readonly folders: FolderNames;
   /** Paths that are being read, by partition. They stay partitions when they no longer match. */
   readonly running: Map<number, string>;
   /** Paths that were read, until their removal is certain. */
@@ -69,7 +67,6 @@ export class FileSource implements SourceStep {
   /** Files that an earlier run of the job has finished, and that `#inputs` has not seen. */
   readonly #finished = new Set<string>();
   #matched: readonly string[] = [];
-  #sinceMs: Millis | undefined;
   /** Partitions whose files were unfinished at the start, and that have not run since. */
   #unfinished: Set<number> | undefined;
   /** Paths by partition. */
@@ -78,7 +75,7 @@ export class FileSource implements SourceStep {
   #partitions: readonly number[] | undefined;
 
   constructor(
-    private readonly options: SourceOptions,
+    private readonly options: LoadOptions,
     private readonly context: SourceContext<"forgetsPartitions">,
   ) {
     const { path } = options;
@@ -90,23 +87,21 @@ export class FileSource implements SourceStep {
     this.#shared = context.keep("runs", () => ({
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
-      folders: new FolderNames(context.clock),
       running: new Map(),
       left: new Map(),
       hasFewerRuns: false,
       matchedPattern: undefined,
       turns: takesTurns ? new FileTurns(mode.job.hasKey?.(pipelineId) === true) : undefined,
     }));
-    if (isPattern(path)) {
-      const checkFolder = (folder: string) => context.files.resolve(folder, "list");
-      this.#pattern = new FilePattern(path, context.clock, checkFolder);
-    }
+    this.#pattern = patternOf(options, context);
   }
 
   async partitions(signal: AbortSignal): Promise<readonly number[]> {
+    const skipsExisting = this.options.since === "latest";
     if (this.#pattern === undefined) {
       if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
       const isFile = this.#partitions === undefined && !isStandardInput(this.options.path);
+      if (isFile && skipsExisting) await this.#firstRun.onListed([this.options.path]);
       if (isFile) await this.#survey([this.options.path], signal);
       return this.#partitions ??= ONLY_PARTITION;
     }
@@ -116,6 +111,7 @@ export class FileSource implements SourceStep {
     if (isListed && this.#partitions !== undefined) return this.#partitions;
     const matched = isListed ? this.#matched : await this.#pattern.match();
     if (matched !== this.#matched) {
+      if (skipsExisting) await this.#firstRun.onListed(matched);
       for (const path of matched) this.#pathColumns.note(path);
       await this.#tables.check(matched);
       await this.#inputs?.retain(matched);
@@ -132,15 +128,19 @@ export class FileSource implements SourceStep {
     );
     const shared = this.#shared;
     if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
-    const canBeEmpty = this.context.mode.job?.increment !== undefined &&
-      this.#inputs?.hasKeptTypes && this.#pattern.changedMs !== undefined;
+    const { mode, status } = this.context;
+    const expectsMore = !endsWithInput(mode) || skipsExisting ||
+      (mode.job?.increment !== undefined && this.#inputs?.hasKeptTypes);
+    const canBeEmpty = expectsMore && this.#pattern.changedMs !== undefined;
     if (shared.matchedPattern !== this.options.path && unfinished.size === 0 && !canBeEmpty) {
       throw new PermanentError(`${this.options.path} matches no file`);
     }
     if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
       shared.hasFewerRuns = false;
-      [this.#matched, this.#paths] = [matched, this.#toPartitions(matched)];
-      this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished])];
+      this.#matched = matched;
+      this.#paths = toPartitions(this.options.path, matched, shared.running, status);
+      const marker = skipsExisting ? [MARKER_PARTITION] : [];
+      this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished, ...marker])];
       shared.turns?.add(this.#paths.values());
     }
     return this.#partitions;
@@ -154,8 +154,10 @@ export class FileSource implements SourceStep {
     if (changedMs === undefined) return gone;
     const { left } = this.#shared;
     for (const [partition, position] of positions) {
-      if (matched.has(partition) || isUnfinished(position)) continue;
-      if (!await wasRemoved(position, left.get(partition), changedMs)) continue;
+      if (matched.has(partition) || isUnfinished(position) || partition === MARKER_PARTITION) {
+        continue;
+      }
+      if (!await wasRemoved(lastChangeOf(position), left.get(partition), changedMs)) continue;
       gone.add(partition);
       left.delete(partition);
     }
@@ -166,6 +168,10 @@ export class FileSource implements SourceStep {
     const { partition, from, push, signal, progress } = read;
     const { options, context } = this;
     const { ordered } = this.#shared;
+    if (partition === MARKER_PARTITION) {
+      context.status.setFinished(partition, true);
+      return this.#firstRun.mark(read);
+    }
     if (ordered !== undefined) {
       return await readInOrder(ordered, read, context, (name, own, after) => {
         const unread = new UnreadInput(own.partition, undefined, context, undefined);
@@ -179,6 +185,8 @@ export class FileSource implements SourceStep {
       return await readStandardInput(standardInput, format, context, from, push);
     }
     const isMatch = this.#pattern !== undefined;
+    const isLater = options.since === "latest" && !this.#firstRun.findExisting(options.path)?.size;
+    if (!isMatch && isLater) this.#firstRun.mark(read);
     if (isMatch && !this.#paths.has(partition)) await this.partitions(signal);
     const unread = new UnreadInput(partition, from, context, progress);
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
@@ -195,22 +203,21 @@ export class FileSource implements SourceStep {
   async #isReadToEnd(name: string, position: Uint8Array | undefined): Promise<boolean> {
     if (position === undefined) return false;
     const state = await readState(name);
-    return state !== undefined && isReadToEnd(position, state, this.#optionsChecksum);
+    return state !== undefined && isReadToEnd(position, state, checksumOfOptions(this.options));
   }
 
   #partitionOf(name: string): number {
     return this.#pattern === undefined ? 0 : partitionOf(name);
   }
 
-  get #optionsChecksum(): number {
-    const { path: _path, follow: _follow, ...format } = this.options;
-    return crc32(JSON.stringify(format));
+  get #firstRun(): FirstRun {
+    return this.context.keep("first run", () => new FirstRun(true, this.context));
   }
 
   /** A job that has to read all files for their types also keeps their order. */
   #readsInOrder({ length }: readonly string[]): boolean {
-    const { options: { detectTypes, follow }, context: { mode } } = this;
-    if (mode.kind !== "whole_job" || follow || length === 0) return false;
+    const { options: { detectTypes }, context: { mode } } = this;
+    if (mode.kind !== "whole_job" || length === 0) return false;
     return detectTypes !== undefined || length > FILE_LIMITS.files;
   }
 
@@ -222,10 +229,10 @@ export class FileSource implements SourceStep {
   ): Promise<void> {
     const { context } = this;
     const isMatch = this.#pattern !== undefined;
-    const { path: _, follow, ...format } = this.options;
-    const { running, slots, watcher, folders } = this.#shared;
+    const { path: _, since, ...format } = this.options;
+    const { running, slots, watcher } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
-    if (isMatch && from === undefined) await this.#warnIfForgotten(partition, name);
+    if (isMatch && from === undefined) await warnIfForgotten(partition, name, context);
     // A finished file is read again after a restore of its target, or if it has just changed.
     const inputs = this.#finished.has(name) ? new InputTables(this.options, context) : this.#inputs;
     // The run continues while its file is missing, since the file can return before the next listing.
@@ -233,21 +240,18 @@ export class FileSource implements SourceStep {
       if (isPresent) running.set(partition, name);
       else if (running.delete(partition)) this.#shared.hasFewerRuns = true;
     };
-    const reader = new PathReader(
+    const loader = new FileLoader(
       {
         partition,
         name,
-        follow,
         isMatch,
         onPresence,
         slots,
         watcher,
         clock: context.clock,
         ...format,
-        folders,
         after,
-        sinceMs: follow ? this.#findSinceMs() : undefined,
-        skipsHole: follow,
+        existing: since === "latest" && !from ? this.#firstRun.findExisting(name) : undefined,
         pathColumns: this.#pathColumns,
         notices: noticesFor(context.status, name),
         onContinuedLine: () =>
@@ -260,7 +264,7 @@ export class FileSource implements SourceStep {
           await inputs?.survey(await findInputFiles([name], context.files), signal);
           return inputs?.typingOf(name);
         },
-        optionsChecksum: this.#optionsChecksum,
+        optionsChecksum: checksumOfOptions(this.options),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,
         unread,
@@ -273,30 +277,11 @@ export class FileSource implements SourceStep {
     );
     onPresence(true);
     try {
-      await reader.run(from);
+      await loader.run(from);
     } finally {
       onPresence(false);
       if (isMatch) this.#shared.left.set(partition, name);
     }
-  }
-
-  /** Nothing identifies a forgotten file, but it cannot be newer than its removal. */
-  async #warnIfForgotten(partition: number, name: string): Promise<void> {
-    const upToMs = this.context.forgottenUpToMs?.();
-    if (upToMs === undefined) return;
-    const { modifiedMs = Infinity } = await readState(name) ?? {};
-    if (modifiedMs > upToMs) return;
-    const reason = "it has no offset, but is old enough to be a file that was forgotten after " +
-      "retention.files_secs";
-    reportReadAgain(this.context.status, partition, { input: name, reason });
-  }
-
-  /** A log that is new to a pattern can have been rotated at any time since the source has started. */
-  #findSinceMs(): Millis {
-    const { clock } = this.context;
-    if (this.#pattern === undefined) return clock.wall();
-    return this.#sinceMs ??= [...this.context.positions?.().values() ?? []]
-      .reduce((earliest, it) => Math.min(earliest, followedAt(it) ?? Infinity), clock.wall());
   }
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
@@ -328,27 +313,9 @@ export class FileSource implements SourceStep {
       await sleep(this.context.timers, REMOVED_POLL_MS, signal);
     }
   }
-
-  /** A file that cannot be read is reported, and does not hold up the others. */
-  #toPartitions(matched: readonly string[]): Map<number, string> {
-    const paths = new Map(this.#shared.running);
-    let problem: string | undefined;
-    for (const path of matched) {
-      const partition = partitionOf(path);
-      const other = paths.get(partition) ?? path;
-      if (other !== path) problem = `${path} gets the same partition as ${other}; rename it`;
-      else if (paths.size < FILE_LIMITS.files) paths.set(partition, path);
-      else if (!paths.has(partition)) {
-        problem = `${this.options.path} matches ${matched.length} files; the limit is ` +
-          `${FILE_LIMITS.files}; move away those that were read`;
-      }
-    }
-    this.context.status.report({ kind: "wait", key: "pattern", text: problem });
-    return paths;
-  }
 }
 
-function describeContinuedLine(name: string, { detectTypes }: SourceOptions): Message {
+function describeContinuedLine(name: string, { detectTypes }: LoadOptions): Message {
   const problem = `${name}: a last line was continued after it was read, so its first part can ` +
     "have arrived as a record too";
   if (detectTypes) {
@@ -358,9 +325,4 @@ function describeContinuedLine(name: string, { detectTypes }: SourceOptions): Me
   }
   const text = `${problem}; set follow: true to wait for line breaks`;
   return { text, options: [["follow", "true"]] };
-}
-
-/** Derived from the path alone, so that it stays the same when other files come and go. */
-function partitionOf(path: string): number {
-  return Number.parseInt(hash("sha256", path, "hex").slice(0, 8), 16);
 }

@@ -2,21 +2,20 @@
 import { dirname } from "@std/path";
 import type { Millis } from "../../base/mod.ts";
 import { isMissing, readState } from "../../steps/files/open_file.ts";
-import { lastChangeOf } from "./file_position.ts";
-import { FOLDER_SETTLE_MS } from "./file_pattern.ts";
+import { FOLDER_SETTLE_MS } from "./folder_listings.ts";
 
 /**
  * A removal changes the folder, whereas the folder below a mount point is older than the files above it.
  * `path` is unknown if the file was gone before the start. `foldersChangedMs` then takes the place of its folder.
  */
 export async function wasRemoved(
-  position: Uint8Array,
+  fileChangedMs: Millis,
   path: string | undefined,
   foldersChangedMs: Millis,
 ): Promise<boolean> {
   if (path !== undefined && await hasEntry(path)) return false;
   const changedMs = path === undefined ? foldersChangedMs : await nearestChangeOf(path);
-  return changedMs + FOLDER_SETTLE_MS >= lastChangeOf(position);
+  return changedMs + FOLDER_SETTLE_MS >= fileChangedMs;
 }
 
 /** True also for a link whose target is missing. */

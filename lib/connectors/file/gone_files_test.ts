@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import { systemClock } from "../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { FilePattern } from "./file_pattern.ts";
-import { encodeListed } from "./file_position.ts";
+import { encodeListed, lastChangeOf } from "./file_position.ts";
 import { wasRemoved } from "./gone_files.ts";
 import { FILE_SOURCE } from "./source.ts";
 import { ON_NODE } from "../../steps/step.ts";
@@ -18,23 +18,25 @@ Deno.test("a file counts as removed only if its folder has changed after it", ()
     // The position is newer than the folder, like that of a file on a volume that was mounted here.
     const newer = positionAt(Date.now() + 60_000);
     for (const path of [join(folder, "a.jsonl"), join(folder, "day", "a.jsonl"), undefined]) {
-      assert.equal(await wasRemoved(older, path, Date.now()), true);
-      assert.equal(await wasRemoved(newer, path, Date.now()), false);
+      assert.equal(await wasRemoved(lastChangeOf(older), path, Date.now()), true);
+      assert.equal(await wasRemoved(lastChangeOf(newer), path, Date.now()), false);
     }
   }));
 
 Deno.test("a link to a missing file does not count as removed", () =>
   withFolder(async (folder) => {
     await Deno.symlink(join(folder, "volume", "a.jsonl"), join(folder, "a.jsonl"));
-    assert.equal(await wasRemoved(positionAt(0), join(folder, "a.jsonl"), Date.now()), false);
+    assert.equal(
+      await wasRemoved(lastChangeOf(positionAt(0)), join(folder, "a.jsonl"), Date.now()),
+      false,
+    );
   }));
 
 Deno.test("a pattern whose folder is missing has no time of change", () =>
   withFolder(async (folder) => {
     const pattern = new FilePattern(
-      join(folder, "in", "*.jsonl"),
-      systemClock,
-      () => Promise.resolve(),
+      { path: join(folder, "in", "*.jsonl") },
+      testContext({ folder }),
     );
     await pattern.match();
     assert.equal(pattern.changedMs, undefined);

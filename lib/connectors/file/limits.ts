@@ -4,16 +4,20 @@ import { MIB } from "../../base/mod.ts";
 export const FILE_LIMITS = {
   /** Files of one source. Each is a partition. */
   files: 10_000,
-  /** Files of a source up to which followed ones stay open while they do not grow. */
+  /** Files of a source up to which those with an unfinished last line stay open. */
   openFiles: 500,
-  /** Time without a change after which a file counts as complete, and a rotated one is left. */
+  /** The part of the process's descriptors that the logs of one source keep open. */
+  descriptorShare: 0.25,
+  /** Time without a change after which a file counts as complete. */
   restMs: 5_000,
-  /** Time for which a rotated file can hold up the new one before a warning. A job then ends. */
-  rotationMs: 10_000,
-  /** Bytes at the start of a log that a program may write again after a truncation. */
-  bannerBytes: 64 * 1_024,
-  /** Files of a source that are checked for changes in a second. */
+  /** Files of a folder up to which a renamed file is found under any name. Beyond, its name must have the old stem. */
+  smallFolder: 200,
+  /** Loaded files of a source that are checked for changes in a second. */
   pollsPerSecond: 50,
+  /** Quiet logs of a source that are checked for changes in a second. */
+  logPollsPerSecond: 400,
+  /** Quiet folders of a pattern that each listing checks for changes. */
+  foldersPerListing: 100,
   /** Rate at which a growing file is read again, to notice that it was overwritten. */
   checkBytesPerSecond: 1 * MIB,
   /** Bytes of a CSV file that is rewritten for a new column. A larger one is rotated. */

@@ -12,10 +12,10 @@ import {
 } from "../../steps/files/whole_files.ts";
 import { FileError } from "../../steps/formats/file_text.ts";
 import { type PartitionRead, PermanentError, type StepContext } from "../../steps/step.ts";
-import { FilePattern, isPattern } from "./file_pattern.ts";
+import { type FileChoice, patternOf } from "./file_pattern.ts";
 import { NAME as STANDARD_INPUT_NAME, partsOf } from "./read_standard_input.ts";
 
-type Options = WholeOptions & EntryRules & { readonly path: string };
+type Options = WholeOptions & EntryRules & FileChoice;
 
 export async function readArchives(
   options: Options,
@@ -27,7 +27,7 @@ export async function readArchives(
   using opened = new DisposableStack();
   const spool = opened.use(new SpooledFiles(context.spoolDir));
   const files: WholeFile[] = [];
-  for await (const archive of openArchives(options.path, spool, context, read.signal)) {
+  for await (const archive of openArchives(options, spool, context, read.signal)) {
     const unpacked = await unzip(archive, options, spool, context, read.signal).catch((error) => {
       archive.release();
       throw error;
@@ -41,20 +41,20 @@ export async function readArchives(
 }
 
 async function* openArchives(
-  path: string,
+  choice: FileChoice,
   spool: SpooledFiles,
-  { mode, files, clock }: StepContext,
+  context: StepContext,
   signal: AbortSignal,
 ): AsyncGenerator<WholeFile & { readonly release: () => void }> {
+  const { path } = choice;
+  const { mode, files } = context;
   const { standardInput } = mode.job ?? {};
   if (isStandardInput(path) && standardInput !== undefined) {
     signal.addEventListener("abort", () => standardInput.close());
     const content = await spool.add(partsOf(standardInput));
     return yield { name: STANDARD_INPUT_NAME, content, release: () => {} };
   }
-  const names = isPattern(path)
-    ? await new FilePattern(path, clock, (folder) => files.resolve(folder, "list")).match()
-    : [path];
+  const names = await patternOf(choice, context)?.match() ?? [path];
   if (names.length === 0) throw new PermanentError(`${path} matches no file`);
   for (const name of names) {
     const content = await explainingFile(name, async () => {

@@ -8,7 +8,10 @@ import { type SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./file_source.ts";
-import { SOURCE_OPTIONS } from "./source_options.ts";
+import { LOGS_SINCE, startOfSeries } from "./follow/log_position.ts";
+import { LogSource } from "./follow/log_source.ts";
+import { CHOICE_OPTIONS } from "./repair.ts";
+import { checkChoice, SOURCE_OPTIONS } from "./source_options.ts";
 
 export const FILE_SOURCE = source({
   name: "file",
@@ -18,14 +21,20 @@ export const FILE_SOURCE = source({
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   options: SOURCE_OPTIONS,
-  newerValues: newerFormat,
-  check: (written) => [...checkFileDialect(written), ...checkTyping(written)],
+  newerValues: (written) =>
+    written.format === "container"
+      ? [{ name: "format: container", since: LOGS_SINCE }]
+      : newerFormat(written),
+  check: (
+    written,
+  ) => [...checkFileDialect(written), ...checkTyping(written), ...checkChoice(written)],
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
   files: { isLocal: true, inputPath: (config) => config.get("path") },
   exactlyOnce: {
     // Only reading from its start gives the checksum of a file up to the offset.
     rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
-    earliestOffset: (current) => decodeFilePosition(current)?.base ?? 0n,
+    earliestOffset: (current) =>
+      startOfSeries(current.position) ?? decodeFilePosition(current)?.base ?? 0n,
     since: ({ path, follow = false }) => {
       if (typeof path !== "string") return 5;
       return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
@@ -38,21 +47,28 @@ export const FILE_SOURCE = source({
   samples: { options: (path) => ({ path, follow: false }) },
   whyJobOnly: ({ unzip }) =>
     unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
-  create: (options, context) =>
-    options.unzip
-      ? {
-        run: (read) => readArchives(options, context, read),
-        findGone: () => Promise.resolve(new Set()),
-      }
-      : new FileSource(options, context),
+  create(options, context) {
+    const { path, follow, unzip, format } = options;
+    if (format === "container" || (follow && !isStandardInput(path))) {
+      return new LogSource(options, context);
+    }
+    if (!unzip) return new FileSource({ ...options, format }, context);
+    return {
+      run: (read) => readArchives({ ...options, format }, context, read),
+      findGone: () => Promise.resolve(new Set()),
+    };
+  },
 });
 
-function describeEdit({ changed, hasDeadLetters, hasExactlyOnce }: SourceEdit): string | undefined {
-  if (changed.includes("path")) {
+function describeEdit(
+  { changed, config, hasDeadLetters, hasExactlyOnce }: SourceEdit,
+): string | undefined {
+  // A follower finds its files in the positions of the old path.
+  if (changed.includes("path") && config.get("follow") !== "true") {
     return "has another path; a file that it has read is delivered again if a pattern replaces its " +
       "path or the reverse, or if its path is written differently; move such files away first";
   }
-  if (!hasDeadLetters || changed.every((name) => name === "follow")) return undefined;
+  if (!hasDeadLetters || changed.every((name) => CHOICE_OPTIONS.includes(name))) return undefined;
   return hasExactlyOnce
     ? "does not read files with unreadable lines again, since exactlyOnce would repeat their other " +
       "rows; correct the dead letters, or use offsets delete"

@@ -269,8 +269,11 @@ test("a link is followed to its new target, within the allowed folders", async (
   await pointAt("day2");
   assert.deepEqual(await folder.hurryTo(run, 2), ["1", "2"]);
   await pointAt("data/secret");
-  await assert.rejects(folder.hurryTo(run, 3), /is in the data directory/);
-  run.error = undefined;
+  assert.match(
+    (await until("a wait", () => folder.status.wait)).reason,
+    /is in the data directory/,
+  );
+  assert.deepEqual(run.payloads, ["1", "2"]);
 });
 
 test("the log of another program is not taken for a rotated file", async (folder) => {
@@ -284,26 +287,21 @@ test("the log of another program is not taken for a rotated file", async (folder
   assert.deepEqual(await folder.hurryTo(run, 2), ["1", "2"]);
 });
 
-test("a rotated file is read until it is quiet, and later lines are reported", async (folder) => {
+test("late lines of a rotated file do not hold up the new one, and arrive also after a restart", async (folder) => {
   await folder.write("a.log", "1\n");
-  await folder.rest("a.log");
   const run = await folder.start("a.log", FOLLOW);
   await run.waitFor(1);
   await Deno.rename(folder.at("a.log"), folder.at("a.log.1"));
   await folder.write("a.log", "new\n");
-  const expected = ["1"];
-  while (folder.status.warnings.length === 0) {
-    expected.push(`late ${expected.length}`);
-    await folder.write("a.log.1", `${expected.at(-1)}\n`, true);
-    assert.deepEqual(await run.waitFor(expected.length), expected);
-    folder.skip(1_500);
-  }
-  assert.match(await folder.warning(), /a.log is not read yet, since its rotated file is still/);
-  assert.deepEqual(await folder.hurryTo(run, expected.length + 1), [...expected, "new"]);
-  assert.deepEqual(folder.status.warnings, []);
-  await folder.write("a.log.1", "too late\n", true);
+  await run.waitFor(2);
+  folder.skip(3_600_000);
+  await folder.write("a.log.1", "late\n", true);
+  assert.deepEqual(await run.waitFor(3), ["1", "new", "late"]);
+  await run.stop();
+  await folder.write("a.log.1", "later\n", true);
   await folder.write("a.log", "next\n", true);
-  assert.match(await folder.warning(), /a.log.1 has grown after its rotation/);
+  const second = await folder.start("a.log", FOLLOW, run.resumeAfter(-1));
+  assert.deepEqual([await second.waitFor(2), folder.status.warnings], [["later", "next"], []]);
 });
 
 for (const isFinished of [true, false]) {
@@ -324,7 +322,7 @@ for (const isFinished of [true, false]) {
   });
 }
 
-test("a job waits for the late lines of a rotated file, and then reads the new one", async (folder) => {
+test("the next run of a job reads the late lines of a rotated file", async (folder) => {
   await folder.write("a.log", "1\n");
   const first = await folder.start("a.log", FOLLOW);
   await first.waitFor(1);
@@ -334,12 +332,12 @@ test("a job waits for the late lines of a rotated file, and then reads the new o
   await folder.write("a.log", "4\n");
   const job = new SourceRun(folder.open("a.log", FOLLOW, true), { from: first.resumeAfter(-1) });
   folder.runs.push(job);
-  await job.waitFor(1);
-  await folder.write("a.log.1", "3\n", true);
-  await job.waitFor(2);
-  folder.skip(5_000);
   await job.finished;
-  assert.deepEqual([job.payloads, folder.status.warnings], [["2", "3", "4"], []]);
+  await folder.write("a.log.1", "3\n", true);
+  const next = new SourceRun(folder.open("a.log", FOLLOW, true), { from: job.resumeAfter(-1) });
+  folder.runs.push(next);
+  await next.finished;
+  assert.deepEqual([job.payloads, next.payloads, folder.status.warnings], [["2", "4"], ["3"], []]);
 });
 
 test("a followed file that is moved away and back is resumed", async (folder) => {
@@ -350,7 +348,12 @@ test("a followed file that is moved away and back is resumed", async (folder) =>
   folder.runs.push(run);
   await run.waitFor(1);
   await Deno.rename(folder.at("a.log"), folder.at("away"));
-  await folder.hurry("no partition", async () => (await list()).length === 0 || undefined);
+  await until("no partition", async () => {
+    folder.skip(600_000);
+    // A change of the folder makes the source look at its clock.
+    await Deno.remove(await Deno.makeTempFile({ dir: folder.path }));
+    return (await list()).length === 0 || undefined;
+  });
   await folder.write("away", "2\n", true);
   await Deno.rename(folder.at("away"), folder.at("a.log"));
   assert.deepEqual([await run.waitFor(2), folder.status.warnings], [["1", "2"], []]);

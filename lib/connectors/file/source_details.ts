@@ -17,42 +17,37 @@ A line that cannot be read becomes a dead letter with its file and line, and the
 change the options of the source, such files are read again from the start, unless a sink has \`exactlyOnce\`. If a whole file is unreadable or
 ambiguous, the stage shows as blocked with the reason, but other files are still read.
 
-### Files that change
+### Containers
 
-| Change                                    | Result                                                                               |
-| ----------------------------------------- | ------------------------------------------------------------------------------------ |
-| lines are added                           | they are read, also without \`follow\`                                                 |
-| the last line has no line break           | it counts after 5 s without a change; with \`follow\`, only after a rotation           |
-| that line is continued later              | it is delivered again in full, with a warning                                        |
-| the file is overwritten                   | it is read from the start with a warning, unless the part that was read is unchanged |
-| another file is moved to its place        | it is read from the start with a warning, also if it begins with the same lines      |
-| it is replaced by a copy with its time    | reading continues, as after \`cp -p\` or a restore                                     |
-| a followed file is rotated                | the rest of the old file is read, then any rotated since, then the new one           |
-| the path is a link that gets a new target | as a rotation                                                                        |
+With \`format: container\`, the source reads the files of Docker's \`json-file\` driver, containerd and CRI-O. A record has \`time\`,
+\`stream\`, \`message\` and \`container.name\`. Docker adds \`id\`, \`image\` and \`labels\` to \`container\`, and a pod adds \`namespace\` and \`pod\`.
+Long lines are joined, up to 4 MiB. A line without its last part arrives after 5 quiet minutes, or when its container is removed.
 
-A rotated file is found in the same folder, whether it was renamed, copied, or compressed with gzip or zstd. If it is gone,
-a [notice](../troubleshooting.md#input-that-has-vanished) says that its last lines may be missing. A file that is
-replaced, cut or removed before its end is read gets a notice too.
-
-After several rotations, the files in between are read if a number or a numeric date is added to their names, as in
-\`app.log.2.gz\` or \`app-2026-12-29.log\`. Files that were rotated before the source first ran are not read. A file in doubt is
-not read either, and a notice names it:
-
-- a name such as \`app.log.Tue\`, or a target that a link had in between;
-- another compression, such as xz;
-- a compressed copy of a log that may have been truncated, if both start with the lines that were read.
-
-If the log starts with all of a copy, that counts as a backup, and gets a warning.
-
-NUL bytes at the start of a followed file are skipped. They appear when a program keeps its offset after a truncation.
-
-Programs can still write to a renamed file, so the source reads it until it has not changed for 5 s. The new file waits
-meanwhile; after 10 s, with a warning. A job then ends, and leaves the rest to its next run. Lines that the old file gets even
-later are not read, and a running source reports them with a notice.
+### Choosing files and lines
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. A job with
-\`detectTypes\` reads them in the order of their names. A pattern
-must not match the names that rotated files get. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
+\`detectTypes\` reads them in the order of their names. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
+A node waits for the first match in an existing folder.
+
+An \`exclude\` pattern without a slash matches the name of a file. With a slash, it matches its path or a folder above it.
+
+With \`since: latest\`, each file that exists at the first run starts at its last line break. Later files are read whole, and a
+restart continues at the offsets.
+
+### Files that change
+
+With \`follow\`, see [Following logs](../logs.md). Without it:
+
+| Change                                 | Result                                                                               |
+| -------------------------------------- | ------------------------------------------------------------------------------------ |
+| lines are added                        | they are read                                                                        |
+| the last line has no line break        | it counts after 5 s without a change                                                 |
+| that line is continued later           | it is delivered again in full, with a warning                                        |
+| the file is overwritten                | it is read from the start with a warning, unless the part that was read is unchanged |
+| another file is moved to its place     | it is read from the start with a warning, also if it begins with the same lines      |
+| it is replaced by a copy with its time | reading continues, as after \`cp -p\` or a restore                                     |
+
+A file that is replaced, cut or removed before its end is read gets a [notice](../troubleshooting.md#input-that-has-vanished).
 
 ### Files that are gone
 

@@ -2,10 +2,15 @@
 import * as z from "zod";
 import {
   FILE_DIALECT,
+  FORMAT_DESCRIPTION,
   formatOptions,
   PARTITIONS,
   UNZIP,
 } from "../../steps/options/format_options.ts";
+import { FORMAT_NAMES, type FormatName } from "../../steps/formats/formats.ts";
+import { isStandardInput } from "../../steps/files/standard_input.ts";
+import type { Finding } from "../../steps/step.ts";
+import { isPattern } from "./file_pattern.ts";
 import { TYPING } from "../../steps/options/typing_options.ts";
 
 export const SOURCE_OPTIONS = z.strictObject({
@@ -16,11 +21,56 @@ export const SOURCE_OPTIONS = z.strictObject({
   follow: z.boolean().default(false).meta({
     description: "Whether the file is a log, which grows line by line and can be rotated",
   }),
+  since: z.enum(["earliest", "latest"]).optional().meta({
+    since: 7,
+    description:
+      "`latest` [skips the lines](#choosing-files-and-lines) that exist when the source first runs",
+  }),
+  exclude: z.array(z.string().min(1)).optional().meta({
+    since: 7,
+    description: "Patterns of [files to leave out](#choosing-files-and-lines), such as `*.gz`",
+  }),
   partitions: PARTITIONS,
   unzip: UNZIP,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
+  format: z.enum([...FORMAT_NAMES, "container"]).optional().meta({
+    description: FORMAT_DESCRIPTION,
+  }),
   ...FILE_DIALECT,
   ...TYPING,
 });
 
 export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;
+
+/** The options of a source that loads files. Only a follower reads the format `container`. */
+export type LoadOptions = SourceOptions & { readonly format?: FormatName | undefined };
+
+const NOT_FOR_CONTAINERS: readonly string[] = [
+  "unzip",
+  "encoding",
+  "skipRows",
+  "skipFooter",
+  ...Object.keys(TYPING),
+];
+
+/** Checks `since`, `exclude` and `format: container`. */
+export function checkChoice(written: Readonly<Record<string, unknown>>): Finding[] {
+  const { path, since, exclude, format } = written;
+  const isStream = typeof path === "string" && isStandardInput(path);
+  const findings: Finding[] = [];
+  const refuse = (option: string, message: string): void => {
+    findings.push({ severity: "error", path: option, message });
+  };
+  if (exclude !== undefined && typeof path === "string" && !isPattern(path)) {
+    refuse("exclude", "needs a pattern as the path, such as logs/*.log");
+  }
+  if (since === "latest" && (isStream || written.unzip)) {
+    refuse("since", "needs files that stay, not standard input or an archive; remove it");
+  }
+  if (format !== "container") return findings;
+  if (isStream) refuse("format", "needs the path of a log file, which names its container");
+  for (const option of NOT_FOR_CONTAINERS.filter((it) => written[it])) {
+    refuse(option, "cannot be combined with format: container, whose fields are fixed; remove it");
+  }
+  return findings;
+}

@@ -4,12 +4,11 @@ import { keepsNotices } from "../../steps/stage_notices.ts";
 import type { Progress, ResumePoint, SourceContext } from "../../steps/step.ts";
 import {
   decodeUnread,
+  encodeFilePosition,
   encodeListed,
-  encodeOrigin,
   type FilePosition,
   isUnfinished,
   type More,
-  type Origin,
   TRAILING_BYTES,
   type Unread,
   withEnd,
@@ -19,8 +18,6 @@ import {
 
 /** Older nodes do not know positions without a record. */
 const MARKS_SINCE = 4;
-/** Older nodes do not know the origin of a log. */
-const ORIGINS_SINCE = 6;
 
 /** Keeps in the position of a partition whether its file has unread records, and reports their loss. */
 export class UnreadInput {
@@ -59,10 +56,9 @@ export class UnreadInput {
     if (keepsNotices(this.context)) this.#mark(encodeListed(state, more));
   }
 
-  /** A log has had no record yet. Its file must still be found after a rotation. */
-  onEmpty(origin: Origin): void {
-    const isKnown = (this.context.featureVersion?.() ?? Infinity) >= ORIGINS_SINCE;
-    if (isKnown && !this.exists) this.#mark(encodeOrigin(origin));
+  /** `since: latest` has skipped the file up to here. */
+  onSkipped(position: FilePosition): void {
+    this.#mark(encodeFilePosition({ ...position, base: -BigInt(position.mark.offset) }));
   }
 
   /** The records up to `last` may have to wait for room. */

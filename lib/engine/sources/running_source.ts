@@ -28,6 +28,7 @@ import {
   StageNotices,
   writtenOptions,
 } from "../../steps/mod.ts";
+import type { SourcePosition } from "../../cluster/state/mod.ts";
 import { rateLimited } from "../../base/telemetry/mod.ts";
 import type { StepAccess } from "../services/step_service.ts";
 import { PartitionRetirement } from "./partition_retirement.ts";
@@ -141,6 +142,7 @@ export class RunningSource {
       featureVersion: () => options.plane.localState.featureVersion,
       hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
       positions: () => this.#findPositions(),
+      sequenceOf: (partition: number) => this.#findPosition(partition)?.sequence,
       forgottenUpToMs: () => options.plane.localState.retention.forgotten.get(sourceId)?.goneAt,
     };
     const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
@@ -365,14 +367,20 @@ export class RunningSource {
   }
 
   #findPositions(): ReadonlyMap<number, Uint8Array> {
-    const { plane, records: { buffer, positions }, sourceId } = this.#options;
+    const { plane, sourceId } = this.#options;
     const found = new Map<number, Uint8Array>();
-    for (const [number, committed] of plane.localState.offsets.get(sourceId) ?? []) {
-      const partition = buffer.findPartition(sourceId, number);
-      const position = partition ? positions.latest(partition) : committed.position;
+    for (const number of plane.localState.offsets.get(sourceId)?.keys() ?? []) {
+      const position = this.#findPosition(number);
       if (position !== undefined) found.set(number, openPosition(position.bytes).state);
     }
     return found;
+  }
+
+  #findPosition(number: number): SourcePosition | undefined {
+    const { plane, records: { buffer, positions }, sourceId } = this.#options;
+    const partition = buffer.findPartition(sourceId, number);
+    if (partition !== undefined) return positions.latest(partition);
+    return plane.localState.offsets.get(sourceId)?.get(number)?.position;
   }
 
   /** A system that cannot be reached does not block a disabled pipeline. */

@@ -1,3 +1,5 @@
+import type { Config } from "../options/written.ts";
+
 /** The source treats a user's edit of its stage, or of one of its dead letters, in its own way. */
 export type Edits = {
   traits: {
@@ -13,6 +15,8 @@ export type Edits = {
 export type SourceEdit = {
   /** The names of the options that differ. */
   readonly changed: readonly string[];
+  /** The options after the edit. */
+  readonly config: Config;
   readonly hasDeadLetters: boolean;
   readonly hasExactlyOnce: boolean;
 };

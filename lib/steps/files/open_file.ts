@@ -13,10 +13,28 @@ export type FileState = {
   readonly changedMs: Millis;
 };
 
+/** The state of a file, and what identifies it. */
+export type FileInfo = FileState & {
+  readonly device: number;
+  /** The time of creation; 0 where the system has none. */
+  readonly bornMs: Millis;
+  /** Whether an open file has no name any more. */
+  readonly isDeleted: boolean;
+};
+
 /** Undefined if there is no such file. */
-export async function readState(path: string): Promise<FileState | undefined> {
+export async function readState(path: string): Promise<FileInfo | undefined> {
   try {
     return toState(await Deno.stat(path));
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw error;
+  }
+}
+
+export function readStateSync(path: string): FileInfo | undefined {
+  try {
+    return toState(Deno.statSync(path));
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;
@@ -32,18 +50,28 @@ export function isMissing(error: unknown): boolean {
   return error instanceof Deno.errors.NotFound || error instanceof Deno.errors.NotADirectory;
 }
 
-function toState({ ino, size, mtime, ctime }: Deno.FileInfo): FileState {
+function toState({ ino, dev, nlink, size, mtime, ctime, birthtime }: Deno.FileInfo): FileInfo {
   const modifiedMs = mtime?.getTime() ?? 0;
-  return { inode: ino ?? 0, size, modifiedMs, changedMs: ctime?.getTime() ?? modifiedMs };
+  return {
+    inode: ino ?? 0,
+    size,
+    modifiedMs,
+    changedMs: ctime?.getTime() ?? modifiedMs,
+    device: dev,
+    bornMs: birthtime?.getTime() ?? 0,
+    isDeleted: nlink === 0,
+  };
 }
 
 /** A regular file that is being read. Its handle can be released while it is at rest. */
 export class OpenFile implements ReadableFile {
   /** Behind the last read. */
   readUpTo = 0;
+  readonly inode: number;
   #handle: Deno.FsFile | undefined;
 
-  private constructor(readonly path: string, readonly inode: number, handle: Deno.FsFile) {
+  private constructor(readonly path: string, readonly openedState: FileInfo, handle: Deno.FsFile) {
+    this.inode = openedState.inode;
     this.#handle = handle;
   }
 
@@ -57,7 +85,7 @@ export class OpenFile implements ReadableFile {
       }
       if (!isFile) throw new FileError("is not a regular file");
       const handle = await Deno.open(path);
-      return new OpenFile(path, (await handle.stat()).ino ?? 0, handle);
+      return new OpenFile(path, toState(await handle.stat()), handle);
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;
@@ -78,13 +106,12 @@ export class OpenFile implements ReadableFile {
     this.#handle = undefined;
   }
 
-  async readState(): Promise<FileState> {
+  async readState(): Promise<FileInfo> {
     return toState(await this.#handle!.stat());
   }
 
-  /** Whether the file has no name any more. */
-  async isDeleted(): Promise<boolean> {
-    return (await this.#handle!.stat()).nlink === 0;
+  readStateSync(): FileInfo {
+    return toState(this.#handle!.statSync());
   }
 
   async readSize(): Promise<number> {

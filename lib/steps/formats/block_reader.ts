@@ -81,7 +81,7 @@ export class BlockReader implements RecordReader {
     }
     this.#row += block.lostRows;
     const payload = Buffer.from(`{"firstRow":${from + 1},"lastRow":${this.#row}}`);
-    return FileRecords.ofFailure(payload, block.error, from + 1, this.mark);
+    return FileRecords.ofOne(payload, block.error, from + 1, this.mark);
   }
 
   readRest(): Records {

@@ -51,8 +51,13 @@ export class FileRecords implements Records {
     private readonly label?: TableLabel,
   ) {}
 
-  /** A dead letter that ends at `mark`. */
-  static ofFailure(payload: Uint8Array, error: string, line: number, mark: Mark): FileRecords {
+  /** A record, or with `error` a dead letter, that ends at `mark`. */
+  static ofOne(
+    payload: Uint8Array,
+    error: string | undefined,
+    line: number,
+    mark: Mark,
+  ): FileRecords {
     const records = new FileRecords(NO_TEXT, mark);
     records.add({ payload, error, line, end: 0, lineBreaks: mark.lineBreaks, openBytes: 0 });
     return records;

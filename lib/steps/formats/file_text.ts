@@ -47,6 +47,8 @@ export type Cut = {
   readonly end: number;
   readonly payload?: Uint8Array;
   readonly error?: string;
+  /** The payload of the dead letter; by default its text in the file. */
+  readonly excerpt?: Uint8Array;
   /** The source of `error`, if it was thrown. */
   readonly cause?: RecordError;
   /** Set if a row is left out that the user may expect. */

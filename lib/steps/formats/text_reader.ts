@@ -252,7 +252,9 @@ export class TextReader implements RecordReader {
       const count = lineBreaks += text.countLineBreaks(start, end);
       if (cut.skipped !== undefined) this.#skipped.add(cut.skipped);
       if (cut.cause !== undefined) this.options.notices?.onError(cut.cause);
-      const payload = cut.error === undefined ? cut.payload : bytes.subarray(start, cut.end);
+      const payload = cut.error === undefined
+        ? cut.payload
+        : cut.excerpt ?? bytes.subarray(start, cut.end);
       if (payload !== undefined) {
         const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";
         const openBytes = endsFile ? end - start : 0;
@@ -283,7 +285,7 @@ export class TextReader implements RecordReader {
       `is ${STEP_LIMITS.sourceRecordBytes}`;
     this.#advance(text.nextLine(lineEnd), 1);
     this.#longLine = undefined;
-    return FileRecords.ofFailure(excerpt, error, start.lineBreaks + 1, this.#mark);
+    return FileRecords.ofOne(excerpt, error, start.lineBreaks + 1, this.#mark);
   }
 
   #withoutFooter(bytes: Buffer): Buffer {

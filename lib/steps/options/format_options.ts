@@ -11,6 +11,9 @@ const QUOTE = `must be one punctuation mark, such as "'", or none`;
 const ESCAPE = "must be one punctuation mark, or backslash";
 const COMMENT = 'must be ASCII text in quotes, such as "#"';
 
+export const FORMAT_DESCRIPTION =
+  "See [formats](file.md#formats); by default detected from the name, the first bytes or the options, else `json`";
+
 const SHEET = z.string({ error: 'must be a name in quotes, such as "2026"' }).min(1);
 
 /** The options that only CSV has, and those that it shares with workbooks. */
@@ -33,10 +36,7 @@ type Shape = {
 export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
   const sinceOf = (name: Name) => name in versions ? { since: versions[name] } : {};
   return {
-    format: z.enum(FORMAT_NAMES).optional().meta({
-      description:
-        "See [formats](file.md#formats); by default detected from the name, the first bytes or the options, else `json`",
-    }),
+    format: z.enum(FORMAT_NAMES).optional().meta({ description: FORMAT_DESCRIPTION }),
     encoding: encoding().meta(sinceOf("encoding")),
     skipRows: integer(0, 1_000).default(0).meta({
       ...sinceOf("skipRows"),

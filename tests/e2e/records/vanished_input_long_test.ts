@@ -44,7 +44,7 @@ Deno.test("the notice of a removed file outlives restarts until it is dismissed"
       await node.crash();
       await Deno.remove(`${folder}/out`);
       node = await TestNode.start(options);
-      await waitFor(/matches no file/);
+      await waitFor(/"delivered":"100"/);
       await Deno.rename(`${input}.gone`, input);
       assert.equal((await waitFor(/"delivered":"200"/)).vanished_input, null);
     } finally {

@@ -117,7 +117,20 @@ function* judgeLosses(
     const isQuick = goneAt - rotatedAt < NOTICED_MS && scenario.style !== "removal";
     return goneAt < passedAt(file) && (isQuick || hasOutage(bornAt, passedAt(file)));
   };
-  const causes = files.generations.filter(isInDoubt);
+  /** Less than two lines do not identify a copy, so only the file before it shows that none is missing. */
+  const isUnproven = (file: Generation): boolean => {
+    const { index, rotatedAt = 0, isPacked } = file;
+    const isCopy = isPacked || scenario.style === "copytruncate" || !scenario.hasBirthTimes;
+    const known = lines.filter(({ files, text, isErased }) =>
+      files.has(file) && !isErased &&
+      byText.get(text)?.some((it) => it.isCommitted && it.at < rotatedAt)
+    );
+    const { goneAt = index === 0 ? 0 : Infinity } = files.generations[index - 1] ?? {};
+    return isCopy && known.length < 2 && goneAt < passedAt(file);
+  };
+  const causes = files.generations.filter((it) => isInDoubt(it) || isUnproven(it));
+  // `app-1.log` can be another program's log, unless the source has seen its own file get such a name.
+  const hasUnknownNames = scenario.style === "log4j" && isInDoubt(files.generations[0]!);
   for (const line of lines) {
     if (line.isLate) count("late lines");
     if (line.files.size > 1 && byText.has(line.text)) count("lines joined over a rotation");
@@ -134,7 +147,9 @@ function* judgeLosses(
     const isCut = own.length > 1 && (scenario.style === "copytruncate" || isGoneInStop);
     if (!notices.some(({ at }) => at >= (own[0]!.rotatedAt ?? Infinity))) {
       yield { check: LOG_CHECKS.silent, detail };
-    } else if (!isCut && !own.some(isInDoubt)) yield { check: LOG_CHECKS.avoidable, detail };
+    } else if (!isCut && !hasUnknownNames && !own.some(isInDoubt)) {
+      yield { check: LOG_CHECKS.avoidable, detail };
+    }
   }
   const hasCause = ({ at }: Report, rank: number): boolean =>
     rank < 2 * causes.filter(({ rotatedAt = Infinity }) => rotatedAt <= at).length;

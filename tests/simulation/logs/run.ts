@@ -118,7 +118,7 @@ class LogSimulation {
       const lengthMs = this.#random.exponential(2 * rotationMs) + 1;
       this.#note(`${fault} for ${lengthMs.toFixed()} ms`);
       if (fault === "slow sink") {
-        host.blockedUntil = from + 3 * lengthMs;
+        host.blockedUntil = Math.max(host.blockedUntil, from + 3 * lengthMs);
         continue;
       }
       if (fault === "pause") this.#pausedUntil = from + lengthMs;

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { withFolder } from "../../../lib/steps/fixtures_test.ts";
 import { type LogResult, simulateLogs } from "./run.ts";
 import { drawLogScenario } from "./scenario.ts";
@@ -22,6 +23,17 @@ export async function sweepLogs(from: number, to: number, place: Place): Promise
     else await withFolder(async (folder) => add(await simulateLogs(scenario, folder)));
   }
   return { failures, counts };
+}
+
+/** Returns what the runs have covered. */
+export async function assertLogsPass(
+  from: number,
+  to: number,
+  place: Place,
+): Promise<LogSweep["counts"]> {
+  const { failures, counts } = await sweepLogs(from, to, place);
+  assert.deepEqual(failures.map((it) => explainLogs(it, 0)), []);
+  return counts;
 }
 
 export function explainLogs({ scenario, violation, trace }: LogResult, traceLines: number): string {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findCandidates } from "./rotation.ts";
+import { findCandidates } from "./moved_file.ts";
 
 Deno.test("a compressed log comes before an unrelated file that has got its inode", () => {
   const file = (path: string, inode: number) => ({

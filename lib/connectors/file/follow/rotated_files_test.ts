@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
-import { until } from "../../../tests/support/until.ts";
-import type { Clock } from "../../base/mod.ts";
-import { systemClock } from "../../base/system.ts";
-import { openSource } from "../../engine/catalog/open_step.ts";
-import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
-import { StageNotices } from "../../steps/stage_notices.ts";
-import { IN_TRIAL, ON_NODE, type Progress, type ResumePoint } from "../../steps/step.ts";
-import type { FilePosition } from "./file_position.ts";
-import { FolderNames } from "./folder_names.ts";
-import { RotatedFiles } from "./rotated_files.ts";
-import { FILE_SOURCE } from "./source.ts";
+import { until } from "../../../../tests/support/until.ts";
+import type { Clock } from "../../../base/mod.ts";
+import { systemClock } from "../../../base/system.ts";
+import { openSource } from "../../../engine/catalog/open_step.ts";
+import { SourceRun, testContext, withFolder } from "../../../steps/fixtures_test.ts";
+import { StageNotices } from "../../../steps/stage_notices.ts";
+import { IN_TRIAL, ON_NODE, type Progress, type ResumePoint } from "../../../steps/step.ts";
+import { FILE_SOURCE } from "../source.ts";
 
 /** A folder of logs, and runs of a source that keep their positions. Each write has a later time. */
 class Logs {
@@ -238,23 +235,3 @@ test("NUL bytes at the start of a log are skipped", async (logs) => {
   logs.write({ "a.log": `${hole}{"n":1}\n{"n":2}\n` });
   assert.equal(await logs.read(), '{"n":2}');
 });
-
-Deno.test("a log that is renamed and compressed during the search for its copy gets no notice", () =>
-  withFolder(async (folder) => {
-    const logs = new Logs(folder);
-    logs.write({ "a.log": "one\n", "next": "two\n", "a.log.1.gz": "one\n" });
-    const path = logs.at("a.log");
-    const inode = (await Deno.stat(path)).ino!;
-    await Deno.rename(logs.at("next"), path);
-    const status = new StageNotices(systemClock);
-    const options = { name: path, folders: new FolderNames(systemClock), isOther: () => false };
-    const files = new RotatedFiles(options, testContext({ folder, status }));
-    const position = { file: { inode, modifiedMs: 0 }, base: 0n } as FilePosition;
-    const search = (inode: number) =>
-      files.findCopy({ path, inode }, position, () => Promise.resolve(true));
-    await search(inode);
-    assert.deepEqual(status.warnings, []);
-    // With the same inode, the log was truncated.
-    await search((await Deno.stat(path)).ino!);
-    assert.match(`${status.warnings}`, /starts with the lines that were read/);
-  }));

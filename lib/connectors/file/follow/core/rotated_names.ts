@@ -67,3 +67,24 @@ export function placeOf(path: string, candidate: string): "end" | "start" | "mid
   const isAround = name.startsWith(basename(path, extension)) && name.endsWith(extension);
   return isAround ? "middle" : undefined;
 }
+
+/** Whether `candidate` is the whole name of `path` and a suffix. `worker-2.log` is as likely another program's log. */
+export function hasRotationSuffix(path: string, candidate: string): boolean {
+  return parseName(path, candidate) !== undefined && placeOf(path, candidate) === "end";
+}
+
+/** The paths of which `path` can be a rotated file, or the temporary file of its compression. */
+export function findParentNames(path: string): string[] {
+  const rotated = path.replace(/\.tmp$/, "");
+  const nameStart = rotated.length - basename(rotated).length;
+  const extension = extname(withoutPacking(rotated));
+  const stems = [...rotated.matchAll(/[.\-_]/g)].filter(({ index }) => index > nameStart)
+    .map(({ index }) => rotated.slice(0, index));
+  return [...new Set(stems.flatMap((stem) => [stem, stem + extension]))]
+    .filter((parent) => parent !== rotated && parseName(parent, rotated) !== undefined);
+}
+
+/** What the names of a log and all its rotated files have in common. */
+export function familyOf(path: string): string {
+  return withoutPacking(basename(path)).replace(/[.\-_]\d[\dTZ\-_:]*|\.(old|bak|prev|tmp)$/g, "");
+}

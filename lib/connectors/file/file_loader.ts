@@ -1,7 +1,6 @@
 import type { Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import type { Semaphore } from "../../base/concurrency.ts";
-import { sleep } from "../../base/wait.ts";
 import {
   endsWithInput,
   type Progress,
@@ -22,28 +21,22 @@ import { ContentError, FileError } from "../../steps/formats/file_text.ts";
 import type { FileWatcher } from "./file_watcher.ts";
 import { isWrittenBy } from "../../steps/files/line_file.ts";
 import { type FileState, OpenFile, readState } from "../../steps/files/open_file.ts";
-import type { FolderNames } from "./folder_names.ts";
-import { RotatedFiles } from "./rotated_files.ts";
-import { findCandidates } from "./rotation.ts";
+import { findCandidates, findSiblings } from "./moved_file.ts";
 import { BrokenCompressionError } from "../../steps/formats/compression.ts";
 import { FileChangedError } from "../../steps/formats/text_stream.ts";
 import { baseNumber } from "../../steps/numbering.ts";
 import { reportEqualContent, reportReadAgain } from "../../steps/read_again.ts";
-import { LateLines } from "./late_lines.ts";
-import { FILE_LIMITS } from "./limits.ts";
-import { FileOpener } from "./file_opener.ts";
-import { FileSuccession, type SuccessionOptions } from "./file_succession.ts";
+import { isRepair, READ_AGAIN } from "./repair.ts";
+import { skipExisting } from "./resume_reader.ts";
+import type { UnreadInput } from "./unread_input.ts";
 
 /** How often a file is looked at that is no longer at the path, but may still be written. */
 const MOVED_POLL_MS: Millis = 250;
 
-/** The reasons for which a position is given up. A rotation is none: its next file is new input. */
-const REASONS = {
-  changed: "it differs from the file that was read before",
-  repair: "the options of the source have changed after it had unreadable lines",
-} as const;
-
-export type PathOptions = ReadingOptions & SuccessionOptions & {
+export type LoaderOptions = ReadingOptions & {
+  readonly unread: UnreadInput;
+  /** The file as far as `since: latest` skips it. */
+  readonly existing: FileState | undefined;
   readonly partition: number;
   /** Whether a pattern has found the path. Then a file that is gone is no problem. */
   readonly isMatch: boolean;
@@ -55,29 +48,22 @@ export type PathOptions = ReadingOptions & SuccessionOptions & {
   readonly mayStayOpen: () => boolean;
   /** The number of the last record of an earlier file in the same partition. */
   readonly after?: bigint | undefined;
-  readonly folders: FolderNames;
   readonly progress: Progress | undefined;
   readonly slots: Semaphore;
   readonly watcher: FileWatcher;
 };
 
-/** Reads the files at one path, one after another, and each again when it is overwritten. */
-export class PathReader {
+/** Loads the file at one path to its end. On a node, it then reads added lines, and a file that replaces it. */
+export class FileLoader {
   #reading: FileReading | undefined;
   /** Where reading resumes once the file is found again. */
   #position: FilePosition | HeadPosition | undefined;
   /** A reading whose file has changed. Its unread text is lost unless it can be resumed. */
   #interrupted: FileReading | undefined;
-  /** The end of the previous file if it was followed, since it can be moved back. */
-  #previousEnd: FilePosition | undefined;
   /** Why the next file is read from its start. */
-  #reason: keyof typeof REASONS | undefined;
-  readonly #lateLines: LateLines;
-  readonly #rotated: RotatedFiles;
-  readonly #succession: FileSuccession;
-  readonly #opener: FileOpener;
-  /** Whether the file has a successor, but may still get lines. */
-  #isLeaving = false;
+  #reason: keyof typeof READ_AGAIN | undefined;
+  /** Whether any file has given a reading. */
+  #hasOpened = false;
   /** Of the last record. */
   #sequence = 0n;
   /** Whether no record with the base of the reading has been pushed. */
@@ -88,16 +74,11 @@ export class PathReader {
   #readBefore = 0;
 
   constructor(
-    private readonly options: PathOptions,
+    private readonly options: LoaderOptions,
     private readonly context: SourceContext<"exactlyOnce">,
     private readonly push: Push,
     private readonly signal: AbortSignal,
-  ) {
-    this.#lateLines = new LateLines(options.name, context);
-    this.#rotated = new RotatedFiles(options, context);
-    this.#succession = new FileSuccession(options, this.#rotated, this.#lateLines);
-    this.#opener = new FileOpener(options, context, this.#rotated);
-  }
+  ) {}
 
   /** Throws when the signal is aborted. */
   async run(from: ResumePoint | undefined): Promise<void> {
@@ -108,14 +89,14 @@ export class PathReader {
       this.options.progress?.committed().offset ?? 0n,
     );
     this.#pending = from && decodePending(from);
-    if (from === undefined) await this.#noteListed();
+    if (from === undefined && this.options.existing === undefined) await this.#noteListed();
     const position = from && decodeFilePosition(from);
     if (position && "mark" in position && this.#isRepair(position)) this.#reason = "repair";
-    else this.#position = position;
-    if (position === undefined && this.#pending === undefined) {
-      await this.#succession.findOrigin(from);
-    }
-    const { mode, status, clock, timers } = this.context;
+    else if (position && "mark" in position && position.base < 0n) {
+      // Lines that were only skipped have no numbers.
+      this.#position = { ...position, base: this.#newBase(position.file, this.#pending?.base) };
+    } else this.#position = position;
+    const { mode, status } = this.context;
     if (endsWithInput(mode)) {
       // A file that waits for its turn counts too.
       const { size = 0 } = await readState(name) ?? {};
@@ -124,16 +105,9 @@ export class PathReader {
       status.setProgress(partition, 0, size - this.#readBefore);
     }
     try {
-      for (let deadline: Millis | undefined;;) {
+      for (;;) {
         const { seen, waitMs } = await slots.run(() => this.#visit());
-        this.#succession.storeOrigin();
-        if (endsWithInput(mode)) {
-          deadline ??= clock.monotonic() + FILE_LIMITS.rotationMs;
-          const isOverdue = clock.monotonic() >= deadline;
-          if (!this.#isLeaving || isOverdue) return this.#lateLines.warnIf(this.#isLeaving);
-          await sleep(timers, MOVED_POLL_MS, this.signal);
-          continue;
-        }
+        if (endsWithInput(mode)) return;
         onPresence(seen !== undefined || this.#reading !== undefined);
         await watcher.waitForChange(name, seen, waitMs, this.signal);
       }
@@ -143,7 +117,6 @@ export class PathReader {
       this.#setFinished(false);
       if (!endsWithInput(mode)) {
         status.report({ kind: "warning", key: partition, text: undefined });
-        this.#lateLines.warnIf(false);
         if (this.signal.aborted) reportReadAgain(status, partition, undefined);
       }
     }
@@ -161,8 +134,6 @@ export class PathReader {
     this.signal.throwIfAborted();
     const { name, isMatch } = this.options;
     const seen = await readState(name);
-    await this.#lateLines.check();
-    this.#isLeaving = false;
     try {
       for (;;) {
         const waitMs = await this.#readOn(seen).catch((error: unknown) => {
@@ -170,7 +141,7 @@ export class PathReader {
           this.#interrupt();
         });
         if (waitMs === undefined) continue;
-        if (!this.#opener.hasOpened && !isMatch) throw new FileError("does not exist");
+        if (!this.#hasOpened && !isMatch) throw new FileError("does not exist");
         return { seen, waitMs };
       }
     } catch (error) {
@@ -192,29 +163,21 @@ export class PathReader {
 
   /** Returns how long to wait at most; undefined to go on at once. */
   async #readOn(atPath: FileState | undefined): Promise<Millis | undefined> {
+    const isNew = this.#reading === undefined;
     const reading = this.#reading ??= await this.#open();
     if (reading === undefined) return Infinity;
     if (!await reading.file.reopen()) throw new FileChangedError();
-    const before = reading.position;
-    await reading.update();
-    const isBanner = before.mark.offset <= FILE_LIMITS.bannerBytes;
-    if (isBanner && await this.#opener.findCopy(reading, before) !== undefined) {
-      // The position must be older than the copy, to find it again.
-      reading.state = before.file;
-      throw new FileChangedError();
-    }
-    const { follow, isMatch, name, mayStayOpen, unread, more } = this.options;
+    // A file that never pauses would be opened again and again.
+    if (!isNew) await reading.update();
+    const { name, unread, more } = this.options;
     const next = atPath?.inode === reading.file.inode ? atPath : await readState(name);
     const isMoved = next?.inode !== reading.file.inode;
-    const isAtRest = reading.untilRestMs === 0 || (!follow && endsWithInput(this.context.mode));
+    const isAtRest = reading.untilRestMs === 0 || endsWithInput(this.context.mode);
     // Until the new file has content, the writer may still use the old one.
-    const hasSuccessor = isMoved && (Boolean(next?.size) || (isAtRest && (isMatch || !follow)));
-    this.#isLeaving = follow && this.#lateLines.mustWait(reading, hasSuccessor);
-    const isReplaced = hasSuccessor && !this.#isLeaving;
-    const isFinal = reading.reader.isPacked || (follow ? isReplaced : isAtRest);
-    const ending = isFinal ? "final" : isAtRest ? "resting" : "growing";
-    // A log would need a commit for each line, and the loss of its file is reported anyway.
-    let marksPending = !follow || this.#sequence === 0n;
+    const isReplaced = isMoved && (Boolean(next?.size) || isAtRest);
+    const isFinal = reading.reader.isPacked || isAtRest;
+    const ending = isFinal ? "final" : "growing";
+    let marksPending = true;
     for (let records; (records = await reading.read(ending)).length > 0; marksPending = false) {
       this.#setFinished(false);
       if (marksPending) unread.beforePush(records.at(-1) as ResumePoint, more());
@@ -228,7 +191,7 @@ export class PathReader {
       if (unread.isCutAt(size)) {
         if (size !== reading.state.size) return undefined;
         // A shorter file can be one that is being written again.
-        if (!isAtRest && !endsWithInput(this.context.mode)) return reading.untilRestMs;
+        if (!isAtRest) return reading.untilRestMs;
         await this.#reportIfCut(reading);
       }
     }
@@ -237,38 +200,29 @@ export class PathReader {
     if (keepsTypes && reading.reader.waitsFor === "" && reading.hasPosition) {
       unread.onEnd(reading.position);
     }
-    if (isReplaced) {
-      await this.#pushRest(reading, ending);
-      unread.clear();
-      // Only its content tells a compressed copy of the file from the next one.
-      if (follow && reading.hasPosition && await reading.file.isDeleted()) {
-        this.#interrupt();
-        return undefined;
-      }
-      reading.file.release();
-      this.#reading = undefined;
-      this.#succession.previous = {
-        ...reading.state,
-        size: Math.max(reading.state.size, reading.file.readUpTo),
-      };
-      this.#previousEnd = follow && reading.hasPosition ? reading.position : undefined;
-      if (!follow && isCopyOf(next, reading.state)) this.#position = reading.position;
-      else if (!follow) this.#reason = "changed";
-      return undefined;
-    }
-    this.#reportRest(reading, isAtRest || endsWithInput(this.context.mode));
-    const { waitsFor, mark } = reading.reader;
+    if (!isReplaced) return this.#rest(reading, isMoved, isAtRest);
+    await this.#pushRest(reading, ending);
+    unread.clear();
+    reading.file.release();
+    this.#reading = undefined;
+    if (isCopyOf(next, reading.state)) this.#position = reading.position;
+    else this.#reason = "changed";
+    return undefined;
+  }
+
+  /** At the end of the file. Returns how long to wait at most. */
+  #rest(reading: FileReading, isMoved: boolean, isAtRest: boolean): Millis {
+    this.#reportRest(reading, isAtRest);
+    const { waitsFor, mark, detected } = reading.reader;
     const isWaiting = waitsFor !== "";
-    if (isWaiting && !follow && endsWithInput(this.context.mode)) {
+    if (isWaiting && endsWithInput(this.context.mode)) {
       throw new ContentError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
     }
-    if (!isMoved && !(mayStayOpen() && (follow || isWaiting))) reading.file.release();
-    const untilRestMs = isAtRest || (!isWaiting && reading.reader.detected !== undefined)
-      ? Infinity
-      : reading.untilRestMs;
-    this.#setFinished(!follow && !isWaiting && untilRestMs === Infinity);
-    const idleMs = this.#lateLines.isWatching && mayStayOpen() ? FILE_LIMITS.restMs : Infinity;
-    return Math.min(isMoved ? MOVED_POLL_MS : idleMs, untilRestMs, reading.untilCheckMs);
+    if (!isMoved && !(isWaiting && this.options.mayStayOpen())) reading.file.release();
+    const isComplete = isAtRest || (!isWaiting && detected !== undefined);
+    this.#setFinished(!isWaiting && isComplete);
+    const untilRestMs = isComplete ? Infinity : reading.untilRestMs;
+    return Math.min(isMoved ? MOVED_POLL_MS : Infinity, untilRestMs, reading.untilCheckMs);
   }
 
   #reportProgress({ file: { readUpTo }, state: { size } }: FileReading): void {
@@ -293,8 +247,7 @@ export class PathReader {
 
   /** The file that was being read, else the next one. Undefined if there is none. */
   async #open(): Promise<FileReading | undefined> {
-    const { name, partition, follow, clock, progress } = this.options;
-    this.#lateLines.onOpened({ isCopy: false });
+    const { name, partition } = this.options;
     const path = await this.context.files.resolve(name);
     if (isWrittenBy(path, this.context.pipelineId)) {
       throw new FileError("is written by a sink of the same pipeline; move one of them");
@@ -309,27 +262,10 @@ export class PathReader {
     if (resumed === undefined && this.#position !== undefined) this.#reason = "changed";
     [this.#position, this.#interrupted] = [undefined, undefined];
     if (resumed !== undefined) return resumed;
-    const next = await this.#succession.findNext(path);
-    const started = await this.#opener.tryFile(next?.path ?? path, async (file) => {
-      // A rotation since the search would hide a file.
-      if (follow && file.inode !== next?.inode) throw new FileChangedError();
-      const end = this.#previousEnd;
-      const same = end?.file.inode === file.inode &&
-        await FileReading.resume(this.options, file, end);
-      if (same) return same;
-      const isReplaced = this.#reason === "changed" && this.#sequence > 0n;
-      if (isReplaced) this.context.mode.job?.increment?.checkReplaced(name);
-      // A file at rest gets the same numbers when it is read again.
-      const timeMs = follow ? clock.wall() : (await file.readState()).changedMs;
-      const base = pendingBase ??
-        baseNumber("bytes", timeMs, { sequence: this.#sequence }, progress);
-      this.#hasNewBase = true;
-      return await FileReading.start(this.options, file, base);
-    });
-    if (started !== undefined) this.#previousEnd = undefined;
+    const started = await this.#tryFile(path, (file) => this.#start(file, pendingBase));
     if (started !== undefined && this.#reason !== undefined) {
       const hasKey = this.context.mode.job?.hasKey?.(this.context.pipelineId);
-      const decision = { input: name, reason: REASONS[this.#reason], hasKey };
+      const decision = { input: name, reason: READ_AGAIN[this.#reason], hasKey };
       if (this.#sequence > 0n) reportReadAgain(this.context.status, partition, decision);
       this.#reason = undefined;
     }
@@ -351,7 +287,7 @@ export class PathReader {
     if (pending === undefined) return undefined;
     if (pending.base === resumed?.position.base) return this.#pending = undefined;
     if (await readState(path) === undefined) return undefined;
-    const same = await this.#opener.tryFile(
+    const same = await this.#tryFile(
       path,
       (it) => FileReading.resume(this.options, it, pending),
     );
@@ -367,17 +303,47 @@ export class PathReader {
     return undefined;
   }
 
-  /** New options are meant to repair the lines that failed. The other lines would get new ids. */
-  #isRepair({ failedOptions }: FilePosition): boolean {
-    const { options: { name, optionsChecksum }, context } = this;
-    if ([0, optionsChecksum].includes(failedOptions)) return false;
-    if (!context.hasExactlyOnce?.()) return true;
-    // On a node, `apply` has warned of the edit.
-    if (context.mode.job === undefined) return false;
-    const text = `${name} is not read again with the new options, since its other rows would be ` +
-      "written twice; put the lines that have failed into a new file, and move this one away";
-    context.status.report({ kind: "warning", key: `repair ${name}`, text });
-    return false;
+  #isRepair(position: FilePosition): boolean {
+    return isRepair(position, this.options, this.context);
+  }
+
+  async #start(file: OpenFile, pendingBase: bigint | undefined): Promise<FileReading> {
+    const { name, existing, unread } = this.options;
+    const isReplaced = this.#reason === "changed" && this.#sequence > 0n;
+    if (isReplaced) this.context.mode.job?.increment?.checkReplaced(name);
+    const base = this.#newBase(file.openedState, pendingBase);
+    const reading = await FileReading.start(this.options, file, base);
+    const isExisting = !this.#hasOpened && existing?.inode === file.inode && existing.size > 0;
+    if (!isExisting) return reading;
+    // The last line of a file at rest is complete, also without a line break.
+    const isWhole = reading.untilRestMs === 0 && reading.state.size === existing.size;
+    await skipExisting(reading.reader, file, existing.size);
+    while (isWhole && (await reading.read("final")).length > 0);
+    unread.onSkipped(reading.position);
+    return reading;
+  }
+
+  /** A file at rest gets the same numbers when it is read again. */
+  #newBase({ changedMs }: FileState, pendingBase: bigint | undefined): bigint {
+    this.#hasNewBase = true;
+    return pendingBase ??
+      baseNumber("bytes", changedMs, { sequence: this.#sequence }, this.options.progress);
+  }
+
+  /** Closes the file unless a reading results. */
+  async #tryFile(
+    path: string,
+    read: (file: OpenFile) => Promise<FileReading | undefined>,
+  ): Promise<FileReading | undefined> {
+    const file = await OpenFile.open(await this.context.files.resolve(path));
+    let reading: FileReading | undefined;
+    try {
+      reading = file && await read(file);
+    } finally {
+      if (reading === undefined) file?.release();
+    }
+    this.#hasOpened ||= reading !== undefined;
+    return reading;
   }
 
   /** Undefined if the file is gone for good; null if it may come back. */
@@ -385,7 +351,7 @@ export class PathReader {
     path: string,
     position: FilePosition | HeadPosition,
   ): Promise<FileReading | undefined | null> {
-    const { name, follow, isMatch, unread } = this.options;
+    const { name, isMatch, isOther, unread } = this.options;
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const now = await readState(path);
@@ -393,46 +359,49 @@ export class PathReader {
     const goesByContent = this.context.mode.job?.increment !== undefined;
     const isAtPath = goesByContent || now?.inode === before.inode ||
       ("mark" in position && isCopyOf(now, position.file));
-    const atPath = isAtPath ? await this.#opener.tryFile(path, resume) : undefined;
+    const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
     // The next read opens it again.
     atPath?.file.release();
-    const copy = atPath && "mark" in position
-      ? await this.#opener.findCopy(atPath, position)
-      : undefined;
-    if (atPath !== undefined && copy === undefined) {
+    if (atPath !== undefined) {
       // While the source runs, a shorter file can be one that is being written again.
       if (this.#interrupted === undefined) await this.#reportIfCut(atPath);
       return atPath;
     }
     const old = this.#interrupted;
     const hasUnread = this.#hasUnread(position);
-    const siblings = follow || hasUnread ? await this.#rotated.list(path) : [];
-    for (const sibling of copy ? [copy] : findCandidates(path, siblings, before)) {
-      const reading = await this.#opener.resumeIn(sibling, position);
-      if (reading === undefined) continue;
-      this.#lateLines.onOpened({ isCopy: sibling.inode !== before.inode });
-      return reading;
+    const siblings = hasUnread ? await findSiblings(path, isOther) : [];
+    for (const sibling of findCandidates(path, siblings, before)) {
+      const reading = await this.#tryFile(sibling.path, resume).catch((error: unknown) => {
+        // A file that cannot be read is not the one that was.
+        if (!(error instanceof FileError || error instanceof StepUnavailableError)) throw error;
+      });
+      if (reading) return reading;
     }
     const other = await OpenFile.open(path);
     other?.release();
     if (other === undefined && !isMatch) return null;
-    // A log can have grown while the source was stopped.
-    const mayHaveGrown = follow && old === undefined && !unread.file.isReported;
-    if ((hasUnread || mayHaveGrown) && !await this.#opener.isStillThere(path, position)) {
+    if (hasUnread && !await this.#isStillThere(path, position)) {
       const change = other === undefined ? "removed" : "replaced";
-      const when = hasUnread
-        ? "before its end was read"
-        : "while it was not read, and the old file was not found";
       // The text that the old reading holds is still delivered.
       const rest = "mark" in position && old === undefined
         ? `anything that it had after line ${position.mark.lineBreaks}`
         : "its rest";
-      await unread.reportVanished(`${name} was ${change} ${when}; ${rest} is missing`);
+      await unread.reportVanished(
+        `${name} was ${change} before its end was read; ${rest} is missing`,
+      );
     }
     if (old) await this.#pushRest(old, old.untilRestMs === 0 && !hasUnread ? "final" : "growing");
     if (this.#pending === undefined) unread.clear();
-    if ("mark" in position) this.#succession.previous = { ...position.file, inode: -1 };
     return undefined;
+  }
+
+  /** Whether a copy has replaced the file, or only the path of the source has changed. */
+  async #isStillThere(path: string, position: FilePosition | HeadPosition): Promise<boolean> {
+    const { name, unread } = this.options;
+    if (await unread.isElsewhere(name)) return true;
+    const copy = await this.#tryFile(path, (it) => FileReading.resume(this.options, it, position));
+    copy?.file.release();
+    return copy !== undefined && !unread.isCutAt(copy.state.size);
   }
 
   /** Whether the file of `position` is known to have had more than was read. */
@@ -454,7 +423,7 @@ export class PathReader {
     );
   }
 
-  async #pushRest(reading: FileReading, ending: "final" | "resting" | "growing"): Promise<void> {
+  async #pushRest(reading: FileReading, ending: "final" | "growing"): Promise<void> {
     for (let records; (records = reading.readRest(ending)).length > 0;) await this.#push(records);
   }
 
@@ -463,7 +432,6 @@ export class PathReader {
     if (this.#sequence === 0n) reportEqualContent(this.context, this.options.name);
     if (this.#hasNewBase) this.options.progress?.rebase();
     this.#hasNewBase = false;
-    this.#succession.forgetOrigin();
     await this.push(records);
     const last = records.at(-1) as ResumePoint;
     this.#sequence = last.sequence;

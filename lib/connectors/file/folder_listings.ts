@@ -1,0 +1,113 @@
+import { join } from "@std/path";
+import type { Clock, Millis } from "../../base/mod.ts";
+import {
+  type FileInfo,
+  type FileState,
+  isMissing,
+  isSameState,
+} from "../../steps/files/open_file.ts";
+import { FILE_LIMITS } from "./limits.ts";
+import { QuickStat } from "./quick_stat.ts";
+
+/** A folder that has changed within this time may change again without a new time. */
+export const FOLDER_SETTLE_MS: Millis = 2_000;
+/** The same, on a file system whose times have fractions of a second. */
+const FINE_SETTLE_MS: Millis = 100;
+/** A folder that has changed within this time is checked at each call. */
+const BUSY_MS: Millis = 60_000;
+/** Checks within which each of many folders has its turn. */
+const MAX_TURNS = 30;
+
+type Listing = {
+  readonly state: FileInfo | undefined;
+  readonly entries: readonly Deno.DirEntry[];
+  readonly isSettled: boolean;
+};
+
+/** Whether each later change of the folder shows in its state. */
+export function isFolderSettled({ modifiedMs, changedMs }: FileState, wallMs: Millis): boolean {
+  const isFine = modifiedMs % 1_000 !== 0 && modifiedMs >= changedMs;
+  return wallMs - changedMs > FOLDER_SETTLE_MS || (isFine && wallMs - modifiedMs > FINE_SETTLE_MS);
+}
+
+/** The folders of a pattern. Each is listed again only when it has changed. */
+export class FolderListings {
+  readonly #stat = new QuickStat();
+  #current = new Map<string, Listing>();
+  /** The unchanged listings of the previous walk. */
+  #earlier = new Map<string, Listing>();
+  #turn = 0;
+
+  /** `checkFolder` throws if a folder must not be listed. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly checkFolder: (path: string) => Promise<unknown>,
+  ) {}
+
+  /** The last change of the folders. Undefined if none of them exists. */
+  get changedMs(): Millis | undefined {
+    const latest = this.#current.values()
+      .reduce((ms, { state }) => Math.max(ms, state?.changedMs ?? ms), -Infinity);
+    return latest === -Infinity ? undefined : latest;
+  }
+
+  get paths(): string[] {
+    return [...this.#current].flatMap(([folder, { entries }]) =>
+      entries.map(({ name }) => join(folder, name))
+    );
+  }
+
+  /** Forgets the folders that have changed, and returns whether there was one. Many quiet folders take turns. */
+  async dropChanged(): Promise<boolean> {
+    const { size } = this.#current;
+    const turns = Math.min(MAX_TURNS, Math.ceil(size / FILE_LIMITS.foldersPerListing));
+    const busySinceMs = this.clock.wall() - BUSY_MS;
+    const turn = this.#turn++ % turns;
+    let busyCount = 0;
+    let index = 0;
+    for (const [path, { state, isSettled }] of this.#current) {
+      const isBusy = (state?.changedMs ?? 0) > busySinceMs &&
+        busyCount++ < FILE_LIMITS.foldersPerListing;
+      const isDue = index === 0 || index % turns === turn || isBusy;
+      index++;
+      if (!isSettled || (isDue && !isSameState(state, await this.#stat.read(path, state)))) {
+        this.#current.delete(path);
+      }
+    }
+    return this.#current.size < size;
+  }
+
+  /** Only the folders that `walk` lists are kept. */
+  async keepListed(walk: () => Promise<void>): Promise<void> {
+    this.#earlier = this.#current;
+    this.#current = new Map();
+    await walk();
+    this.#earlier = new Map();
+  }
+
+  /** A wildcard skips the folders that must not be listed, such as the data directory. */
+  async mayList(folder: string): Promise<boolean> {
+    return this.#earlier.has(folder) ||
+      await this.checkFolder(folder).then(() => true, () => false);
+  }
+
+  async list(folder: string): Promise<readonly Deno.DirEntry[]> {
+    const known = this.#current.get(folder) ?? this.#earlier.get(folder);
+    const listing = known ?? await this.#read(folder);
+    this.#current.set(folder, listing);
+    return listing.entries;
+  }
+
+  async #read(folder: string): Promise<Listing> {
+    await this.checkFolder(folder);
+    const wallMs = this.clock.wall();
+    const state = await this.#stat.read(folder, undefined);
+    const isSettled = wallMs - (state?.changedMs ?? 0) > FOLDER_SETTLE_MS;
+    try {
+      return { state, isSettled, entries: await Array.fromAsync(Deno.readDir(folder)) };
+    } catch (error) {
+      if (isMissing(error)) return { state, isSettled, entries: [] };
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,78 @@
+/** A pattern can find a file again under a new name. The log that has seen it first reads it. */
+import { LOG_LIMITS } from "./limits.ts";
+import { hasFingerprint } from "./identify.ts";
+import {
+  isSameInode,
+  isUnchanged,
+  type OtherFile,
+  type Search,
+  type Sighting,
+} from "./observation.ts";
+import { familyOf, isPacked } from "./rotated_names.ts";
+import { isFollowed, type LogFile } from "./state.ts";
+
+export type Claim =
+  | { readonly kind: "new" }
+  /** The file can be a copy that is still being made. */
+  | { readonly kind: "undecided" }
+  /** Another log has lines of it to read. */
+  | { readonly kind: "taken" }
+  /** Another log has read all of it. */
+  | { readonly kind: "read"; readonly file: LogFile }
+  /** Another log has read a part, and no longer follows it. */
+  | { readonly kind: "left"; readonly file: LogFile };
+
+/** For an unknown file at the path. `earlier` are the foreign files of this log. */
+export function findClaim(
+  sighting: Sighting,
+  search: Search,
+  earlier: readonly LogFile[],
+  hasAllRead: (file: LogFile) => boolean,
+): Claim {
+  const own = earlier.map((file) => ({ file, logName: search.path, isListed: true }));
+  const same = [...search.others, ...own].filter((it) =>
+    isSameFile(it, sighting, search.path) &&
+    (it.file.fingerprint !== undefined || hasAllRead(it.file))
+  );
+  const reader = same.find((it) => it.isListed && isFollowed(it.file));
+  const [furthest] = same.sort((a, b) => b.file.cursor.mark.offset - a.file.cursor.mark.offset);
+  const file = (reader ?? furthest)?.file;
+  if (file === undefined) return { kind: isUndecided(sighting, search) ? "undecided" : "new" };
+  const hasSameEnd = file.isPacked !== sighting.head?.isPacked
+    ? !isFollowed(file)
+    : file.info.size === sighting.info.size;
+  if (file.backlog.kind === "none" && hasSameEnd) return { kind: "read", file };
+  if (reader !== undefined) return { kind: "taken" };
+  return hasAllRead(file) ? { kind: "left", file } : { kind: "new" };
+}
+
+/** For a rotated file. A foreign file does not count: a crash can have undone what its reader had read. */
+export function isClaimed(sighting: Sighting, search: Search): boolean {
+  return search.others.some((it) =>
+    it.file.phase.kind !== "foreign" && (it.isListed || !isFollowed(it.file)) &&
+    (it.file.fingerprint !== undefined || isUnchanged(it.file.info, sighting.info)) &&
+    isSameFile(it, sighting, search.path)
+  );
+}
+
+/** Equal content alone proves nothing: two programs can write the same lines. */
+function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: string): boolean {
+  const { info, head } = sighting;
+  const length = file.fingerprint?.length ?? 0;
+  if (isSameInode(file.info, info)) {
+    if (file.phase.kind === "open" && file.info.device === info.device) return true;
+    const hasProof = length > 0 || file.info.bornMs > 0 || file.cursor.mark.offset > 0;
+    if (hasProof && hasFingerprint(file, sighting)) return true;
+  }
+  return head !== undefined && head.isPacked !== file.isPacked && length > 0 &&
+    head.bytes.length === length && familyOf(logName) === familyOf(path) &&
+    hasFingerprint(file, sighting);
+}
+
+function isUndecided({ info, head }: Sighting, { path, parents, wallMs }: Search): boolean {
+  if (parents.length === 0 && !isPacked(path)) return false;
+  if (info.size === 0) return true;
+  const isBackup = parents.some(({ backups }) => backups.includes(info.inode));
+  const isFresh = Math.abs(wallMs - info.modifiedMs) < LOG_LIMITS.restMs;
+  return isFresh && (isBackup || head?.isBroken === true);
+}

@@ -1,0 +1,16 @@
+/**
+ * The follower of one log, as pure functions.
+ *
+ * In: what the driver has seen in the folder, and how far it has read. Out: the next state, notices, and the next read.
+ * It owns the identity and the order of the files. It never opens a file or reads a clock.
+ */
+export type { Need, Outcome, Report } from "./effects.ts";
+export { type Fingerprint, fingerprintOf, HEAD_BYTES, startsWith } from "./fingerprint.ts";
+export { LOG_LIMITS } from "./limits.ts";
+export * from "./observation.ts";
+export { nextRead, type ReadTask } from "./reading.ts";
+export { nextLookAt } from "./retirement.ts";
+export { familyOf, findParentNames, isPacked, parseName } from "./rotated_names.ts";
+export * from "./state.ts";
+export { statusOf } from "./status.ts";
+export { type Input, type ReadPoint, stateAt, step } from "./step.ts";

@@ -1,0 +1,84 @@
+/** Finds the files that have come to the path and left it again while the source did not look. */
+import { basename } from "@std/path";
+import type { FileOrder } from "./file_order.ts";
+import { isModifiedSince, type Search, type Sighting } from "./observation.ts";
+import { dateOf, hasRotationSuffix, indexOf, isAlike, parseName } from "./rotated_names.ts";
+import type { LogState } from "./state.ts";
+
+export type Successors = {
+  /** The oldest first. */
+  readonly certain: readonly Sighting[];
+  /** These may have been at the path too, or cannot be read. */
+  readonly doubtful: readonly Sighting[];
+  /** Older rotated files that are no longer watched, and have got lines. */
+  readonly late: readonly Sighting[];
+};
+
+/** `anchor` is the newest known file that is still among the rotated ones. `unknown` are sorted by age. */
+export function findSuccessors(
+  state: LogState,
+  search: Search,
+  { unknown, anchor }: {
+    readonly unknown: readonly Sighting[];
+    readonly anchor: Sighting | undefined;
+  },
+  order: FileOrder,
+): Successors {
+  // Without any known file, a rotated one from the same millisecond is older than the source.
+  const sinceMs = state.sinceMs + Number(anchor === undefined && state.shape === undefined);
+  const recent = unknown.filter((it) => it.wasAtPath || isModifiedSince(it.info, sinceMs));
+  const isLater = (it: Sighting): boolean => anchor === undefined || order(anchor, it) < 0;
+  const judge = (sighting: Sighting): Likeness => {
+    const { path = "", wasAtPath } = sighting;
+    if (wasAtPath) return "certain";
+    return anchor?.path === undefined
+      ? judgeAlone(search.path, sighting, state)
+      : judgeBeside(search, path, anchor.path);
+  };
+  const later = recent.filter((it) => it.wasAtPath || isLater(it));
+  const certain = later.filter((it) => judge(it) === "certain" && it.head !== undefined);
+  const isUnread = (it: Sighting): boolean => it.info.size > 0 && !it.isMatched;
+  return {
+    certain,
+    doubtful: later.filter((it) => judge(it) !== "other" && !certain.includes(it) && isUnread(it)),
+    late: recent.filter((it) =>
+      !later.includes(it) && judge(it) === "certain" && it.head?.isPacked === false &&
+      it.info.modifiedMs > sinceMs && isUnread(it)
+    ),
+  };
+}
+
+/** Whether a name is that of a rotated file of the log. */
+type Likeness = "certain" | "possible" | "other";
+
+function judgeBeside({ path, sightings }: Search, candidate: string, anchor: string): Likeness {
+  if (!isAlike(path, anchor, candidate)) return "other";
+  const known = parseName(path, anchor);
+  const name = parseName(path, candidate);
+  if (known === undefined || name?.shape !== known.shape) return "possible";
+  if (hasRotationSuffix(path, candidate)) return "certain";
+  // The number in `app.8080.log` is no counter of rotations.
+  const from = indexOf(known);
+  const to = indexOf(name);
+  const alikeCount = sightings.filter((it) => it.path && isAlike(path, anchor, it.path)).length;
+  const isNear = from === undefined || to === undefined
+    ? from === to
+    : Math.abs(to - from) <= alikeCount;
+  return isNear ? "certain" : "possible";
+}
+
+function judgeAlone(
+  path: string,
+  { path: candidate = "", info }: Sighting,
+  state: LogState,
+): Likeness {
+  const { shape, files, sinceMs } = state;
+  const name = parseName(path, candidate);
+  if (hasRotationSuffix(path, candidate) || (name && name.shape === shape)) return "certain";
+  if (files.length > 0 && name !== undefined && (info.bornMs || info.modifiedMs) >= sinceMs) {
+    return dateOf(name) === undefined ? "possible" : "certain";
+  }
+  const [before, after] = basename(candidate).split(basename(path));
+  const hasLabel = after !== undefined && /\d/.test(`${before}${after}`);
+  return hasLabel || dateOf(name) !== undefined ? "possible" : "other";
+}

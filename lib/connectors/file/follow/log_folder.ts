@@ -1,0 +1,283 @@
+import { basename, dirname, extname, join, resolve } from "@std/path";
+import { descriptorLimit } from "../../../steps/files/descriptor_limit.ts";
+import type { Millis } from "../../../base/mod.ts";
+import { isWrittenBy } from "../../../steps/files/line_file.ts";
+import { type FileInfo, isSameState } from "../../../steps/files/open_file.ts";
+import { compressionOfName } from "../../../steps/formats/compression.ts";
+import { FileError } from "../../../steps/formats/file_text.ts";
+import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { isFolderSettled } from "../folder_listings.ts";
+import { FILE_LIMITS } from "../limits.ts";
+import {
+  familyOf,
+  type Handle,
+  handleOf,
+  isFollowed,
+  isPacked,
+  isSameInode,
+  isUnchanged,
+  LOG_LIMITS,
+  type LogState,
+  type Observation,
+  parseName,
+  type Sighting,
+} from "./core/mod.ts";
+import type { FolderNames } from "./folder_names.ts";
+import { HeldFile, type Holdings } from "./held_file.ts";
+
+export type LogFolderOptions = {
+  readonly name: string;
+  readonly holdings: Holdings;
+  readonly folders: FolderNames;
+  /** Whether the pattern of the source matches a path. */
+  readonly matches: (path: string) => boolean;
+  readonly context: StepContext;
+};
+
+/** The part of an observation that the files give. */
+export type Seen = Omit<Observation, "delayMs">;
+
+type Entry = {
+  readonly path: string;
+  readonly info: FileInfo;
+  /** Whether its name or inode can be that of a file of the log. */
+  readonly isRelated: boolean;
+};
+
+/** A change within this time of the last one may leave the times of a file as they are. */
+const SETTLE_MS: Millis = 20;
+
+/** Holds the files of one log, and observes them. A rename or truncation during an observation throws FileChangedError. */
+export class LogFolder {
+  readonly #held = new Map<Handle, HeldFile>();
+  /** The path without links, as of its last file. */
+  #path: string | undefined;
+  #atPath: FileInfo | undefined;
+  #folder: FileInfo | undefined;
+  /** The folder at the last search, if it was settled. */
+  #searchedFolder: FileInfo | undefined;
+  /** Whether the file at the path was so new that it has to be compared once more. */
+  #isUnsettled = false;
+
+  constructor(private readonly options: LogFolderOptions) {}
+
+  get(handle: Handle | undefined): HeldFile | undefined {
+    return handle === undefined ? undefined : this.#held.get(handle);
+  }
+
+  /** The poll. Without `checksAll`, it skips rotated files that have long been quiet. */
+  async hasChanged(checksAll: boolean): Promise<boolean> {
+    const { name, holdings: { stat }, context: { clock } } = this.options;
+    const atPath = await stat.read(name, this.#atPath);
+    if (this.#isUnsettled || !isSameState(this.#atPath, atPath)) return true;
+    for (const held of this.#held.values()) {
+      if (atPath !== undefined && held.isSame(atPath)) continue;
+      if (!checksAll && clock.wall() - held.info.changedMs > LOG_LIMITS.lateMs) continue;
+      const info = await held.readInfo();
+      if (!isSameState(held.info, info) || info?.isDeleted !== held.info.isDeleted) return true;
+    }
+    return atPath === undefined && !isSameState(this.#folder, await this.#readFolder());
+  }
+
+  /** Opens a new file at the path. */
+  async observe(state: LogState, needsHead = false): Promise<Seen> {
+    const { name, holdings: { stat }, context: { clock } } = this.options;
+    const startedAt = clock.monotonic();
+    const current = await this.#holdAtPath();
+    const wallMs = clock.wall();
+    // The path comes first: a writer ends its lines in the old file before it starts the new one.
+    const atPath = current && await this.#sight(current, state, needsHead || this.#isUnsettled);
+    const sightings: Sighting[] = [];
+    for (const held of [...this.#held.values()]) {
+      const sighting = held === current ? atPath : await this.#sight(held, state, false);
+      if (sighting !== undefined) sightings.push(sighting);
+    }
+    const folder = await this.#readFolder();
+    const after = await stat.read(name, atPath?.info);
+    if (after?.inode !== atPath?.info.inode) throw new FileChangedError();
+    const isNew = !isSameState(this.#atPath, atPath?.info) || needsHead;
+    this.#isUnsettled = isNew && Math.abs(wallMs - (atPath?.info.modifiedMs ?? 0)) < SETTLE_MS;
+    this.#atPath = atPath?.info;
+    const hasFolderChanged = !isSameState(this.#searchedFolder, folder);
+    return { path: await this.#findPath(), sightings, atPath, startedAt, wallMs, hasFolderChanged };
+  }
+
+  /** Also opens the files of the folder that the log can have had. `isRotated`: the path can be a rotated name. */
+  async search(state: LogState, isRotated: boolean): Promise<Seen> {
+    const { name, matches, context: { clock } } = this.options;
+    const current = await this.#holdAtPath();
+    const wallMs = clock.wall();
+    const folder = await this.#readFolder();
+    const entries = await this.#list(state, current, isRotated);
+    for (const held of this.#held.values()) {
+      if (held !== current) held.path = entries.find(({ info }) => held.isSame(info))?.path;
+    }
+    for (const entry of findWanted(state, entries)) await this.#holdEntry(entry);
+    const seen = await this.observe(state, true);
+    const again = await this.#list(state, current, isRotated);
+    const isSame = seen.atPath?.handle === current?.handle && describe(entries) === describe(again);
+    if (!isSame || await this.#holdAtPath() !== current) throw new FileChangedError();
+    this.#searchedFolder = folder && isFolderSettled(folder, wallMs) ? folder : undefined;
+    const listed = entries.filter(({ info }) => this.#findHeld(info) === undefined)
+      .map(({ path, info }) => ({
+        path,
+        info,
+        handle: undefined,
+        head: undefined,
+        wasAtPath: false,
+      }));
+    const sightings = [...seen.sightings, ...listed].map((it): Sighting => {
+      if (it === seen.atPath) return seen.atPath;
+      return { ...it, isMatched: !!it.path && matches(join(dirname(name), basename(it.path))) };
+    });
+    return { ...seen, sightings };
+  }
+
+  /** Closes the files that the follower has not taken, or has finished. */
+  async retain({ files }: LogState): Promise<void> {
+    for (const held of [...this.#held.values()]) {
+      const file = files.find((it) => handleOf(it) === held.handle);
+      held.wasAtPath = false;
+      if (file === undefined) await this.#drop(held);
+      else if (this.#isScarce && held.path !== undefined && !held.info.isDeleted) {
+        await held.release();
+      }
+    }
+  }
+
+  /** Whether a read has left a file to find or close, or has taken a scarce descriptor. */
+  needsLook({ files }: LogState): boolean {
+    return this.#held.values().some(({ handle, isOpen }) => {
+      const file = files.find((it) => handleOf(it) === handle);
+      return file === undefined || (isOpen && this.#isScarce);
+    }) || files.some(({ phase }) => phase.kind === "missing");
+  }
+
+  async close(): Promise<void> {
+    for (const held of [...this.#held.values()]) await this.#drop(held);
+  }
+
+  get #isScarce(): boolean {
+    return this.options.holdings.openCount > descriptorLimit() * FILE_LIMITS.descriptorShare;
+  }
+
+  async #holdAtPath(): Promise<HeldFile | undefined> {
+    const { name, holdings, context } = this.options;
+    const info = await holdings.stat.read(name, this.#atPath);
+    if (info === undefined) return undefined;
+    const known = this.#findHeld(info);
+    if (known !== undefined && known.path === this.#path) return known;
+    const path = this.#path = await context.files.resolve(name);
+    if (isWrittenBy(path, context.pipelineId)) {
+      throw new FileError("is written by a sink of the same pipeline; move one of them");
+    }
+    const held = known ?? await this.#hold(path);
+    held.path = path;
+    held.wasAtPath ||= known === undefined;
+    return held;
+  }
+
+  async #holdEntry({ path, info }: Entry): Promise<void> {
+    if (this.#findHeld(info) !== undefined) return;
+    try {
+      const held = await this.#hold(await this.options.context.files.resolve(path));
+      if (!held.isSame(info)) throw new FileChangedError();
+    } catch (error) {
+      // The follower reports a rotated file that it needs and may not open.
+      const refusals = [FileError, PermanentError, Deno.errors.PermissionDenied];
+      if (!refusals.some((kind) => error instanceof kind)) throw error;
+    }
+  }
+
+  async #hold(path: string): Promise<HeldFile> {
+    const held = await HeldFile.open(path, this.options.holdings);
+    if (held === undefined || this.#findHeld(held.info) !== undefined) {
+      await held?.close();
+      throw new FileChangedError();
+    }
+    this.#held.set(held.handle, held);
+    return held;
+  }
+
+  #findHeld(info: FileInfo): HeldFile | undefined {
+    return this.#held.values().find((it) => it.isSame(info));
+  }
+
+  #drop(held: HeldFile): Promise<void> {
+    this.#held.delete(held.handle);
+    return held.close();
+  }
+
+  async #sight(held: HeldFile, state: LogState, needsHead: boolean): Promise<Sighting | undefined> {
+    const info = await held.readInfo();
+    if (info === undefined) return void await this.#drop(held);
+    const { handle, path, wasAtPath } = held;
+    const known = state.files.find((it) => handleOf(it) === handle)?.info;
+    const isKnown = !needsHead && known !== undefined && isUnchanged(known, info);
+    const head = isKnown ? undefined : await held.readHead(info.size);
+    if (head && ((await held.readInfo())?.size ?? 0) < info.size) throw new FileChangedError();
+    held.info = info;
+    return { handle, path, info, head, wasAtPath, isMatched: false };
+  }
+
+  async #list(
+    state: LogState,
+    current: HeldFile | undefined,
+    isRotated: boolean,
+  ): Promise<Entry[]> {
+    const { folders, holdings: { stat } } = this.options;
+    const log = await this.#findPath();
+    const folder = await this.#readFolder();
+    const names = folder === undefined ? [] : await folders.list(dirname(log), folder);
+    const stem = basename(log, extname(log));
+    const family = familyOf(log);
+    const hasMoved = state.files.some((it) =>
+      isFollowed(it) && it.info.inode !== current?.info.inode
+    );
+    const entries: Entry[] = [];
+    for (const name of names) {
+      const isOfFamily = isRotated && hasMoved && familyOf(name) === family;
+      const isListed = isOfFamily || name.includes(stem) ||
+        (hasMoved && names.length <= FILE_LIMITS.smallFolder);
+      if (!isListed || name.endsWith(".tmp")) continue;
+      const path = join(dirname(log), name);
+      const isNamed = isOfFamily || parseName(log, name) !== undefined;
+      if (path === log || !(isNamed || hasMoved || name.includes(basename(log)))) continue;
+      const info = await stat.read(path, folder);
+      if (info === undefined && isNamed) throw new FileChangedError();
+      if (info === undefined) continue;
+      const isKnown = state.files.some((it) => isSameInode(it.info, info));
+      entries.push({ path, info, isRelated: isNamed || isKnown });
+    }
+    return entries;
+  }
+
+  async #findPath(): Promise<string> {
+    const { name, context } = this.options;
+    return this.#path ??= await context.files.resolve(name).catch(() => resolve(name));
+  }
+
+  async #readFolder(): Promise<FileInfo | undefined> {
+    const folder = dirname(await this.#findPath());
+    return this.#folder = await this.options.holdings.stat.read(folder, this.#folder);
+  }
+}
+
+/** The files whose content a search needs. A folder can have the rotated files of years. */
+function findWanted({ files, sinceMs }: LogState, entries: readonly Entry[]): Entry[] {
+  const isListed = (info: FileInfo): boolean => entries.some((it) => isUnchanged(it.info, info));
+  const times = files.filter(({ info }) => !isListed(info)).map(({ info }) => info.modifiedMs);
+  const oldestMs = Math.min(sinceMs, ...times) - LOG_LIMITS.copyMs;
+  return entries.filter(({ path, info, isRelated }) => {
+    if (!isRelated || (isPacked(path) && compressionOfName(path) === undefined)) return false;
+    const known = files.findLast((it) => isUnchanged(it.info, info));
+    return known === undefined ? info.modifiedMs >= oldestMs : isFollowed(known);
+  });
+}
+
+/** A copy that is still empty cannot be recognized, so its first bytes count as a change. */
+function describe(entries: readonly Entry[]): string {
+  return entries.filter((it) => it.isRelated)
+    .map(({ path, info }) => `${path} ${info.inode} ${info.bornMs} ${info.size > 0}`).sort().join();
+}

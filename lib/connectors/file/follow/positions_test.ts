@@ -1,0 +1,147 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { hash } from "node:crypto";
+import { crc32, gzipSync } from "node:zlib";
+import { partitionOf } from "../path_partitions.ts";
+import { FILE_SOURCE } from "../source.ts";
+import { type Runs, testRuns } from "./fixtures_test.ts";
+
+/** Writes a log of one line, and gives it the position that 0.6.0 stores. */
+function readBy060(runs: Runs, partition: number): void {
+  runs.append({ "a.log": "1\n" });
+  const { ino, mtime, ctime } = Deno.statSync(runs.at("a.log"));
+  const file = [ino, 2, Number(mtime), Number(ctime)];
+  const position = Buffer.from(
+    JSON.stringify({ v: 2, base: "5000", mark: [1, crc32("1\n")], file }),
+  );
+  runs.points.set(partition, { sequence: 5_002n, position });
+}
+
+testRuns("a position of 0.6.0 continues with its numbers", async (runs) => {
+  readBy060(runs, 0);
+  runs.append({ "a.log": "2\n" });
+  assert.deepEqual([await runs.read("a.log"), runs.points.get(0)?.sequence], [["2"], 5_004n]);
+});
+
+testRuns("a position of 0.6.0 continues after rotations and a compression", async (runs) => {
+  readBy060(runs, 0);
+  Deno.removeSync(runs.at("a.log"));
+  runs.append({ "a.log.2.gz": gzipSync("1\n2\n"), "a.log.1": "3\n", "a.log": "4\n" });
+  assert.deepEqual([await runs.read("a.log"), runs.reports], [["2", "3", "4"], []]);
+});
+
+testRuns("a position of 0.2.0 continues in a rotated file", async (runs) => {
+  runs.append({ "a.log.1": "1\n2\n", "a.log": "3\n" });
+  const fields = [
+    Deno.statSync(runs.at("a.log.1")).ino,
+    2,
+    hash("sha256", "1\n").slice(0, 16),
+    "5000",
+  ];
+  runs.points.set(0, { sequence: 5_002n, position: Buffer.from(JSON.stringify(fields)) });
+  assert.deepEqual([await runs.read("a.log"), runs.reports], [["2", "3"], []]);
+});
+
+for (const isOld of [false, true]) {
+  const when = isOld ? ", with a position of 0.6.0" : "";
+  const start = async (runs: Runs, path: string) => {
+    if (isOld) return readBy060(runs, path === "a.log" ? 0 : partitionOf(runs.at("a.log")));
+    runs.append({ "a.log": "1\n" });
+    await runs.read(path);
+  };
+
+  testRuns(
+    `a log continues when a pattern replaces its path, and the reverse${when}`,
+    async (runs) => {
+      await start(runs, "a.log");
+      for (const [i, path] of ["*.log", "a.log", "*.log"].entries()) {
+        runs.append({ "a.log": `${i}\n` });
+        assert.deepEqual([await runs.read(path), runs.reports], [[`${i}`], []], `${i}`);
+      }
+    },
+  );
+
+  for (const name of ["a.log.1", "a-2026-12-31T18-00-00.log", "other.log"]) {
+    testRuns(`a match that became ${name} during a stop is read on${when}`, async (runs) => {
+      await start(runs, "*.log");
+      runs.append({ "a.log": "2\n" });
+      runs.rename("a.log", name);
+      assert.deepEqual(await runs.read("*.log"), ["2"]);
+      runs.append({ [name]: "3\n" });
+      assert.deepEqual([await runs.read("*.log"), await runs.read("*.log"), runs.reports], [
+        ["3"],
+        [],
+        [],
+      ]);
+    });
+  }
+}
+
+testRuns("logs with the same lines are all read", async (runs) => {
+  runs.append({ "a.log": "up\nready\n" });
+  await runs.read("*.log");
+  runs.append({ "b.log": "up\nready\n", "a-2.log": "up\nready\n" });
+  Deno.utimeSync(runs.at("a-2.log"), 1, 1);
+  assert.deepEqual([await runs.read("*.log"), runs.reports], [["up", "ready", "up", "ready"], []]);
+});
+
+testRuns(
+  "numbers that rise with time are read in that order, also if the later file is compressed",
+  async (runs) => {
+    runs.append({ "a.log": "1\n" });
+    await runs.read("a.log");
+    runs.rename("a.log", "a.log.9");
+    runs.append({ "a.log.10.gz": gzipSync("2\n"), "a.log": "3\n" });
+    assert.deepEqual([await runs.read("a.log"), runs.reports], [["2", "3"], []]);
+  },
+);
+
+testRuns("a log whose half line is removed is not read again", async (runs) => {
+  runs.append({ "a.log": "1\n2\nhal" });
+  await runs.read("a.log");
+  Deno.truncateSync(runs.at("a.log"), 4);
+  runs.append({ "a.log": "3\n" });
+  assert.deepEqual(await runs.read("a.log"), ["3"]);
+});
+
+testRuns("a source continues when follow is turned off and on", async (runs) => {
+  for (const [i, follow] of [true, false, true].entries()) {
+    runs.append({ "a.log": `${i}\n` });
+    assert.deepEqual([await runs.read("a.log", { follow }), runs.reports], [[`${i}`], []]);
+  }
+});
+
+testRuns("a log has only positions that all nodes know", async (runs) => {
+  const fieldsAt = async (featureVersion: number) => {
+    runs.featureVersion = featureVersion;
+    await runs.read("a.log");
+    const { v, ...rest } = JSON.parse(`${Buffer.from(runs.points.get(0)?.position ?? "{}")}`);
+    return [v, ...Object.keys(rest)].join(" ").trim();
+  };
+  runs.append({ "a.log": "" });
+  assert.deepEqual([await fieldsAt(5), await fieldsAt(6)], ["", "origin"]);
+  runs.append({ "a.log": "1\n" });
+  assert.deepEqual([await fieldsAt(6), await fieldsAt(7)], [
+    "2 base mark file",
+    "3 base mark file origin log",
+  ]);
+});
+
+testRuns(
+  "a rewind gives the lines of a log their numbers again, back to its last change of file",
+  async (runs) => {
+    runs.append({ "a.log": "1\n" });
+    await runs.read("a.log");
+    runs.rename("a.log", "a.log.1");
+    runs.append({ "a.log": "2\n3\n" });
+    await runs.read("a.log");
+    const last = runs.points.get(0)!;
+    const { rewind, earliestOffset } = FILE_SOURCE.exactlyOnce!;
+    assert.equal(earliestOffset!(last), last.sequence - 4n);
+    runs.points.set(0, rewind!(last, last.sequence - 2n)!);
+    assert.deepEqual([await runs.read("a.log"), runs.points.get(0)?.sequence], [
+      ["2", "3"],
+      last.sequence,
+    ]);
+  },
+);

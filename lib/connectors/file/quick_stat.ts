@@ -1,0 +1,43 @@
+import { statfsSync } from "node:fs";
+import { type FileInfo, readState, readStateSync } from "../../steps/files/open_file.ts";
+
+/** ext2 to ext4, XFS, Btrfs, ZFS, F2FS, tmpfs and overlayfs, as `statfs` of Linux names them. */
+const LOCAL_TYPES: ReadonlySet<number> = new Set([
+  0xef53,
+  0x58465342,
+  0x9123683e,
+  0x2fc12fc1,
+  0xf2f52010,
+  0x01021994,
+  0x794c7630,
+]);
+
+/**
+ * Polls files. A synchronous call takes a fifth of the CPU, but a file server that hangs would stop the node.
+ * So it is used only for files that were last seen on a local file system.
+ */
+export class QuickStat {
+  readonly #isLocal = new Map<number, boolean>();
+
+  isLocal(near: FileInfo | undefined): boolean {
+    return near !== undefined && this.#isLocal.get(near.device) === true;
+  }
+
+  /** `near` is an earlier state of the file, or of its folder. */
+  async read(path: string, near: FileInfo | undefined): Promise<FileInfo | undefined> {
+    if (this.isLocal(near)) return readStateSync(path);
+    const info = await readState(path);
+    if (info && !this.#isLocal.has(info.device)) {
+      this.#isLocal.set(info.device, isOnLocalDisk(path));
+    }
+    return info;
+  }
+}
+
+function isOnLocalDisk(path: string): boolean {
+  try {
+    return LOCAL_TYPES.has(statfsSync(path).type);
+  } catch {
+    return false;
+  }
+}
