@@ -2,6 +2,7 @@
 
 import { POSITION_FORMAT } from "../../lib/connectors/mysql/binlog/position.ts";
 import * as file from "../../lib/connectors/file/file_position.ts";
+import { decodeLog } from "../../lib/connectors/file/follow/log_position.ts";
 import { PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
 import * as cursor from "../../lib/steps/database/polling/cursor.ts";
@@ -17,6 +18,7 @@ const ofFile = '{"v":2,"base":"1000","mark":[3,77],"file":[1,20,5,5],"more":true
 const SAMPLES = {
   file: [
     ofFile,
+    '{"v":3,"log":{"id":"a","since":5,"series":[0,"1000",0],"files":[{"i":[1,20,5,5],"m":[9,3,77]}]}}',
     file.withPending(undefined, { sequence: 1_009n, position: new TextEncoder().encode(ofFile) }),
   ],
   kafka: [kafka.encodePosition({ topic: "t", topicId: "a", lostCount: 2 })],
@@ -33,6 +35,7 @@ const PARSERS: Record<keyof typeof SAMPLES, (position: Uint8Array) => unknown> =
   file: (position) => [
     file.decodeFilePosition({ sequence: 1_009n, position }),
     file.decodePending({ sequence: 0n, position }),
+    decodeLog({ position }, undefined, 0),
     file.isUnfinished(position),
   ],
   kafka: kafka.decodePosition,

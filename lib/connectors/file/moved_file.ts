@@ -25,13 +25,13 @@ export async function findSiblings(
   return siblings.sort((a, b) => a.modifiedMs - b.modifiedMs);
 }
 
-/** The names of the regular files in a folder; none if it is missing. */
+/** The names of the regular files in a folder; none if it is missing or may not be listed. */
 export async function listFiles(folder: string): Promise<string[]> {
   const names: string[] = [];
   try {
     for await (const { name, isFile } of Deno.readDir(folder)) if (isFile) names.push(name);
   } catch (error) {
-    if (!isMissing(error)) throw error;
+    if (!isMissing(error) && !(error instanceof Deno.errors.PermissionDenied)) throw error;
   }
   return names;
 }

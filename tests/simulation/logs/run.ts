@@ -67,8 +67,11 @@ class LogSimulation {
     const timers = this.#timers;
     this.#host = new SourceHost({ scenario, folder: folder.path, clock, timers, random, trace });
     this.#logs = scenario.logNames.map((stem) => {
+      let hasPosition = false;
       const isFollowed = (): boolean =>
-        this.#host.deliveries.some((it) => it.isCommitted && it.text.startsWith(`<${stem}`));
+        hasPosition ||= this.#host.deliveries.some((it) =>
+          it.isCommitted && it.text.startsWith(`<${stem}`)
+        );
       return new LogWriters(new LogFiles(stem, folder, time), scenario, random, time, isFollowed);
     });
   }

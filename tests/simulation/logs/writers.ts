@@ -22,6 +22,7 @@ type OpenLog = { readonly appender: Appender; generation: Generation };
 
 /** The longest pause within a line. After 5 s, a rotated file's last line counts as complete. */
 const PIECE_MS = 1_000;
+const FULL_LINES = 100;
 
 /** The processes that write and rotate one log. */
 export class LogWriters {
@@ -65,7 +66,9 @@ export class LogWriters {
         this.#close(log);
         log = this.#open();
       }
-      yield* this.#writeEntry(log);
+      // Races would fill a file that waits for its rotation with thousands of lines.
+      const isFull = this.lines.at(-FULL_LINES)?.files.has(files.current) && this.#isRotating;
+      if (!isFull || random.chance(0.02)) yield* this.#writeEntry(log);
       yield this.#lineMs;
       if (EXTERNAL.includes(scenario.style) || !this.#isDue) continue;
       this.#close(log);
@@ -86,7 +89,7 @@ export class LogWriters {
     let log = this.#open();
     while (this.#isRotating) {
       yield 2 * this.#lineMs;
-      if (this.#isMidLine) continue;
+      if (this.#isMidLine || !this.isFollowed()) continue;
       const line = this.#startLine();
       this.#write(log, line, Buffer.from(`${line.text}\n`));
       this.lines.push(line);

@@ -39,7 +39,10 @@ export class HeldFile implements ReadableFile {
   }
 
   isSame(other: FileInfo): boolean {
-    return other.device === this.info.device && isSameInode(other, this.info);
+    const { device, inode } = this.info;
+    // No other file can get the inode of an open one.
+    const isCertain = this.isOpen && inode !== 0 && other.inode === inode;
+    return other.device === device && (isCertain || isSameInode(other, this.info));
   }
 
   /** Undefined if a released file is no longer at its name. */

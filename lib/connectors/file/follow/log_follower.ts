@@ -1,5 +1,5 @@
 import type { Semaphore } from "../../../base/concurrency.ts";
-import { messageOf, type Millis } from "../../../base/mod.ts";
+import { type Backoff, backoffPause, messageOf, type Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { FileError } from "../../../steps/formats/file_text.ts";
 import { reportReadAgain } from "../../../steps/read_again.ts";
@@ -25,7 +25,10 @@ export type LogFollowerOptions = {
   readonly abort: AbortController;
 };
 
-const PAUSES_MS: Readonly<Record<Exclude<LookResult, "done">, Millis>> = { again: 2, later: 250 };
+const RETRY: Backoff = { initial: 50, max: 2_000 };
+/** A rotation takes a moment, so the first retries after it are quick. */
+const QUICK_RETRIES = 500;
+const QUICK_RETRY_MS: Millis = 2;
 /** Time for which a job waits for a rotation to settle. Its next run reads the rest. */
 const JOB_WAIT_MS: Millis = 2 * LOG_LIMITS.restMs;
 
@@ -82,22 +85,27 @@ export class LogFollower {
 
   async #lookLoop(): Promise<void> {
     const { abort: { signal }, context: { timers } } = this.options;
-    for (;;) {
+    for (let retries = 0;;) {
       signal.throwIfAborted();
       const requestCount = this.#requests.length;
-      const result = await this.#look(requestCount > 0);
+      const result = await this.#look(requestCount > 0, retries);
       const isAnswered = result === "done" || this.#failure !== undefined;
       if (isAnswered) this.#requests.splice(0, requestCount).forEach((resolve) => resolve());
       this.#toPush.ring();
-      await (result === "done" ? this.#waitForChange() : sleep(timers, PAUSES_MS[result], signal));
+      retries = result === "done" ? 0 : retries + 1;
+      const pauseMs = result === "again" ? QUICK_RETRY_MS : backoffPause(RETRY, retries);
+      await (result === "done" ? this.#waitForChange() : sleep(timers, pauseMs, signal));
     }
   }
 
   /** On a node, a failure does not end the run since that would close files with unread lines. */
-  async #look(mustSearch: boolean): Promise<LookResult> {
+  async #look(mustSearch: boolean, retries: number): Promise<LookResult> {
     const { log: { settings }, watcher } = this.options;
     try {
       const result = await watcher.look(mustSearch);
+      if (result === "again" && retries >= QUICK_RETRIES) {
+        throw new FileError("is renamed or truncated whenever it is read; rotate it less often");
+      }
       this.#failure = undefined;
       return result;
     } catch (error) {

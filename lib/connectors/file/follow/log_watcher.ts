@@ -41,10 +41,15 @@ export type LogWatcherOptions = {
 /** `again`: the files changed during the look. `later`: another program or log has to act first. */
 export type LookResult = "done" | "again" | "later";
 
+/** A parent that has not started within this time runs on another node. */
+const PARENT_WAIT_MS: Millis = 30_000;
+
 /** Gives the follower the observations that it needs. */
 export class LogWatcher {
   /** When the path was last known to have no new file. */
   #seenAt: Millis | undefined;
+  /** Since when a parent has no run. */
+  #waitingSince: Millis | undefined;
 
   constructor(private readonly options: LogWatcherOptions) {}
 
@@ -61,8 +66,8 @@ export class LogWatcher {
     if (isFull && log.state.files.every(({ phase }) => phase.kind !== "missing")) return "later";
     try {
       const parents = this.#findParents();
-      const hasSearched = parents.length === 0 && (mustSearch || log.state.atPath === "unknown");
-      const first = hasSearched ? undefined : await slots.run(() => this.#observe(mustSearch));
+      const searchesAtOnce = parents.length === 0 && (mustSearch || log.state.atPath === "unknown");
+      const first = searchesAtOnce ? undefined : await slots.run(() => this.#observe(mustSearch));
       if (first?.isExplained !== true) {
         if (first?.isNew && !await this.#askParents(parents)) return "later";
         const result = await slots.run(() => this.#search(parents, first?.info));
@@ -142,10 +147,10 @@ export class LogWatcher {
 
   /** A log gets the first claim to its rotated files, so that their lines keep their order. */
   async #askParents(parents: readonly KnownLog[]): Promise<boolean> {
-    const { log, clock } = this.options;
-    const isOverdue = clock.monotonic() - log.state.observedAt > LOG_LIMITS.restMs &&
-      log.settings.lifetime !== "endless";
-    if (!isOverdue && parents.some((it) => it.requestSearch === undefined)) return false;
+    const now = this.options.clock.monotonic();
+    const haveStarted = parents.every((it) => it.requestSearch !== undefined);
+    this.#waitingSince = haveStarted ? undefined : this.#waitingSince ?? now;
+    if (now - (this.#waitingSince ?? -Infinity) < PARENT_WAIT_MS) return false;
     await Promise.all(parents.map((it) => it.requestSearch?.()));
     return true;
   }

@@ -13,6 +13,8 @@ import { isFollowed, type LogFile } from "./state.ts";
 
 export type Claim =
   | { readonly kind: "new" }
+  /** The file has a rotated name, and no content by which to judge it. */
+  | { readonly kind: "empty" }
   /** The file can be a copy that is still being made. */
   | { readonly kind: "undecided" }
   /** Another log has lines of it to read. */
@@ -37,7 +39,7 @@ export function findClaim(
   const reader = same.find((it) => it.isListed && isFollowed(it.file));
   const [furthest] = same.sort((a, b) => b.file.cursor.mark.offset - a.file.cursor.mark.offset);
   const file = (reader ?? furthest)?.file;
-  if (file === undefined) return { kind: isUndecided(sighting, search) ? "undecided" : "new" };
+  if (file === undefined) return { kind: judgeUnknown(sighting, search) };
   const hasSameEnd = file.isPacked !== sighting.head?.isPacked
     ? !isFollowed(file)
     : file.info.size === sighting.info.size;
@@ -69,10 +71,13 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
     hasFingerprint(file, sighting);
 }
 
-function isUndecided({ info, head }: Sighting, { path, parents, wallMs }: Search): boolean {
-  if (parents.length === 0 && !isPacked(path)) return false;
-  if (info.size === 0) return true;
+function judgeUnknown(
+  { info, head }: Sighting,
+  { path, parents, wallMs }: Search,
+): "new" | "empty" | "undecided" {
+  if (parents.length === 0 && !isPacked(path)) return "new";
+  if (info.size === 0) return "empty";
   const isBackup = parents.some(({ backups }) => backups.includes(info.inode));
   const isFresh = Math.abs(wallMs - info.modifiedMs) < LOG_LIMITS.restMs;
-  return isFresh && (isBackup || head?.isBroken === true);
+  return isFresh && (isBackup || head?.isBroken === true) ? "undecided" : "new";
 }

@@ -9,10 +9,12 @@ import {
   isUnchanged,
   type Search,
   type Sighting,
-  wasHeld,
 } from "./observation.ts";
 import { hasRotationSuffix, isPacked, parseName } from "./rotated_names.ts";
 import { handleOf, isFollowed, type LogFile, type LogState } from "./state.ts";
+
+/** The resolution of the times of files. */
+const TICK_MS = 10;
 
 export type Match = {
   /** Where reading continues. */
@@ -97,7 +99,11 @@ export class Identification {
     const free = this.#findFree(file).filter((it) =>
       isModifiedSince(it.info, file.info.modifiedMs) || isSameInode(it.info, file.info)
     );
-    const same = free.find((it) => isSameInode(it.info, file.info));
+    // The first write to a file of an image changes its time of creation.
+    const same = free.find((it) =>
+      isSameInode(it.info, file.info) ||
+      (it.info.inode === file.info.inode && this.#judge(file, it) === "strong")
+    );
     const copies = free.filter((it) => it === same || this.#canBeCopy(file, it, same));
     if (source !== undefined || !isFollowed(file) || file.phase.kind === "cut") {
       const whole = source?.head?.bytes.length ?? file.fingerprint?.length;
@@ -161,8 +167,9 @@ export class Identification {
       const bytes = place.head?.bytes ?? new Uint8Array();
       const isTooShort = bytes.length < fingerprint.start.length &&
         endOfTwoLines(bytes) === undefined;
+      const isOfItsTime = Math.abs(place.info.modifiedMs - file.info.modifiedMs) <= TICK_MS;
       const known = bytes.length < fingerprint.length ? fingerprint.start : fingerprint;
-      if (isTooShort ? !hasOlder && !wasHeld(file, this.search) : !startsWith(bytes, known)) {
+      if (isTooShort ? !hasOlder && !isOfItsTime : !startsWith(bytes, known)) {
         continue;
       }
       const source = this.hasAllRead(file, place) ? place : undefined;

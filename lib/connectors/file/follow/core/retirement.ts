@@ -30,7 +30,7 @@ export function nextLookAt(state: LogState): Millis {
   const { restMs, lateMs } = LOG_LIMITS;
   const times = state.files.filter(isFollowed).flatMap((file) => {
     const isWaiting = file.backlog.kind !== "none";
-    const canEnd = file.movedAt !== undefined || state.openLines.length > 0;
+    const canEnd = isWaiting || file.movedAt !== undefined || state.openLines.length > 0;
     return [
       ...isWaiting ? [file.changedAt + restMs] : [],
       ...canEnd ? [lastEventOf(file) + restMs, lastEventOf(file) + lateMs] : [],

@@ -183,6 +183,7 @@ function toClaimed(claim: Claim, file: LogFile): LogFile[] {
   switch (claim.kind) {
     case "new":
       return [file];
+    case "empty":
     case "undecided":
     case "taken":
       return [];
