@@ -11,6 +11,10 @@ Deno.test("rotated logs arrive also from a real folder", async () => {
   await assertLogsPass(1, 9, "disk");
 });
 
+Deno.test("a file of the same length is not taken for the copy of a log that has just grown", async () => {
+  await assertLogsPass(1_152, 1_152, "memory");
+});
+
 Deno.test("a seed of the simulator of logs repeats its run", async () => {
   const { trace } = await simulateLogs(drawLogScenario(4));
   assert.deepEqual((await simulateLogs(drawLogScenario(4))).trace, trace);

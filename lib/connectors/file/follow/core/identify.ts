@@ -1,6 +1,6 @@
 /** Finds the known files of a log among those of a search: by handle, by inode, and then by content. */
 import type { FileOrder } from "./file_order.ts";
-import { endOfTwoLines, HEAD_BYTES, isPrefix, startsWith } from "./fingerprint.ts";
+import { endOfTwoLines, fingerprintOf, HEAD_BYTES, isPrefix, startsWith } from "./fingerprint.ts";
 import {
   type Comparison,
   comparisonKey,
@@ -106,9 +106,10 @@ export class Identification {
     );
     const copies = free.filter((it) => it === same || this.#canBeCopy(file, it, same));
     if (source !== undefined || !isFollowed(file) || file.phase.kind === "cut") {
-      const whole = source?.head?.bytes.length ?? file.fingerprint?.length;
+      const whole = source?.head ? fingerprintOf(source.head.bytes) : file.fingerprint;
       const copy = copies.find((it) =>
-        it !== this.search.atPath && it.head?.bytes.length === whole && hasFingerprint(file, it)
+        it !== this.search.atPath && whole !== undefined &&
+        it.head?.bytes.length === whole.length && startsWith(it.head.bytes, whole)
       );
       if (copy !== undefined) this.matches.set(file, { source, place: copy });
       if (copy !== undefined || file.phase.kind !== "finished") return;
