@@ -1,4 +1,4 @@
-// One process with several services at one address.
+// Services that one process registers at the same address must not suspend each other.
 
 import assert from "node:assert/strict";
 import { type ClusterNode, PROTOS, withCluster } from "../support/cluster.ts";

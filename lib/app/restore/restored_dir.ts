@@ -18,7 +18,7 @@ export async function restoreBackup(file: string, target: string): Promise<Backu
   );
 }
 
-/** As `restoreBackup`, for a backup in memory. Errors call it `name`. */
+/** Restores a backup that is in memory. Errors refer to it as `name`. */
 export async function restoreChunks(
   chunks: readonly Uint8Array[],
   name: string,

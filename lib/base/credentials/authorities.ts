@@ -9,7 +9,7 @@ export type Authorities = {
   readonly certificates: readonly X509Certificate[];
 };
 
-/** Those of Debian, Red Hat, SUSE, and Alpine or macOS. */
+/** The CA bundles of Debian, Red Hat, SUSE, and Alpine or macOS. */
 const SYSTEM_FILES: readonly string[] = [
   "/etc/ssl/certs/ca-certificates.crt",
   "/etc/pki/tls/certs/ca-bundle.crt",
@@ -56,7 +56,7 @@ function parse(pem: string): X509Certificate[] {
   try {
     return [new X509Certificate(pem)];
   } catch {
-    // One damaged entry must not disable the system's whole file.
+    // A damaged certificate is skipped, so that the rest of the bundle stays usable.
     return [];
   }
 }

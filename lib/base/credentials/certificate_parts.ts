@@ -10,7 +10,7 @@ export type CertificateParts = {
   readonly maySign: boolean;
   /** The number of CAs that may follow this one in a chain. */
   readonly maxPathLength: number;
-  /** It has name constraints, or a critical extension that is not read here. */
+  /** Whether the certificate has name constraints, or a critical extension that is not read here. */
   readonly hasOtherConstraints: boolean;
 };
 

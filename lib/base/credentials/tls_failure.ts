@@ -4,7 +4,7 @@ import { findUnusableCertFile } from "./authorities.ts";
 /** The names of a client's settings, such as `tls.ca` or `--check-ca`. */
 export type TlsSettingNames = {
   readonly ca: string;
-  /** Those of the client's certificate and key. */
+  /** The options for the client's certificate and key. */
   readonly pair: string;
   readonly serverName?: string;
   /** What turns off the check. */

@@ -8,7 +8,7 @@ import { findProxy } from "./tunnel.ts";
 
 /** No byte of the request was sent. */
 export class ConnectError extends Error {
-  /** That of the system call, by which libraries decide on a retry. */
+  /** The error code of the system call, by which libraries decide on a retry. */
   readonly code: unknown;
 
   constructor(cause: unknown) {

@@ -7,7 +7,7 @@ import type { AgentRequest } from "./agent.ts";
 import { addressOf, basicLoginOf } from "./tunnel.ts";
 
 const WITHOUT_BODY: readonly number[] = [204, 205, 304];
-/** As many as `fetch` reads. */
+/** Limit of the response headers, the same as that of `fetch`. */
 const HEADER_BYTES = 400 * 1_024;
 
 /** The agent must be one for the protocol of the URL. Unlike `fetch`, it sends a header `Host` as it is given. */

@@ -23,7 +23,7 @@ export function freeMemoryForSteps(threshold: number): number {
 
 /** Reading the memory use is expensive, so it is cached. */
 const READ_INTERVAL: Millis = 250;
-/** It is read earlier once requests may have left this share of the limit behind. */
+/** Memory use is measured early once requests may have allocated this share of the limit. */
 const UNREAD_SHARE = 0.01;
 /** The share of the limit that is always worth a collection. */
 const GARBAGE_SHARE = 0.03;

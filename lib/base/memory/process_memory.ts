@@ -21,7 +21,7 @@ type CollectGarbage = (options: { type: "minor" | "major"; flavor?: "last-resort
 
 type OpenLimit = { readonly file: Deno.FsFile; readonly origin: string };
 
-/** They stay open, since the limit of a running container can change. */
+/** The limit files stay open, since the limit of a running container can change. */
 let limitFiles: readonly OpenLimit[] = [];
 let trimAllocator: ((padBytes: bigint) => number) | undefined;
 

@@ -10,7 +10,7 @@ import {
   type Timers,
 } from "../../../base/mod.ts";
 
-/** Smaller bodies are always read, so that an overloaded node can be told to free memory. */
+/** Smaller bodies are always read, so that an overloaded node still accepts commands that free memory. */
 const UNCHECKED_BYTES = 65_536;
 /** Memory for a byte of a body: its chunk, its text, and the parsed value. */
 const MEMORY_FACTOR = 4;
