@@ -26,7 +26,7 @@ export const logs: Bench = {
       );
       const node = await TestNode.start({
         dataDir: `${dir}/data`,
-        flags: ["--pipelines", `${dir}/job.yaml`],
+        flags: ["--pipelines", dir],
         env: { CONVEYOR_STEPS__PATHS: dir },
       });
       try {

@@ -86,6 +86,14 @@ Deno.test("task bench compares a whole job with its peers, and two copies with o
   assert.match(stdout, /^one copy +[1-9]\d* +\d+\.\d+ x +\d+\.\d+ +[1-9]\d*$/m);
 });
 
+Deno.test("task bench compares following with loading, and shows the cost of quiet logs", async () => {
+  const args = ["pipelines:follow", "logs", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", ...args]);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^follow +loading +[1-9]\d* +\d+\.\d+ x /m);
+  assert.match(stdout, /^10 quiet +\d+\.\d+ +10 +[1-9]\d*$/m);
+});
+
 Deno.test("task bench compares a mirror with a subscription", async () => {
   await needs("postgres");
   const { code, stdout, stderr } = await runDeno([

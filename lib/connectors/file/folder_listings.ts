@@ -37,6 +37,8 @@ export class FolderListings {
   /** The unchanged listings of the previous walk. */
   #earlier = new Map<string, Listing>();
   #turn = 0;
+  /** The folder that `mayList` has just checked. A check costs more than a listing. */
+  #allowed: string | undefined;
 
   /** `checkFolder` throws if a folder must not be listed. */
   constructor(
@@ -79,6 +81,7 @@ export class FolderListings {
 
   /** Only the folders that `walk` lists are kept. */
   async keepListed(walk: () => Promise<void>): Promise<void> {
+    this.#allowed = undefined;
     this.#earlier = this.#current;
     this.#current = new Map();
     await walk();
@@ -87,8 +90,9 @@ export class FolderListings {
 
   /** A wildcard skips the folders that must not be listed, such as the data directory. */
   async mayList(folder: string): Promise<boolean> {
-    return this.#earlier.has(folder) ||
-      await this.checkFolder(folder).then(() => true, () => false);
+    if (this.#earlier.has(folder)) return true;
+    this.#allowed = await this.checkFolder(folder).then(() => folder, () => undefined);
+    return this.#allowed !== undefined;
   }
 
   async list(folder: string): Promise<readonly Deno.DirEntry[]> {
@@ -99,7 +103,7 @@ export class FolderListings {
   }
 
   async #read(folder: string): Promise<Listing> {
-    await this.checkFolder(folder);
+    if (folder !== this.#allowed) await this.checkFolder(folder);
     const wallMs = this.clock.wall();
     const state = await this.#stat.read(folder, undefined);
     const isSettled = wallMs - (state?.changedMs ?? 0) > FOLDER_SETTLE_MS;

@@ -39,7 +39,7 @@ export class Runs {
   }
 
   /** Returns the payloads, partition by partition. A dead letter starts with `!`. */
-  async read(path: string, options: object = {}): Promise<string[]> {
+  async read(path: string, options: object = {}, afterListing = () => {}): Promise<string[]> {
     const { points, folder, mode } = this;
     const onWarning = (text: string) => this.reports.push(text.replaceAll(`${folder}/`, ""));
     const context = testContext({
@@ -53,7 +53,9 @@ export class Runs {
     const given = { path: this.at(path), follow: true, format: "raw", ...options };
     const source = openSource(FILE_SOURCE, given, context);
     const { signal } = new AbortController();
-    const runs = (await source.partitions(signal)).map(async (partition) => {
+    const partitions = await source.partitions(signal);
+    afterListing();
+    const runs = partitions.map(async (partition) => {
       const payloads: string[] = [];
       const push: Push = (records) => {
         for (const { payload, error } of records) {

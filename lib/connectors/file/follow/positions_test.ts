@@ -145,3 +145,9 @@ testRuns(
     ]);
   },
 );
+
+testRuns("a match that is removed before it is opened gets a notice", async (runs) => {
+  runs.append({ "a.log": "1\n" });
+  await runs.read("*.log", {}, () => Deno.removeSync(runs.at("a.log")));
+  assert.deepEqual(runs.reports, ["a.log was removed or renamed before it was read"]);
+});

@@ -34,6 +34,7 @@ export function findReports(findings: Findings): Report[] {
   return [
     ...losses.slice(0, 1),
     ...losses.length === 0 ? reportGap(findings) : [],
+    ...reportMissed(findings),
     ...reportDoubts(findings),
     ...isReadAgain(findings) ? [{ kind: "read_again" } as const] : [],
   ];
@@ -106,6 +107,15 @@ function reportGap({ settings, state, search, matches, unknown, successors }: Fi
   const text = `${settings.name} was rotated, and its old file was gone before the next one was ` +
     "seen; files between them may be missing; keep more rotated files in its folder";
   return [{ kind: "notice", key: noticeKey("gap", newest), text }];
+}
+
+/** A pattern has found a file that is gone at the first search. */
+function reportMissed({ settings, state, search, successors }: Findings): Report[] {
+  const isFirst = state.atPath === "unknown" && !state.files.some(isFollowed);
+  const isSeen = successors.certain.length > 0 || search.sightings.some((it) => it.wasAtPath);
+  if (!isFirst || isSeen || search.parents.length > 0 || isPacked(search.path)) return [];
+  const text = `${settings.name} was removed or renamed before it was read`;
+  return [{ kind: "notice", key: `missed ${search.wallMs}`, text }];
 }
 
 function* reportDoubts(findings: Findings): Generator<Report> {
