@@ -14,7 +14,7 @@ export async function findSiblings(
   isOther: (path: string) => boolean,
 ): Promise<Sibling[]> {
   const stem = basename(path, extname(path));
-  const names = await listFiles(dirname(path));
+  const names = (await listEntries(dirname(path))).filter((it) => it.isFile).map((it) => it.name);
   const siblings: Sibling[] = [];
   for (const name of names) {
     if (names.length > FILE_LIMITS.smallFolder && !name.includes(stem)) continue;
@@ -25,15 +25,14 @@ export async function findSiblings(
   return siblings.sort((a, b) => a.modifiedMs - b.modifiedMs);
 }
 
-/** The names of the regular files in a folder; none if it is missing or may not be listed. */
-export async function listFiles(folder: string): Promise<string[]> {
-  const names: string[] = [];
+/** Returns none if the folder is missing, or may not be listed. */
+export async function listEntries(folder: string): Promise<Deno.DirEntry[]> {
   try {
-    for await (const { name, isFile } of Deno.readDir(folder)) if (isFile) names.push(name);
+    return await Array.fromAsync(Deno.readDir(folder));
   } catch (error) {
-    if (!isMissing(error) && !(error instanceof Deno.errors.PermissionDenied)) throw error;
+    if (isMissing(error) || error instanceof Deno.errors.PermissionDenied) return [];
+    throw error;
   }
-  return names;
 }
 
 /** Siblings that can be a file that was last seen at `path`: itself, or a copy made since. */

@@ -106,3 +106,10 @@ testRuns("a log of Docker without its settings gets a warning", async (runs) => 
   assert.deepEqual(JSON.parse(payload).container, { name: ID.slice(0, 12), id: ID, labels: {} });
   assert.match(runs.reports.join(), /has no readable config.v2.json/);
 });
+
+testRuns("since: latest delivers a line whole whose first part exists already", async (runs) => {
+  runs.append({ [POD_LOG]: cri("stdout F old", "stdout P one ", "stderr F old") });
+  assert.deepEqual(await runs.read(POD_LOG, { ...FORMAT, since: "latest" }), []);
+  runs.append({ [POD_LOG]: cri("stdout F two") });
+  assert.deepEqual(await readMessages(runs, POD_LOG), ["one two"]);
+});

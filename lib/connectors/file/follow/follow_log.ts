@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import { resolve } from "@std/path";
 import type { Semaphore } from "../../../base/concurrency.ts";
+import { MIB } from "../../../base/mod.ts";
 import type { PathColumns } from "../../../steps/formats/path_columns.ts";
 import { noticesFor } from "../../../steps/formats/read_options.ts";
 import { openReader } from "../../../steps/formats/record_reader.ts";
@@ -169,6 +170,7 @@ function createReading(run: LogRun, container: ContainerLog | undefined): LogRea
         }, detected),
     optionsChecksum: checksumOfOptions(options),
     clock,
+    parsedBytes: container === undefined ? 0 : MIB,
     logCount: () => Math.max(1, logs.paths.size),
     onContinuedLine: () => status.report({ kind: "warning", key: "continued line", text }),
   };

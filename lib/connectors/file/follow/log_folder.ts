@@ -1,30 +1,26 @@
-import { basename, dirname, extname, join, resolve } from "@std/path";
+import { dirname, join, relative, resolve } from "@std/path";
 import { descriptorLimit } from "../../../steps/files/descriptor_limit.ts";
 import type { Millis } from "../../../base/mod.ts";
 import { isWrittenBy } from "../../../steps/files/line_file.ts";
 import { type FileInfo, isSameState } from "../../../steps/files/open_file.ts";
-import { compressionOfName } from "../../../steps/formats/compression.ts";
 import { FileError } from "../../../steps/formats/file_text.ts";
 import { FileChangedError } from "../../../steps/formats/text_stream.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { isFolderSettled } from "../folder_listings.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import {
-  familyOf,
   type Handle,
   handleOf,
   isFollowed,
-  isPacked,
-  isSameInode,
   isUnchanged,
   LOG_LIMITS,
   type LogState,
   type Observation,
-  parseName,
   type Sighting,
 } from "./core/mod.ts";
 import type { FolderNames } from "./folder_names.ts";
 import { HeldFile, type Holdings } from "./held_file.ts";
+import { describeListing, type Entry, findWanted, listLog } from "./log_listing.ts";
 
 export type LogFolderOptions = {
   readonly name: string;
@@ -37,13 +33,6 @@ export type LogFolderOptions = {
 
 /** The part of an observation that the files give. */
 export type Seen = Omit<Observation, "delayMs">;
-
-type Entry = {
-  readonly path: string;
-  readonly info: FileInfo;
-  /** Whether its name or inode can be that of a file of the log. */
-  readonly isRelated: boolean;
-};
 
 /** A change within this time of the last one may leave the times of a file as they are. */
 const SETTLE_MS: Millis = 20;
@@ -90,7 +79,12 @@ export class LogFolder {
     const atPath = current && await this.#sight(current, state, needsHead || this.#isUnsettled);
     const sightings: Sighting[] = [];
     for (const held of [...this.#held.values()]) {
-      const sighting = held === current ? atPath : await this.#sight(held, state, false);
+      // A search compares copies with the newest file, and with those that have left the folder.
+      const isCompared = held.path === undefined ||
+        held.info.inode === state.files.at(-1)?.info.inode;
+      const sighting = held === current
+        ? atPath
+        : await this.#sight(held, state, needsHead && isCompared && !held.info.isDeleted);
       if (sighting !== undefined) sightings.push(sighting);
     }
     const folder = await this.#readFolder();
@@ -105,7 +99,7 @@ export class LogFolder {
 
   /** Also opens the files of the folder that the log can have had. `isRotated`: the path can be a rotated name. */
   async search(state: LogState, isRotated: boolean): Promise<Seen> {
-    const { name, matches, context: { clock } } = this.options;
+    const { clock } = this.options.context;
     const current = await this.#holdAtPath();
     const wallMs = clock.wall();
     const folder = await this.#readFolder();
@@ -116,7 +110,8 @@ export class LogFolder {
     for (const entry of findWanted(state, entries)) await this.#holdEntry(entry);
     const seen = await this.observe(state, true);
     const again = await this.#list(state, current, isRotated);
-    const isSame = seen.atPath?.handle === current?.handle && describe(entries) === describe(again);
+    const isSame = seen.atPath?.handle === current?.handle &&
+      describeListing(entries) === describeListing(again);
     if (!isSame || await this.#holdAtPath() !== current) throw new FileChangedError();
     this.#searchedFolder = folder && isFolderSettled(folder, wallMs) ? folder : undefined;
     const listed = entries.filter(({ info }) => this.#findHeld(info) === undefined)
@@ -129,7 +124,7 @@ export class LogFolder {
       }));
     const sightings = [...seen.sightings, ...listed].map((it): Sighting => {
       if (it === seen.atPath) return seen.atPath;
-      return { ...it, isMatched: !!it.path && matches(join(dirname(name), basename(it.path))) };
+      return { ...it, isMatched: !!it.path && this.#isMatched(seen.path, it.path) };
     });
     return { ...seen, sightings };
   }
@@ -230,27 +225,20 @@ export class LogFolder {
     const log = await this.#findPath();
     const folder = await this.#readFolder();
     const names = folder === undefined ? [] : await folders.list(dirname(log), folder);
-    const stem = basename(log, extname(log));
-    const family = familyOf(log);
-    const hasMoved = state.files.some((it) =>
-      isFollowed(it) && it.info.inode !== current?.info.inode
-    );
-    const entries: Entry[] = [];
-    for (const name of names) {
-      const isOfFamily = isRotated && hasMoved && familyOf(name) === family;
-      const isListed = isOfFamily || name.includes(stem) ||
-        (hasMoved && names.length <= FILE_LIMITS.smallFolder);
-      if (!isListed || name.endsWith(".tmp")) continue;
-      const path = join(dirname(log), name);
-      const isNamed = isOfFamily || parseName(log, name) !== undefined;
-      if (path === log || !(isNamed || hasMoved || name.includes(basename(log)))) continue;
-      const info = await stat.read(path, folder);
-      if (info === undefined && isNamed) throw new FileChangedError();
-      if (info === undefined) continue;
-      const isKnown = state.files.some((it) => isSameInode(it.info, info));
-      entries.push({ path, info, isRelated: isNamed || isKnown });
-    }
-    return entries;
+    return await listLog(names, {
+      log,
+      state,
+      hasMoved: state.files.some((it) => isFollowed(it) && it.info.inode !== current?.info.inode),
+      isRotated,
+      isMatched: (path) => this.#isMatched(log, path),
+      readInfo: (path) => stat.read(path, dirname(path) === dirname(log) ? folder : undefined),
+    });
+  }
+
+  /** `log` and `path` have no links, whereas the pattern can have some. */
+  #isMatched(log: string, path: string): boolean {
+    const { name, matches } = this.options;
+    return matches(join(dirname(name), relative(dirname(log), path)));
   }
 
   async #findPath(): Promise<string> {
@@ -262,22 +250,4 @@ export class LogFolder {
     const folder = dirname(await this.#findPath());
     return this.#folder = await this.options.holdings.stat.read(folder, this.#folder);
   }
-}
-
-/** The files whose content a search needs. A folder can have the rotated files of years. */
-function findWanted({ files, sinceMs }: LogState, entries: readonly Entry[]): Entry[] {
-  const isListed = (info: FileInfo): boolean => entries.some((it) => isUnchanged(it.info, info));
-  const times = files.filter(({ info }) => !isListed(info)).map(({ info }) => info.modifiedMs);
-  const oldestMs = Math.min(sinceMs, ...times) - LOG_LIMITS.copyMs;
-  return entries.filter(({ path, info, isRelated }) => {
-    if (!isRelated || (isPacked(path) && compressionOfName(path) === undefined)) return false;
-    const known = files.findLast((it) => isUnchanged(it.info, info));
-    return known === undefined ? info.modifiedMs >= oldestMs : isFollowed(known);
-  });
-}
-
-/** A copy that is still empty cannot be recognized, so its first bytes count as a change. */
-function describe(entries: readonly Entry[]): string {
-  return entries.filter((it) => it.isRelated)
-    .map(({ path, info }) => `${path} ${info.inode} ${info.bornMs} ${info.size > 0}`).sort().join();
 }

@@ -55,6 +55,7 @@ const FILE = z.object({
   skip: N.optional(),
   packed: z.literal(true).optional(),
   unread: z.literal(true).optional(),
+  gone: z.literal(true).optional(),
   gap: z.literal(true).optional(),
   phase: z.enum(["finished", "foreign"]).optional(),
 });
@@ -185,6 +186,7 @@ function encodeFile(file: LogFile): z.input<typeof FILE> {
     skip: file.skipBytes || undefined,
     packed: file.isPacked || undefined,
     unread: file.backlog.kind !== "none" || undefined,
+    gone: !file.isInFolder || undefined,
     gap: file.followsGap || undefined,
     phase: kind === "finished" || kind === "foreign" ? kind : undefined,
   };
@@ -202,6 +204,7 @@ function decodeFile(stored: z.output<typeof FILE>, key: number, now: Millis): Lo
     isPacked: stored.packed === true,
     fingerprint: f && { length: f[0], checksum: f[1], start: { length: f[2], checksum: f[3] } },
     cursor: { mark: { offset, lineBreaks, checksum }, openBytes, detected, failedOptions },
+    isInFolder: stored.gone !== true,
     followsGap: stored.gap === true,
     skipBytes: stored.skip ?? 0,
     backlog: { kind: stored.unread ? "unread" : "none" },

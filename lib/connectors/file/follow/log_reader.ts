@@ -19,6 +19,8 @@ import type { HeldFile } from "./held_file.ts";
 export type LogReaderOptions = {
   readonly open: (file: ReadableFile, detected: string | undefined) => Promise<RecordReader>;
   readonly optionsChecksum: number;
+  /** Bytes at the end of what `since: latest` skips that are parsed, since a record can start in them. */
+  readonly parsedBytes: number;
   readonly clock: Clock;
   /** The logs of the source, which share the rate at which files are compared again. */
   readonly logCount: () => number;
@@ -104,7 +106,7 @@ export class LogReader implements ReadableFile {
   }
 
   async #prepare(file: LogFile): Promise<void> {
-    const { open, onContinuedLine } = this.options;
+    const { open, onContinuedLine, parsedBytes } = this.options;
     const { cursor, skipBytes } = file;
     const hasGrown = file.info.size !== this.file.info.size;
     this.file = file;
@@ -112,13 +114,19 @@ export class LogReader implements ReadableFile {
     const canGrow = old?.detected !== undefined && !old.isPacked && cursor.openBytes === 0;
     if (old !== undefined && !hasGrown) return;
     if (canGrow) return await this.#checkIfDue(cursor.mark);
+    const size = Math.min(file.isPacked ? Infinity : skipBytes || Infinity, file.info.size);
+    this.file = { ...file, info: { ...file.info, size } };
     const reader = await readerAtMark(cursor, {
       open: () => open(this, cursor.detected || undefined),
       isVerified: true,
       onContinuedLine,
     });
     if (reader === undefined) throw new FileChangedError();
-    if (skipBytes > 0) await skipExisting(reader, this, Math.min(skipBytes, file.info.size));
+    if (skipBytes > 0) {
+      await skipExisting(reader, this, Math.max(0, size - parsedBytes));
+      while (parsedBytes > 0 && (await reader.read("growing")).length > 0);
+    }
+    this.file = file;
     this.#reader = reader;
   }
 

@@ -1,3 +1,4 @@
+import { basename, dirname, join } from "@std/path";
 import type { Semaphore } from "../../../base/concurrency.ts";
 import type { Clock, Millis } from "../../../base/mod.ts";
 import type { FileInfo } from "../../../steps/files/open_file.ts";
@@ -139,10 +140,13 @@ export class LogWatcher {
     }
   }
 
+  /** A log can keep its rotated files in a subfolder. */
   #findParents(): KnownLog[] {
     const { log: { settings }, logs } = this.options;
     if (!settings.isMatch) return [];
-    return findParentNames(settings.name).flatMap((name) => logs.findListed(name) ?? []);
+    return findParentNames(settings.name).flatMap((name) =>
+      logs.findListed(name) ?? logs.findListed(join(dirname(name), "..", basename(name))) ?? []
+    );
   }
 
   /** A log gets the first claim to its rotated files, so that their lines keep their order. */

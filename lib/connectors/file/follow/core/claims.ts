@@ -1,14 +1,16 @@
 /** A pattern can find a file again under a new name. The log that has seen it first reads it. */
+import { basename } from "@std/path";
 import { LOG_LIMITS } from "./limits.ts";
 import { hasFingerprint } from "./identify.ts";
 import {
+  isModifiedSince,
   isSameInode,
   isUnchanged,
   type OtherFile,
   type Search,
   type Sighting,
 } from "./observation.ts";
-import { familyOf, isPacked } from "./rotated_names.ts";
+import { familyOf, hasRotationSuffix, isPacked } from "./rotated_names.ts";
 import { isFollowed, type LogFile } from "./state.ts";
 
 export type Claim =
@@ -41,7 +43,8 @@ export function findClaim(
   const file = (reader ?? furthest)?.file;
   if (file === undefined) return { kind: judgeUnknown(sighting, search) };
   const hasSameEnd = file.isPacked !== sighting.head?.isPacked
-    ? !isFollowed(file)
+    ? !isFollowed(file) && file.isInFolder &&
+      sighting.head?.bytes.length === file.fingerprint?.length
     : file.info.size === sighting.info.size;
   if (file.backlog.kind === "none" && hasSameEnd) return { kind: "read", file };
   if (reader !== undefined) return { kind: "taken" };
@@ -66,9 +69,16 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
     const hasProof = length > 0 || file.info.bornMs > 0 || file.cursor.mark.offset > 0;
     if (hasProof && hasFingerprint(file, sighting)) return true;
   }
-  return head !== undefined && head.isPacked !== file.isPacked && length > 0 &&
-    head.bytes.length === length && familyOf(logName) === familyOf(path) &&
-    hasFingerprint(file, sighting);
+  const isOfFamily = familyOf(logName) === familyOf(path);
+  if (head === undefined || length === 0 || !isOfFamily || !hasFingerprint(file, sighting)) {
+    return false;
+  }
+  if (head.bytes.length === length && head.isPacked !== file.isPacked) return true;
+  // The copy of a file that has left its folder can have lines that its log has not seen.
+  const isRotated = basename(logName) !== basename(path) && hasRotationSuffix(logName, path);
+  const isDistinct = length > (file.fingerprint?.start.length ?? 0) || head.bytes.length === length;
+  return isRotated && isDistinct && isModifiedSince(info, file.info.modifiedMs) &&
+    (file.movedAt === undefined || !file.isInFolder || file.info.isDeleted);
 }
 
 function judgeUnknown(

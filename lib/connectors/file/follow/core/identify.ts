@@ -1,4 +1,5 @@
 /** Finds the known files of a log among those of a search: by handle, by inode, and then by content. */
+import { isBackupOfLog } from "./backups.ts";
 import type { FileOrder } from "./file_order.ts";
 import { endOfTwoLines, fingerprintOf, HEAD_BYTES, isPrefix, startsWith } from "./fingerprint.ts";
 import {
@@ -108,7 +109,7 @@ export class Identification {
     if (source !== undefined || !isFollowed(file) || file.phase.kind === "cut") {
       const whole = source?.head ? fingerprintOf(source.head.bytes) : file.fingerprint;
       const copy = copies.find((it) =>
-        it !== this.search.atPath && whole !== undefined &&
+        (isFollowed(file) || file.isInFolder) && it !== this.search.atPath && whole !== undefined &&
         it.head?.bytes.length === whole.length && startsWith(it.head.bytes, whole)
       );
       if (copy !== undefined) this.matches.set(file, { source, place: copy });
@@ -218,10 +219,10 @@ export class Identification {
   /** `same` has the inode of `file`. A file with which it starts is only a backup. */
   #canBeCopy(file: LogFile, sighting: Sighting, same: Sighting | undefined): boolean {
     const { head, path = "" } = sighting;
-    if (head === undefined || head.bytes.length === 0 || sighting === this.search.atPath) {
-      return false;
-    }
-    if (same?.head !== undefined && isPrefix(head.bytes, same.head.bytes)) return false;
+    if (head === undefined || sighting === this.search.atPath) return false;
+    // An empty plain file can be a copy that has only been started.
+    if (head.bytes.length === 0 && !(head.isPacked && file.info.size === 0)) return false;
+    if (isBackupOfLog(sighting, same)) return false;
     if (this.#hasKnownShape(sighting)) return true;
     const hasContent = (file.fingerprint?.length ?? file.cursor.mark.offset) > 0;
     const isNamed = parseName(this.search.path, path) !== undefined;

@@ -10,7 +10,7 @@ export const LOG_LIMITS = {
   heldFiles: 1_000,
   /** Read files that a position lists, and unread ones. */
   storedFiles: 32,
-  /** Files of other logs that a path remembers. */
+  /** Files that a path remembers although they are of another log, or have left its folder. */
   foreignFiles: 4,
   /** Delay of a poll from which a whole file can have come and gone unseen. */
   blindMs: 1_500,

@@ -1,4 +1,6 @@
 /** Decides which results of a search need a notice or a warning. */
+import { isBackupOfLog } from "./backups.ts";
+import type { Claim } from "./claims.ts";
 import type { Report } from "./effects.ts";
 import { HEAD_BYTES, startsWith } from "./fingerprint.ts";
 import { hasFingerprint, type Match } from "./identify.ts";
@@ -24,6 +26,8 @@ export type Findings = {
   readonly unknown: readonly Sighting[];
   readonly successors: Successors;
   readonly backups: readonly Sighting[];
+  /** Undefined unless the file at the path is unknown. */
+  readonly claim: Claim | undefined;
   readonly doubtfulCopy: Sighting | undefined;
 };
 
@@ -119,7 +123,7 @@ function reportMissed({ settings, state, search, successors }: Findings): Report
 }
 
 function* reportDoubts(findings: Findings): Generator<Report> {
-  const { settings: { name }, state, successors, backups, doubtfulCopy } = findings;
+  const { settings: { name }, state, search, successors, backups, doubtfulCopy } = findings;
   const notice = (sighting: Sighting, text: string): Report => {
     const { inode, modifiedMs } = sighting.info;
     return {
@@ -143,8 +147,12 @@ function* reportDoubts(findings: Findings): Generator<Report> {
     );
   }
   // A backup looks like the copy of a log that was truncated, and has got the same lines again.
-  for (const { path, head, info } of state.atPath === "unknown" ? backups : []) {
+  for (const { path, head, info } of backups.filter((it) => isBackupOfLog(it, search.atPath))) {
     const length = head?.bytes.length ?? 0;
+    // A running source also sees each copy right before its truncation.
+    const isOld = (search.atPath?.info.modifiedMs ?? 0) > info.modifiedMs &&
+      length === state.files.at(-1)?.fingerprint?.length;
+    if (state.atPath !== "unknown" && !isOld) continue;
     if (length === 0 || length >= HEAD_BYTES || info.modifiedMs <= state.sinceMs) continue;
     const text = `${path} equals the first ${length} bytes of ${name}, which are delivered once; ` +
       `if ${name} was truncated and these lines were written again, append the copy to it`;
@@ -163,14 +171,14 @@ function describeDoubt({ path = "" }: Sighting, { settings: { name }, search }: 
 }
 
 /** Whether the log was overwritten, or replaced by an edited copy. A rotation repeats nothing. */
-function isReadAgain({ state, search, matches, successors }: Findings): boolean {
+function isReadAgain({ state, search, matches, successors, claim }: Findings): boolean {
   const newest = state.files.at(-1);
   const { atPath } = search;
   if (!newest || !atPath?.head || newest.cursor.mark.offset === 0 || isRotatedName(search)) {
     return false;
   }
   const { source, place } = matches.get(newest) ?? {};
-  const isKnown = matches.values().some((it) => it.place === atPath);
+  const isKnown = claim?.kind !== "new" || newest.phase.kind === "foreign";
   if (isKnown || place || successors.certain.length > 0 || state.isTruncated) return false;
   const isInPlace = isSameInode(newest.info, atPath.info) && isFollowed(newest) &&
     (wasHeld(newest, search) || newest.info.bornMs > 0);

@@ -11,7 +11,7 @@ export function retireFiles(settings: LogSettings, state: LogState): Outcome {
   const files = state.files.flatMap((file, index): LogFile[] => {
     const laterCount = state.files.length - 1 - index;
     if (hasOpenLine(state, file)) return [file];
-    if (!isFollowed(file)) return isRemembered(state, file, laterCount) ? [file] : [];
+    if (!isFollowed(file)) return isRemembered(settings, state, file, laterCount) ? [file] : [];
     if (!isOver(settings, state, file, laterCount)) return [file];
     const { backlog, cursor } = file;
     // Removing a file that has no readable record is a repair.
@@ -59,10 +59,16 @@ function isOver(
 }
 
 /** The path to which a pattern has seen the file move needs time to learn that it was read. */
-function isRemembered(state: LogState, file: LogFile, laterCount: number): boolean {
+function isRemembered(
+  { isMatch }: LogSettings,
+  state: LogState,
+  file: LogFile,
+  laterCount: number,
+): boolean {
   const { lateMs, watchedFiles, foreignFiles, heldFiles } = LOG_LIMITS;
   if (laterCount === 0) return true;
   if (file.phase.kind === "foreign") return laterCount < foreignFiles;
   const isRecent = state.observedAt < Math.max(state.startedAt, lastEventOf(file)) + lateMs;
-  return file.isInFolder && laterCount < (isRecent ? heldFiles : watchedFiles);
+  if (!file.isInFolder) return isMatch && isRecent && laterCount < foreignFiles;
+  return laterCount < (isRecent ? heldFiles : watchedFiles);
 }

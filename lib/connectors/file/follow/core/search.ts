@@ -1,5 +1,6 @@
 /** Derives the files of a log anew from a listing of its folder. */
 import type { Millis } from "../../../../base/mod.ts";
+import { isBackupOfLog, isBackupOfRotated } from "./backups.ts";
 import { type Claim, findClaim, isClaimed } from "./claims.ts";
 import type { Outcome } from "./effects.ts";
 import { createFileOrder } from "./file_order.ts";
@@ -35,7 +36,11 @@ export function applySearch(
   const { matches, question, doubtfulCopy } = found;
   if (question) return { state, reports: [], need: { kind: "compare", comparison: question } };
   const isNew = (it: Sighting): boolean => it !== atPath && !found.isKnown(it);
-  const backups = listed.filter((it) => isNew(it) && isBackup(it, atPath));
+  const sources = [...matches.values().flatMap(({ source }) => source ? [source] : [])];
+  const backups = listed.filter((it) =>
+    isNew(it) &&
+    (isBackupOfLog(it, atPath) || sources.some((source) => isBackupOfRotated(it, source)))
+  );
   const unknown = listed.filter((it) =>
     isNew(it) && !backups.includes(it) && !isClaimed(it, search)
   );
@@ -74,7 +79,17 @@ export function applySearch(
     atPath: describePath(atPath, claim),
     backups: backups.map(({ info }) => info.inode),
   };
-  const findings = { settings, state, search, matches, unknown, successors, backups, doubtfulCopy };
+  const findings = {
+    settings,
+    state,
+    search,
+    matches,
+    unknown,
+    successors,
+    backups,
+    doubtfulCopy,
+    claim,
+  };
   const reports = findReports(findings);
   const hasNotice = reports.some(({ kind }) => kind === "notice");
   return { state: hasNotice ? withGaps(next, state.nextKey) : next, reports };
@@ -101,11 +116,6 @@ function findListed({ sightings, atPath }: Search): Sighting[] {
 
 function isBeingPacked({ head, info }: Sighting, { wallMs }: Search): boolean {
   return head?.isBroken === true && Math.abs(wallMs - info.modifiedMs) < LOG_LIMITS.restMs;
-}
-
-function isBackup({ head, wasAtPath }: Sighting, log: Sighting | undefined): boolean {
-  return !wasAtPath && head !== undefined && head.bytes.length > 0 && log?.head !== undefined &&
-    isPrefix(head.bytes, log.head.bytes);
 }
 
 /** The files that were opened at the path during the search, and have left the folder without a copy. */
