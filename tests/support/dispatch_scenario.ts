@@ -57,6 +57,7 @@ export class Scenario {
     this.core = new PipelineCore({ monotonic: 0, wall: 0 }, plan, {
       limits: { ...DELIVERY_LIMITS, ...limits },
       describePart: ({ name }) => ({ id: "", digest: name }),
+      withIndex: (record, index) => ({ ...record, index }),
       rng: { next: () => 0.5 },
       describeFailure: ({ record }) => ({ ...record, name: record.name.toUpperCase() }),
     });

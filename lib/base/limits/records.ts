@@ -81,8 +81,13 @@ export const DELIVERY_LIMITS = {
   bytesInFlight: 64 * MIB,
   /** Bytes of records of one pipeline in delivery; a single batch may be larger. */
   pipelineBytes: 8 * MIB,
-  /** Batches of one partition in delivery while a stage is blocked. */
+  /** Batches of one partition that a blocked stage can try. More are taken only for the sinks of other branches. */
   batchesBehindBlocked: 64,
+  /** Bytes in delivery, of a pipeline and of its node, up to which those sinks run ahead. */
+  leadBytes: 32 * MIB,
+  /** Memory of each record and batch beyond its content, which counts for the `leadBytes` of a pipeline. */
+  recordOverheadBytes: 512,
+  batchOverheadBytes: 4 * KIB,
   /** Records per call while a target of a sink fails, so that the sink gets to those of other targets. */
   lookAheadRecords: 10_000,
   /** Calls with later records after each failed retry, while a built-in sink fails on every record. */

@@ -25,7 +25,13 @@ export {
   type RunReceipt,
 } from "./receipts.ts";
 export { type BufferSettings, RecordBuffer } from "./record_buffer.ts";
-export type { RecordLog, RunPart, Slice } from "./record_log.ts";
+export {
+  concatSlices,
+  isSliceBefore,
+  type RecordLog,
+  type RunPart,
+  type Slice,
+} from "./record_log.ts";
 export * from "./record_run.ts";
 export type { SourceState } from "./source.ts";
 export { IndexSet } from "./index_set.ts";

@@ -349,6 +349,22 @@ export class RecordLog {
   }
 }
 
+/** Whether `concatSlices` can join the two. Records that fill a gap are taken after higher numbers. */
+export function isSliceBefore(first: Slice, second: Slice): boolean {
+  if (first.log !== second.log || first.generation !== second.generation) return false;
+  const next = second.parts[0] as RunPart;
+  return next.run.first === 0n || lastNumberOf(first.parts.at(-1) as RunPart) < firstNumberOf(next);
+}
+
+export function concatSlices(first: Slice, second: Slice): Slice {
+  return {
+    ...first,
+    parts: first.parts.concat(second.parts),
+    count: first.count + second.count,
+    bytes: first.bytes + second.bytes,
+  };
+}
+
 type NewSlice = { readonly parts: RunPart[]; count: number; bytes: number };
 
 /**

@@ -47,6 +47,10 @@ export interface TakenBatch {
   mayComeAgain?(): boolean;
   /** Keeps the receipts for that case. Only the first call counts. */
   keep?(receipts: readonly Receipt[]): void;
+  /** Whether `append` can take `next`, the next batch of its lane. */
+  precedes?(next: this): boolean;
+  /** Takes over the records of `next`, which gets no further call. */
+  append?(next: this): void;
   /** The last call. */
   end(): void;
 }
@@ -84,6 +88,7 @@ export type PipelineDriverOptions = {
 type OpenBatch = {
   readonly id: number;
   readonly taken: TakenBatch;
+  readonly series: number;
   router: BatchRouter;
   isSentBack?: true;
 };
@@ -109,6 +114,7 @@ export class PipelineDriver {
     this.core = new PipelineCore<StepRecord>(this.#now(), plan, {
       ...options,
       describePart,
+      withIndex: (record, index) => record.withIndex(index),
       describeFailure: ({ record: { bytes, index }, stageId, error, attempts }) =>
         new StepRecord(
           addFailureMetadata(bytes, options.pipelineId, stageId, error, attempts),
@@ -193,18 +199,16 @@ export class PipelineDriver {
       case "take": {
         const taken = ports.take(effect.lane, effect.request, this.core.recordCount);
         if (typeof taken === "string") return this.send({ type: "not_taken", refusal: taken });
-        this.#batches.set(++this.#batchCount, {
-          id: this.#batchCount,
-          taken,
-          router: this.#router,
-        });
-        return this.send({
-          type: "taken",
-          batch: this.#batchCount,
-          size: taken.size,
-          receipts: taken.receipts,
-        });
+        const id = ++this.#batchCount;
+        const last = this.#batches.get(this.core.batchesOf(effect.lane).at(-1) ?? id);
+        const series = last?.taken.precedes?.(taken) ? last.series : id;
+        this.#batches.set(id, { id, taken, series, router: this.#router });
+        const { size, receipts } = taken;
+        return this.send({ type: "taken", batch: id, size, receipts, series });
       }
+      case "merge":
+        this.#open(effect.into).taken.append?.(this.#open(effect.batch).taken);
+        return void this.#batches.delete(effect.batch);
       case "load":
         return void this.#load(effect.batch);
       case "call":

@@ -210,7 +210,8 @@ export class PipelineRunner implements PipelinePorts {
     const { limits, records, inProgress, events } = options;
     const partition = lane as Partition;
     if (this.#isElsewhere) this.#skipped.add(partition);
-    const isNodeFull = !request.isFirst && inProgress.bytes >= limits.bytesInFlight;
+    const nodeBytes = request.isAhead ? limits.leadBytes : limits.bytesInFlight;
+    const isNodeFull = !request.isFirst && inProgress.bytes >= nodeBytes;
     if (events.isStopping || this.#isDeleted || this.isSucceeded || isNodeFull) return "later";
     options.held.check(partition);
     // A stale batch must end first: the next batch has the same records, and needs its receipts.

@@ -242,7 +242,7 @@ function holderProblem(
   return { blockedBy, blockedSince: holder.since };
 }
 
-/** A sink in another branch gets only so many batches ahead of a blocked stage. */
+/** A sink in another branch gets only `leadBytes` ahead of a blocked stage. */
 function heldBackWarning(stats: StageStats, runner: PipelineRunner): Partial<StageStats> {
   const { routes, driver: { core } } = runner;
   const { stageId, buffered, blockedBy, warnings } = stats;

@@ -1,5 +1,12 @@
 import { type Clock, type DeliveryLimits, type Revision } from "../../base/mod.ts";
-import { findWritten, type Partition, type Receipt, type Slice } from "../buffer/mod.ts";
+import {
+  concatSlices,
+  findWritten,
+  isSliceBefore,
+  type Partition,
+  type Receipt,
+  type Slice,
+} from "../buffer/mod.ts";
 import type { BatchResult, DeadLetter } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { RecordList, StepRecord, withDeliveryId } from "../../model/record/mod.ts";
@@ -38,7 +45,7 @@ export class StoredBatch implements TakenBatch {
 
   constructor(
     readonly lane: Partition,
-    readonly size: Slice,
+    public size: Slice,
     private readonly isDeleted: () => boolean,
     private readonly deliveries: Deliveries,
     private readonly options: StoredBatchOptions,
@@ -95,6 +102,17 @@ export class StoredBatch implements TakenBatch {
     if (this.#holds.includes(hold)) return;
     this.#holds.push(hold);
     this.options.held.track(this.size.pipelineId, hold);
+  }
+
+  precedes(next: StoredBatch): boolean {
+    // The router knows the place of a replayed record by its batch and index.
+    return !this.isReplay && this.#epoch === next.#epoch &&
+      this.#renumberCount === next.#renumberCount && isSliceBefore(this.size, next.size);
+  }
+
+  append(next: StoredBatch): void {
+    this.size = concatSlices(this.size, next.size);
+    for (const hold of next.#holds) if (!this.#holds.includes(hold)) this.#holds.push(hold);
   }
 
   mayComeAgain(): boolean {

@@ -307,6 +307,20 @@ export class StepRecord implements ConditionRecord {
     return record;
   }
 
+  /** A copy for another place in a batch. It shares no memory with the records that were read with it. */
+  withIndex(index: number): StepRecord {
+    const record = this.#passOn(new StepRecord(new Uint8Array(this.bytes), index), "");
+    record.#shape = this.shape;
+    if (this.#isChanged || this.#rare?.firstPayload !== undefined) {
+      (record.#rare ??= {}).firstPayload = new Uint8Array(this.firstPayload);
+    }
+    if (this.delivery !== undefined) {
+      const id = this.delivery.idAt(this.index);
+      record.delivery = { ...this.delivery, idAt: () => id };
+    }
+    return record;
+  }
+
   /** Undefined without `delivery`. */
   get deliveryId(): DeliveryId | undefined {
     const [id, part] = [this.delivery?.idAt(this.index), this.#rare?.part];

@@ -37,12 +37,15 @@ export class Admission<R extends Item> {
     now: Millis,
     { stages, gathering }: Plan,
     laneBatches: number,
+    hasLead: boolean,
   ): { readonly lane: Lane<R>; readonly request: TakeRequest } | undefined {
     const { limits } = this;
     const isDue = this.#gatherUntil <= now;
     if (isDue) this.wake();
     if (this.#state.kind !== "open") return undefined;
-    if (this.#bytes >= limits.pipelineBytes || this.batchCount >= limits.batchesInProgress) return;
+    const isAhead = this.#bytes >= limits.pipelineBytes ||
+      this.batchCount >= limits.batchesInProgress;
+    if (isAhead && (!hasLead || this.#memoryBytes >= limits.leadBytes)) return undefined;
     for (let lane; (lane = this.#ready.shift()) !== undefined;) {
       lane.isQueued = false;
       // It is added again when one of its batches ends.
@@ -53,6 +56,7 @@ export class Admission<R extends Item> {
         minRecords: isDue ? 0 : gathering.records,
         isOrdered: stages.some(({ isOrdered }) => isOrdered),
         isFirst: this.batchCount === 0,
+        isAhead,
       };
       return { lane, request };
     }
@@ -81,6 +85,16 @@ export class Admission<R extends Item> {
   onEnded(lane: Lane<R>, size: BatchSize): void {
     this.#count(size, -1);
     this.add(lane);
+  }
+
+  onMerged(): void {
+    this.batchCount--;
+  }
+
+  get #memoryBytes(): number {
+    const { recordOverheadBytes, batchOverheadBytes } = this.limits;
+    return this.#bytes + this.recordCount * recordOverheadBytes +
+      this.batchCount * batchOverheadBytes;
   }
 
   #endTake(): Lane<R> {

@@ -1,4 +1,4 @@
-import { assertInvariant } from "../../../base/mod.ts";
+import { assertInvariant, type DeliveryLimits } from "../../../base/mod.ts";
 import { type Outcome, STATUS } from "../../buffer/mod.ts";
 import { countOutputs, RecordList } from "../../../model/record/mod.ts";
 import type { Delivery } from "./delivery.ts";
@@ -53,9 +53,11 @@ export class Batch<R extends Item> {
 
   constructor(
     readonly id: number,
-    readonly size: BatchSize,
+    public size: BatchSize,
     stages: Iterable<Stage<R>>,
-    readonly written: Written<R>,
+    public written: Written<R>,
+    /** Equal for the batches of a lane that can be merged. */
+    readonly series: number,
   ) {
     this.#outcomes = new Array(size.count).fill(STATUS.filtered);
     for (const index of written.delivered) this.#outcomes[index] = STATUS.delivered;
@@ -163,7 +165,39 @@ export class Batch<R extends Item> {
   /** Takes the records out of all stages, and returns the next attempt. */
   restart(stages: Iterable<Stage<R>>): Batch<R> {
     for (const visit of this.visits.values()) this.pass(visit);
-    return new Batch(this.id, this.size, stages, this.written.next());
+    return new Batch(this.id, this.size, stages, this.written.next(), this.series);
+  }
+
+  /** Whether both wait before the same stages, are in none, and fit into one batch. */
+  canAppend(next: Batch<R>, { batchRecords, batchBytes }: DeliveryLimits): boolean {
+    if (this.series !== next.series) return false;
+    if (this.state.kind !== "running" || next.state.kind !== "running") return false;
+    if (this.size.count + next.size.count > batchRecords) return false;
+    if (this.size.bytes + next.size.bytes > batchBytes) return false;
+    return this.visits.entries().every(([id, { state: { kind } }]) =>
+      (kind === "waiting" || kind === "passed") && next.visits.get(id)?.state.kind === kind
+    );
+  }
+
+  /** Takes over the records of `next`, with all that the stages have made of them. */
+  append(next: Batch<R>, withIndex: (record: R, index: number) => R): void {
+    const offset = this.size.count;
+    const move = (record: R): R => withIndex(record, record.index + offset);
+    const moveLetter = (it: DeadLetter<R>): DeadLetter<R> => ({ ...it, record: move(it.record) });
+    for (const [id, visit] of this.visits) {
+      const other = next.visits.get(id) as Visit<R>;
+      const moved = RecordList.of(Array.from(other.records, move));
+      next.pass(other);
+      if (moved.length > 0) this.addTo(visit, moved);
+      for (const index of other.failed) visit.failed.add(index + offset);
+      for (const index of other.split) visit.split.add(index + offset);
+    }
+    for (const index of next.#failedAtSource) this.#failedAtSource.add(index + offset);
+    this.deadLetters = this.deadLetters.concat(next.deadLetters.map(moveLetter));
+    this.#stored = this.#stored.concat(next.#stored.map(moveLetter));
+    this.#outcomes = this.#outcomes.concat(next.#outcomes);
+    this.written = this.written.concat(next.written, offset);
+    this.size = { count: offset + next.size.count, bytes: this.size.bytes + next.size.bytes };
   }
 
   addTo(visit: Visit<R>, records: RecordList<R>): void {

@@ -62,7 +62,7 @@ export class Lane<R extends Item> {
     assertInvariant(this.openWork >= 0, "work ends once");
     const occupied = new Map<Stage<R>, "entered" | "pending">();
     for (const [i, batch] of this.batches.entries()) {
-      if (!batch.hasResult) this.#advanceBatch(batch, occupied, context);
+      if (!batch.hasResult) this.#advanceBatch(batch, i, occupied, context);
       // If it were finished before an earlier batch, a restart would repeat that one without it.
       if (batch.state.kind !== "complete" || (i > 0 && context.isOrdered)) continue;
       batch.state = { kind: "settling" };
@@ -85,6 +85,7 @@ export class Lane<R extends Item> {
   /** `occupied`: stages that an earlier batch has not passed; `pending` if one has not even entered. */
   #advanceBatch(
     batch: Batch<R>,
+    position: number,
     occupied: Map<Stage<R>, "entered" | "pending">,
     context: LaneContext<R>,
   ): void {
@@ -98,7 +99,7 @@ export class Lane<R extends Item> {
       if (before === undefined || visit.state.kind !== "delivering") this.#release(visit);
       const isNext = state.kind === "waiting" && batch.state.kind === "running" &&
         (before === undefined || (before === "entered" && stage.lookAheadCount > 0)) &&
-        upstream.every(hasPassed);
+        (position < stage.laneBatches || !occupied.has(stage)) && upstream.every(hasPassed);
       if (isNext) this.#enter(batch, visit, before !== undefined, context);
       if (hasPassed(visit)) continue;
       occupied.set(

@@ -10,6 +10,7 @@ import { Admission } from "./admission.ts";
 import { Batch } from "./batch.ts";
 import { finishedRecords } from "./finished_records.ts";
 import { Lane, type LaneContext } from "./lane.ts";
+import { Lead } from "./lead.ts";
 import { Overflow } from "./overflow.ts";
 import {
   type BatchResult,
@@ -33,6 +34,8 @@ export type PipelineCoreOptions<R> = {
   /** Returns the record that the dead-letter sink gets. */
   readonly describeFailure: (letter: DeadLetter<R>) => R;
   readonly describePart: (record: R) => Part;
+  /** Returns the record for its place in a merged batch. */
+  readonly withIndex: (record: R, index: number) => R;
 };
 
 /** A source stage has only errors. */
@@ -78,6 +81,7 @@ export class PipelineCore<R extends Item> {
   readonly #lackingSpace = new Set<Placed<R>>();
   readonly #admission: Admission<R>;
   readonly #overflow: Overflow;
+  readonly #lead = new Lead();
   #context: LaneContext<R>;
   #laneBatches = 0;
   #callCount = 0;
@@ -103,7 +107,7 @@ export class PipelineCore<R extends Item> {
   }
 
   get isBlocked(): boolean {
-    return this.#lackingSpace.size > 0 || this.#stages.values().some((it) => blockageOf(it));
+    return this.#lackingSpace.size > 0 || this.#stages.values().some((it) => it.blockage);
   }
 
   /** Whether a call with records is open. */
@@ -116,7 +120,7 @@ export class PipelineCore<R extends Item> {
     let most: Stage<R> | undefined;
     for (const [id, stage] of this.#stages) {
       if (id === DEAD_LETTER_STAGE) continue;
-      if (blockageOf(stage) !== undefined) return stage.holderId;
+      if (stage.blockage !== undefined) return stage.holderId;
       if (stage.recordCount > (most?.recordCount ?? -1)) most = stage;
     }
     return most?.plan.id ?? "";
@@ -150,7 +154,7 @@ export class PipelineCore<R extends Item> {
     const letters = this.#waitingLetters(stageId);
     return {
       health,
-      blockage: (holder && blockageOf(holder)) ?? pause ?? letters.blockage,
+      blockage: holder?.blockage ?? pause ?? letters.blockage,
       recordCount: (holder?.recordCount ?? 0) + letters.count,
       bytes: holder?.bytes ?? 0,
       recordsInFlight: holder?.recordsInFlight ?? 0,
@@ -163,6 +167,7 @@ export class PipelineCore<R extends Item> {
     this.#handle(now, input);
     if (this.#overflow.takeCheck(now.monotonic)) effects.push({ type: "check_full" });
     for (const stage of this.#stages.values()) this.#startCall(stage, now);
+    this.#lead.update(this.#stages.values());
     this.#take(now.monotonic);
     return effects;
   }
@@ -182,7 +187,9 @@ export class PipelineCore<R extends Item> {
       case "taken": {
         const lane = this.#admission.onTaken(input.size);
         const written = new Written(input.receipts ?? [], this.options.describePart);
-        const batch = new Batch(input.batch, input.size, this.#stages.values(), written);
+        const { series = input.batch } = input;
+        const batch = new Batch(input.batch, input.size, this.#stages.values(), written, series);
+        this.#lead.onTaken(batch.id);
         this.#batches.set(batch.id, { lane, batch });
         lane.batches.push(batch);
         return lane.load(batch, this.#context);
@@ -300,21 +307,24 @@ export class PipelineCore<R extends Item> {
   }
 
   #take(now: Millis): void {
-    // One batch in every stage, one that is loaded and one that is settled. While a stage is blocked
-    // there can be more, so that branches without it go on.
-    const laneBatches = this.isBlocked
-      // A stage that looks ahead gets one more for each call, with all that has arrived since the last.
-      ? this.#stages.values().reduce(
-        (sum, it) => sum + it.lookAheadCount,
-        this.options.limits.batchesBehindBlocked,
-      )
-      : this.#plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
+    const laneBatches = this.#findLaneLimit();
     if (laneBatches > this.#laneBatches) {
       for (const lane of this.#lanes.values()) this.#admission.add(lane);
     }
     this.#laneBatches = laneBatches;
-    const next = this.#admission.next(now, this.#plan, laneBatches);
+    const next = this.#admission.next(now, this.#plan, laneBatches, this.#lead.isActive);
     if (next) this.#effects.push({ type: "take", lane: next.lane.key, request: next.request });
+  }
+
+  #findLaneLimit(): number {
+    if (this.#lead.isActive) return Infinity;
+    if (!this.isBlocked) {
+      // One batch in every stage, one that is loaded and one that is settled.
+      return this.#plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
+    }
+    // A stage that looks ahead gets one more for each call, with all that has arrived since the last.
+    const { batchesBehindBlocked } = this.options.limits;
+    return this.#stages.values().reduce((sum, it) => sum + it.lookAheadCount, batchesBehindBlocked);
   }
 
   #startCall(stage: Stage<R>, now: Instant): void {
@@ -383,6 +393,23 @@ export class PipelineCore<R extends Item> {
     const { isGoingBack } = lane;
     lane.advance(this.#context);
     if (isGoingBack && !lane.isGoingBack) this.#admission.add(lane);
+    if (this.#lead.isActive && !lane.isGoingBack) this.#mergeWaiting(lane);
+  }
+
+  /** Small batches would cost memory during an outage, and a call each after it. */
+  #mergeWaiting({ batches }: Lane<R>): void {
+    const { limits, withIndex } = this.options;
+    for (let i = 1; i < batches.length; i++) {
+      const into = batches[i - 1] as Batch<R>;
+      const batch = batches[i] as Batch<R>;
+      if (!into.canAppend(batch, limits)) continue;
+      into.append(batch, withIndex);
+      batches.splice(i--, 1);
+      this.#batches.delete(batch.id);
+      this.#admission.onMerged();
+      this.#lead.onMerged(batch.id, into.id);
+      this.#effects.push({ type: "merge", batch: batch.id, into: into.id });
+    }
   }
 
   #onEnded({ lane, batch }: Placed<R>): void {
@@ -391,6 +418,7 @@ export class PipelineCore<R extends Item> {
     if (kind === "loading") lane.openWork--;
     this.#batches.delete(batch.id);
     lane.batches.splice(lane.batches.indexOf(batch), 1);
+    this.#lead.onEnded(batch.id);
     this.#admission.onEnded(lane, batch.size);
     this.#advance(lane);
   }
@@ -406,21 +434,26 @@ export class PipelineCore<R extends Item> {
     if (last) this.#effects.push({ type: "warn", stageId: last.stageId, error: last.error });
   }
 
-  /** Gives up a batch that waits for a stage, else records that no stage has got yet. */
+  /**
+   * Gives up a batch that waits for a stage, else records that no stage has got yet. Sinks that run ahead
+   * lose no record.
+   */
   #giveUpOldest(error: string): void {
+    const hasLead = this.#lead.isActive;
     for (const [id, stage] of this.#stages) {
       if (id === DEAD_LETTER_STAGE) continue;
-      const reason = blockageOf(stage)?.reason;
-      const job = stage.giveUpFirst(reason === undefined ? error : `${error}; ${reason}`);
+      const reason = stage.blockage?.reason;
+      if (hasLead && reason === undefined && id !== this.bottleneck) continue;
+      const job = stage.giveUpFirst(reason === undefined ? error : `${error}; ${reason}`, hasLead);
       if (job !== undefined) return this.#advance(this.#find(job.batch).lane);
     }
-    this.#effects.push({ type: "discard", lanes: [...this.#lanes.keys()], error });
+    if (!hasLead) this.#effects.push({ type: "discard", lanes: [...this.#lanes.keys()], error });
   }
 
   /** Dead letters of a stage that wait for their sink or for space. */
   #waitingLetters(stageId: string): { count: number; blockage: Blockage | undefined } {
     const sink = this.#stages.get(DEAD_LETTER_STAGE);
-    const ofSink = sink && blockageOf(sink);
+    const ofSink = sink?.blockage;
     let [count, blockage]: [number, Blockage | undefined] = [0, undefined];
     for (const { batch } of sink === undefined ? this.#lackingSpace : this.#batches.values()) {
       const { state, deadLetters, visits } = batch;
@@ -449,14 +482,6 @@ export class PipelineCore<R extends Item> {
     this.#calls.delete(id);
     return open;
   }
-}
-
-/** Without records to send, nothing is known of the services. */
-function blockageOf(
-  { health: { state }, recordCount, hasJobs }: Stage<Item>,
-): Blockage | undefined {
-  if (state.kind === "flowing") return undefined;
-  return state.kind === "paused" || (recordCount > 0 && hasJobs) ? state : undefined;
 }
 
 function lastErrorIn({ verdicts }: CallOutcome<Item>, tailId: string): string {

@@ -136,6 +136,8 @@ export type TakeRequest = {
   readonly isOrdered: boolean;
   /** A pipeline without batches gets one even if the node has too many. */
   readonly isFirst: boolean;
+  /** The batch exceeds the usual limits of the pipeline, for sinks that run ahead of a blocked stage. */
+  readonly isAhead: boolean;
 };
 
 export type BatchSize = { readonly count: number; readonly bytes: number };
@@ -167,6 +169,8 @@ export type Effect<R extends Item> =
   }
   /** Answered by `ended`, or by `no_space`. */
   | { readonly type: "settle"; readonly batch: number; readonly result: BatchResult<R> }
+  /** The records of `batch` now follow those of `into`, and `batch` is gone. Not answered. */
+  | { readonly type: "merge"; readonly batch: number; readonly into: number }
   /** Answered by `still_full`, or not at all. */
   | { readonly type: "check_full" }
   /** Turns one batch of records that no stage has got into dead letters. Answered by `discarded`. */
@@ -185,6 +189,8 @@ export type Input<R extends Item> =
     readonly batch: number;
     readonly size: BatchSize;
     readonly receipts?: readonly Receipt[] | undefined;
+    /** Equal for the batches of a lane that can be merged; its own number by default. */
+    readonly series?: number;
   }
   | { readonly type: "not_taken"; readonly refusal: Refusal }
   /** `unreadable` are not sent to the dead-letter sink. Replayed records never pause a stage. */

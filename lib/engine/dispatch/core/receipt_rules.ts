@@ -112,6 +112,32 @@ export function findReceipts<R extends Item>(
   return found;
 }
 
+/** The receipts of two batches as those of one, in which the records of the second start at `offset`. */
+export function concatReceipts(
+  first: readonly Receipt[],
+  second: readonly Receipt[],
+  offset: number,
+): Receipt[] {
+  const all = [...first];
+  const lastOfStage = new Map(all.map(({ stage }, at) => [stage, at]));
+  for (const receipt of second) {
+    const indexes = receipt.indexes.map((index) => index + offset);
+    const at = lastOfStage.get(receipt.stage) ?? all.length;
+    const last = all[at];
+    lastOfStage.delete(receipt.stage);
+    if (last !== undefined && isSameWrite(last, receipt)) {
+      all[at] = { ...last, indexes: last.indexes.concat(indexes) };
+    } else all.push({ ...receipt, indexes });
+  }
+  return all;
+}
+
+function isSameWrite(a: Receipt, b: Receipt): boolean {
+  if ([a, b].some(({ refusal, request, isEarly }) => refusal || request || isEarly)) return false;
+  return a.input === b.input && a.hold === b.hold && "count" in a.covers && "count" in b.covers &&
+    a.covers.count === b.covers.count && a.covers.isSplit === b.covers.isSplit;
+}
+
 /** A refusal is kept for the order: the record must not arrive after later ones. An edit can mend it, though. */
 function isValid({ input, covers, refusal, hold }: Receipt, plan: StagePlan): boolean {
   const needsInput = refusal !== undefined || ("count" in covers && covers.isSplit);

@@ -12,7 +12,7 @@ import type {
   RetryPolicy,
   StagePlan,
 } from "./protocol.ts";
-import type { StageHealth } from "./stage_health.ts";
+import type { Blockage, StageHealth } from "./stage_health.ts";
 
 /** A delivery in the queue of a stage. */
 export type Job<R extends Item> = {
@@ -115,6 +115,20 @@ export class Stage<R extends Item> implements DeliveryStage {
     return this.#isStarting || this.#openCalls + this.#queue.size + this.#backingOff.length > 0;
   }
 
+  /** Without records to send, nothing is known of the services. */
+  get blockage(): Blockage | undefined {
+    const { state } = this.health;
+    if (state.kind === "flowing") return undefined;
+    return state.kind === "paused" || (this.recordCount > 0 && this.hasJobs) ? state : undefined;
+  }
+
+  /** How many batches of a lane may be in the stage. The others wait before it, where they can be merged. */
+  get laneBatches(): number {
+    if (this.health.state.kind === "flowing") return Infinity;
+    const { batchesBehindBlocked, batchesInProgress } = this.limits;
+    return Math.min(batchesBehindBlocked + this.lookAheadCount, batchesInProgress);
+  }
+
   /** When `nextCall` can have a new result without another input. */
   get deadline(): Millis {
     const callAt = this.#mayCall() ? Math.max(this.#deferredUntil, this.#nextCallAt) : Infinity;
@@ -214,9 +228,10 @@ export class Stage<R extends Item> implements DeliveryStage {
   }
 
   /** Gives up the delivery that has waited longest. Returns its job. */
-  giveUpFirst(error: string): Job<R> | undefined {
+  giveUpFirst(error: string, includesRetries: boolean): Job<R> | undefined {
     this.#dropCancelled();
-    const job = this.#queue.shift();
+    this.#backingOff = this.#backingOff.filter((job) => !job.isCancelled());
+    const job = this.#queue.shift() ?? (includesRetries ? this.#backingOff.shift() : undefined);
     job?.delivery.giveUp(error);
     return job;
   }

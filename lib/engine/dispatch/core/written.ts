@@ -2,7 +2,13 @@ import type { RecordList } from "../../../model/record/mod.ts";
 import { findWritten, type Part, type Receipt } from "../../buffer/mod.ts";
 import type { Delivery } from "./delivery.ts";
 import { DEAD_LETTER_STAGE, type Item, type StagePlan } from "./protocol.ts";
-import { type Arrivals, findReceipts, makeReceipts, readAnswers } from "./receipt_rules.ts";
+import {
+  type Arrivals,
+  concatReceipts,
+  findReceipts,
+  makeReceipts,
+  readAnswers,
+} from "./receipt_rules.ts";
 import { noteRequests, type Resumed, resumeRequests } from "./request_receipts.ts";
 
 type Attempt<R extends Item> = {
@@ -100,6 +106,12 @@ export class Written<R extends Item> {
   /** For the next attempt. */
   next(): Written<R> {
     return new Written(this.receipts(true), this.describePart);
+  }
+
+  /** For a merged batch, in which the records of `next` start at `offset`. No delivery may be open. */
+  concat(next: Written<R>, offset: number): Written<R> {
+    const receipts = concatReceipts(this.receipts(true), next.receipts(true), offset);
+    return new Written(receipts, this.describePart);
   }
 
   /** Of all attempts. For `hashesParts`, see `makeReceipts`. */
