@@ -109,6 +109,11 @@ export class Survey {
     this.add(object);
   }
 
+  /** Also true for an object that has appeared late. */
+  countsAsFinished(object: Listed): boolean {
+    return object.timeMs <= this.from.upToMs || this.#known.has(digestOf(object));
+  }
+
   add(object: Listed, wasWanted = true): void {
     const [{ timeMs }, digest] = [object, digestOf(object)];
     this.listed.add(digest);

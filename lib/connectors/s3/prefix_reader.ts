@@ -10,7 +10,7 @@ import { noticesFor } from "../../steps/formats/read_options.ts";
 import { PathColumns } from "../../steps/formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../steps/formats/typing/input_tables.ts";
 import { hasTyping, type Typing } from "../../steps/formats/typing/typing.ts";
-import { reportEqualContent } from "../../steps/read_again.ts";
+import { reportEqualContent, reportReadAgain } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -28,6 +28,7 @@ import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
 import { encodePosition, type ListingCursor, type Position } from "./position.ts";
 import { findHiddenRows, keyFilter } from "./options.ts";
+import { ReadKeys } from "./read_keys.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
@@ -66,6 +67,8 @@ export class PrefixReader {
   #bytes = { read: 0, total: 0 };
   readonly #fits: (key: string) => boolean;
   readonly #pathColumns: PathColumns;
+  /** Set if the source follows the prefix. */
+  readonly #readKeys: ReadKeys | undefined;
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
@@ -80,6 +83,7 @@ export class PrefixReader {
     this.#number = run.firstNumber;
     this.#fits = keyFilter(options.prefix, options.match);
     this.#pathColumns = new PathColumns(options.partitions, run.context.status);
+    this.#readKeys = options.intervalMs === undefined ? undefined : new ReadKeys();
     this.#tables = new TableWarnings(options.bucket, run.context.status);
     this.#inputs = hasTyping(options) ? new InputTables(options, run.context) : undefined;
   }
@@ -207,12 +211,14 @@ export class PrefixReader {
           continue;
         }
         survey.add(object, wasWanted);
+        this.#readKeys?.onListed(object.key, () => survey?.countsAsFinished(object) === true);
         wanted.push(object);
         this.#pathColumns.note(object.key);
       }
       this.#tables.note(page.objects, wanted);
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
+    this.#readKeys?.endListing();
     this.#tables.report();
     context.status.report({
       kind: "warning",
@@ -281,7 +287,7 @@ export class PrefixReader {
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
       for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {
-        if (!isStarted) reportEqualContent(this.run.context, name);
+        if (!isStarted) this.#reportRepeat(pass, object, name);
         const { detected = "", mark } = reader;
         const positionAt = positionsIn({ scope, pass }, { object, detected }, knownCount);
         const read = extend(
@@ -332,6 +338,15 @@ export class PrefixReader {
     const isFull = this.#gathered.length >= STEP_LIMITS.pushRecords / 2 ||
       this.#gatheredBytes >= STEP_LIMITS.pushBytes / 2;
     if (isFull || clock.monotonic() - this.#pushedAt >= GATHER_MS) await this.#push([]);
+  }
+
+  /** Call at the first record of an object. */
+  #reportRepeat({ late }: Pass, object: Listed, name: string): void {
+    const { context } = this.run;
+    reportEqualContent(context, name);
+    if (!this.#readKeys?.onRead(object.key) || late.has(digestOf(object))) return;
+    // The status names the last such object, and the log all of them.
+    reportReadAgain(context.status, "object", { input: name, reason: "it was overwritten" });
   }
 
   #gather(records: SourceRecords): void {

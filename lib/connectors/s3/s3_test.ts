@@ -16,6 +16,7 @@ import {
 } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { ON_NODE } from "../../steps/mode.ts";
 import { holdOf } from "../../steps/hold.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { S3_SINK } from "./sink.ts";
@@ -287,4 +288,26 @@ Deno.test("s3 source: narrowing match and undoing that reads only what is new", 
   const narrowed = await read(s3, first.point, { match: "*.json" });
   const undone = await read(s3, narrowed.point);
   assert.deepEqual([narrowed.payloads, undone.payloads], [["3"], ["4"]]);
+});
+
+Deno.test("s3 source: a followed object that is overwritten gets a warning, and a new one none", async () => {
+  await using s3 = new MockS3();
+  s3.put("old.jsonl", "1\n");
+  const { point: from } = await read(s3);
+  const status = new StageNotices(systemClock);
+  const options = { ...s3.options, follow: true, interval: "10ms" };
+  const context = testContext({ status, mode: ON_NODE });
+  const run = new SourceRun(openSource(S3_SOURCE, options, context), { from });
+  const upload = async (key: string, ...lines: string[]): Promise<string> => {
+    s3.put(key, lines.join("\n"));
+    await until("it is read", () => run.payloads.at(-1) === lines.at(-1) || undefined);
+    return status.warnings.join();
+  };
+  try {
+    assert.equal(await upload("new.jsonl", "2"), "");
+    assert.match(await upload("new.jsonl", "2", "3"), /new.jsonl is read .* it was overwritten/);
+    assert.match(await upload("old.jsonl", "1", "4"), /old.jsonl is read .* it was overwritten/);
+  } finally {
+    await run.stop();
+  }
 });

@@ -94,7 +94,7 @@ All open objects of a sink are written together, when the first of these happens
 - ${groupDigits(DELIVERY_LIMITS.heldRecords)} records, ${
       DELIVERY_LIMITS.heldBytes / 1024 ** 3
     } GiB of them, or ${groupDigits(STEP_LIMITS.openObjects)} prefixes wait.
-- A job ends, the node stops, or the sink is edited.
+- A job ends, the node stops, a partition moves, or the sink is edited.
 
 A failed upload blocks the stage, and is retried. If you then edit the sink, the records are delivered again with the new
 options, and a batch in flight can arrive twice.
