@@ -50,8 +50,8 @@ The header \`Idempotency-Key\` names one request, and stays the same for its rep
 branch, the URL and the body, as after a correction or with a new value of \`now()\`. It also changes if the pipeline is deleted and
 applied again; for \`once\` without \`--data-dir\`, if the source has other options. Records without a number or key get none.
 
-The outcome of a request without a response, or with 502 or 504, is unknown. A batch is then repeated with the same records, also
-after a stop and in the next job. After status 500 it is repeated once, and then [halved](../log-stores.md#a-refused-batch).
+The outcome of a request without a response, or with 500, 502 or 504, is unknown. A batch is then repeated with the same records, also
+after a stop and in the next job. A second 500 [halves](../log-stores.md#a-refused-batch) it.
 
 | A batch with an unknown outcome gets other keys                               | Warning |
 | ----------------------------------------------------------------------------- | ------- |
@@ -59,7 +59,7 @@ after a stop and in the next job. After status 500 it is repeated once, and then
 | after a stop or an edit, if it spans partitions or is cut differently         | yes     |
 | after an edit of the steps before the sink                                    | yes     |
 | after a stop or an edit, if its body differs, as with \`now()\` or a new \`body\` | no      |
-| after a crash, on another node, or after status 500 and a stop                | no      |
+| after a crash, or on another node                                             | no      |
 
 With \`batch: none\`, a key depends on no other record.
 

@@ -16,6 +16,7 @@ type Service = {
 async function withService(
   status: Service["status"],
   test: (pipeline: TestPipeline, service: Service) => Promise<void>,
+  options: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const service: Service = { stored: new Map(), requestCount: 0, status };
   const end = Promise.withResolvers<void>();
@@ -27,9 +28,12 @@ async function withService(
     return new Response(null, { status: service.status ?? 200 });
   });
   const config = new Map([["url", `http://127.0.0.1:${server.addr.port}/`], ["batch", "json"]]);
+  for (const [name, value] of Object.entries(options)) config.set(name, value);
+  const deadLetter = { serviceName: "", maxRetries: 100, initialBackoff: 60_000 };
   const changeStage = (stage: Stage): Stage =>
     stage.id === "sink" ? { ...stage, builtin: "http", config } : stage;
-  await TestPipeline.run([["src", "sink"]], { services: {}, changeStage }, async (pipeline) => {
+  const all = { services: {}, changeStage, deadLetter };
+  await TestPipeline.run([["src", "sink"]], all, async (pipeline) => {
     await pipeline.node.plane.propose({ type: "raise_feature_version", version: FEATURE_VERSION });
     await test(pipeline, service);
   }).finally(end.resolve);
@@ -93,4 +97,27 @@ Deno.test("a warning counts the records of an unanswered batch that a start cann
       JSON.stringify(pipeline.node.stage("sink").warnings),
       /3 records can arrive a second/,
     );
+  }));
+
+Deno.test("a batch that has got status 500 keeps its key over a stop", async () => {
+  for (const [first, options] of [[[1, 2], { halve: "false" }], [[1], {}]] as const) {
+    await withService(500, async (pipeline, service) => {
+      await push(pipeline, 0, ...first);
+      await eventually("it has failed", () => pipeline.node.stage("sink").errors > 0);
+      await push(pipeline, 0, 3, 4);
+      service.status = 200;
+      await restart(pipeline);
+      assert.deepEqual(await finish(pipeline, service, first.length + 2), [`[${first}]`, "[3,4]"]);
+    }, options);
+  }
+});
+
+Deno.test("a start warns of the rest of a batch that was halved after status 500", () =>
+  withService(500, async (pipeline, service) => {
+    await push(pipeline, 0, 1, 2, 3, 4);
+    await eventually("it has failed", () => pipeline.node.stage("sink").errors > 0);
+    service.status = 200;
+    await restart(pipeline);
+    await finish(pipeline, service, 4);
+    assert.match(pipeline.node.stage("sink").warnings.join(), /3 records can arrive a second/);
   }));

@@ -26,6 +26,8 @@ export type Result<R> =
     readonly isOfTarget?: true;
     /** The sink has not sent it, since an earlier record has to be retried first. No attempt is counted. */
     readonly isUnsent?: true;
+    /** The system may have stored it all the same, under the idempotency key of a request of `size` records. */
+    readonly request?: { readonly key: string; readonly size: number };
   };
 
 export type InnerStep<R> = {

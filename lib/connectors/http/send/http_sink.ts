@@ -23,7 +23,7 @@ import { type Part, RequestBodies } from "./request_bodies.ts";
 import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
 import { countRecords } from "./sink_warnings.ts";
 import { isSuccess, StatusErrors } from "./statuses.ts";
-import { Unanswered } from "./unanswered.ts";
+import { addRequests, Unanswered } from "./unanswered.ts";
 import { readResponse, type Reply, WebService } from "./web_service.ts";
 
 const CONFLICT = 409;
@@ -54,8 +54,12 @@ type Call = {
   readonly signal: AbortSignal;
 };
 
-/** `markUnanswered`: the outcome of the request is unknown despite its response. */
-type Sent = Reply & { readonly markUnanswered: () => void };
+type Sent = Reply & {
+  /** The outcome of the request is unknown despite its response. */
+  readonly markUnanswered: () => void;
+  /** Tells only the engine, which repeats the request after a stop or warns that it cannot. */
+  readonly keepOpen: () => void;
+};
 
 /** Turns the records of a call into requests, and their responses into results. */
 export class HttpSink implements Step {
@@ -102,7 +106,7 @@ export class HttpSink implements Step {
       ? context.stage?.batch?.maxRecords || DELIVERY_LIMITS.batchRecords
       : parts.length;
     try {
-      return await writeRecords(call.results, {
+      const results = await writeRecords(call.results, {
         write: (positions) => this.#history.turns.run(() => this.#write(call, positions)),
         concurrency: this.#concurrency,
         maxItems: batch === "none" ? 1 : batchRecords,
@@ -116,6 +120,7 @@ export class HttpSink implements Step {
         isOrdered: this.#isOrdered,
         isStopping: context.isStopping,
       });
+      return addRequests(results, call.unanswered);
     } catch (error) {
       if (error instanceof StepUnavailableError) error.unanswered = call.unanswered;
       throw error;
@@ -183,9 +188,12 @@ export class HttpSink implements Step {
     const defaults = { ...this.#bodies.headers, ...key && { "idempotency-key": key } };
     const headers = mergeHeaders(defaults, options.headers);
     const body = await this.#bodies.encode(parts, joined);
+    const keepOpen = (): void => {
+      if (key !== undefined && options.batch !== "none") call.unanswered.push({ key, positions });
+    };
     const onUnanswered = (isSilent: boolean): void => {
       unanswered.add(records, isSilent, key);
-      if (key !== undefined && options.batch !== "none") call.unanswered.push({ key, positions });
+      keepOpen();
     };
     countRecords(this.context.status, "rekeyed", unanswered.countRekeyed(records, key));
     try {
@@ -193,7 +201,7 @@ export class HttpSink implements Step {
       const reply = await this.#service.request(url, init, signal, (status) => {
         if (GATEWAY_ERRORS.includes(status)) onUnanswered(false);
       });
-      return { ...reply, markUnanswered: () => onUnanswered(false) };
+      return { ...reply, keepOpen, markUnanswered: () => onUnanswered(false) };
     } catch (error) {
       if (!(error instanceof NoResponseError)) throw error;
       onUnanswered(!signal.aborted);
@@ -220,6 +228,8 @@ export class HttpSink implements Step {
     if (reply.status !== INTERNAL_ERROR || this.options.batch === "none") return false;
     if (error.cause === "record") return false;
     if (error instanceof WriteError && this.options.halve !== false) {
+      // With `halve: true`, the service needs no key to avoid duplicates.
+      if (this.options.halve === undefined || positions.length === 1) reply.keepOpen();
       return positions.length > 1 && !call.repeated.has(positions[0] as number);
     }
     reply.markUnanswered();

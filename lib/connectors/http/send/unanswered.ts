@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import type { Clock, Millis } from "../../../base/mod.ts";
-import type { StepRecord } from "../../../model/record/mod.ts";
+import type { StepRecord, StepResult, UnansweredRequest } from "../../../model/record/mod.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 /** Records that are remembered. Those that became dead letters are never removed. */
@@ -64,6 +64,23 @@ export class Unanswered {
       return entry !== undefined && test(entry);
     });
   }
+}
+
+/** Gives each record that is to be retried the last of these requests that it was in. */
+export function addRequests(
+  results: readonly StepResult[],
+  requests: readonly UnansweredRequest[],
+): readonly StepResult[] {
+  if (requests.length === 0) return results;
+  const added = [...results];
+  for (const { key, positions } of requests) {
+    const request = { key, size: positions.length };
+    for (const position of positions) {
+      const result = results[position];
+      if (result?.kind === "failed" && result.isRetryable) added[position] = { ...result, request };
+    }
+  }
+  return added;
 }
 
 function digestOf({ bytes }: StepRecord): string {

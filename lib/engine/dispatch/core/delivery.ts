@@ -78,7 +78,7 @@ export class Delivery<R extends Item> {
     private readonly stage: DeliveryStage,
     readonly records: RecordList<R>,
     readonly isReplay: boolean,
-    /** The unanswered request that each record without a verdict was last sent in, if any. */
+    /** The unanswered request that each record without a result was last sent in, if any. */
     readonly requests: OpenRequests = new Map(),
   ) {
     this.results = new Array(records.length);
@@ -135,6 +135,7 @@ export class Delivery<R extends Item> {
     const failedBefore = this.#failed.length;
     for (let i = 0; i < state.indexes.length; i++) {
       const [index, verdict] = [state.indexes[i] as number, verdicts[from + i]];
+      this.#noteRequest(index, verdict);
       if (isVerdict(verdict)) this.#judge(index, verdict, now);
       else open.push(index);
     }
@@ -176,6 +177,7 @@ export class Delivery<R extends Item> {
   ): boolean {
     const { health } = this.stage;
     const { verdictCount } = health;
+    indexes.forEach((index, i) => this.#noteRequest(index, verdicts[i]));
     for (const [i, index] of indexes.entries()) {
       const verdict = verdicts[i];
       if (verdict?.kind === "failed" && verdict.isUnsent) break;
@@ -390,10 +392,14 @@ export class Delivery<R extends Item> {
     this.#state = { kind: "backing_off", until: now.monotonic + delay };
   }
 
+  #noteRequest(index: number, verdict: Result<R> | undefined): void {
+    if (verdict?.kind === "failed" && verdict.request) this.requests.set(index, verdict.request);
+  }
+
   #judge(index: number, verdict: Result<R>, now: Instant): void {
     const { health, retry } = this.stage;
-    if (this.requests.size > 0) this.requests.delete(index);
     if (verdict.kind !== "failed") {
+      if (this.requests.size > 0) this.requests.delete(index);
       this.results[index] = verdict;
       // If it has to come again behind a retried record, it has all its retries again.
       if (this.#attempts.size > 0 && this.#attempts.delete(index)) {
@@ -428,6 +434,7 @@ export class Delivery<R extends Item> {
   #giveUpRecord(index: number, error: string): void {
     const { health } = this.stage;
     this.results[index] = { kind: "dead", error, attempts: this.#attempts.get(index) ?? 0 };
+    this.requests.delete(index);
     health.deadLetterCount++;
     if (!this.isReplay) health.deadLettersInARow++;
   }
