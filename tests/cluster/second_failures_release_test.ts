@@ -55,6 +55,10 @@ Deno.test("a node that was suspended during a call warns of the batch", () =>
       await until("another node has delivered the record", () => calls === 2 || undefined)
         .finally(() => owner.resume());
       await owner.process.event(/this node was suspended during a call/);
+      await until("the status has the warning", async () => {
+        const { stdout } = await cli(owner, "describe", "pipeline", "hooks");
+        return stdout.includes("was suspended") || undefined;
+      });
     } finally {
       answer.resolve();
     }

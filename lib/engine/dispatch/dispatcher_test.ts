@@ -271,6 +271,7 @@ Deno.test("calls that hang time out, and are repeated on a new connection", asyn
     await node.push(sequences(1, 2));
     await eventually("both records are committed", () => node.committedOffset() === 2n);
     assert.deepEqual(sorted([...new Set(received)]), payloadsUpTo(2));
+    assert.match(node.stage("sink").warnings.join(), /can arrive a second time: .* in time/);
   });
 });
 

@@ -11,6 +11,7 @@ import {
   type TakeRequest,
 } from "./core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
+import { isExactlyOnce } from "../../model/pipeline/mod.ts";
 import { isInternalSource } from "../../cluster/state/mod.ts";
 import { type Backlog, Slices, type StageNotices } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
@@ -21,7 +22,12 @@ import { ServicePool, type ServicePoolOptions } from "../services/service_pool.t
 import { callStage, type StageCallOptions } from "../services/stage_call.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
 import { Deliveries } from "./deliveries.ts";
-import { findRepeatWarnings, type RepeatWarning } from "./repeat_warnings.ts";
+import {
+  type Doubt,
+  DOUBT_WARNINGS,
+  findRepeatWarnings,
+  type RepeatWarning,
+} from "./repeat_warnings.ts";
 import {
   PipelineDriver,
   type PipelinePorts,
@@ -63,10 +69,6 @@ export interface RunnerEvents {
 /** In case no event ends the wait. */
 const LONGEST_WAIT_MS: Millis = 10_000;
 
-const SUSPENDED =
-  "this node was suspended during a call for longer than records.owner_timeout_secs; " +
-  "if another node has taken over, the batch can have arrived a second time, after newer records";
-
 /** Connects the driver of a pipeline to the records and services of a node. */
 export class PipelineRunner implements PipelinePorts {
   readonly driver: PipelineDriver;
@@ -88,6 +90,7 @@ export class PipelineRunner implements PipelinePorts {
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
   readonly #loggedWarnings = new Set<string>();
+  readonly #doubts = new WeakMap<ServicePool, Set<Doubt>>();
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
   readonly #firstBacklog: PipelineBacklog;
@@ -257,14 +260,19 @@ export class PipelineRunner implements PipelinePorts {
     }
     this.#logRepeatWarnings(stageId);
     const hadFailed = pool?.hasFailed === true;
-    const { suspensionCount } = records;
+    const { suspensionCount, callSignal } = records;
     const ended = started.then((outcome) => {
       const isLate = records.suspensionCount > suspensionCount && batch.length > 0;
       if (isLate && !this.#passes.has(stageId)) {
         const fields = { pipeline: this.backlog.pipelineId, stage: stageId, records: batch.length };
-        this.options.logger.warn(SUSPENDED, fields);
+        this.options.logger.warn(DOUBT_WARNINGS.suspended, fields);
       }
       const { failure, verdicts, unanswered } = outcome;
+      if (isLate) this.#addDoubt(pool, "suspended");
+      else if (failure !== undefined && batch.length > 0 && !signal.aborted) {
+        if (callSignal.aborted) this.#addDoubt(pool, "cancelled");
+        else if (failure.isTimeout) this.#addDoubt(pool, "timeout");
+      }
       // After the core has the outcome.
       queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));
       const isHalted = this.#halt !== "no" && failure?.kind === "unreachable" && batch.length > 0;
@@ -363,8 +371,17 @@ export class PipelineRunner implements PipelinePorts {
 
   /** Empty unless the stage is a sink. */
   repeatWarningsOf(stageId: string): readonly RepeatWarning[] {
-    const isSink = this.#pools.get(stageId)?.stage.stageType === "sink";
-    return isSink ? findRepeatWarnings(this.driver.core.healthOf(stageId)) : [];
+    const pool = this.#pools.get(stageId);
+    if (pool?.stage.stageType !== "sink") return [];
+    return [
+      ...findRepeatWarnings(this.driver.core.healthOf(stageId)),
+      ...Array.from(this.#doubts.get(pool) ?? [], (kind) => ({ kind, text: DOUBT_WARNINGS[kind] })),
+    ];
+  }
+
+  #addDoubt(pool: ServicePool | undefined, doubt: Doubt): void {
+    if (pool === undefined || isExactlyOnce(pool.stage)) return;
+    this.#doubts.set(pool, (this.#doubts.get(pool) ?? new Set<Doubt>()).add(doubt));
   }
 
   /** Logs the first warning of each kind. The status has the current count. */

@@ -1,7 +1,7 @@
 import type { StageStatus } from "./core/mod.ts";
 
 export type RepeatWarning = {
-  readonly kind: "repeated" | "rerouted" | "reshaped" | "rekeyed";
+  readonly kind: "repeated" | "rerouted" | "reshaped" | "rekeyed" | Doubt;
   readonly text: string;
 };
 
@@ -28,11 +28,23 @@ export function findRepeatWarnings(
   }
   if (rekeyedCount > 0) {
     const text = `${countOf(rekeyedCount, "can", "can")} arrive a second time, with another ` +
-      "idempotency key: a request had no answer, and could not be repeated after a stop or an edit";
+      "idempotency key: a request with an unknown outcome could not be repeated after a stop or an edit";
     warnings.push({ kind: "rekeyed", text });
   }
   return warnings;
 }
+
+/** Why a sink may have written a call whose records it gets again. */
+export type Doubt = "suspended" | "cancelled" | "timeout";
+
+export const DOUBT_WARNINGS: Readonly<Record<Doubt, string>> = {
+  suspended: "this node was suspended during a call for longer than records.owner_timeout_secs; " +
+    "if another node has taken over, the batch can have arrived a second time, after newer records",
+  cancelled:
+    "a batch can arrive a second time: its call was cancelled, since a partition has moved " +
+    "or the node had no contact with a majority",
+  timeout: "a batch can arrive a second time: the service has not answered its call in time",
+};
 
 function countOf(count: number, singular: string, plural: string): string {
   return count === 1 ? `1 record ${singular}` : `${count} records ${plural}`;
