@@ -229,7 +229,7 @@ export class HttpSink implements Step {
     if (error.cause === "record") return false;
     if (error instanceof WriteError && this.options.halve !== false) {
       // With `halve: true`, the service needs no key to avoid duplicates.
-      if (this.options.halve === undefined || positions.length === 1) reply.keepOpen();
+      if (this.options.halve === undefined) reply.keepOpen();
       return positions.length > 1 && !call.repeated.has(positions[0] as number);
     }
     reply.markUnanswered();
