@@ -9,12 +9,21 @@ export const REPEAT_CHECKS = {
   counted: "the repeats of a move are counted",
 } as const;
 
+/** Names in the coverage. */
+export const WRITES = {
+  checked: "writes checked for repeats",
+  unlimited: "writes excused by a replay or an edit",
+  behindRetry: "writes excused by an earlier retry",
+} as const;
+
 /** A stop must wait at least so long for the answer to a call. */
 const PATIENCE_MS: Millis = 250;
 
 /** A record, or a part of it, that a sink has written. */
 export type Write = {
   readonly sink: string;
+  /** Undefined in a run with one pipeline. */
+  readonly pipelineId?: string;
   /** Names the pipeline and the source record. */
   readonly record: string;
   readonly part: number;
@@ -39,8 +48,10 @@ export class Repeats implements Invariant {
   readonly #owners = new Map<string, NodeId>();
   /** When each node has last lost a partition. */
   readonly #lostAt = new Map<NodeId, Millis>();
-  readonly #repeatedRecords = new Set<string>();
-  #countedRecords = 0;
+  /** With the pipeline of each. */
+  readonly #repeatedRecords = new Map<string, string | undefined>();
+  /** What the nodes have reported. */
+  readonly #counts: { readonly pipelineId: unknown; readonly count: number }[] = [];
 
   constructor(private readonly world: SimulationView) {
     this.isActive = world.settings.isOrderly;
@@ -63,9 +74,11 @@ export class Repeats implements Invariant {
     const total = (last?.total ?? 0) + 1;
     const sinceMove = hasMoved ? 1 : last.sinceMove + 1;
     this.#written.set(name, { total, sinceMove, nodeId, at: heldSince ?? world.now });
-    world.coverage.count("writes checked for repeats");
+    if (copies === Infinity) world.coverage.count(WRITES.unlimited);
+    else if (last !== before) world.coverage.count(WRITES.behindRetry);
+    else world.coverage.count(WRITES.checked);
     if (sinceMove > copies) world.fail(REPEAT_CHECKS.once, `${name} is written ${total} times`);
-    else if (total > copies) this.#repeatedRecords.add(record);
+    else if (total > copies) this.#repeatedRecords.set(record, write.pipelineId);
   }
 
   onCommit({ command }: CommittedEntry): void {
@@ -90,7 +103,8 @@ export class Repeats implements Invariant {
   }
 
   onLog(_message: string, fields: Readonly<Record<string, unknown>>): void {
-    this.#countedRecords += Number(fields["repeated"] ?? 0);
+    const count = Number(fields["repeated"] ?? 0);
+    if (count > 0) this.#counts.push({ pipelineId: fields["pipeline"], count });
   }
 
   /** Call when nothing waits. */
@@ -99,8 +113,16 @@ export class Repeats implements Invariant {
     this.isActive = false;
     const { size } = this.#repeatedRecords;
     if (size > 0) this.world.coverage.count("records repeated by a move", size);
-    if (size <= this.#countedRecords) return;
-    const problem = `${this.#countedRecords} are counted of ${[...this.#repeatedRecords]}`;
-    this.world.fail(REPEAT_CHECKS.counted, problem);
+    if (this.#counts.length > 0 && this.#lostAt.size === 0) {
+      this.world.fail(REPEAT_CHECKS.counted, "repeats are counted, but no partition has moved");
+    }
+    for (const [id, repeated] of Map.groupBy(this.#repeatedRecords, ([, id]) => id)) {
+      // The status says "up to": a count includes records that the next owner need not send.
+      const counted = this.#counts.filter(({ pipelineId }) => id === undefined || id === pipelineId)
+        .reduce((sum, { count }) => sum + count, 0);
+      if (repeated.length <= counted) continue;
+      const problem = `${counted} are counted of ${repeated.map(([record]) => record)}`;
+      this.world.fail(REPEAT_CHECKS.counted, problem);
+    }
   }
 }

@@ -6,6 +6,7 @@ import { drawScenario } from "../record_path/scenario.ts";
 import type { RunResult } from "../simulation.ts";
 import { simulateSources } from "../sources/run.ts";
 import type { SweepResult } from "../sweep.ts";
+import { WRITES } from "./repeats.ts";
 import { makeOrderly } from "./scenario.ts";
 
 /** Each record simulator with orderly events only, by its flag. */
@@ -20,13 +21,21 @@ export const ORDERLY_RUNS = {
     simulateSources(seed, tailLines, makeOrderly),
 } as const;
 
-const REQUIRED = ["orderly stops", "stops of all nodes", "writes checked for repeats"];
+const REQUIRED = ["orderly stops", "stops of all nodes", WRITES.checked];
+/** A sweep that excuses more of its writes proves too little. */
+const MAX_EXCUSED_SHARE = 0.5;
 
 /** Runs the seeds `from` to `to`; stops after three failures. */
-export function sweepOrderly(
+export async function sweepOrderly(
   simulator: keyof typeof ORDERLY_RUNS,
   seeds: { readonly from: number; readonly to: number },
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  return sweepEdits(seeds, onRun, { simulate: ORDERLY_RUNS[simulator], required: REQUIRED });
+  const simulate = ORDERLY_RUNS[simulator];
+  const result = await sweepEdits(seeds, onRun, { simulate, required: REQUIRED });
+  const { coverage, missing } = result;
+  const excused = coverage.of(WRITES.unlimited) + coverage.of(WRITES.behindRetry);
+  const total = excused + coverage.of(WRITES.checked);
+  if (excused <= MAX_EXCUSED_SHARE * total) return result;
+  return { ...result, missing: [...missing, `checks of ${excused} of ${total} writes`] };
 }

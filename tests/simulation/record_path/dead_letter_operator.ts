@@ -43,6 +43,7 @@ export class DeadLetterOperator extends ClusterClient {
   /** Returns how many were replayed; undefined if a call fails. */
   async replayAll(pipeline: PipelineHistory, stageId: string): Promise<number | undefined> {
     pipeline.hasReplayedAll = true;
+    this.history.onReplay(pipeline, [""]);
     const [filter, limit] = [{ pipelineId: pipeline.id, stageId }, this.random.pick([0, 3, 25])];
     this.world.trace.note(`operator replays all of ${pipeline.id} "${stageId}"`);
     let [after, count] = ["", 0];
@@ -75,6 +76,7 @@ export class DeadLetterOperator extends ClusterClient {
       const record = corrects ? encodePayload({ ...item, isCorrected: true }) : undefined;
       return { id, record, checksum: hasChecksums ? crc32(payload) : undefined };
     });
+    this.history.onReplay(pipeline, letters.map(({ item }) => recordKey(item)));
     this.#note(corrects ? "corrects" : "replays", pipeline, stageId, letters);
     const result = await this.call(({ cluster }, signal) =>
       cluster.deadLetters.replayDeadLetters({ pipelineId: pipeline.id, stageId }, selected, {

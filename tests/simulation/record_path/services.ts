@@ -138,6 +138,7 @@ export class Services {
         const promises = new Promises(this.history, pipeline);
         writes.push({
           sink: origin === stageId ? stageId : `${stageId} for ${origin}`,
+          pipelineId,
           record: `${pipelineId} ${recordKey(item)}`,
           part: item.part,
           copies: promises.maxArrivals(item, origin, origin !== stageId),

@@ -188,7 +188,7 @@ export class Audit {
     if (error.includes("was deleted")) return promises.wasDeleted(record);
     if (error.includes("pipeline is full")) return graphs.some(({ overflows }) => overflows);
     if (error.includes("stage was removed")) return promises.mayBeReplayed(record);
-    if (error.includes("both edited")) return promises.mayBeReplayed(record) && graphs.length > 1;
+    if (error.includes("both edited")) return promises.mayHaveLostItsPlace(record, stageId);
     return this.#pipeline.hasFailedAt(stageId, item) || outputsOf(stageId, item) === undefined ||
       graphs.some((graph) => nextOf(graph, stageId, item) === undefined);
   }

@@ -36,6 +36,8 @@ export class PipelineHistory {
   /** Keys of the records that an operator has tried to replay by id. */
   readonly replayed = new Set<string>();
   hasReplayedAll = false;
+  /** The committed offsets of the streams at the first replay of each record key; "" for a replay of all. */
+  readonly offsetsAtReplay = new Map<string, ReadonlyMap<string, bigint>>();
   /** When a service last answered a call. */
   activeAt: Millis = 0;
   /** By stage and record key: the rank of the last success among all of the pipeline. */
@@ -91,7 +93,7 @@ export class History implements Invariant {
   readonly movedAt = new Map<string, Millis>();
   /** Whether a node has lost its record store, or the latest writes to it. */
   hasLostWrites = false;
-  /** Whether a node has warned of a replay before the commit of its record. */
+  /** Whether a node has warned of a replay before the commit of its record. That alone excuses nothing. */
   hasUncommittedReplays = false;
   /** Called when a source has got acks. */
   onAcked = (): void => {};
@@ -104,6 +106,17 @@ export class History implements Invariant {
 
   pipeline(id: string): PipelineHistory {
     return this.pipelines.find((pipeline) => pipeline.id === id)!;
+  }
+
+  /** Call before an operator asks for a replay. For `keys`, see `offsetsAtReplay`. */
+  onReplay({ offsetsAtReplay }: PipelineHistory, keys: readonly string[]): void {
+    const { offsets } = this.world.ledger.reference;
+    const committed = new Map<string, bigint>();
+    for (const stream of this.streams.keys()) {
+      const [sourceId = "", partition] = stream.split("/");
+      committed.set(stream, offsets.get(sourceId)?.get(Number(partition))?.offset ?? 0n);
+    }
+    for (const key of keys) if (!offsetsAtReplay.has(key)) offsetsAtReplay.set(key, committed);
   }
 
   onLog(message: string): void {

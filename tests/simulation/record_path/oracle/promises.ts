@@ -74,7 +74,13 @@ export class Promises {
   /** Whether its replay can count as delivered on two nodes, which lowers the count of dead letters. */
   mayBeReplayedTwice(record: SentRecord): boolean {
     return this.history.hasUncommittedReplays && this.mayBeReplayed(record) &&
-      this.#hasMoved(record);
+      this.#mayBeReplayedEarly(record) && this.#hasMoved(record);
+  }
+
+  /** Whether its replay can find both the ways to its stage and those from it edited. */
+  mayHaveLostItsPlace(record: SentRecord, stageId: string): boolean {
+    return this.mayBeReplayed(record) && this.#isEditedBefore(record, stageId) &&
+      this.#isEditedAfter(record, stageId);
   }
 
   /** The list has the last dead letters of an absent node, although the next owner has their records. */
@@ -166,6 +172,26 @@ export class Promises {
       return own.map((edge) => JSON.stringify(edge)).sort().join();
     });
     return new Set(ways).size > 1;
+  }
+
+  #isEditedAfter(record: SentRecord, stageId: string): boolean {
+    const ways = this.graphsOf(record).map(({ edges }) => {
+      const ids = new Set([stageId]);
+      for (const id of ids) for (const { from, to } of edges) if (from === id) ids.add(to);
+      const own = edges.filter(({ from }) => ids.has(from));
+      return own.map(({ from, to }) => `${from} ${to}`).sort().join();
+    });
+    return new Set(ways).size > 1;
+  }
+
+  /** Whether an operator has asked for its replay before its commit. Only a pushed number can disprove that. */
+  #mayBeReplayedEarly(record: SentRecord): boolean {
+    const { stream, sequence } = record;
+    return [recordKey(record), ""].some((key) => {
+      const offsets = this.pipeline.offsetsAtReplay.get(key);
+      if (offsets === undefined) return false;
+      return sequence === undefined || sequence > (offsets.get(stream) ?? 0n);
+    });
   }
 
   #hasMoved({ stream, sentAt }: SentRecord): boolean {
