@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { recipe } from "../../../../tests/support/log_stores.ts";
-import { systemTimers } from "../../../base/system.ts";
 import { record } from "../../../steps/fixtures_test.ts";
 import { checkOptions, validateOptions } from "../../../steps/options/parse_options.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
@@ -175,7 +174,7 @@ Deno.test("a 409 after a request without a response waits, for a limited time", 
     await using sink: TestSink = openSink(() => ({}), async () => {
       if (first === "timeout" && sink.bodies.length === 1) expire();
       return await respond();
-    }, { clock, timers: { ...systemTimers, ...timers } });
+    }, { clock, timers });
     assert.deepEqual(await sink.send(recordsOf(1)), ["waits"]);
     hanging.resolve(new Response());
     now += HTTP_STEP_LIMITS.inProgressMs - 1;
