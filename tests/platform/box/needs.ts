@@ -3,7 +3,7 @@ import { ROOT } from "../../../scripts/program.ts";
 import { succeeds } from "../../support/commands.ts";
 import { LAST_RELEASE } from "./layout.ts";
 
-export const SUITES = ["docker", "compose", "systemd", "kubernetes"] as const;
+export const SUITES = ["docker", "compose", "systemd", "logs", "kubernetes"] as const;
 export type Suite = typeof SUITES[number];
 
 /** `check` is a shell command that succeeds if the machine has it. */
@@ -44,15 +44,18 @@ const STAGES: readonly (readonly Need[])[] = [
   ],
 ];
 
+const OF_KUBERNETES: readonly Need[] = [
+  program("micromamba"),
+  program("gcc"),
+  inNewNetwork("the iptables module recent", "iptables -A INPUT -m recent --set"),
+];
+
 const OF_SUITE: Readonly<Record<Suite, readonly Need[]>> = {
   docker: [],
   compose: [program("micromamba")],
   systemd: [program("/lib/systemd/systemd")],
-  kubernetes: [
-    program("micromamba"),
-    program("gcc"),
-    inNewNetwork("the iptables module recent", "iptables -A INPUT -m recent --set"),
-  ],
+  logs: OF_KUBERNETES,
+  kubernetes: OF_KUBERNETES,
 };
 
 export async function findLacks(suite: Suite): Promise<string[]> {

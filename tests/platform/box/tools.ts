@@ -2,6 +2,7 @@
 import { join } from "@std/path";
 import { ROOT } from "../../../scripts/program.ts";
 import { run } from "../../support/commands.ts";
+import { NEEDS } from "../../support/needs/table.ts";
 import { LAST_RELEASE, TOOLS } from "./layout.ts";
 import { type Suite, SUITES } from "./needs.ts";
 
@@ -29,13 +30,14 @@ const ALL: readonly Tool[] = [
     suites: SUITES,
     script: fromDebian("docker.io containerd runc containernetworking-plugins conntrack tini zip"),
   },
-  { folder: TOOLS.compose, suites: ["compose"], script: fromCondaForge("docker-compose") },
+  { folder: TOOLS.compose, suites: ["compose", "logs"], script: fromCondaForge("docker-compose") },
   {
     folder: TOOLS.kubernetes,
-    suites: ["kubernetes"],
+    suites: ["logs", "kubernetes"],
     // Debian's Prometheus cannot discover pods.
     script: fromCondaForge("kubernetes-server=1.34 kubernetes-client=1.34 etcd coredns prometheus"),
   },
+  { ...NEEDS.opensearch.download!, suites: ["logs"] },
   {
     folder: TOOLS.release,
     suites: ["compose", "systemd", "kubernetes"],

@@ -58,6 +58,10 @@ const KUBELET_CONFIG = {
   evictionHard: { "memory.available": "1Mi" },
   // A changed ConfigMap reaches the pods after this time.
   syncFrequency: "15s",
+  // Logs rotate as fast as the kubelet allows, and their files outlast a restart of a collector.
+  containerLogMonitorInterval: "3s",
+  containerLogMaxSize: "300Ki",
+  containerLogMaxFiles: 60,
 } as const;
 
 /** All names below example.com, as in the manual, lead to the servers of the test. */

@@ -7,6 +7,7 @@ import { BOX_VARIABLE } from "../box/layout.ts";
 if (!Deno.env.has(BOX_VARIABLE)) throw new Error("run this file with deno task test:platform");
 
 const COMMAND_TIMEOUT_SECS = 420;
+const PRINTED_LINE_LENGTH = 1_000;
 
 export type ShellOptions = { readonly cwd?: string; readonly input?: string };
 export type ShellResult = {
@@ -69,7 +70,8 @@ export async function withDiagnosis(script: string, body: () => Promise<void>): 
   try {
     await body();
   } catch (error) {
-    console.log((await trySh(`set +e; exec 2>&1; ${script}`)).stdout);
+    const { stdout } = await trySh(`set +e; exec 2>&1; ${script}`);
+    console.log(stdout.split("\n").map((line) => line.slice(0, PRINTED_LINE_LENGTH)).join("\n"));
     throw error;
   }
 }

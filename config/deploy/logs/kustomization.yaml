@@ -1,0 +1,13 @@
+# Sends the logs of all pods to OpenSearch: kubectl apply -k . (docs/container-logs.md).
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: conveyor-logs
+resources:
+  - daemonset.yaml
+configMapGenerator:
+  - { name: pipelines, files: [pipelines/kubernetes.yaml, pipelines/opensearch.yaml] }
+secretGenerator:
+  - { name: opensearch, envs: [opensearch.env] }
+images:
+  # Set newName to the image in your registry.
+  - { name: conveyor-etl-router, newName: conveyor-etl-router, newTag: 0.6.0 }
