@@ -108,7 +108,7 @@ export class FolderListings {
     const state = await this.#stat.read(folder, undefined);
     const isSettled = wallMs - (state?.changedMs ?? 0) > FOLDER_SETTLE_MS;
     try {
-      return { state, isSettled, entries: await Array.fromAsync(Deno.readDir(folder)) };
+      return { state, isSettled, entries: await this.#stat.list(folder, state) };
     } catch (error) {
       if (isMissing(error)) return { state, isSettled, entries: [] };
       throw error;

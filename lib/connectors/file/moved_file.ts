@@ -25,14 +25,14 @@ export async function findSiblings(
   return siblings.sort((a, b) => a.modifiedMs - b.modifiedMs);
 }
 
-/** Returns none if the folder is missing, or may not be listed. */
-export async function listEntries(folder: string): Promise<Deno.DirEntry[]> {
-  try {
-    return await Array.fromAsync(Deno.readDir(folder));
-  } catch (error) {
-    if (isMissing(error) || error instanceof Deno.errors.PermissionDenied) return [];
-    throw error;
-  }
+export function listEntries(folder: string): Promise<Deno.DirEntry[]> {
+  return Array.fromAsync(Deno.readDir(folder)).catch(withoutEntries);
+}
+
+/** A folder that is missing, or may not be listed, counts as empty. */
+export function withoutEntries(error: unknown): never[] {
+  if (isMissing(error) || error instanceof Deno.errors.PermissionDenied) return [];
+  throw error;
 }
 
 /** Siblings that can be a file that was last seen at `path`: itself, or a copy made since. */

@@ -12,6 +12,9 @@ const LOCAL_TYPES: ReadonlySet<number> = new Set([
   0x794c7630,
 ]);
 
+/** A folder of this size has about 30,000 entries. */
+const QUICK_FOLDER_BYTES = 1_024 * 1_024;
+
 /**
  * Polls files. A synchronous call takes a fifth of the CPU, but a file server that hangs would stop the node.
  * So it is used only for files that were last seen on a local file system.
@@ -31,6 +34,12 @@ export class QuickStat {
       this.#isLocal.set(info.device, isOnLocalDisk(path));
     }
     return info;
+  }
+
+  /** An asynchronous listing takes a turn of the event loop for each entry, during which a busy log rotates again. */
+  async list(folder: string, state: FileInfo | undefined): Promise<Deno.DirEntry[]> {
+    const isQuick = this.isLocal(state) && (state?.size ?? 0) <= QUICK_FOLDER_BYTES;
+    return isQuick ? [...Deno.readDirSync(folder)] : await Array.fromAsync(Deno.readDir(folder));
   }
 }
 

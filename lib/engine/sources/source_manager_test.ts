@@ -42,7 +42,7 @@ async function withSources(test: (node: TestNode, dir: string) => Promise<void>)
 
 Deno.test("only the node of a pipeline reports that its files are missing", () =>
   withSources(async ({ plane, router }, dir) => {
-    const pattern = `${dir}/*.jsonl`;
+    const pattern = `${dir}/missing/*.jsonl`;
     const wait = () => router.sourceNotices.get("src")?.wait;
     await plane.propose({ type: "create_pipeline", spec: readingFiles(pattern, 1) });
     await eventually("the pattern matches no file", () => wait() !== undefined);

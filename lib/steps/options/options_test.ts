@@ -39,7 +39,7 @@ const errorsOf = (step: StepKind, options: unknown) =>
 Deno.test("errors name the option, what is allowed, and a similar name", () => {
   const cases: readonly [StepKind, unknown, string[]][] = [
     [kind("source", "file"), { path: "a", folow: true, format: "xml", delimiter: ";;" }, [
-      'format: must be json or jsonl or ndjson or csv or tsv or text or raw or parquet or avro or xlsx, got "xml"',
+      'format: must be json or jsonl or ndjson or csv or tsv or text or raw or parquet or avro or xlsx or container, got "xml"',
       'delimiter: must be one character in quotes, such as ";", or "\\t" for a tab, got ";;"',
       "folow: unknown option; did you mean follow?",
     ]],

@@ -53,7 +53,8 @@ async function grow(input: string, log: string, output: string): Promise<void> {
   using from = await Deno.open(input);
   using to = await Deno.open(log, { create: true, append: true });
   const piece = new Uint8Array(PIECE_BYTES);
-  for (let length, isFirst = true; (length = await from.read(piece)) !== null; isFirst = false) {
+  let isFirst = true;
+  for (let length; (length = await from.read(piece)) !== null; isFirst = false) {
     while (!isFirst && !existsSync(output)) await sleep(5);
     for (let at = 0; at < length;) at += await to.write(piece.subarray(at, length));
     await sleep(1);

@@ -49,6 +49,7 @@ export function interceptCalls(folder: Folder, hooks: CallHooks): () => void {
     patchValue(Deno, "lstat", stat),
     patchValue(Deno, "statSync", (path: string) => now(() => folder.stat(nameOf(path)))),
     patchValue(Deno, "open", (path: string) => later(() => open(path))),
+    patchValue(Deno, "readDirSync", () => now(list)),
     patchValue(Deno, "readDir", async function* () {
       yield* await later(list);
     }),

@@ -34,7 +34,7 @@ testRuns(
   "a record of a pod has its namespace and names, also through the kubelet's link",
   async (runs) => {
     runs.append({ [POD_LOG]: cri("stdout F hello") });
-    Deno.symlinkSync(runs.at(POD_LOG), runs.at(`web-0_shop_nginx-${ID}.log`));
+    await Deno.symlink(runs.at(POD_LOG), runs.at(`web-0_shop_nginx-${ID}.log`));
     for (const path of ["pods/*/*/*.log", "*.log"]) {
       runs.points.clear();
       assert.deepEqual((await runs.read(path, FORMAT)).map((it) => JSON.parse(it)), [{
@@ -58,7 +58,7 @@ testRuns(
     await addContainer(runs.folder, ID, first);
     assert.deepEqual(await readMessages(runs, DOCKER_LOG), ["short"]);
     runs.append({ [`${DOCKER_LOG}.1.gz`]: gzipSync(first.join("") + out[1]) });
-    Deno.removeSync(runs.at(DOCKER_LOG));
+    await Deno.remove(runs.at(DOCKER_LOG));
     runs.append({ [DOCKER_LOG]: err[1]! });
     assert.deepEqual(await readMessages(runs, DOCKER_LOG), ["e".repeat(16_384)]);
     runs.append({ [DOCKER_LOG]: out[2]! });

@@ -57,7 +57,7 @@ for (const [archive, noticeCount] of [["logs/old", 0], ["archive", 1]] as const)
 testRuns("a link and its target, which a pattern both matches, are one log", async (runs) => {
   for (const day of ["1", "2", "3"]) {
     runs.append({ [`day${day}.log`]: `${day}\n` });
-    Deno.symlinkSync(`day${day}.log`, runs.at("link"));
+    await Deno.symlink(`day${day}.log`, runs.at("link"));
     runs.rename("link", "current.log");
     assert.deepEqual([await runs.read("*.log"), await runs.read("*.log"), runs.reports], [
       [day],
@@ -66,3 +66,24 @@ testRuns("a link and its target, which a pattern both matches, are one log", asy
     ]);
   }
 });
+
+testRuns("a backup that the pattern matches is not read, also after a rotation", async (runs) => {
+  runs.append({ "a.log": "1\n2\n", "a.log.1": "1\n" });
+  for (const name of ["a.log", "a.log.1"]) await Deno.utime(runs.at(name), 1, 1);
+  assert.deepEqual(await runs.read("a.log*"), ["1", "2"]);
+  runs.rename("a.log.1", "a.log.2");
+  runs.rename("a.log", "a.log.1");
+  assert.deepEqual(await runs.read("a.log*"), []);
+});
+
+testRuns(
+  "a rotated file from before the first run is not read again when it is compressed",
+  async (runs) => {
+    runs.append({ "a.log.1": "0\n", "a.log": "1\n" });
+    assert.deepEqual(await runs.read("a.log*"), ["1", "0"]);
+    runs.append({ "a.log.2.gz": gzipSync("0\n") });
+    runs.rename("a.log", "a.log.1");
+    runs.append({ "a.log": "2\n" });
+    assert.deepEqual([await runs.read("a.log*"), runs.reports], [["2"], []]);
+  },
+);

@@ -1,11 +1,12 @@
 import type { Clock } from "../../../base/mod.ts";
-import { type FileState, isSameState } from "../../../steps/files/open_file.ts";
+import { type FileInfo, isSameState } from "../../../steps/files/open_file.ts";
 import { isFolderSettled } from "../folder_listings.ts";
-import { listEntries } from "../moved_file.ts";
+import { withoutEntries } from "../moved_file.ts";
+import type { QuickStat } from "../quick_stat.ts";
 
 type Listing = {
   readonly folder: string;
-  readonly state: FileState;
+  readonly state: FileInfo;
   readonly entries: readonly Deno.DirEntry[];
 };
 
@@ -13,15 +14,15 @@ type Listing = {
 export class FolderNames {
   #last: Listing | undefined;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: Clock, private readonly stat: QuickStat) {}
 
   /** `state` is that of the folder now. */
-  async list(folder: string, state: FileState): Promise<readonly Deno.DirEntry[]> {
+  async list(folder: string, state: FileInfo): Promise<readonly Deno.DirEntry[]> {
     if (this.#last?.folder === folder && isSameState(this.#last.state, state)) {
       return this.#last.entries;
     }
     const isSettled = isFolderSettled(state, this.clock.wall());
-    const entries = await listEntries(folder);
+    const entries = await this.stat.list(folder, state).catch(withoutEntries);
     if (isSettled) this.#last = { folder, state, entries };
     return entries;
   }

@@ -35,6 +35,7 @@ export type SharedLogs = {
   readonly folders: FolderNames;
   readonly polls: PollSchedule;
   readonly lookSlots: Semaphore;
+  readonly rotatedSlots: Semaphore;
   readonly readSlots: Semaphore;
   readonly firstRun: FirstRun;
 };
@@ -82,6 +83,7 @@ export async function followLog(run: LogRun): Promise<void> {
     logs,
     polls,
     slots: run.lookSlots,
+    rotatedSlots: run.rotatedSlots,
     clock: context.clock,
     open: (file) => reading.open(file, undefined),
     onFound: container && ((path) => container.identify(path)),

@@ -1,4 +1,5 @@
 import { dirname, join, relative, resolve } from "@std/path";
+import { forEachAtOnce } from "../../../base/concurrency.ts";
 import { descriptorLimit } from "../../../steps/files/descriptor_limit.ts";
 import type { Millis } from "../../../base/mod.ts";
 import { isWrittenBy } from "../../../steps/files/line_file.ts";
@@ -11,6 +12,7 @@ import { FILE_LIMITS } from "../limits.ts";
 import {
   type Handle,
   handleOf,
+  type Head,
   isFollowed,
   isUnchanged,
   LOG_LIMITS,
@@ -40,6 +42,8 @@ const SETTLE_MS: Millis = 20;
 /** Holds the files of one log, and observes them. A rename or truncation during an observation throws FileChangedError. */
 export class LogFolder {
   readonly #held = new Map<Handle, HeldFile>();
+  /** The heads that an interrupted search has read. Without them, each retry would take longer than the last. */
+  readonly #heads = new Map<Handle, { readonly info: FileInfo; readonly head: Head }>();
   /** The path without links, as of its last file. */
   #path: string | undefined;
   #atPath: FileInfo | undefined;
@@ -107,7 +111,8 @@ export class LogFolder {
     for (const held of this.#held.values()) {
       if (held !== current) held.path = entries.find(({ info }) => held.isSame(info))?.path;
     }
-    for (const entry of findWanted(state, entries)) await this.#holdEntry(entry);
+    const wanted = findWanted(state, entries);
+    await forEachAtOnce(wanted, FILE_LIMITS.filesAtOnce, (it) => this.#holdEntry(it, state));
     const seen = await this.observe(state, true);
     const again = await this.#list(state, current, isRotated);
     const isSame = seen.atPath?.handle === current?.handle &&
@@ -131,6 +136,7 @@ export class LogFolder {
 
   /** Closes the files that the follower has not taken, or has finished. */
   async retain({ files }: LogState): Promise<void> {
+    this.#heads.clear();
     for (const held of [...this.#held.values()]) {
       const file = files.find((it) => handleOf(it) === held.handle);
       held.wasAtPath = false;
@@ -173,11 +179,12 @@ export class LogFolder {
     return held;
   }
 
-  async #holdEntry({ path, info }: Entry): Promise<void> {
+  async #holdEntry({ path, info }: Entry, state: LogState): Promise<void> {
     if (this.#findHeld(info) !== undefined) return;
     try {
       const held = await this.#hold(await this.options.context.files.resolve(path));
       if (!held.isSame(info)) throw new FileChangedError();
+      await this.#sight(held, state, true);
     } catch (error) {
       // The follower reports a rotated file that it needs and may not open.
       const refusals = [FileError, PermanentError, Deno.errors.PermissionDenied];
@@ -210,10 +217,19 @@ export class LogFolder {
     const { handle, path, wasAtPath } = held;
     const known = state.files.find((it) => handleOf(it) === handle)?.info;
     const isKnown = !needsHead && known !== undefined && isUnchanged(known, info);
-    const head = isKnown ? undefined : await held.readHead(info.size);
+    const head = isKnown ? undefined : await this.#readHead(held, info);
     if (head && ((await held.readInfo())?.size ?? 0) < info.size) throw new FileChangedError();
     held.info = info;
     return { handle, path, info, head, wasAtPath, isMatched: false };
+  }
+
+  async #readHead(held: HeldFile, info: FileInfo): Promise<Head> {
+    const earlier = this.#heads.get(held.handle);
+    if (earlier !== undefined && isUnchanged(earlier.info, info)) return earlier.head;
+    const head = await held.readHead(info.size);
+    // The log itself can be truncated and written again without a new time.
+    if (held.path !== this.#path) this.#heads.set(held.handle, { info, head });
+    return head;
   }
 
   async #list(

@@ -113,12 +113,14 @@ export class LogSource implements SourceStep {
 
   get #shared(): SharedLogs {
     const { context } = this;
+    const stat = context.keep("stat", () => new QuickStat());
     return context.keep("logs", () => ({
       logs: loadLogs(context),
-      holdings: { stat: new QuickStat(), openCount: 0, nextHandle: 0 },
-      folders: new FolderNames(context.clock),
+      holdings: { stat, openCount: 0, nextHandle: 0 },
+      folders: new FolderNames(context.clock, stat),
       polls: new PollSchedule(context.timers),
       lookSlots: new Semaphore(FILE_LIMITS.filesAtOnce),
+      rotatedSlots: new Semaphore(2),
       readSlots: new Semaphore(FILE_LIMITS.filesAtOnce),
       firstRun: new FirstRun(this.#skipsExisting, context),
     }));

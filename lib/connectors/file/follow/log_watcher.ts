@@ -30,6 +30,8 @@ export type LogWatcherOptions = {
   readonly polls: PollSchedule;
   /** Limits the logs that are observed at the same time. */
   readonly slots: Semaphore;
+  /** The same for paths with rotated names. A rotation changes all of them, and they must not delay their log. */
+  readonly rotatedSlots: Semaphore;
   readonly clock: Clock;
   readonly open: (file: ReadableFile) => Promise<RecordReader>;
   /** Called while the file at `path` exists, before any of it is read. */
@@ -62,11 +64,12 @@ export class LogWatcher {
   }
 
   async look(mustSearch: boolean): Promise<LookResult> {
-    const { log, folder, slots } = this.options;
+    const { log, folder } = this.options;
     const isFull = log.state.files.filter(isFollowed).length >= LOG_LIMITS.heldFiles;
     if (isFull && log.state.files.every(({ phase }) => phase.kind !== "missing")) return "later";
     try {
       const parents = this.#findParents();
+      const slots = parents.length > 0 ? this.options.rotatedSlots : this.options.slots;
       const searchesAtOnce = parents.length === 0 && (mustSearch || log.state.atPath === "unknown");
       const first = searchesAtOnce ? undefined : await slots.run(() => this.#observe(mustSearch));
       if (first?.isExplained !== true) {
@@ -102,7 +105,7 @@ export class LogWatcher {
     const seen = await folder.search(log.state, parents.length > 0);
     const now = seen.atPath?.info;
     const isAsked = now?.inode === asked?.inode && Boolean(now?.size) === Boolean(asked?.size);
-    if (parents.length > 0 && !isAsked) return "again";
+    if (parents.length > 0 && !isAsked) return "later";
     await onFound?.(seen.path);
     const facts = await this.#addFacts(seen);
     const compared = new Map<string, boolean>();

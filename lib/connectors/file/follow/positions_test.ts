@@ -25,7 +25,7 @@ testRuns("a position of 0.6.0 continues with its numbers", async (runs) => {
 
 testRuns("a position of 0.6.0 continues after rotations and a compression", async (runs) => {
   readBy060(runs, 0);
-  Deno.removeSync(runs.at("a.log"));
+  await Deno.remove(runs.at("a.log"));
   runs.append({ "a.log.2.gz": gzipSync("1\n2\n"), "a.log.1": "3\n", "a.log": "4\n" });
   assert.deepEqual([await runs.read("a.log"), runs.reports], [["2", "3", "4"], []]);
 });
@@ -33,7 +33,7 @@ testRuns("a position of 0.6.0 continues after rotations and a compression", asyn
 testRuns("a position of 0.2.0 continues in a rotated file", async (runs) => {
   runs.append({ "a.log.1": "1\n2\n", "a.log": "3\n" });
   const fields = [
-    Deno.statSync(runs.at("a.log.1")).ino,
+    (await Deno.stat(runs.at("a.log.1"))).ino,
     2,
     hash("sha256", "1\n").slice(0, 16),
     "5000",
@@ -81,7 +81,7 @@ testRuns("logs with the same lines are all read", async (runs) => {
   runs.append({ "a.log": "up\nready\n" });
   await runs.read("*.log");
   runs.append({ "b.log": "up\nready\n", "a-2.log": "up\nready\n" });
-  Deno.utimeSync(runs.at("a-2.log"), 1, 1);
+  await Deno.utime(runs.at("a-2.log"), 1, 1);
   assert.deepEqual([await runs.read("*.log"), runs.reports], [["up", "ready", "up", "ready"], []]);
 });
 
@@ -99,7 +99,7 @@ testRuns(
 testRuns("a log whose half line is removed is not read again", async (runs) => {
   runs.append({ "a.log": "1\n2\nhal" });
   await runs.read("a.log");
-  Deno.truncateSync(runs.at("a.log"), 4);
+  await Deno.truncate(runs.at("a.log"), 4);
   runs.append({ "a.log": "3\n" });
   assert.deepEqual(await runs.read("a.log"), ["3"]);
 });

@@ -19,6 +19,8 @@ export type Claim =
   | { readonly kind: "empty" }
   /** The file can be a copy that is still being made. */
   | { readonly kind: "undecided" }
+  /** The file is a copy of the start of its log. */
+  | { readonly kind: "backup" }
   /** Another log has lines of it to read. */
   | { readonly kind: "taken" }
   /** Another log has read all of it. */
@@ -67,7 +69,10 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
   if (isSameInode(file.info, info)) {
     if (file.phase.kind === "open" && file.info.device === info.device) return true;
     const hasProof = length > 0 || file.info.bornMs > 0 || file.cursor.mark.offset > 0;
-    if (hasProof && hasFingerprint(file, sighting)) return true;
+    // A position of 0.6.0 has no time of creation, but its file existed at its last change.
+    const isYounger = file.fingerprint === undefined && !isUnchanged(file.info, info) &&
+      info.bornMs > Math.max(file.info.modifiedMs, file.info.changedMs);
+    if (hasProof && !isYounger && hasFingerprint(file, sighting)) return true;
   }
   const isOfFamily = familyOf(logName) === familyOf(path);
   if (head === undefined || length === 0 || !isOfFamily || !hasFingerprint(file, sighting)) {
@@ -84,10 +89,11 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
 function judgeUnknown(
   { info, head }: Sighting,
   { path, parents, wallMs }: Search,
-): "new" | "empty" | "undecided" {
+): "new" | "empty" | "undecided" | "backup" {
   if (parents.length === 0 && !isPacked(path)) return "new";
   if (info.size === 0) return "empty";
-  const isBackup = parents.some(({ backups }) => backups.includes(info.inode));
+  const original = parents.find(({ backups }) => backups.includes(info.inode));
   const isFresh = Math.abs(wallMs - info.modifiedMs) < LOG_LIMITS.restMs;
-  return isFresh && (isBackup || head?.isBroken === true) ? "undecided" : "new";
+  if (isFresh && (original !== undefined || head?.isBroken === true)) return "undecided";
+  return original !== undefined && hasRotationSuffix(original.name, path) ? "backup" : "new";
 }

@@ -77,6 +77,8 @@ function reportLoss(file: LogFile, findings: Findings): Report | undefined {
     return { kind: "notice", key, text };
   }
   if (isHeld || place !== undefined || file !== state.files.at(-1) || isRotatedName(search)) return;
+  // The last run has seen the removal, and read the file to its end.
+  if (!file.isInFolder && change === "removed") return undefined;
   const text = `${name} was ${change} while it was not read, and the old file was not found; ` +
     `anything that it had after line ${line} is missing`;
   // Removing files between two runs of a job is the normal way to clean up.

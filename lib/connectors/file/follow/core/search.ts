@@ -197,6 +197,8 @@ function toClaimed(claim: Claim, file: LogFile): LogFile[] {
     case "undecided":
     case "taken":
       return [];
+    case "backup":
+      return [{ ...file, phase: { kind: "foreign" }, backlog: { kind: "none" } }];
     case "read":
       return [{
         ...file,
