@@ -79,10 +79,12 @@ function withoutKnownNumbers(deliveries: readonly Delivery[]): Delivery[] {
 function* judgeOrder(
   { lines }: LogWriters,
   deliveries: readonly Delivery[],
-  { hasLateWriter }: Scenario,
+  { hasLateWriter, style }: Scenario,
 ): Generator<Violation> {
   // A single writer finishes the old file first, so its late lines are in order too.
-  const ordered = lines.filter((it) => !it.isLate || !hasLateWriter);
+  const ordered = lines.filter((it) => !it.isLate || !hasLateWriter)
+    // A line that a truncation has parted from its line break arrives when its file is quiet.
+    .filter((it) => style !== "copytruncate" || (it.files.size === 1 && !it.isErased));
   const ranks = new Map(ordered.map(({ text }, rank) => [text, rank]));
   const last = new Map<number, number>();
   for (const { text, partition, isCommitted } of deliveries) {

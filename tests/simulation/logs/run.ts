@@ -22,7 +22,7 @@ export type LogResult = {
 /** Time for the source to catch up after the last line. */
 const CATCH_UP_MS = 40_000;
 /** A run that needs more has stalled. */
-const MAX_STEPS = 300_000;
+const MAX_STEPS = 1_000_000;
 
 /** With `realFolder`, the files are there, and have the times of the machine. */
 export async function simulateLogs(scenario: Scenario, realFolder?: string): Promise<LogResult> {
@@ -99,9 +99,11 @@ class LogSimulation {
     const count = (name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1);
     for (const { fault } of this.#outages) count(fault);
     count(this.#host.notices.size > 0 ? "runs with a notice" : "runs without a notice");
-    if (!hasEnded) this.#host.errors.unshift("the run does not end");
     const history = { scenario, logs: this.#logs, host: this.#host, outages: this.#outages, count };
     const violations = [...judge(history)];
+    if (!hasEnded) {
+      violations.unshift({ check: LOG_CHECKS.healthy, detail: "the run does not end" });
+    }
     if (this.#handleCount > 0) {
       violations.push({ check: LOG_CHECKS.handles, detail: `${this.#handleCount} are open` });
     }

@@ -69,5 +69,8 @@ export function drawLogScenario(seed: number): Scenario {
     isExactlyOnce: random.chance(0.3),
     tickMs: random.pick([1, 4]),
     hasBirthTimes: random.chance(0.8),
+    // More files than a position lists.
+    ...random.chance(0.04) &&
+      { rotationCount: 60, keptCount: 70, linesPerFile: 2, lineBytes: 10, logNames: ["app"] },
   };
 }

@@ -16,6 +16,7 @@ import {
 } from "../file_position.ts";
 import {
   emptyLog,
+  forgetOthers,
   hasOpenLine,
   isFollowed,
   LOG_LIMITS,
@@ -66,6 +67,7 @@ const LOG = z.object({
   id: z.string(),
   moves: N.default(0),
   since: N,
+  forgotten: z.tuple([N, N]).readonly().optional(),
   shape: z.string().optional(),
   truncated: z.literal(true).optional(),
   series: z.tuple([N, z.string().regex(/^-?\d+$/), z.int()]).optional(),
@@ -79,13 +81,14 @@ export function encodeLog(
   sequence: bigint,
 ): Uint8Array {
   const { series, openLines } = state;
-  const { files, sinceMs } = chooseStored(state);
+  const { files, sinceMs, forgotten } = chooseStored(state);
   const indexOf = (key: number): number => files.findIndex((it) => it.key === key);
   const log: z.input<typeof LOG> = {
     name,
     id,
     moves: moves || undefined,
     since: sinceMs,
+    forgotten,
     shape: name && state.shape,
     truncated: state.isTruncated || undefined,
     series: series && [indexOf(series.key), String(series.base), series.firstOffset],
@@ -136,6 +139,7 @@ export function decodeLog(
     ...emptyLog(log.since, now),
     files: log.files.map((it, key) => decodeFile(it, key, now)),
     nextKey: log.files.length,
+    forgotten: log.forgotten,
     shape: log.shape,
     isTruncated: log.truncated === true,
     series: series &&
@@ -156,7 +160,7 @@ function isStarted({ cursor }: LogFile): boolean {
 }
 
 /** A search finds the unread files that are left out. */
-function chooseStored(state: LogState): Pick<LogState, "files" | "sinceMs"> {
+function chooseStored(state: LogState): LogState {
   const { storedFiles } = LOG_LIMITS;
   const firstUnread = state.files.findLastIndex(isStarted) + 1;
   const later = state.files.slice(firstUnread + storedFiles);
@@ -164,7 +168,10 @@ function chooseStored(state: LogState): Pick<LogState, "files" | "sinceMs"> {
     index >= firstUnread - storedFiles || file.key === state.series?.key ||
     (isFollowed(file) && file.backlog.kind !== "none") || hasOpenLine(state, file)
   );
-  return { files, sinceMs: Math.min(state.sinceMs, ...later.map((it) => it.info.modifiedMs - 1)) };
+  return {
+    ...forgetOthers(state, files),
+    sinceMs: Math.min(state.sinceMs, ...later.map((it) => it.info.modifiedMs - 1)),
+  };
 }
 
 function toFilePosition({ files }: LogState, sequence: bigint): FilePosition | undefined {

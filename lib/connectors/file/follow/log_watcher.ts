@@ -164,7 +164,6 @@ export class LogWatcher {
 }
 
 function toParent({ name, log }: KnownLog): Parent[] {
-  return name === undefined
-    ? []
-    : [{ name, shape: log?.state.shape, backups: log?.state.backups ?? [] }];
+  const { shape, backups = [], forgotten } = log?.state ?? {};
+  return name === undefined ? [] : [{ name, shape, backups, forgotten }];
 }

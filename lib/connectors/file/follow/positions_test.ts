@@ -151,3 +151,18 @@ testRuns("a match that is removed before it is opened gets a notice", async (run
   await runs.read("*.log", {}, () => Deno.removeSync(runs.at("a.log")));
   assert.deepEqual(runs.reports, ["a.log was removed or renamed before it was read"]);
 });
+
+testRuns(
+  "a wider pattern does not repeat the rotated files that a position no longer lists",
+  async (runs) => {
+    runs.append({ "a.log.20251231": "history\n", "a.log": "0\n" });
+    await Deno.utime(runs.at("a.log.20251231"), 1, 1);
+    await runs.read("a.log");
+    for (let i = 10; i < 50; i++) {
+      runs.rename("a.log", `a.log.2026010100${i}`);
+      runs.append({ "a.log": `${i}\n` });
+    }
+    assert.equal((await runs.read("a.log")).length, 40);
+    assert.deepEqual([await runs.read("a.log*"), runs.reports], [["history"], []]);
+  },
+);

@@ -1,5 +1,6 @@
 /** A pattern can find a file again under a new name. The log that has seen it first reads it. */
 import { basename } from "@std/path";
+import type { FileInfo } from "../../../../steps/files/open_file.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { hasFingerprint } from "./identify.ts";
 import {
@@ -7,10 +8,11 @@ import {
   isSameInode,
   isUnchanged,
   type OtherFile,
+  type Parent,
   type Search,
   type Sighting,
 } from "./observation.ts";
-import { familyOf, hasRotationSuffix, isPacked } from "./rotated_names.ts";
+import { familyOf, hasRotationSuffix, isPacked, parseName } from "./rotated_names.ts";
 import { isFollowed, type LogFile } from "./state.ts";
 
 export type Claim =
@@ -19,8 +21,8 @@ export type Claim =
   | { readonly kind: "empty" }
   /** The file can be a copy that is still being made. */
   | { readonly kind: "undecided" }
-  /** The file is a copy of the start of its log. */
-  | { readonly kind: "backup" }
+  /** The log of which it is a backup, or an old rotated file, has delivered its lines. */
+  | { readonly kind: "covered" }
   /** Another log has lines of it to read. */
   | { readonly kind: "taken" }
   /** Another log has read all of it. */
@@ -89,11 +91,17 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
 function judgeUnknown(
   { info, head }: Sighting,
   { path, parents, wallMs }: Search,
-): "new" | "empty" | "undecided" | "backup" {
+): "new" | "empty" | "undecided" | "covered" {
   if (parents.length === 0 && !isPacked(path)) return "new";
   if (info.size === 0) return "empty";
+  if (parents.some((it) => hasForgotten(it, path, info))) return "covered";
   const original = parents.find(({ backups }) => backups.includes(info.inode));
   const isFresh = Math.abs(wallMs - info.modifiedMs) < LOG_LIMITS.restMs;
   if (isFresh && (original !== undefined || head?.isBroken === true)) return "undecided";
-  return original !== undefined && hasRotationSuffix(original.name, path) ? "backup" : "new";
+  return original !== undefined && hasRotationSuffix(original.name, path) ? "covered" : "new";
+}
+
+function hasForgotten({ name, shape, forgotten }: Parent, path: string, info: FileInfo): boolean {
+  return forgotten !== undefined && shape !== undefined && parseName(name, path)?.shape === shape &&
+    isModifiedSince(info, forgotten[0]) && info.modifiedMs <= forgotten[1];
 }

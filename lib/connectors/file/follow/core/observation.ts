@@ -48,7 +48,7 @@ export type OtherFile = {
   readonly isListed: boolean;
 };
 
-export type Parent = Pick<LogState, "shape" | "backups"> & { readonly name: string };
+export type Parent = Pick<LogState, "shape" | "backups" | "forgotten"> & { readonly name: string };
 
 /** An observation with a listing, during which no file of the log was renamed. */
 export type Search = Observation & {

@@ -4,7 +4,14 @@ import type { Outcome, Report } from "./effects.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { noticeKey } from "./losses.ts";
 import { isLeft, isQuiet, lastEventOf } from "./reading.ts";
-import { hasOpenLine, isFollowed, type LogFile, type LogSettings, type LogState } from "./state.ts";
+import {
+  forgetOthers,
+  hasOpenLine,
+  isFollowed,
+  type LogFile,
+  type LogSettings,
+  type LogState,
+} from "./state.ts";
 
 export function retireFiles(settings: LogSettings, state: LogState): Outcome {
   const reports: Report[] = [];
@@ -22,7 +29,7 @@ export function retireFiles(settings: LogSettings, state: LogState): Outcome {
     }
     return [{ ...file, phase: { kind: "finished" } }];
   });
-  return { state: { ...state, files }, reports };
+  return { state: forgetOthers(state, files), reports };
 }
 
 /** When time alone changes what the follower does. */

@@ -1,6 +1,6 @@
 /** Derives the files of a log anew from a listing of its folder. */
 import type { Millis } from "../../../../base/mod.ts";
-import { isBackupOfLog, isBackupOfRotated } from "./backups.ts";
+import { findBackups } from "./backups.ts";
 import { type Claim, findClaim, isClaimed } from "./claims.ts";
 import type { Outcome } from "./effects.ts";
 import { createFileOrder } from "./file_order.ts";
@@ -37,10 +37,7 @@ export function applySearch(
   if (question) return { state, reports: [], need: { kind: "compare", comparison: question } };
   const isNew = (it: Sighting): boolean => it !== atPath && !found.isKnown(it);
   const sources = [...matches.values().flatMap(({ source }) => source ? [source] : [])];
-  const backups = listed.filter((it) =>
-    isNew(it) &&
-    (isBackupOfLog(it, atPath) || sources.some((source) => isBackupOfRotated(it, source)))
-  );
+  const backups = findBackups(search, listed, sources).filter(isNew);
   const unknown = listed.filter((it) =>
     isNew(it) && !backups.includes(it) && !isClaimed(it, search)
   );
@@ -197,8 +194,13 @@ function toClaimed(claim: Claim, file: LogFile): LogFile[] {
     case "undecided":
     case "taken":
       return [];
-    case "backup":
-      return [{ ...file, phase: { kind: "foreign" }, backlog: { kind: "none" } }];
+    case "covered":
+      return [{
+        ...file,
+        skipBytes: file.info.size,
+        phase: { kind: "foreign" },
+        backlog: { kind: "none" },
+      }];
     case "read":
       return [{
         ...file,

@@ -79,6 +79,8 @@ export type LogState = {
   readonly nextKey: number;
   /** A file that was modified before this time is known, or older than the source. */
   readonly sinceMs: Millis;
+  /** The first and last time of modification of the files that were read, and are no longer listed. */
+  readonly forgotten: readonly [Millis, Millis] | undefined;
   /** How the rotated files are named, once one was found; see `RotatedName`. */
   readonly shape: string | undefined;
   /** Whether the last rotation has copied and truncated the log. */
@@ -115,6 +117,7 @@ export function emptyLog(sinceMs: Millis, now: Millis): LogState {
     files: [],
     nextKey: 0,
     sinceMs,
+    forgotten: undefined,
     shape: undefined,
     isTruncated: false,
     series: undefined,
@@ -143,4 +146,18 @@ export function hasOpenLine({ files, openLines }: LogState, { key }: LogFile): b
 
 export function withFile(state: LogState, key: number, change: Partial<LogFile>): LogState {
   return { ...state, files: state.files.map((it) => it.key === key ? { ...it, ...change } : it) };
+}
+
+/** The state with only `files`. */
+export function forgetOthers(state: LogState, files: readonly LogFile[]): LogState {
+  if (files.length === state.files.length) return { ...state, files };
+  const keys = new Set(files.map(({ key }) => key));
+  const times = state.files
+    .filter((it) => !keys.has(it.key) && it.isInFolder && it.phase.kind !== "foreign")
+    .flatMap(({ backlog, info, cursor }) =>
+      backlog.kind === "none" && cursor.mark.offset > 0 ? info.modifiedMs : []
+    )
+    .concat(state.forgotten ?? []);
+  const forgotten = [Math.min(...times), Math.max(...times)] as const;
+  return { ...state, files, forgotten: times.length === 0 ? undefined : forgotten };
 }
