@@ -86,3 +86,16 @@ spec: { source: shop, sink: { file: ${posting.folder}/out.jsonl } }`,
     assert.match((await posting.request("/api/pipelines/pushes")).text, /"accepted":[1-9]/);
   }).finally(() => group.remove());
 });
+
+Deno.test("a node with 256 MiB refuses a post of two million empty objects", async () => {
+  await needs("cgroups");
+  const group = await MemoryCgroup.make(256 * MIB);
+  const body = JSON.stringify({ items: new Array(2_000_000).fill({}) });
+  await PostingNode.run({ commandPrefix: group.under }, async (posting) => {
+    await posting.apply({ hooks: { sink: { file: `${posting.folder}/out.jsonl` } } });
+    const { status, text } = await posting.request("/push/hooks", { method: "POST", body });
+    assert.equal(status, 503);
+    assert.match(text, /would need 1\d\d MiB more/);
+    await retry("the node accepts again", () => posting.post("hooks", {}));
+  }).finally(() => group.remove());
+});

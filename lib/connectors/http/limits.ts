@@ -19,6 +19,8 @@ export const HTTP_STEP_LIMITS = {
   /** Memory until a request is stored: for each of its bytes, and for each of its records. */
   memoryPerByte: 8,
   memoryPerRecord: 1_000,
+  /** Memory of a parsed object or list, which can have two bytes in a request. */
+  memoryPerObject: 80,
   /** Bytes of the headers and parameters of a request that each of its records gets. */
   metadataBytes: 4 * KIB,
   /** Default of `signature.maxAge`, as in the libraries of the senders. */

@@ -253,6 +253,8 @@ class Receiver {
       const unpacked = isCompressed(encoding)
         ? await read(decompress(sent, encoding), "unpacked request")
         : sent;
+      const objectBytes = memoryForObjects(unpacked);
+      if (objectBytes > 0) request.reserve?.(objectBytes);
       const { "content-type": type = "" } = headers;
       const fields = form ? await readForm(unpacked, type) : undefined;
       const payloads = checkSizes(
@@ -316,6 +318,16 @@ function keyPrefix(key: string, payloads: readonly Uint8Array[]): string {
   const digest = createHash("sha256").update(key);
   for (const payload of payloads) digest.update("\n").update(payload);
   return digest.digest("hex").slice(0, 32);
+}
+
+/** What parsing takes beyond the memory for the bytes, in a body with very many small objects or lists. */
+function memoryForObjects(body: Uint8Array): number {
+  const { memoryPerByte, memoryPerObject } = HTTP_STEP_LIMITS;
+  let count = 0;
+  for (const opening of [0x5b, 0x7b]) {
+    for (let at = body.indexOf(opening); at >= 0; at = body.indexOf(opening, at + 1)) count++;
+  }
+  return Math.max(0, count * memoryPerObject - body.length * memoryPerByte / 2);
 }
 
 function retryLater(message: string): RequestError {
