@@ -52,6 +52,7 @@ export class LogFollower {
   readonly #requests: (() => void)[] = [];
   /** Why the last look has failed. */
   #failure: string | undefined;
+  #warning: string | undefined;
 
   constructor(private readonly options: LogFollowerOptions) {}
 
@@ -159,7 +160,8 @@ export class LogFollower {
   #showStatus(): void {
     const { log: { settings, state }, partition: key, context: { status } } = this.options;
     const { problem = this.#failure, warning } = statusOf(settings, state);
-    status.report({ kind: "warning", key, text: warning });
+    if (warning !== this.#warning) status.report({ kind: "warning", key, text: warning });
+    this.#warning = warning;
     if (settings.lifetime === "endless") status.report({ kind: "wait", key, text: problem });
   }
 
