@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { withFolder } from "../../../lib/steps/fixtures_test.ts";
 import { type LogResult, simulateLogs } from "./run.ts";
-import { drawLogScenario } from "./scenario.ts";
+import { drawLogScenario, type Scenario } from "./scenario.ts";
 
 export type LogSweep = {
   readonly failures: readonly LogResult[];
@@ -20,9 +20,15 @@ export async function sweepLogs(from: number, to: number, place: Place): Promise
   for (let seed = from; seed <= to; seed++) {
     const scenario = drawLogScenario(seed);
     if (place === "memory") add(await simulateLogs(scenario));
-    else await withFolder(async (folder) => add(await simulateLogs(scenario, folder)));
+    else await withFolder(async (folder) => add(await simulateLogs(forDisk(scenario), folder)));
   }
   return { failures, counts };
+}
+
+/** Without rotated files, only the times of files show what a pause has hidden. A virtual pause is not in real ones. */
+function forDisk(scenario: Scenario): Scenario {
+  if (scenario.style !== "removal") return scenario;
+  return { ...scenario, faults: scenario.faults.filter((it) => it !== "pause") };
 }
 
 /** Returns what the runs have covered. */
