@@ -111,7 +111,7 @@ export class LogFolder {
     for (const held of this.#held.values()) {
       if (held !== current) held.path = entries.find(({ info }) => held.isSame(info))?.path;
     }
-    const wanted = findWanted(state, entries);
+    const wanted = findWanted(state, entries, current?.info);
     await forEachAtOnce(wanted, FILE_LIMITS.filesAtOnce, (it) => this.#holdEntry(it, state));
     const seen = await this.observe(state, true);
     const again = await this.#list(state, current, isRotated);

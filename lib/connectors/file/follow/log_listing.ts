@@ -89,10 +89,14 @@ async function listArchives(
 }
 
 /** The files whose content a search needs. A folder can have the rotated files of years. */
-export function findWanted({ files, sinceMs }: LogState, entries: readonly Entry[]): Entry[] {
+export function findWanted(
+  { files, sinceMs }: LogState,
+  entries: readonly Entry[],
+  atPath: FileInfo | undefined,
+): Entry[] {
   const isListed = (info: FileInfo): boolean => entries.some((it) => isUnchanged(it.info, info));
   const times = files.filter(({ info }) => !isListed(info)).map(({ info }) => info.modifiedMs);
-  const oldestMs = Math.min(sinceMs, ...times) - LOG_LIMITS.copyMs;
+  const oldestMs = Math.min(sinceMs, atPath?.modifiedMs ?? Infinity, ...times) - LOG_LIMITS.copyMs;
   return entries.filter(({ path, info, isRelated }) => {
     if (!isRelated || (isPacked(path) && compressionOfName(path) === undefined)) return false;
     const known = files.findLast((it) => isUnchanged(it.info, info));
