@@ -87,7 +87,7 @@ export async function main(): Promise<number> {
   const program = selectProgram(Deno.args);
   if (program.kind !== "command" || JOBS.has(program.command.name)) {
     (await import("./lib/base/memory/mod.ts")).openProcessMemory();
-    (await import("./lib/steps/files/descriptor_limit.ts")).readDescriptorLimit();
+    (await import("./lib/formats/files/descriptor_limit.ts")).readDescriptorLimit();
   }
   for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
   const startsProgram = program.kind === "command" && program.command.arguments[0]?.isProgram;

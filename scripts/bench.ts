@@ -24,7 +24,7 @@ import { scaleParts, scaling } from "./bench/scale.ts";
 import { start } from "./bench/start.ts";
 import { steps } from "./bench/steps.ts";
 import { tls } from "./bench/tls.ts";
-import { MissingTool } from "./bench/tools.ts";
+import { MissingTool } from "./bench/support/tools.ts";
 import { unreadWatches } from "./bench/unread_watches.ts";
 import { webPage } from "./bench/web_page.ts";
 import { writes } from "./bench/writes.ts";

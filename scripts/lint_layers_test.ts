@@ -213,5 +213,5 @@ Deno.test("a component or sub-folder within another has its own rules", () => {
   assert.deepEqual(problems("lib/engine/copies/ownership/a.ts", 'import "../holders.ts";'), [
     "1: engine/copies/ownership may not import engine/copies",
   ]);
-  assert.match(problems("lib/steps/database/other/a.ts", "").join(), /other is not listed/);
+  assert.match(problems("lib/databases/other/a.ts", "").join(), /other is not listed/);
 });

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { NO_BYTES } from "../base/mod.ts";
 import { CellRows, type Field, JsonCells, LineInput, measureJson } from "../model/record/mod.ts";
-import { linesOf, RecentPages, toLineBatch } from "../steps/database/changes/line_batch.ts";
-import { RowFormat, type ToJson } from "../steps/database/changes/row_format.ts";
+import { linesOf, RecentPages, toLineBatch } from "../databases/changes/line_batch.ts";
+import { RowFormat, type ToJson } from "../databases/changes/row_format.ts";
 import { converterOf as mysqlConverter } from "./mysql/columns/read_values.ts";
 import { parseType } from "./mysql/columns/types.ts";
 import { converterOf } from "./postgres/replication/json_values.ts";

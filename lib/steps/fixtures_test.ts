@@ -4,7 +4,7 @@ import { silentLogger } from "../base/telemetry/mod.ts";
 import { seededRng } from "../base/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import { until } from "../../tests/support/until.ts";
-import { AllowedFiles } from "./files/allowed_files.ts";
+import { AllowedFiles } from "../formats/files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
 import { openSource, type OpenStep, openStep } from "../engine/catalog/open_step.ts";
 import { type FieldType, RecordList, StepRecord, writeTimestamp } from "../model/record/mod.ts";

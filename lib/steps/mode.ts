@@ -2,7 +2,7 @@
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
 import type { JobOutput, JobSink } from "./capabilities/target.ts";
-import type { StandardInput } from "./files/standard_input.ts";
+import type { StandardInput } from "../formats/files/standard_input.ts";
 import type { Notice } from "./notice.ts";
 import type { Input } from "./plan/facts.ts";
 import type { TablePlan } from "./plan/plan.ts";

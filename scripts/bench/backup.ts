@@ -4,9 +4,9 @@ import type { TestCluster } from "../../tests/support/cluster.ts";
 import { GrpcClient } from "../../tests/support/grpc_client.ts";
 import { PROTOS, runProgram } from "../../tests/support/nodes.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { registerServices, secondsOf } from "./services.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { registerServices, secondsOf } from "./support/services.ts";
+import { usageOf } from "./support/usage.ts";
 
 const SERVICES = 200_000;
 const { CreateSnapshot, GetStateMetadata, RestoreSnapshot } = PROTOS.backup;

@@ -6,9 +6,9 @@ import { until } from "../../tests/support/until.ts";
 import { UserService } from "../../tests/support/user_services.ts";
 import { freeAddress } from "../ports.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { secondsOf } from "./services.ts";
-import { cpuPercentOf, usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { secondsOf } from "./support/services.ts";
+import { cpuPercentOf, usageOf } from "./support/usage.ts";
 
 const PIPELINES = 200;
 /** The first retries of an outage follow each other quickly. */

@@ -3,12 +3,18 @@ import { GrpcClient } from "../../tests/support/grpc_client.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { createPipeline as createWebhookPipeline, postRecord } from "./blocked.ts";
-import { startNodes } from "./clusters.ts";
-import { JetStream } from "./jetstream.ts";
-import { encodeBatches, pushBatches, type RecordLoad, scaleLoad, SOURCE } from "./record_source.ts";
-import { secondsOf } from "./services.ts";
-import { startOptional } from "./tools.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { JetStream } from "./support/jetstream.ts";
+import {
+  encodeBatches,
+  pushBatches,
+  type RecordLoad,
+  scaleLoad,
+  SOURCE,
+} from "./support/record_source.ts";
+import { secondsOf } from "./support/services.ts";
+import { startOptional } from "./support/tools.ts";
+import { usageOf } from "./support/usage.ts";
 
 const NODES = 3;
 const LOAD: RecordLoad = { payloadBytes: 200, batchSize: 100, recordCount: 1_000_000 };

@@ -3,7 +3,7 @@ import { isMet } from "../../tests/support/needs/mod.ts";
 import { withMirrors } from "../../tests/support/postgres/mirror.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { expectCount } from "./pipelines/job.ts";
-import { MissingTool } from "./tools.ts";
+import { MissingTool } from "./support/tools.ts";
 
 const ROWS = 1_000_000;
 const SCHEMA = `

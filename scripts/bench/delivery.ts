@@ -4,13 +4,19 @@ import { until } from "../../tests/support/until.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
 import { type Processor, UserService } from "../../tests/support/user_services.ts";
 import { PROGRAM, type Program } from "../program.ts";
-import { compareWithBaseline } from "./baseline.ts";
+import { compareWithBaseline } from "./support/baseline.ts";
 import type { Bench } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { startRawSink, startRawTransform } from "./raw_services.ts";
-import { encodeBatches, pushBatches, type RecordLoad, scaleLoad, SOURCE } from "./record_source.ts";
+import { startNodes } from "./support/clusters.ts";
+import { startRawSink, startRawTransform } from "./support/raw_services.ts";
+import {
+  encodeBatches,
+  pushBatches,
+  type RecordLoad,
+  scaleLoad,
+  SOURCE,
+} from "./support/record_source.ts";
 import { formatRun, measure, type RecordRun } from "./records.ts";
-import { findBaseline } from "./versions.ts";
+import { findBaseline } from "./support/versions.ts";
 
 const LOADS: readonly RecordLoad[] = [
   { payloadBytes: 200, batchSize: 500, recordCount: 200_000 },

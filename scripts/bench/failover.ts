@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { type Bench, format, percentile } from "./bench.ts";
-import { type Cluster, type Member, startEtcd, startNodes } from "./clusters.ts";
-import { ETCD_PUT, etcdPut, registration } from "./requests.ts";
-import { startOptional } from "./tools.ts";
+import { type Cluster, type Member, startEtcd, startNodes } from "./support/clusters.ts";
+import { ETCD_PUT, etcdPut, registration } from "./support/requests.ts";
+import { startOptional } from "./support/tools.ts";
 
 const SIZE = 3;
 const KILLS = 20;

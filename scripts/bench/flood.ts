@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { ADMIN_TOKEN, bearer, SecureNode } from "../../tests/support/secure_node.ts";
 import { type Bench, format, percentile } from "./bench.ts";
-import { secondsOf } from "./services.ts";
-import { usageOf } from "./usage.ts";
+import { secondsOf } from "./support/services.ts";
+import { usageOf } from "./support/usage.ts";
 
 const ROUNDS = 4;
 const HANDSHAKES_PER_ROUND = 25_000;

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterNode } from "../../tests/support/cluster.ts";
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { registration } from "./requests.ts";
-import { cpuPercentOf, usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { registration } from "./support/requests.ts";
+import { cpuPercentOf, usageOf } from "./support/usage.ts";
 
 /** After its start a node compacts its store, and V8 still compiles. */
 const SETTLE_SECONDS = 30;

@@ -3,9 +3,9 @@ import { GrpcClient } from "../../tests/support/grpc_client.ts";
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { until } from "../../tests/support/until.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { registerServices, secondsOf } from "./services.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { registerServices, secondsOf } from "./support/services.ts";
+import { usageOf } from "./support/usage.ts";
 
 const SERVICES = 200_000;
 /** More entries than a leader keeps for followers that are behind. */

@@ -6,7 +6,7 @@ import { TestNode, withTempDir } from "../../tests/support/nodes.ts";
 import { until } from "../../tests/support/until.ts";
 import { type Bench, format } from "./bench.ts";
 import { countLines } from "./pipelines/file_job.ts";
-import { usageOf } from "./usage.ts";
+import { usageOf } from "./support/usage.ts";
 
 const SETTLE_MS = 15_000;
 const MEASURED_MS = 30_000;

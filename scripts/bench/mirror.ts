@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Bench, format, percentile } from "./bench.ts";
 import { Databases, type Follower } from "./mirror/databases.ts";
-import { usageOf } from "./usage.ts";
+import { usageOf } from "./support/usage.ts";
 
 const [TRANSACTIONS, PROBES, LARGE_ROWS] = [50_000, 100, 5_000_000];
 /** Of a transaction of pgbench. */

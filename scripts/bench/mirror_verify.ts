@@ -1,7 +1,7 @@
 /** `verify` of equal tables beside one checksum query over each. */
 import { type Bench, format, percentile } from "./bench.ts";
 import { Databases } from "./mirror/databases.ts";
-import { usageOf } from "./usage.ts";
+import { usageOf } from "./support/usage.ts";
 
 const ROWS = 1_000_000;
 

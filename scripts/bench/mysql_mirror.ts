@@ -6,7 +6,7 @@ import { NodeProcess } from "../node_process.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { expectCount } from "./pipelines/job.ts";
 import { DURABLE, requireMysql } from "./pipelines/mysql_job.ts";
-import { usageOf } from "./usage.ts";
+import { usageOf } from "./support/usage.ts";
 
 const [ACCOUNTS, TRANSACTIONS, LARGE_ROWS] = [100_000, 25_000, 5_000_000];
 /** Of a transaction, which is that of pgbench. */

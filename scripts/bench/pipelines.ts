@@ -13,7 +13,7 @@ import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
 import { lookupJob } from "./pipelines/lookup_job.ts";
 import { mysqlJob } from "./pipelines/mysql_job.ts";
 import { postgresJob } from "./pipelines/postgres_job.ts";
-import { MissingTool } from "./tools.ts";
+import { MissingTool } from "./support/tools.ts";
 
 function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
   return {

@@ -1,14 +1,20 @@
 import type { TestCluster } from "../../tests/support/cluster.ts";
 import { GrpcClient } from "../../tests/support/grpc_client.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
-import type { Sample } from "./baseline.ts";
+import type { Sample } from "./support/baseline.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { JetStream } from "./jetstream.ts";
-import { encodeBatches, pushBatches, type RecordLoad, scaleLoad, SOURCE } from "./record_source.ts";
-import { secondsOf } from "./services.ts";
-import { startOptional } from "./tools.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { JetStream } from "./support/jetstream.ts";
+import {
+  encodeBatches,
+  pushBatches,
+  type RecordLoad,
+  scaleLoad,
+  SOURCE,
+} from "./support/record_source.ts";
+import { secondsOf } from "./support/services.ts";
+import { startOptional } from "./support/tools.ts";
+import { usageOf } from "./support/usage.ts";
 
 const LOADS: readonly RecordLoad[] = [
   { payloadBytes: 200, batchSize: 1, recordCount: 20_000 },

@@ -1,6 +1,6 @@
-import { compareWithBaseline } from "./baseline.ts";
+import { compareWithBaseline } from "./support/baseline.ts";
 import { type Bench, type BenchOptions, format, percentile, type Rows } from "./bench.ts";
-import { type Cluster, STABLE_LEADER, startNodes } from "./clusters.ts";
+import { type Cluster, STABLE_LEADER, startNodes } from "./support/clusters.ts";
 import {
   DISCOVERY_CALLERS,
   ENDPOINTS,
@@ -15,8 +15,8 @@ import { countLostLeases } from "./registry/lost_leases.ts";
 import type { Run, Target } from "./registry/measure.ts";
 import { LONG_TTL_SECONDS, type Protocol, registerEach } from "./registry/protocol.ts";
 import { measureWatchers } from "./registry/watchers.ts";
-import { startOptional } from "./tools.ts";
-import { findBaseline } from "./versions.ts";
+import { startOptional } from "./support/tools.ts";
+import { findBaseline } from "./support/versions.ts";
 
 const SIZE = 3;
 const SERVICES = 10_000;

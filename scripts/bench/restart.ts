@@ -1,7 +1,7 @@
 import { type Bench, format, percentile } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { registerServices, secondsOf } from "./services.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { registerServices, secondsOf } from "./support/services.ts";
+import { usageOf } from "./support/usage.ts";
 
 const SERVICES = [0, 10_000, 100_000];
 const RESTARTS = 3;

@@ -3,8 +3,8 @@ import { join } from "@std/path";
 import type { Program } from "../program.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { orderOf, STEPS, writeLines } from "./pipelines/job.ts";
-import { isInstalled } from "./tools.ts";
-import { findVersions } from "./versions.ts";
+import { isInstalled } from "./support/tools.ts";
+import { findVersions } from "./support/versions.ts";
 
 type Run = { readonly seconds: number; readonly peakMib: number };
 

@@ -5,9 +5,9 @@ import { withTempDir } from "../../tests/support/nodes.ts";
 import { createPipeline } from "../../tests/support/user_pipelines.ts";
 import { NodeProcess } from "../node_process.ts";
 import { type Bench, format, percentile } from "./bench.ts";
-import { encodeBatches, pushBatches, scaleLoad, SOURCE } from "./record_source.ts";
+import { encodeBatches, pushBatches, scaleLoad, SOURCE } from "./support/record_source.ts";
 import { LARGE_BUFFER } from "./records.ts";
-import { secondsOf } from "./services.ts";
+import { secondsOf } from "./support/services.ts";
 
 const LOAD = { payloadBytes: 200, batchSize: 100, recordCount: 200_000 };
 const ROUNDS = 5;

@@ -3,10 +3,10 @@ import type { ClusterNode } from "../../tests/support/cluster.ts";
 import { PROTOS } from "../../tests/support/nodes.ts";
 import { until } from "../../tests/support/until.ts";
 import { type Bench, format } from "./bench.ts";
-import { startNodes } from "./clusters.ts";
-import { registration } from "./requests.ts";
-import { openStalledCalls } from "./stalled_client.ts";
-import { usageOf } from "./usage.ts";
+import { startNodes } from "./support/clusters.ts";
+import { registration } from "./support/requests.ts";
+import { openStalledCalls } from "./support/stalled_client.ts";
+import { usageOf } from "./support/usage.ts";
 
 const WATCHES = 64;
 const STATE_BYTES = 1e6;

@@ -3,8 +3,8 @@ import type { RouteName } from "../../lib/api/http/api/contract.ts";
 import { HttpApiClient } from "../../tests/support/http_api.ts";
 import { TestNode, withTempDir } from "../../tests/support/nodes.ts";
 import { type Bench, format, percentile } from "./bench.ts";
-import { registerServices } from "./services.ts";
-import { usageOf } from "./usage.ts";
+import { registerServices } from "./support/services.ts";
+import { usageOf } from "./support/usage.ts";
 
 const PIPELINES = 1_000;
 const SERVICES = 100_000;

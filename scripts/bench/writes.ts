@@ -1,12 +1,18 @@
 import { PROTOS } from "../../tests/support/nodes.ts";
-import { compareWithBaseline, type Work } from "./baseline.ts";
+import { compareWithBaseline, type Work } from "./support/baseline.ts";
 import { type Bench, type BenchOptions, format, type Rows } from "./bench.ts";
-import { type Cluster, type Member, STABLE_LEADER, startEtcd, startNodes } from "./clusters.ts";
-import { runH2load } from "./h2load.ts";
-import { ETCD_PUT, etcdPut, registration } from "./requests.ts";
-import { requireTools, startOptional } from "./tools.ts";
-import { usageOf } from "./usage.ts";
-import { findBaseline } from "./versions.ts";
+import {
+  type Cluster,
+  type Member,
+  STABLE_LEADER,
+  startEtcd,
+  startNodes,
+} from "./support/clusters.ts";
+import { runH2load } from "./support/h2load.ts";
+import { ETCD_PUT, etcdPut, registration } from "./support/requests.ts";
+import { requireTools, startOptional } from "./support/tools.ts";
+import { usageOf } from "./support/usage.ts";
+import { findBaseline } from "./support/versions.ts";
 
 const SIZE = 3;
 const LOADS = [{ concurrency: 1, callCount: 500 }, {

@@ -6,7 +6,7 @@ import { typeOf as postgresTypeOf } from "../../lib/connectors/postgres/write/co
 import { typeOf as sqliteTypeOf } from "../../lib/connectors/sqlite/values.ts";
 import type { FieldType } from "../../lib/model/record/mod.ts";
 import { typeName } from "../../lib/model/values/mod.ts";
-import { extendAvro } from "../../lib/steps/formats/schemas/avro_extension.ts";
+import { extendAvro } from "../../lib/formats/schemas/avro_extension.ts";
 
 export type TypeRow = {
   readonly type: FieldType;

@@ -10,7 +10,7 @@ import { checkStepNames } from "./step_names.ts";
 const DECLARED: readonly DeclaredStep[] = [
   parseSource("lib/connectors/queue/sink.ts", 'const A = sink({ name: "queue" });'),
   parseSource("lib/connectors/file/source.ts", 'const A = source({ name: "file" });'),
-  parseSource("lib/steps/transforms/set.ts", 'const A = transform({ name: "set" });'),
+  parseSource("lib/transforms/set.ts", 'const A = transform({ name: "set" });'),
 ].flatMap(findDeclaredSteps);
 
 function isRefused(code: string, file: string = "lib/engine/a.ts"): boolean {
@@ -50,12 +50,12 @@ Deno.test("ordinary words, comments and messages are not names of steps", () => 
 Deno.test("a connector or transform may name only its own steps", () => {
   assert.ok(!isRefused('f("queue")', "lib/connectors/queue/log/a.ts"));
   assert.ok(isRefused('f("queue")', "lib/connectors/file/a.ts"));
-  assert.ok(!isRefused('builtin === "set"', "lib/steps/transforms/set.ts"));
-  assert.ok(isRefused('builtin === "set"', "lib/steps/transforms/pass.ts"));
+  assert.ok(!isRefused('builtin === "set"', "lib/transforms/set.ts"));
+  assert.ok(isRefused('builtin === "set"', "lib/transforms/pass.ts"));
 });
 
 Deno.test("the check finds the declaration of every built-in step", () => {
-  const declared = ["lib/connectors", "lib/steps/transforms"]
+  const declared = ["lib/connectors", "lib/transforms"]
     .flatMap((folder) => filesBelow(join(ROOT, folder), ROOT))
     .filter((file) => file.endsWith(".ts") && !file.endsWith("_test.ts"))
     .map((file) => parseSource(file, Deno.readTextFileSync(join(ROOT, file))))

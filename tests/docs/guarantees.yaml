@@ -304,7 +304,7 @@ docs/exactly-once.md:
     "`kafka`, `generate`":
       - file: tests/e2e/records/exactly_once_kafka_long_test.ts
         name: messages of Kafka arrive once, although the node is killed during its commits
-      - file: lib/steps/database/sql/exactly_once/check_test.ts
+      - file: lib/databases/sql/exactly_once/check_test.ts
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a job writes generated rows again only without --data-dir
@@ -322,15 +322,15 @@ docs/exactly-once.md:
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a repeated post is written once for each branch
     a service that pushes:
-      - file: lib/steps/database/sql/exactly_once/check_test.ts
+      - file: lib/databases/sql/exactly_once/check_test.ts
         name: exactlyOnce takes the sources whose records keep their ids
       - file: tests/simulation/first_seeds_long_test.ts
         name: ten runs with exactlyOnce have each row once
     standard input, `poll`, `download`:
-      - file: lib/steps/database/sql/exactly_once/check_test.ts
+      - file: lib/databases/sql/exactly_once/check_test.ts
         name: "exactlyOnce is refused with the reason"
     "`postgres`, `postgres_changes`, `mysql`, `mysql_changes`, `sqlite`":
-      - file: lib/steps/database/sql/exactly_once/sources_test.ts
+      - file: lib/databases/sql/exactly_once/sources_test.ts
         name: exactlyOnce refuses every SQL source
 
 docs/mirror.md:
@@ -485,27 +485,27 @@ docs/mysql.md:
 docs/kafka.md:
   Writing:
     lacks a field:
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: Avro fills in defaults, follows references, and reads lax schemas
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: an extended Avro schema takes the new value and the old ones
     has a field that the schema lacks:
       - file: lib/connectors/kafka/registry_test.ts
         name: a sink asks for a newer schema before it refuses a record
     has a value that the type would change:
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: a value that an Avro type would change is refused with its field
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: a value that a Protobuf type would change is refused with its field
-      - file: lib/steps/formats/schemas/lenient_values_test.ts
+      - file: lib/formats/schemas/lenient_values_test.ts
         name: a fraction is rounded to the nearest float
       - file: lib/connectors/kafka/widening_test.ts
         name: a schema of the user rounds with a warning that names field and count
     has a value for a union:
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: Avro values are exact in both directions
     violates a `format` of JSON Schema:
-      - file: lib/steps/formats/schemas/lenient_values_test.ts
+      - file: lib/formats/schemas/lenient_values_test.ts
         name: a value that violates a format of JSON Schema is written
     is an update that lacks a column of its table:
       # Not asserted: Protobuf.
@@ -514,7 +514,7 @@ docs/kafka.md:
     a new field, a larger integer, a fraction for an integer:
       - file: lib/connectors/kafka/widening_test.ts
         name: a derived schema widens, or refuses the record
-      - file: lib/steps/formats/schemas/schemas_test.ts
+      - file: lib/formats/schemas/schemas_test.ts
         name: an extended Avro schema takes the new value and the old ones
     a decimal with more digits before the point:
       - file: lib/connectors/kafka/widening_test.ts

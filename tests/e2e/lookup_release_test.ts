@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { seededRng } from "../../lib/base/mod.ts";
-import { findNumbers } from "../../lib/steps/lookup/fixtures_test.ts";
+import { findNumbers } from "../../lib/transforms/lookup_systems/fixtures_test.ts";
 import { jobFolder, once, read, rows, writeManifest } from "../support/jobs.ts";
 import { testWithMysql } from "../support/mysql/start.ts";
 

@@ -7,7 +7,7 @@ import {
 import { decodeProposal } from "../../lib/cluster/state/command_codec.ts";
 import { SnapshotDecoder } from "../../lib/cluster/state/snapshot/decoder.ts";
 import { decodeMessage } from "../../lib/connectors/postgres/replication/pgoutput.ts";
-import { ReceivedLines } from "../../lib/steps/database/changes/received_lines.ts";
+import { ReceivedLines } from "../../lib/databases/changes/received_lines.ts";
 import { StepUnavailableError } from "../../lib/steps/step.ts";
 import { loadFrameCodec } from "../../lib/cluster/transport/frames/frame_codec.ts";
 import { FrameReader, HEADER_BYTES } from "../../lib/cluster/transport/frames/frame_reader.ts";

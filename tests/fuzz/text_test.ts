@@ -8,9 +8,9 @@ import {
   JsonObject,
 } from "../../lib/model/record/mod.ts";
 import { transform } from "../../lib/steps/fixtures_test.ts";
-import { FileError } from "../../lib/steps/formats/file_text.ts";
-import { openReader } from "../../lib/steps/formats/record_reader.ts";
-import { PARSE } from "../../lib/steps/transforms/parse.ts";
+import { FileError } from "../../lib/formats/file_text.ts";
+import { openReader } from "../../lib/formats/record_reader.ts";
+import { PARSE } from "../../lib/transforms/parse.ts";
 import { fuzz } from "./fuzz.ts";
 
 const JSON_TEXTS = [

@@ -9,7 +9,7 @@ import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
 import { digestOf, findSeen, PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
 import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
-import * as postgres from "../../lib/steps/database/polling/cursor.ts";
+import * as postgres from "../../lib/databases/polling/cursor.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { DIR, includes, RELEASES } from "./release.ts";

@@ -9,7 +9,7 @@ import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { openPosition } from "../../lib/engine/catalog/position_envelope.ts";
-import * as cursor from "../../lib/steps/database/polling/cursor.ts";
+import * as cursor from "../../lib/databases/polling/cursor.ts";
 
 /** In the folder of a release. Those before 0.5.0 have none. The position of `sqlite` is in the directory of a job. */
 export const POSITIONS_FILE = "positions.jsonl";

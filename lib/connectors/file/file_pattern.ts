@@ -2,8 +2,8 @@ import { basename, join, resolve } from "@std/path";
 import { Minimatch } from "minimatch";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
-import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
-import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
+import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
+import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { FolderListings } from "./folder_listings.ts";
 

@@ -1,9 +1,9 @@
 import * as z from "zod";
 import type { Millis } from "../../base/mod.ts";
 import { timeOfBase } from "../../steps/numbering.ts";
-import type { Mark } from "../../steps/formats/input.ts";
+import type { Mark } from "../../formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
-import { type FileState, isSameState } from "../../steps/files/open_file.ts";
+import { type FileState, isSameState } from "../../formats/files/open_file.ts";
 
 /** Where a source continues in a file, and how it recognizes the file. */
 export type FilePosition = {

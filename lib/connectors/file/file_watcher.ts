@@ -1,7 +1,7 @@
 import { dirname, resolve } from "@std/path";
 import type { Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { type FileState, isSameState, readState } from "../../steps/files/open_file.ts";
+import { type FileState, isSameState, readState } from "../../formats/files/open_file.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 const [FIRST_POLL_MS, POLL_MS] = [50, 1_000];

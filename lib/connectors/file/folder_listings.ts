@@ -5,7 +5,7 @@ import {
   type FileState,
   isMissing,
   isSameState,
-} from "../../steps/files/open_file.ts";
+} from "../../formats/files/open_file.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { QuickStat } from "./quick_stat.ts";
 

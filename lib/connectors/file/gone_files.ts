@@ -1,7 +1,7 @@
 /** Distinguishes a file that was removed from one whose volume is not mounted. */
 import { dirname } from "@std/path";
 import type { Millis } from "../../base/mod.ts";
-import { isMissing, readState } from "../../steps/files/open_file.ts";
+import { isMissing, readState } from "../../formats/files/open_file.ts";
 import { FOLDER_SETTLE_MS } from "./folder_listings.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** Each path that a pattern finds is a partition. */
 import { hash } from "node:crypto";
-import { readState } from "../../steps/files/open_file.ts";
+import { readState } from "../../formats/files/open_file.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import type { SourceContext, StepStatus } from "../../steps/step.ts";
 import { FILE_LIMITS } from "./limits.ts";

@@ -1,11 +1,11 @@
 import { basename } from "@std/path";
 import { escape } from "minimatch";
-import { fileIdOf } from "../../steps/files/file_id.ts";
-import { isStandardInput } from "../../steps/files/standard_input.ts";
-import { PATTERN_OPTIONS } from "../../steps/files/would_read.ts";
-import { isLockFile } from "../../steps/formats/data_sets.ts";
-import { isReadByName, listNames, NO_DATA } from "../../steps/formats/known_names.ts";
-import { isWorkbook, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import { fileIdOf } from "../../formats/files/file_id.ts";
+import { isStandardInput } from "../../formats/files/standard_input.ts";
+import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
+import { isLockFile } from "../../formats/data_sets.ts";
+import { isReadByName, listNames, NO_DATA } from "../../formats/known_names.ts";
+import { isWorkbook, parseFileTarget, planFile } from "../../formats/options/file_names.ts";
 import {
   type Origin,
   PlaceError,

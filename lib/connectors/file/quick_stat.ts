@@ -1,5 +1,5 @@
 import { statfsSync } from "node:fs";
-import { type FileInfo, readState, readStateSync } from "../../steps/files/open_file.ts";
+import { type FileInfo, readState, readStateSync } from "../../formats/files/open_file.ts";
 
 /** ext2 to ext4, XFS, Btrfs, ZFS, F2FS, tmpfs and overlayfs, as `statfs` of Linux names them. */
 const LOCAL_TYPES: ReadonlySet<number> = new Set([

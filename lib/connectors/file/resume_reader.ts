@@ -1,6 +1,6 @@
 /** Opens a reader in the middle of a file. */
 import { hash } from "node:crypto";
-import type { Mark, ReadableFile, RecordReader } from "../../steps/formats/input.ts";
+import type { Mark, ReadableFile, RecordReader } from "../../formats/input.ts";
 import type { HeadPosition } from "./file_position.ts";
 
 export type ResumeOptions = {

@@ -1,5 +1,5 @@
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { sampleTarget } from "../../steps/objects/file_layout.ts";
+import { sampleTarget } from "../../formats/objects/file_layout.ts";
 import { partitionsIn } from "../../steps/options/layout_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 

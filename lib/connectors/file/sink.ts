@@ -2,14 +2,14 @@ import { extname } from "@std/path";
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
-import { compressionOfName } from "../../steps/formats/compression.ts";
-import { FILE_OUTPUT_NAMES, hasColumns, outputOf } from "../../steps/formats/formats.ts";
-import { outerCompression } from "../../steps/formats/output.ts";
+import { compressionOfName } from "../../formats/compression.ts";
+import { FILE_OUTPUT_NAMES, hasColumns, outputOf } from "../../formats/formats.ts";
+import { outerCompression } from "../../formats/output.ts";
 import { toLine } from "../../steps/lines.ts";
-import { Encoders } from "../../steps/objects/encoders.ts";
-import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
-import { objectStep } from "../../steps/objects/object_sink.ts";
-import { openWorkbookSink } from "../../steps/objects/open_workbook_sink.ts";
+import { Encoders } from "../../formats/objects/encoders.ts";
+import { FileLayout, optionsOfFiles } from "../../formats/objects/file_layout.ts";
+import { objectStep } from "../../formats/objects/object_sink.ts";
+import { openWorkbookSink } from "../../formats/objects/open_workbook_sink.ts";
 import {
   checkWhole,
   fileRules,
@@ -34,10 +34,10 @@ import {
   TEMPLATE_DETAILS,
 } from "../../steps/options/template.ts";
 import type { SinkContext, Step } from "../../steps/step.ts";
-import { FileStore } from "./file_store.ts";
-import { LineSink, resolveTarget } from "./line_sink.ts";
+import { FileStore } from "./write/file_store.ts";
+import { LineSink, resolveTarget } from "./write/line_sink.ts";
 import { samplePath } from "./sample_path.ts";
-import { checkFormat, checkStream, formatOf } from "./sink_checks.ts";
+import { checkFormat, checkStream, formatOf } from "./write/sink_checks.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 

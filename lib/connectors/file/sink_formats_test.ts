@@ -13,8 +13,8 @@ import {
   withFolder,
   withSink,
 } from "../../steps/fixtures_test.ts";
-import { Sheet } from "../../steps/formats/xlsx/write/sheet.ts";
-import { sheetNameFor } from "../../steps/formats/xlsx/write/workbook.ts";
+import { Sheet } from "../../formats/xlsx/write/sheet.ts";
+import { sheetNameFor } from "../../formats/xlsx/write/workbook.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import type { JobOutput } from "../../steps/step.ts";
 import { readFiles } from "./fixtures_test.ts";

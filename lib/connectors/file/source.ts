@@ -1,13 +1,13 @@
 import { source } from "../../steps/define_step.ts";
 import { decodeFilePosition, withPending } from "./file_position.ts";
-import { checkFileDialect, newerFormat } from "../../steps/options/format_options.ts";
-import { checkTyping } from "../../steps/options/typing_options.ts";
-import { readArchives } from "./read_archives.ts";
-import { isStandardInput } from "../../steps/files/standard_input.ts";
+import { checkFileDialect, newerFormat } from "../../formats/options/format_options.ts";
+import { checkTyping } from "../../formats/options/typing_options.ts";
+import { readArchives } from "./load/read_archives.ts";
+import { isStandardInput } from "../../formats/files/standard_input.ts";
 import { type SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
-import { FileSource } from "./file_source.ts";
+import { FileSource } from "./load/file_source.ts";
 import { LOGS_SINCE, startOfSeries } from "./follow/log_position.ts";
 import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";

@@ -1,6 +1,6 @@
 /** The text of the `file` source in the manual. */
 import { groupDigits, RETENTION_LIMITS } from "../../base/mod.ts";
-import { describeFormats } from "../../steps/formats/formats.ts";
+import { describeFormats } from "../../formats/formats.ts";
 
 export const FILE_SOURCE_DETAILS: string = `### Formats
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { ItemScanner } from "../../steps/formats/items/item_scanner.ts";
-import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { ItemScanner } from "../../formats/items/item_scanner.ts";
+import { rowsOf, workbookOf } from "../../formats/xlsx/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import type { ResumePoint } from "../../steps/step.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { rowsOf, workbookOf } from "../../formats/xlsx/fixtures_test.ts";
 import { type JobResult, readFiles } from "./fixtures_test.ts";
 
 /** Rows are separated by ` / `. */

@@ -6,12 +6,12 @@ import {
   formatOptions,
   PARTITIONS,
   UNZIP,
-} from "../../steps/options/format_options.ts";
-import { FORMAT_NAMES, type FormatName } from "../../steps/formats/formats.ts";
-import { isStandardInput } from "../../steps/files/standard_input.ts";
+} from "../../formats/options/format_options.ts";
+import { FORMAT_NAMES, type FormatName } from "../../formats/formats.ts";
+import { isStandardInput } from "../../formats/files/standard_input.ts";
 import type { Finding } from "../../steps/step.ts";
 import { isPattern } from "./file_pattern.ts";
-import { TYPING } from "../../steps/options/typing_options.ts";
+import { TYPING } from "../../formats/options/typing_options.ts";
 
 export const SOURCE_OPTIONS = z.strictObject({
   path: z.string().min(1).meta({

@@ -4,7 +4,7 @@ import { parquetWriteBuffer } from "hyparquet-writer";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
-import { StandardInput } from "../../steps/files/standard_input.ts";
+import { StandardInput } from "../../formats/files/standard_input.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { describeShape, readFiles } from "./fixtures_test.ts";
 import { FILE_SOURCE } from "./source.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { partsOf, rowsOf, workbookOf, zipOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { partsOf, rowsOf, workbookOf, zipOf } from "../../formats/xlsx/fixtures_test.ts";
 import { readFiles } from "./fixtures_test.ts";
 
 const date = (serial: number): string => `<c s="1"><v>${serial}</v></c>`;

@@ -3,10 +3,10 @@ import { Buffer, isUtf8 } from "node:buffer";
 import type { Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createInflate } from "node:zlib";
 import { RECORD_LIMITS } from "../../base/mod.ts";
-import { readBodyRecords } from "../../steps/formats/body.ts";
-import { unpackBytes } from "../../steps/formats/compression.ts";
-import { FileError } from "../../steps/formats/file_text.ts";
-import type { ReadOptions } from "../../steps/formats/record_reader.ts";
+import { readBodyRecords } from "../../formats/body.ts";
+import { unpackBytes } from "../../formats/compression.ts";
+import { FileError } from "../../formats/file_text.ts";
+import type { ReadOptions } from "../../formats/record_reader.ts";
 import { describeJsonError, isJson, itemsOf } from "../../model/record/mod.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 

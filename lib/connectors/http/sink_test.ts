@@ -7,7 +7,7 @@ import { call, record, testContext, withSink } from "../../steps/fixtures_test.t
 import { type OpenStep, openStep } from "../../engine/catalog/open_step.ts";
 import { fromStageConfig, toStageConfig } from "../../steps/options/stage_config.ts";
 import { RecordList, StepRecord } from "../../model/record/mod.ts";
-import { SPLIT } from "../../steps/transforms/split.ts";
+import { SPLIT } from "../../transforms/split.ts";
 import { idempotencyKey } from "./send/idempotency_key.ts";
 import { HTTP_SINK } from "./sink.ts";
 

@@ -3,7 +3,7 @@ import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
 import { type Clock, concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
-import { type FormatOptions, noticesFor } from "../../steps/formats/read_options.ts";
+import { type FormatOptions, noticesFor } from "../../formats/read_options.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
 import {
   checkCount,
@@ -26,7 +26,11 @@ import {
   verifyClaim,
 } from "./signature.ts";
 import { metadataOf, readForm } from "./webhooks.ts";
-import { checkCsvOptions, formatOptions, newerFormat } from "../../steps/options/format_options.ts";
+import {
+  checkCsvOptions,
+  formatOptions,
+  newerFormat,
+} from "../../formats/options/format_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 

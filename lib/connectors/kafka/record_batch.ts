@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import type * as Kafka from "@platformatic/kafka";
-import { ByteWriter } from "../../steps/formats/schemas/bytes.ts";
+import { ByteWriter } from "../../formats/schemas/bytes.ts";
 import type { MessageParts } from "./message_parts.ts";
 
 export type Compression = keyof typeof Kafka.compressionsAlgorithms;

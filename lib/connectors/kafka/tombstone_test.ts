@@ -6,7 +6,7 @@ import { openStep } from "../../engine/catalog/open_step.ts";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { TOMBSTONE_AS_OBJECT } from "../../steps/tombstone.ts";
-import { SET } from "../../steps/transforms/set.ts";
+import { SET } from "../../transforms/set.ts";
 import { FILE_SINK } from "../file/sink.ts";
 import { S3_SINK } from "../s3/sink.ts";
 

@@ -1,10 +1,10 @@
 import * as z from "zod";
-import { TARGET_ROWS_OPTION } from "../../steps/database/changes/options.ts";
+import { TARGET_ROWS_OPTION } from "../../databases/changes/options.ts";
 import {
   checkOwnTables,
   EXCLUDE_OPTION,
   selectionFeatures,
-} from "../../steps/database/changes/selection.ts";
+} from "../../databases/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { ZERO_DATES_OPTION } from "./columns/zero_dates.ts";

@@ -2,7 +2,7 @@ import { ConveyorError } from "../../base/mod.ts";
 import { type LogPorts, MysqlLog } from "./binlog/log.ts";
 import { namesOf } from "./binlog/names.ts";
 import { MysqlMirrorSource } from "./binlog/mirror_source.ts";
-import { readChanges } from "../../steps/database/changes/change_reader.ts";
+import { readChanges } from "../../databases/changes/change_reader.ts";
 import { MysqlOrigin } from "./cutover/origin.ts";
 import { Database } from "./connection/database.ts";
 import { unavailable } from "./connection/errors.ts";

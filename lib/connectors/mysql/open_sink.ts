@@ -1,5 +1,5 @@
 import { MYSQL, MysqlConnection, type Options } from "./write/dialect.ts";
-import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { SqlSink } from "../../databases/sql/sink.ts";
 import type { SinkContext } from "../../steps/step.ts";
 import type { MysqlColumn } from "./columns/table.ts";
 

@@ -3,10 +3,10 @@ import { unavailable } from "./connection/errors.ts";
 import { whyNoZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
 import { MysqlPolled } from "./read/polled.ts";
 import { openWhole } from "./whole_read.ts";
-import { readWhole } from "../../steps/database/whole/read_whole.ts";
-import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
-import { Reader } from "../../steps/database/polling/reader.ts";
-import type { Run } from "../../steps/database/changes/ports.ts";
+import { readWhole } from "../../databases/whole/read_whole.ts";
+import { checkPolled, type SourceOptions } from "../../databases/polling/options.ts";
+import { Reader } from "../../databases/polling/reader.ts";
+import type { Run } from "../../databases/changes/ports.ts";
 import { PermanentError } from "../../steps/step.ts";
 
 export async function readTables(options: SourceOptions & ZeroDates, run: Run): Promise<void> {

@@ -9,7 +9,7 @@ import {
   checkTableOptions,
   sqlCapabilities,
   tableOptions,
-} from "../../steps/database/sql/options.ts";
+} from "../../databases/sql/options.ts";
 import { NAME_RULES } from "./columns/table.ts";
 
 const OPTIONS = z.strictObject({

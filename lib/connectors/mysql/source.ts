@@ -2,8 +2,8 @@ import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { URL_DETAILS } from "./connection/url.ts";
 import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
-import { checkInput } from "../../steps/database/whole/options.ts";
-import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
+import { checkInput } from "../../databases/whole/options.ts";
+import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
 
 export const MYSQL_SOURCE = source({
   name: "mysql",

@@ -1,14 +1,10 @@
 /** A table, query or selection of tables, read with the scanner of a mirror's first read. */
 import { Buffer } from "node:buffer";
-import type { Run, ScannedRows, Tuple } from "../../steps/database/changes/ports.ts";
-import { listNames, parentsFirst } from "../../steps/database/changes/selection.ts";
-import type { SourceOptions } from "../../steps/database/polling/options.ts";
-import {
-  findCursor,
-  refuseSkipped,
-  type WholeTable,
-} from "../../steps/database/whole/read_whole.ts";
-import { numberRepeated } from "../../steps/database/whole/statement.ts";
+import type { Run, ScannedRows, Tuple } from "../../databases/changes/ports.ts";
+import { listNames, parentsFirst } from "../../databases/changes/selection.ts";
+import type { SourceOptions } from "../../databases/polling/options.ts";
+import { findCursor, refuseSkipped, type WholeTable } from "../../databases/whole/read_whole.ts";
+import { numberRepeated } from "../../databases/whole/statement.ts";
 import { PermanentError, type StepStatus } from "../../steps/step.ts";
 import { readCatalog, type Table } from "./binlog/catalog.ts";
 import { MysqlScanner } from "./binlog/logged_database.ts";

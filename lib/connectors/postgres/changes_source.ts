@@ -1,11 +1,11 @@
 import * as z from "zod";
-import { TARGET_ROWS_OPTION } from "../../steps/database/changes/options.ts";
+import { TARGET_ROWS_OPTION } from "../../databases/changes/options.ts";
 import {
   checkOwnTables,
   EXCLUDE_OPTION,
   SELECTION_SINCE,
   selectionFeatures,
-} from "../../steps/database/changes/selection.ts";
+} from "../../databases/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, isTooLong } from "./connection/checks.ts";
 import { dropSlotStatement, namesOf } from "./replication/names.ts";

@@ -1,5 +1,5 @@
 import { ConveyorError } from "../../base/mod.ts";
-import { type OpenLog, readChanges } from "../../steps/database/changes/change_reader.ts";
+import { type OpenLog, readChanges } from "../../databases/changes/change_reader.ts";
 import { PostgresOrigin } from "./cutover/origin.ts";
 import { Database, type Query } from "./connection/database.ts";
 import { unavailable } from "./connection/errors.ts";

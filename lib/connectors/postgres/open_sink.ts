@@ -2,7 +2,7 @@ import { PostgresConversions } from "./convert/conversions.ts";
 import type { ConversionName } from "./convert/declarations.ts";
 import { withDestination } from "./cutover/destination.ts";
 import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
-import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { SqlSink } from "../../databases/sql/sink.ts";
 import { Loads } from "./write/loads.ts";
 import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
 

@@ -1,7 +1,7 @@
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { readWhole } from "../../steps/database/whole/read_whole.ts";
-import { checkPolled, type SourceOptions } from "../../steps/database/polling/options.ts";
-import { Reader } from "../../steps/database/polling/reader.ts";
+import { readWhole } from "../../databases/whole/read_whole.ts";
+import { checkPolled, type SourceOptions } from "../../databases/polling/options.ts";
+import { Reader } from "../../databases/polling/reader.ts";
 import { Database, type Query } from "./connection/database.ts";
 import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./connection/errors.ts";
 import { READER_NAME } from "./connection/open_transactions.ts";
@@ -10,7 +10,7 @@ import { readRelation } from "./read/relation.ts";
 import { needsServerZone } from "./read/zone_of_rows.ts";
 import { openWhole } from "./whole_read.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
-import type { Run } from "../../steps/database/changes/ports.ts";
+import type { Run } from "../../databases/changes/ports.ts";
 
 export async function readTables(options: SourceOptions, run: Run): Promise<void> {
   const { context, signal } = run;

@@ -9,7 +9,7 @@ import {
   checkTableOptions,
   sqlCapabilities,
   tableOptions,
-} from "../../steps/database/sql/options.ts";
+} from "../../databases/sql/options.ts";
 import { CONVERT_OPTION } from "./convert/declarations.ts";
 import { NAME_RULES } from "./write/table.ts";
 

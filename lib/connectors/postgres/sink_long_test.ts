@@ -6,9 +6,9 @@ import { until } from "../../../tests/support/until.ts";
 import { call, readAll, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { openStep } from "../../engine/catalog/open_step.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
-import { testChanges } from "../../steps/database/sql/changes_steps_test.ts";
-import { testRefusals } from "../../steps/database/sql/refusals_steps_test.ts";
-import { testValues } from "../../steps/database/sql/values_steps_test.ts";
+import { testChanges } from "../../databases/sql/changes_steps_test.ts";
+import { testRefusals } from "../../databases/sql/refusals/refusals_steps_test.ts";
+import { testValues } from "../../databases/sql/values_steps_test.ts";
 import type { StageNotices } from "../../steps/stage_notices.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 

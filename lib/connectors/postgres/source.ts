@@ -1,6 +1,6 @@
 import { source } from "../../steps/define_step.ts";
-import { checkInput } from "../../steps/database/whole/options.ts";
-import { pollingOptions, whyNotPolled } from "../../steps/database/polling/options.ts";
+import { checkInput } from "../../databases/whole/options.ts";
+import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
 import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
 

@@ -1,19 +1,15 @@
 /** A table, query or selection of tables, read with the scanner of a mirror's first read. */
-import type { Run } from "../../steps/database/changes/ports.ts";
+import type { Run } from "../../databases/changes/ports.ts";
 import {
   needsListing,
   parentsFirst,
   select,
   type Selection,
-} from "../../steps/database/changes/selection.ts";
-import type { SourceOptions } from "../../steps/database/polling/options.ts";
-import { quoteTable } from "../../steps/database/sql/column_types.ts";
-import {
-  findCursor,
-  refuseSkipped,
-  type WholeTable,
-} from "../../steps/database/whole/read_whole.ts";
-import { numberRepeated } from "../../steps/database/whole/statement.ts";
+} from "../../databases/changes/selection.ts";
+import type { SourceOptions } from "../../databases/polling/options.ts";
+import { quoteTable } from "../../databases/sql/column_types.ts";
+import { findCursor, refuseSkipped, type WholeTable } from "../../databases/whole/read_whole.ts";
+import { numberRepeated } from "../../databases/whole/statement.ts";
 import { warnOfZone } from "../../steps/options/server_settings.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { Query } from "./connection/database.ts";

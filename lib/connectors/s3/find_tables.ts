@@ -5,7 +5,7 @@ import {
   foldersOfRows,
   TABLE_FOLDERS,
   withoutPartitions,
-} from "../../steps/formats/data_sets.ts";
+} from "../../formats/data_sets.ts";
 import type { StepStatus } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 

@@ -1,7 +1,7 @@
 /** A pipeline that reads its own objects would write new ones without end. */
-import { COMPRESSIONS } from "../../steps/formats/compression.ts";
-import { OUTPUT_NAMES, outputOf } from "../../steps/formats/formats.ts";
-import { sampleTarget } from "../../steps/objects/file_layout.ts";
+import { COMPRESSIONS } from "../../formats/compression.ts";
+import { OUTPUT_NAMES, outputOf } from "../../formats/formats.ts";
+import { sampleTarget } from "../../formats/objects/file_layout.ts";
 import { partitionsIn } from "../../steps/options/layout_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { parseTemplate } from "../../steps/options/template.ts";

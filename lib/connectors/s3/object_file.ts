@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { ReadableFile } from "../../steps/formats/input.ts";
+import type { ReadableFile } from "../../formats/input.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 
 const MIB = 1024 ** 2;

@@ -1,7 +1,7 @@
 /** What the `s3` source and sink have in common. */
 import { Minimatch } from "minimatch";
 import * as z from "zod";
-import { isLockFile, isWorkFolder, namesHidden } from "../../steps/formats/data_sets.ts";
+import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
 import type { Finding } from "../../steps/step.ts";
 import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
 

@@ -1,4 +1,4 @@
-import { isWorkbook, parseFileTarget, planFile } from "../../steps/places/file_names.ts";
+import { isWorkbook, parseFileTarget, planFile } from "../../formats/options/file_names.ts";
 import {
   asLiteral,
   type Location,

@@ -1,10 +1,10 @@
 /** Writes each object under a new key, or for a job under the key that it names. */
 import { randomBytes } from "node:crypto";
 import { sleep } from "../../base/wait.ts";
-import { withoutValues } from "../../steps/formats/hive_paths.ts";
-import type { ReadFile } from "../../steps/objects/encoders.ts";
-import type { ObjectStore, PutState, Staged } from "../../steps/objects/object_sink.ts";
-import { type Content, spoolContent } from "../../steps/objects/content.ts";
+import { withoutValues } from "../../formats/hive_paths.ts";
+import type { ReadFile } from "../../formats/objects/encoders.ts";
+import type { ObjectStore, PutState, Staged } from "../../formats/objects/object_sink.ts";
+import { type Content, spoolContent } from "../../formats/objects/content.ts";
 import { targetHasData } from "../../steps/options/job_target.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";

@@ -15,7 +15,7 @@ import {
   withSink,
 } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import { rowsOf, workbookOf } from "../../steps/formats/xlsx/fixtures_test.ts";
+import { rowsOf, workbookOf } from "../../formats/xlsx/fixtures_test.ts";
 import { ON_NODE } from "../../steps/mode.ts";
 import { holdOf } from "../../steps/hold.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";

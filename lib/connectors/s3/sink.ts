@@ -1,18 +1,13 @@
 import * as z from "zod";
 import { DELIVERY_LIMITS, groupDigits, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
-import { COMPRESSIONS } from "../../steps/formats/compression.ts";
-import {
-  FILE_OUTPUT_NAMES,
-  hasColumns,
-  outputOf,
-  WORKBOOK_FILE,
-} from "../../steps/formats/formats.ts";
-import { outerCompression } from "../../steps/formats/output.ts";
-import { Encoders } from "../../steps/objects/encoders.ts";
-import { FileLayout, optionsOfFiles } from "../../steps/objects/file_layout.ts";
-import { objectStep } from "../../steps/objects/object_sink.ts";
-import { openWorkbookSink } from "../../steps/objects/open_workbook_sink.ts";
+import { COMPRESSIONS } from "../../formats/compression.ts";
+import { FILE_OUTPUT_NAMES, hasColumns, outputOf, WORKBOOK_FILE } from "../../formats/formats.ts";
+import { outerCompression } from "../../formats/output.ts";
+import { Encoders } from "../../formats/objects/encoders.ts";
+import { FileLayout, optionsOfFiles } from "../../formats/objects/file_layout.ts";
+import { objectStep } from "../../formats/objects/object_sink.ts";
+import { openWorkbookSink } from "../../formats/objects/open_workbook_sink.ts";
 import {
   checkWhole,
   fileRules,

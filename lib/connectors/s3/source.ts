@@ -9,8 +9,8 @@ import {
   formatOptions,
   newerFormat,
   PARTITIONS,
-} from "../../steps/options/format_options.ts";
-import { checkTyping, TYPING } from "../../steps/options/typing_options.ts";
+} from "../../formats/options/format_options.ts";
+import { checkTyping, TYPING } from "../../formats/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, PREFIX_ITSELF, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from "node:sqlite";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
-import type { Alteration, NewColumn } from "../../steps/database/sql/dialect.ts";
-import type { Table } from "../../steps/database/sql/table_shape.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import type { Alteration, NewColumn } from "../../databases/sql/dialect.ts";
+import type { Table } from "../../databases/sql/table_shape.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { SqliteColumn } from "./table.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses the type of a column from its declared type and its values, since SQLite enforces none. */
 import { type FieldType, isJson, quoteString } from "../../model/record/mod.ts";
-import { inNotation, type ToJson } from "../../steps/database/changes/row_format.ts";
+import { inNotation, type ToJson } from "../../databases/changes/row_format.ts";
 import type { Stored } from "./stored_values.ts";
 
 /** A type, and how the text of a value becomes JSON. Bytes are in hex. */

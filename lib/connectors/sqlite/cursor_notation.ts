@@ -1,5 +1,5 @@
 /** SQLite compares times as text, which gives their order only if all have one notation. */
-import type { Relation } from "../../steps/database/polling/polled.ts";
+import type { Relation } from "../../databases/polling/polled.ts";
 
 const ISO = /^\d{4}-\d\d-\d\d(?:([ T])[\d:.]+(.*))?$/;
 const YEAR_LAST = /^\d\d?[-/.]\d\d?[-/.]\d{4}\b/;

@@ -1,10 +1,10 @@
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
-import type { RowReader } from "../../steps/database/mirror/ports.ts";
-import type { Connection, Dialect, Replacement } from "../../steps/database/sql/dialect.ts";
-import { HeldTransaction } from "../../steps/database/sql/held_transaction.ts";
-import type { SqlOptions } from "../../steps/database/sql/options.ts";
-import type { ReplaceProof } from "../../steps/database/sql/replace_proof.ts";
+import type { RowReader } from "../../steps/capabilities/mirror_ports.ts";
+import type { Connection, Dialect, Replacement } from "../../databases/sql/dialect.ts";
+import { HeldTransaction } from "../../databases/sql/job/held_transaction.ts";
+import type { SqlOptions } from "../../databases/sql/options.ts";
+import type { ReplaceProof } from "../../databases/sql/job/replace_proof.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";

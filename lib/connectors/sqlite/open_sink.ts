@@ -1,7 +1,7 @@
-import { SqlSink } from "../../steps/database/sql/sink.ts";
+import { SqlSink } from "../../databases/sql/sink.ts";
 import { SQLITE, SqliteConnection } from "./dialect.ts";
 import type { SinkContext } from "../../steps/step.ts";
-import type { SqlOptions } from "../../steps/database/sql/options.ts";
+import type { SqlOptions } from "../../databases/sql/options.ts";
 import type { SqliteColumn } from "./table.ts";
 
 type Options = SqlOptions & { readonly path: string };

@@ -1,4 +1,4 @@
-import { fileIdOf } from "../../steps/files/file_id.ts";
+import { fileIdOf } from "../../formats/files/file_id.ts";
 import { databasePlaces } from "../../steps/places/database_places.ts";
 import type { Places } from "../../steps/places/place.ts";
 

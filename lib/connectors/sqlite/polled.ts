@@ -1,11 +1,11 @@
 /** The statements of a job that continues by a cursor. The values of a cursor are SQL literals, which keep their types. */
 import { crc32 } from "node:zlib";
 import type { Shape } from "../../model/record/mod.ts";
-import type { Run } from "../../steps/database/changes/ports.ts";
-import type { Cursor } from "../../steps/database/polling/cursor.ts";
-import { nameOf } from "../../steps/database/polling/cursor_warnings.ts";
-import { waitUntilEnded } from "../../steps/database/polling/open_transactions.ts";
-import { lacksCursor } from "../../steps/database/polling/options.ts";
+import type { Run } from "../../databases/changes/ports.ts";
+import type { Cursor } from "../../databases/polling/cursor.ts";
+import { nameOf } from "../../databases/polling/cursor_warnings.ts";
+import { waitUntilEnded } from "../../databases/polling/open_transactions.ts";
+import { lacksCursor } from "../../databases/polling/options.ts";
 import type {
   Facts,
   Inspection,
@@ -14,8 +14,8 @@ import type {
   PolledRow,
   ReadOptions,
   Relation,
-} from "../../steps/database/polling/polled.ts";
-import { findCursor } from "../../steps/database/whole/read_whole.ts";
+} from "../../databases/polling/polled.ts";
+import { findCursor } from "../../databases/whole/read_whole.ts";
 import { Slices } from "../../steps/in_slices.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { ColumnProfile } from "./column_profile.ts";

@@ -1,13 +1,13 @@
-import { checkPolled } from "../../steps/database/polling/options.ts";
-import { Reader } from "../../steps/database/polling/reader.ts";
-import { readWhole } from "../../steps/database/whole/read_whole.ts";
+import { checkPolled } from "../../databases/polling/options.ts";
+import { Reader } from "../../databases/polling/reader.ts";
+import { readWhole } from "../../databases/whole/read_whole.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
 import { SqlitePolled } from "./polled.ts";
 import { openSourceFile } from "./source_file.ts";
 import { openWhole } from "./whole_read.ts";
 import { PermanentError } from "../../steps/step.ts";
-import type { WholeOptions } from "../../steps/database/whole/options.ts";
-import type { Run } from "../../steps/database/changes/ports.ts";
+import type { WholeOptions } from "../../databases/whole/options.ts";
+import type { Run } from "../../databases/changes/ports.ts";
 
 type Options = WholeOptions & {
   readonly path: string;

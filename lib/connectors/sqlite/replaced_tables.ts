@@ -1,8 +1,8 @@
 /** The tables that a job replaces. */
 import type { DatabaseSync } from "node:sqlite";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
-import { NOTES_TABLE } from "../../steps/database/sql/dialect.ts";
-import { referredTo, type ReplaceProof } from "../../steps/database/sql/replace_proof.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import { NOTES_TABLE } from "../../databases/sql/dialect.ts";
+import { referredTo, type ReplaceProof } from "../../databases/sql/job/replace_proof.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { isRefusal } from "./errors.ts";
 import { foldCase, readTable } from "./table.ts";

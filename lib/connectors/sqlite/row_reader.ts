@@ -1,15 +1,15 @@
 /** The rows of a table, for comparing it with another. */
 import type { DatabaseSync } from "node:sqlite";
 import { bytesText, floatText } from "../../model/values/mod.ts";
-import { valuesOf } from "../../steps/database/mirror/keys.ts";
+import { valuesOf } from "../../databases/mirror/keys.ts";
 import type {
   Key,
   KeyRange,
   RowDigest,
   RowReader,
   View,
-} from "../../steps/database/mirror/ports.ts";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
+} from "../../steps/capabilities/mirror_ports.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";

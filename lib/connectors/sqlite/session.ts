@@ -7,9 +7,9 @@ import {
   selectCount,
   type Session,
   type TextRow,
-} from "../../steps/database/sql/dialect.ts";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
-import type { SqlOptions } from "../../steps/database/sql/options.ts";
+} from "../../databases/sql/dialect.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import type { SqlOptions } from "../../databases/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { unavailable } from "./errors.ts";

@@ -6,7 +6,7 @@ import {
   checkTableOptions,
   sqlCapabilities,
   tableOptions,
-} from "../../steps/database/sql/options.ts";
+} from "../../databases/sql/options.ts";
 import type { Finding } from "../../steps/step.ts";
 import { NAME_RULES } from "./table.ts";
 

@@ -7,7 +7,7 @@ import {
   QUERY_OPTION,
   TABLES_OPTIONS,
   WHOLE_SINCE,
-} from "../../steps/database/whole/options.ts";
+} from "../../databases/whole/options.ts";
 import { source } from "../../steps/define_step.ts";
 import { NEEDS_JOB } from "./errors.ts";
 

@@ -1,5 +1,5 @@
 /** The database that a source reads. */
-import type { Run } from "../../steps/database/changes/ports.ts";
+import type { Run } from "../../databases/changes/ports.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { isFile, openReadOnly, type ReadOnlyFile } from "./read_only_file.ts";
 

@@ -1,10 +1,10 @@
 /** What the source reads of a database, by its options. */
 import type { DatabaseSync } from "node:sqlite";
-import { parentsFirst, select, type TableName } from "../../steps/database/changes/selection.ts";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
-import type { WholeOptions } from "../../steps/database/whole/options.ts";
-import { refuseSkipped } from "../../steps/database/whole/read_whole.ts";
-import { numberRepeated, parseStatement } from "../../steps/database/whole/statement.ts";
+import { parentsFirst, select, type TableName } from "../../databases/changes/selection.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import type { WholeOptions } from "../../databases/whole/options.ts";
+import { refuseSkipped } from "../../databases/whole/read_whole.ts";
+import { numberRepeated, parseStatement } from "../../databases/whole/statement.ts";
 import { PermanentError, type StepStatus } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
 

@@ -2,14 +2,9 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { formatValue } from "../../base/config/mod.ts";
 import { STEP_ADVICE } from "../../steps/advice.ts";
-import { checkLetterCase } from "../../steps/database/sql/column_types.ts";
-import type { NameRules } from "../../steps/database/sql/rows.ts";
-import type {
-  Column,
-  Table,
-  TableOptions,
-  TableShape,
-} from "../../steps/database/sql/table_shape.ts";
+import { checkLetterCase } from "../../databases/sql/column_types.ts";
+import type { NameRules } from "../../databases/sql/rows.ts";
+import type { Column, Table, TableOptions, TableShape } from "../../databases/sql/table_shape.ts";
 import type { TableRules } from "../../steps/step.ts";
 
 /** How SQLite converts the values of a column. `numeric` includes `integer`. */

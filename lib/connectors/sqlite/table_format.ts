@@ -2,8 +2,8 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Field, FieldType } from "../../model/record/mod.ts";
-import type { Tuple } from "../../steps/database/changes/ports.ts";
-import { RowFormat } from "../../steps/database/changes/row_format.ts";
+import type { Tuple } from "../../databases/changes/ports.ts";
+import { RowFormat } from "../../databases/changes/row_format.ts";
 import type { StepStatus } from "../../steps/step.ts";
 import type { ColumnProfile } from "./column_profile.ts";
 import type { SourceTable } from "./source_tables.ts";

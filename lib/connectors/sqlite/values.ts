@@ -2,8 +2,8 @@
 import { Buffer } from "node:buffer";
 import type { Field, FieldType } from "../../model/record/mod.ts";
 import { isExactFloat, isSameNumber, parseDecimal, parseInteger } from "../../model/values/mod.ts";
-import type { ColumnValues } from "../../steps/database/sql/dialect.ts";
-import { invalidValue, parseString } from "../../steps/database/sql/rows.ts";
+import type { ColumnValues } from "../../databases/sql/dialect.ts";
+import { invalidValue, parseString } from "../../databases/sql/rows.ts";
 import type { SqliteColumn } from "./table.ts";
 import { inNotationOf } from "./time_notation.ts";
 

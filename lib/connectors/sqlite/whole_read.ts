@@ -4,11 +4,11 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { Buffer } from "node:buffer";
-import type { Run } from "../../steps/database/changes/ports.ts";
-import type { WholeOptions } from "../../steps/database/whole/options.ts";
-import type { WholeTable } from "../../steps/database/whole/read_whole.ts";
+import type { Run } from "../../databases/changes/ports.ts";
+import type { WholeOptions } from "../../databases/whole/options.ts";
+import type { WholeTable } from "../../databases/whole/read_whole.ts";
 import { Slices } from "../../steps/in_slices.ts";
-import { Spool } from "../../steps/objects/spool.ts";
+import { Spool } from "../../formats/objects/spool.ts";
 import { ColumnProfile } from "./column_profile.ts";
 import { beginReading } from "./read_only_file.ts";
 import { openSourceFile } from "./source_file.ts";

@@ -2,9 +2,9 @@
 import type { DatabaseSync } from "node:sqlite";
 import { MARKED_CELL, PLAIN_CELL, WORD_CELL } from "../../model/record/mod.ts";
 import { readUnscaled } from "../../model/values/mod.ts";
-import type { TableCells } from "../../steps/database/sql/bulk.ts";
-import { quoteName } from "../../steps/database/sql/column_types.ts";
-import type { Cell, Cells } from "../../steps/database/sql/dialect.ts";
+import type { TableCells } from "../../databases/sql/write/bulk.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import type { Cell, Cells } from "../../databases/sql/dialect.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import type { SqliteColumn, SqliteShape } from "./table.ts";
 import { fromField, toValue, type Value } from "./values.ts";

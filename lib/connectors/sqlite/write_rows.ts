@@ -1,10 +1,10 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { Work } from "../../steps/in_slices.ts";
-import { valueIn } from "../../steps/database/sql/cells.ts";
-import type { Cells } from "../../steps/database/sql/dialect.ts";
-import { splitByOperation, withKey } from "../../steps/database/sql/changes.ts";
-import { NO_UNIQUE_KEY, onConflict, quoteName } from "../../steps/database/sql/column_types.ts";
-import { isPartial, type Row, splitIntoRuns } from "../../steps/database/sql/rows.ts";
+import { valueIn } from "../../databases/sql/write/cells.ts";
+import type { Cells } from "../../databases/sql/dialect.ts";
+import { splitByOperation, withKey } from "../../databases/sql/changes.ts";
+import { NO_UNIQUE_KEY, onConflict, quoteName } from "../../databases/sql/column_types.ts";
+import { isPartial, type Row, splitIntoRuns } from "../../databases/sql/rows.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import { isOfStatement, unavailable } from "./errors.ts";
 import type { SqliteColumn, SqliteShape } from "./table.ts";

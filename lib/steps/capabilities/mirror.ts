@@ -1,7 +1,7 @@
 /** The capabilities of the steps in a mirror: a pipeline that keeps copies of tables equal to their source. */
 import type { Shape } from "../../model/record/mod.ts";
-import type { Destination, Origin } from "../database/cutover/ports.ts";
-import type { MirrorAccess, MirrorSource, Replica } from "../database/mirror/ports.ts";
+import type { Destination, Origin } from "./cutover/ports.ts";
+import type { MirrorAccess, MirrorSource, Replica } from "./mirror_ports.ts";
 import type { Config } from "../options/written.ts";
 
 type MirrorContext = { readonly mirrors?: MirrorAccess };

@@ -6,7 +6,7 @@ import { runTool } from "../../../tests/support/postgres/programs.ts";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { NodeProcess } from "../../node_process.ts";
 import { expectCount } from "../pipelines/job.ts";
-import { MissingTool } from "../tools.ts";
+import { MissingTool } from "../support/tools.ts";
 
 /** Keeps a database equal to the source. It is disabled at first. */
 export type Follower = {

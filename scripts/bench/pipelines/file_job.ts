@@ -1,6 +1,6 @@
 import { fromFileUrl, join } from "@std/path";
-import { isInstalled } from "../tools.ts";
-import { eachVersion } from "../versions.ts";
+import { isInstalled } from "../support/tools.ts";
+import { eachVersion } from "../support/versions.ts";
 import {
   BENTO_MAPPING,
   expectCount,

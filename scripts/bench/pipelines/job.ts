@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { join } from "@std/path";
 import { NodeProcess } from "../../node_process.ts";
 import type { Program } from "../../program.ts";
-import { isInstalled } from "../tools.ts";
-import { type Usage, usageOf } from "../usage.ts";
+import { isInstalled } from "../support/tools.ts";
+import { type Usage, usageOf } from "../support/usage.ts";
 
 export type Run = {
   readonly seconds: number;

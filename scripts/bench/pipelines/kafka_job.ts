@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
 import { Admin, Consumer, Producer } from "@platformatic/kafka";
-import { avroCodec } from "../../../lib/steps/formats/schemas/avro.ts";
-import { ByteWriter } from "../../../lib/steps/formats/schemas/bytes.ts";
+import { avroCodec } from "../../../lib/formats/schemas/avro.ts";
+import { ByteWriter } from "../../../lib/formats/schemas/bytes.ts";
 import { MockRegistry } from "../../../tests/support/kafka/mock_registry.ts";
 import { TestKafka } from "../../../tests/support/kafka/start.ts";
 import { isMet } from "../../../tests/support/needs/mod.ts";
-import { MissingTool } from "../tools.ts";
-import { eachVersion } from "../versions.ts";
+import { MissingTool } from "../support/tools.ts";
+import { eachVersion } from "../support/versions.ts";
 import {
   BENTO_MAPPING,
   expectCount,

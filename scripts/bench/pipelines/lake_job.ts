@@ -2,10 +2,10 @@
 import { join } from "@std/path";
 import { AWS_TEST_ENV } from "../../../tests/support/s3/mock.ts";
 import { MINIO, startMinio } from "../../../tests/support/s3/tools.ts";
-import { isInstalled, MissingTool } from "../tools.ts";
+import { isInstalled, MissingTool } from "../support/tools.ts";
 import { countLines } from "./file_job.ts";
 import type { Program } from "../../program.ts";
-import { eachVersion } from "../versions.ts";
+import { eachVersion } from "../support/versions.ts";
 import {
   expectCount,
   ifBento,

@@ -4,8 +4,8 @@ import { join } from "@std/path";
 import pg from "pg";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
-import { MissingTool } from "../tools.ts";
-import { eachVersion } from "../versions.ts";
+import { MissingTool } from "../support/tools.ts";
+import { eachVersion } from "../support/versions.ts";
 import {
   expectCount,
   ifBento,

@@ -1,9 +1,9 @@
 import { join } from "@std/path";
 import { TestMysql } from "../../../tests/support/mysql/start.ts";
 import { isMet } from "../../../tests/support/needs/mod.ts";
-import { MissingTool } from "../tools.ts";
+import { MissingTool } from "../support/tools.ts";
 import { bentoOf, COLUMNS, specOf, writeCsv } from "./csv_to_sql.ts";
-import { eachVersion } from "../versions.ts";
+import { eachVersion } from "../support/versions.ts";
 import { expectCount, ifBento, type Job, keptOf, type Run, runBento, runNode } from "./job.ts";
 
 /** Bento cannot write a time with a zone into a `datetime`. */

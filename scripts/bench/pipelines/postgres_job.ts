@@ -2,9 +2,9 @@ import { join } from "@std/path";
 import pg from "pg";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { TestPostgres } from "../../../tests/support/postgres/start.ts";
-import { MissingTool, requireTools } from "../tools.ts";
+import { MissingTool, requireTools } from "../support/tools.ts";
 import { bentoOf, COLUMNS, FIELDS, specOf, writeCsv } from "./csv_to_sql.ts";
-import { eachVersion } from "../versions.ts";
+import { eachVersion } from "../support/versions.ts";
 import {
   expectCount,
   ifBento,

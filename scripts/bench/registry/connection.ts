@@ -6,7 +6,7 @@ import { Buffer } from "node:buffer";
 import { connect, type Socket } from "node:net";
 import { HTTP2_PREFACE } from "../../../lib/base/mod.ts";
 import { encodeFrame, encodeHeaders, FLAG, FRAME, HEADER_BYTES, uint32 } from "./frames.ts";
-import { frameMessage, PREFIX_BYTES } from "../requests.ts";
+import { frameMessage, PREFIX_BYTES } from "../support/requests.ts";
 
 const DEFAULT_WINDOW_BYTES = 65_535;
 /** More than a connection receives in a run, so it sends no further window updates. */

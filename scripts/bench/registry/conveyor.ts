@@ -1,5 +1,5 @@
 import { PROTOS } from "../../../tests/support/nodes.ts";
-import { startNodes } from "../clusters.ts";
+import { startNodes } from "../support/clusters.ts";
 import { readMessages, readNumber, readString } from "./fields.ts";
 import { type Protocol, toRegistration, toServiceId, type WatchEvent } from "./protocol.ts";
 

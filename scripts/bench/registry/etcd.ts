@@ -1,8 +1,8 @@
 /** etcd as a registry: one key and one lease per instance. Comments name the fields of its messages. */
 import { Buffer } from "node:buffer";
 import { ProtobufWriter } from "../../../lib/base/protobuf/mod.ts";
-import { startEtcd } from "../clusters.ts";
-import { ETCD_PUT, etcdPut } from "../requests.ts";
+import { startEtcd } from "../support/clusters.ts";
+import { ETCD_PUT, etcdPut } from "../support/requests.ts";
 import { CONVEYOR } from "./conveyor.ts";
 import { readMessages, readNumber, readString } from "./fields.ts";
 import { type Protocol, toServiceId, type WatchEvent } from "./protocol.ts";

@@ -1,7 +1,7 @@
 /** Leases that expire after kill -9 of the leader, although their services keep sending heartbeats. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { withTimeout } from "../../../tests/support/until.ts";
-import type { Cluster } from "../clusters.ts";
+import type { Cluster } from "../support/clusters.ts";
 import { Connection, type Send } from "./connection.ts";
 import { HEARTBEATS_PER_TTL, type Protocol, registerEach, toServiceId } from "./protocol.ts";
 import { startWatch } from "./watchers.ts";

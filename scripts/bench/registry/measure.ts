@@ -1,5 +1,5 @@
-import type { Cluster } from "../clusters.ts";
-import { usageOf } from "../usage.ts";
+import type { Cluster } from "../support/clusters.ts";
+import { usageOf } from "../support/usage.ts";
 import type { Protocol } from "./protocol.ts";
 
 /** A cluster with registered services. */

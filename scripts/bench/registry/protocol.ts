@@ -1,7 +1,7 @@
 /** The work of a registry, in terms that both this program and etcd can serve. */
 import type { RegisterRequest } from "../../../proto/gen/conveyor_etl/registry/RegisterRequest.ts";
-import type { Cluster, Member } from "../clusters.ts";
-import { registration } from "../requests.ts";
+import type { Cluster, Member } from "../support/clusters.ts";
+import { registration } from "../support/requests.ts";
 
 /** Outlives every benchmark. */
 export const LONG_TTL_SECONDS = 1_800;

@@ -4,7 +4,7 @@ import { until } from "../../../tests/support/until.ts";
 import { NodeProcess } from "../../node_process.ts";
 import { freeAddress } from "../../ports.ts";
 import { PROGRAM } from "../../program.ts";
-import { startNodes } from "../clusters.ts";
+import { startNodes } from "../support/clusters.ts";
 import { NESTED_STEPS } from "../pipelines/file_job.ts";
 import { applySpecs, readSummaries } from "./pipelines.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../tests/support/until.ts";
-import { STABLE_LEADER, startNodes } from "../clusters.ts";
-import { usageOf } from "../usage.ts";
+import { STABLE_LEADER, startNodes } from "../support/clusters.ts";
+import { usageOf } from "../support/usage.ts";
 import { applySpecs, readSummaries, runOn } from "./pipelines.ts";
 
 /** CPU and memory are the sums of three nodes. */

@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { join } from "@std/path";
-import { usageOf } from "../../../scripts/bench/usage.ts";
+import { usageOf } from "../../../scripts/bench/support/usage.ts";
 import { type TestCluster, withNodes } from "../../support/cluster.ts";
 import type { Churn, Cycle, World } from "./churn/churn.ts";
 import { CONNECTION_CHURN } from "./churn/connections.ts";

@@ -1,6 +1,6 @@
 // Adds records to an input, at a pace that its pipeline can follow on any machine.
 
-import { readState } from "../../../lib/steps/files/open_file.ts";
+import { readState } from "../../../lib/formats/files/open_file.ts";
 import { sleep } from "../../support/until.ts";
 import type { LiveInput } from "./live_inputs.ts";
 

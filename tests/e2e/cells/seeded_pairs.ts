@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { seededRng } from "../../../lib/base/rng.ts";
-import { findBaseline } from "../../../scripts/bench/versions.ts";
+import { findBaseline } from "../../../scripts/bench/support/versions.ts";
 import type { Program } from "../../../scripts/program.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { findDifferences, type Outcome } from "./differences.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zipOf } from "../../../lib/steps/formats/xlsx/fixtures_test.ts";
+import { zipOf } from "../../../lib/formats/xlsx/fixtures_test.ts";
 import { copy, jobFolder, read } from "../../support/jobs.ts";
 
 const DOCUMENT = '{"data":[{"id":1,"buyer":{"name":"Ann"}}]}';

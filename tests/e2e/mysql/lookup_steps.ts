@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { findNumbers, HOSTILE_KEYS, openLookup } from "../../../lib/steps/lookup/fixtures_test.ts";
+import {
+  findNumbers,
+  HOSTILE_KEYS,
+  openLookup,
+} from "../../../lib/transforms/lookup_systems/fixtures_test.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { createHardRow, hardValues } from "./values.ts";
 

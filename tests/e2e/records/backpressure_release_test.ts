@@ -2,7 +2,7 @@
 // other pipelines.
 
 import assert from "node:assert/strict";
-import { usageOf } from "../../../scripts/bench/usage.ts";
+import { usageOf } from "../../../scripts/bench/support/usage.ts";
 import { PROTOS, TestNode, withNode, withTempDir } from "../../support/nodes.ts";
 import { pushRecords } from "../../support/push_source.ts";
 import { recordsOf, SourceStream } from "../../support/source_stream.ts";

@@ -2,7 +2,7 @@
 // keeps no memory for them and serves other clients. TEST_HANDSHAKES sets their number.
 
 import assert from "node:assert/strict";
-import { usageOf } from "../../../scripts/bench/usage.ts";
+import { usageOf } from "../../../scripts/bench/support/usage.ts";
 import { logMeasurement } from "../../cluster/load/report.ts";
 import { floodPorts } from "../../support/network/handshake_flood.ts";
 import { PROTOS } from "../../support/nodes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { ChangeBatcher } from "../../../lib/steps/database/changes/change_batcher.ts";
-import { Rereads } from "../../../lib/steps/database/changes/rereads.ts";
-import { Review } from "../../../lib/steps/database/changes/review.ts";
+import { ChangeBatcher } from "../../../lib/databases/changes/change_batcher.ts";
+import { Rereads } from "../../../lib/databases/changes/rereads.ts";
+import { Review } from "../../../lib/databases/changes/review.ts";
 import { simulateChanges } from "./run.ts";
 
 async function sweep(count: number): Promise<void> {

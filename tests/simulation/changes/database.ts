@@ -1,7 +1,7 @@
 // A database with a log, in memory. Every call takes virtual time, and can fail.
 
 import type { Rng } from "../../../lib/base/mod.ts";
-import type { ReadRequest } from "../../../lib/steps/database/mirror/ports.ts";
+import type { ReadRequest } from "../../../lib/steps/capabilities/mirror_ports.ts";
 import type { VirtualTime } from "../../support/virtual_time.ts";
 
 /** The id, which is the key unless the table has none, and a value. */

@@ -2,12 +2,8 @@
 
 import { Buffer } from "node:buffer";
 import type { SourceTable } from "../../../lib/model/record/mod.ts";
-import type {
-  ChangeLog,
-  LogCursor,
-  LogEvent,
-} from "../../../lib/steps/database/changes/change_log.ts";
-import { MirroredTables } from "../../../lib/steps/database/changes/mirrored_tables.ts";
+import type { ChangeLog, LogCursor, LogEvent } from "../../../lib/databases/changes/change_log.ts";
+import { MirroredTables } from "../../../lib/databases/changes/mirrored_tables.ts";
 import {
   CatalogChanged,
   type LoggedDatabase,
@@ -16,9 +12,9 @@ import {
   type PositionFormat,
   type Run,
   type Scanner,
-} from "../../../lib/steps/database/changes/ports.ts";
-import { RowFormat } from "../../../lib/steps/database/changes/row_format.ts";
-import type { RowReader } from "../../../lib/steps/database/mirror/ports.ts";
+} from "../../../lib/databases/changes/ports.ts";
+import { RowFormat } from "../../../lib/databases/changes/row_format.ts";
+import type { RowReader } from "../../../lib/steps/capabilities/mirror_ports.ts";
 import type { Entry, Row, SimulatedDatabase, Tables } from "./database.ts";
 
 export type Table = LoggedTable & { readonly version: number };

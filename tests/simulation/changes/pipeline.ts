@@ -1,7 +1,7 @@
 // What lies behind a source: a queue, a sink that applies changes, and the committed position.
 
 import { Buffer } from "node:buffer";
-import type { MirrorAccess, TargetTable } from "../../../lib/steps/database/mirror/ports.ts";
+import type { MirrorAccess, TargetTable } from "../../../lib/steps/capabilities/mirror_ports.ts";
 import type { Progress, Push, ResumePoint, SourceRecord } from "../../../lib/steps/step.ts";
 import type { Row, SimulatedDatabase } from "./database.ts";
 import { readerOf } from "./log.ts";

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { seededRng } from "../../../lib/base/mod.ts";
-import { readChanges } from "../../../lib/steps/database/changes/change_reader.ts";
-import type { TargetRows } from "../../../lib/steps/database/changes/options.ts";
+import { readChanges } from "../../../lib/databases/changes/change_reader.ts";
+import type { TargetRows } from "../../../lib/databases/changes/options.ts";
 import { testContext } from "../../../lib/steps/fixtures_test.ts";
 import { StageNotices } from "../../../lib/steps/stage_notices.ts";
 import { VirtualTime } from "../../support/virtual_time.ts";

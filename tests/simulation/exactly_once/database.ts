@@ -1,9 +1,9 @@
 import { DatabaseSync } from "node:sqlite";
 import { sleep } from "../../../lib/base/wait.ts";
 import { SQLITE_SINK } from "../../../lib/connectors/sqlite/sink.ts";
-import type { Connection } from "../../../lib/steps/database/sql/dialect.ts";
-import type { SqlOptions } from "../../../lib/steps/database/sql/options.ts";
-import { SqlSink } from "../../../lib/steps/database/sql/sink.ts";
+import type { Connection } from "../../../lib/databases/sql/dialect.ts";
+import type { SqlOptions } from "../../../lib/databases/sql/options.ts";
+import { SqlSink } from "../../../lib/databases/sql/sink.ts";
 import { SQLITE } from "../../../lib/connectors/sqlite/dialect.ts";
 import { sessionOf } from "../../../lib/connectors/sqlite/session.ts";
 import type { SqliteColumn } from "../../../lib/connectors/sqlite/table.ts";

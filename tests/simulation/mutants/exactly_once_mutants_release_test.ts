@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PipelineRoutes } from "../../../lib/engine/routing/pipeline_routes.ts";
-import { WrittenIds } from "../../../lib/steps/database/sql/exactly_once/id_list.ts";
+import { WrittenIds } from "../../../lib/databases/sql/exactly_once/id_list.ts";
 import { simulateExactlyOnce } from "../mod.ts";
 import { findSeed } from "./find_seed.ts";
 import { patch } from "./mutant.ts";

@@ -1,6 +1,6 @@
 /** Runs a copy that continues where its last run has ended. */
 import { FatalError } from "../../../base/mod.ts";
-import type { JobGuard } from "../../once/mod.ts";
+import type { JobGuard } from "../../jobs/mod.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT } from "../errors.ts";
 import type { Io } from "../io.ts";

@@ -2,7 +2,7 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { FatalError } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/mod.ts";
-import type { Findings, GuardedTarget, JobGuard, TargetProbe } from "../../once/mod.ts";
+import type { Findings, GuardedTarget, JobGuard, TargetProbe } from "../../jobs/mod.ts";
 import { findRouteChange, type Route } from "./increment_rules.ts";
 import { type KnownTarget, readIncrementState, writeIncrementState } from "./increment_state.ts";
 import { LoadedContents } from "./loaded_contents.ts";

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import * as z from "zod";
 import { FatalError, messageOf } from "../../../base/mod.ts";
 import { saveFile } from "../../../cluster/storage/mod.ts";
-import { readIfPresent } from "../../once/mod.ts";
+import { readIfPresent } from "../../jobs/mod.ts";
 
 const FILE = "copy.json";
 

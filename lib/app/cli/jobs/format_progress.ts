@@ -1,5 +1,5 @@
 import type { Millis } from "../../../base/mod.ts";
-import type { JobProgress } from "../../once/mod.ts";
+import type { JobProgress } from "../../jobs/mod.ts";
 
 /** For example `12.0 MB of 200.0 MB, 60000 records, 30000/s, 31 s left`. */
 export function formatProgress(

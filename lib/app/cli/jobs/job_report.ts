@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { Message, Millis } from "../../../base/mod.ts";
-import type { JobDeadLetter, JobListener, JobProgress } from "../../once/mod.ts";
+import type { JobDeadLetter, JobListener, JobProgress } from "../../jobs/mod.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";

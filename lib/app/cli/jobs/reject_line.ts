@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
-import type { JobDeadLetter, RejectedRecord } from "../../once/mod.ts";
+import type { JobDeadLetter, RejectedRecord } from "../../jobs/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/dead_letter_ids.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import {

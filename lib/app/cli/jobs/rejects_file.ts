@@ -1,7 +1,7 @@
 /** The file in which a job keeps its dead letters. */
 import { Buffer } from "node:buffer";
 import { type FileHandle, open, stat } from "node:fs/promises";
-import type { RejectedRecord } from "../../once/mod.ts";
+import type { RejectedRecord } from "../../jobs/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
 import type { Io } from "../io.ts";

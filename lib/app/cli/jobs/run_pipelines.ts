@@ -14,7 +14,7 @@ import {
   type JobResult,
   runJob,
   standardInputOf,
-} from "../../once/mod.ts";
+} from "../../jobs/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
 import { fromStageConfig } from "../../../steps/mod.ts";

@@ -1,14 +1,14 @@
 import { Buffer } from "node:buffer";
 import { MIB, type Millis } from "../../../base/mod.ts";
-import { FileRecords } from "../../../steps/formats/file_records.ts";
+import { FileRecords } from "../../../formats/file_records.ts";
 import {
   type Cut,
   type FileText,
   NO_LINE_END,
   type RecordFormat,
-} from "../../../steps/formats/file_text.ts";
-import type { Mark, ReadableFile, RecordReader } from "../../../steps/formats/input.ts";
-import { TextReader } from "../../../steps/formats/text_reader.ts";
+} from "../../../formats/file_text.ts";
+import type { Mark, ReadableFile, RecordReader } from "../../../formats/input.ts";
+import { TextReader } from "../../../formats/text_reader.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { hasOpenLine, type LogFile, type LogState, type OpenLine } from "../follow/core/mod.ts";
 import { parseEntry, withoutEnvironment } from "./entries.ts";

@@ -1,10 +1,10 @@
 import { Buffer } from "node:buffer";
 import { Semaphore } from "../../../base/concurrency.ts";
-import { type FileInfo, OpenFile } from "../../../steps/files/open_file.ts";
-import { compressionOfBytes, unpack } from "../../../steps/formats/compression.ts";
-import { FileError } from "../../../steps/formats/file_text.ts";
-import type { ReadableFile } from "../../../steps/formats/input.ts";
-import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import { type FileInfo, OpenFile } from "../../../formats/files/open_file.ts";
+import { compressionOfBytes, unpack } from "../../../formats/compression.ts";
+import { FileError } from "../../../formats/file_text.ts";
+import type { ReadableFile } from "../../../formats/input.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
 import type { QuickStat } from "../quick_stat.ts";
 import { type Handle, type Head, HEAD_BYTES, isSameInode } from "./core/mod.ts";
 

@@ -1,11 +1,11 @@
 import { dirname, join, relative, resolve } from "@std/path";
 import { forEachAtOnce } from "../../../base/concurrency.ts";
-import { descriptorLimit } from "../../../steps/files/descriptor_limit.ts";
+import { descriptorLimit } from "../../../formats/files/descriptor_limit.ts";
 import type { Millis } from "../../../base/mod.ts";
-import { isWrittenBy } from "../../../steps/files/line_file.ts";
-import { type FileInfo, isSameState } from "../../../steps/files/open_file.ts";
-import { FileError } from "../../../steps/formats/file_text.ts";
-import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import { isWrittenBy } from "../../../formats/files/line_file.ts";
+import { type FileInfo, isSameState } from "../../../formats/files/open_file.ts";
+import { FileError } from "../../../formats/file_text.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { isFolderSettled } from "../folder_listings.ts";
 import { FILE_LIMITS } from "../limits.ts";

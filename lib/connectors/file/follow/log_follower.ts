@@ -1,7 +1,7 @@
 import type { Semaphore } from "../../../base/concurrency.ts";
 import { type Backoff, backoffPause, messageOf, type Millis } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
-import { FileError } from "../../../steps/formats/file_text.ts";
+import { FileError } from "../../../formats/file_text.ts";
 import { reportReadAgain } from "../../../steps/read_again.ts";
 import { type SourceContext, StepUnavailableError } from "../../../steps/step.ts";
 import { LOG_LIMITS, nextLookAt, nextRead, statusOf } from "./core/mod.ts";

@@ -1,10 +1,10 @@
 /** Chooses the files of a folder that a search looks at. */
 import { basename, dirname, extname, join } from "@std/path";
-import type { FileInfo } from "../../../steps/files/open_file.ts";
-import { compressionOfName } from "../../../steps/formats/compression.ts";
-import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import type { FileInfo } from "../../../formats/files/open_file.ts";
+import { compressionOfName } from "../../../formats/compression.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
 import { FILE_LIMITS } from "../limits.ts";
-import { listEntries } from "../moved_file.ts";
+import { listEntries } from "../load/moved_file.ts";
 import {
   familyOf,
   isFollowed,

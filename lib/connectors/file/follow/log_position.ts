@@ -4,7 +4,7 @@
  */
 import * as z from "zod";
 import type { Millis } from "../../../base/mod.ts";
-import type { FileInfo, FileState } from "../../../steps/files/open_file.ts";
+import type { FileInfo, FileState } from "../../../formats/files/open_file.ts";
 import type { ResumePoint } from "../../../steps/step.ts";
 import {
   decodeOrigin,

@@ -1,11 +1,11 @@
 import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../../../base/mod.ts";
-import { BrokenCompressionError } from "../../../steps/formats/compression.ts";
-import { FileRecords } from "../../../steps/formats/file_records.ts";
-import { FileError } from "../../../steps/formats/file_text.ts";
-import type { Mark } from "../../../steps/formats/input.ts";
-import type { PathColumns } from "../../../steps/formats/path_columns.ts";
-import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import { BrokenCompressionError } from "../../../formats/compression.ts";
+import { FileRecords } from "../../../formats/file_records.ts";
+import { FileError } from "../../../formats/file_text.ts";
+import type { Mark } from "../../../formats/input.ts";
+import type { PathColumns } from "../../../formats/path_columns.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
 import type { PartitionRead, SourceContext } from "../../../steps/step.ts";
 import type { ContainerLog } from "../containers/container_log.ts";

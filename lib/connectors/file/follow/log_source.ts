@@ -1,8 +1,8 @@
 /** Finds the logs of a source with `follow`, and gives each a partition and a follower. */
 import { Semaphore } from "../../../base/concurrency.ts";
-import { PathColumns } from "../../../steps/formats/path_columns.ts";
-import { InputTables } from "../../../steps/formats/typing/input_tables.ts";
-import { hasTyping } from "../../../steps/formats/typing/typing.ts";
+import { PathColumns } from "../../../formats/path_columns.ts";
+import { InputTables } from "../../../formats/typing/input_tables.ts";
+import { hasTyping } from "../../../formats/typing/typing.ts";
 import {
   endsWithInput,
   ONLY_PARTITION,
@@ -13,8 +13,8 @@ import {
 } from "../../../steps/step.ts";
 import { type FilePattern, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodeUnread, lastChangeOf } from "../file_position.ts";
-import { TableWarnings } from "../find_tables.ts";
-import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
+import { TableWarnings } from "../load/find_tables.ts";
+import { FirstRun, MARKER_PARTITION } from "../load/first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";

@@ -1,10 +1,10 @@
 import { basename, dirname, join } from "@std/path";
 import type { Semaphore } from "../../../base/concurrency.ts";
 import type { Clock, Millis } from "../../../base/mod.ts";
-import type { FileInfo } from "../../../steps/files/open_file.ts";
-import { FileError } from "../../../steps/formats/file_text.ts";
-import type { ReadableFile, RecordReader } from "../../../steps/formats/input.ts";
-import { FileChangedError } from "../../../steps/formats/text_stream.ts";
+import type { FileInfo } from "../../../formats/files/open_file.ts";
+import { FileError } from "../../../formats/file_text.ts";
+import type { ReadableFile, RecordReader } from "../../../formats/input.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { reachesMark } from "../resume_reader.ts";
 import {

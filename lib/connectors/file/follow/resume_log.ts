@@ -1,7 +1,7 @@
 /** Turns the position at which a run starts into the first state of its follower. */
 import type { Millis } from "../../../base/mod.ts";
-import { OpenFile, readState } from "../../../steps/files/open_file.ts";
-import { openReader } from "../../../steps/formats/record_reader.ts";
+import { OpenFile, readState } from "../../../formats/files/open_file.ts";
+import { openReader } from "../../../formats/record_reader.ts";
 import type { FileAccess, ResumePoint } from "../../../steps/step.ts";
 import {
   decodeFilePosition,
@@ -9,7 +9,7 @@ import {
   type HeadPosition,
   pendingPointOf,
 } from "../file_position.ts";
-import { findSiblings } from "../moved_file.ts";
+import { findSiblings } from "../load/moved_file.ts";
 import { readerAtOffset } from "../resume_reader.ts";
 import { type LogState, START, withFile } from "./core/mod.ts";
 import { decodeLog, type StoredLog } from "./log_position.ts";

@@ -1,14 +1,10 @@
 /** Downloads one file into a spool, and follows redirections. */
 import { type Message, messageOf } from "../../../base/mod.ts";
-import type { SpooledFiles } from "../../../steps/files/spooled_file.ts";
-import { explainingFile, type WholeFile } from "../../../steps/files/whole_files.ts";
-import {
-  type Compression,
-  compressionOfBytes,
-  unpack,
-} from "../../../steps/formats/compression.ts";
-import type { ReadableFile } from "../../../steps/formats/input.ts";
-import { readFrom } from "../../../steps/formats/text_stream.ts";
+import type { SpooledFiles } from "../../../formats/files/spooled_file.ts";
+import { explainingFile, type WholeFile } from "../../../formats/files/whole_files.ts";
+import { type Compression, compressionOfBytes, unpack } from "../../../formats/compression.ts";
+import type { ReadableFile } from "../../../formats/input.ts";
+import { readFrom } from "../../../formats/text_stream.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { answerOf, exchange, type Limit } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";

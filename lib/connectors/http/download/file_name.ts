@@ -1,8 +1,8 @@
 /** What the URL and the response of a download say about its file. Pure. */
 import type { Buffer } from "node:buffer";
 import { percentDecoded } from "../../../base/mod.ts";
-import { extensionOf, formatOfContentType } from "../../../steps/formats/formats.ts";
-import { isReadByName } from "../../../steps/formats/known_names.ts";
+import { extensionOf, formatOfContentType } from "../../../formats/formats.ts";
+import { isReadByName } from "../../../formats/known_names.ts";
 
 const DISPOSITION = /filename\*?=\s*"?([^";]+)/i;
 const HTML_START = /^\ufeff?\s*(<\?xml[^>]*>\s*)?<(!doctype\s+html|html|head|body)[\s>]/i;

@@ -1,4 +1,4 @@
-import { isReadByName } from "../../../steps/formats/known_names.ts";
+import { isReadByName } from "../../../formats/known_names.ts";
 import { type Location, PlaceError, type Places } from "../../../steps/places/place.ts";
 import { lastSegmentOf } from "./file_name.ts";
 

@@ -5,10 +5,10 @@ import {
   FILE_DIALECT,
   formatOptions,
   UNZIP,
-} from "../../../steps/options/format_options.ts";
-import { checkTyping, TYPING } from "../../../steps/options/typing_options.ts";
-import { SpooledFiles } from "../../../steps/files/spooled_file.ts";
-import { readWholeFiles, requireWholeJob } from "../../../steps/files/whole_files.ts";
+} from "../../../formats/options/format_options.ts";
+import { checkTyping, TYPING } from "../../../formats/options/typing_options.ts";
+import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
+import { readWholeFiles, requireWholeJob } from "../../../formats/files/whole_files.ts";
 import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
 import { HTTP_URL } from "../url_template.ts";
 import { fetchFile } from "./fetch_file.ts";
@@ -53,7 +53,7 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
   create: (options, context) => ({
     async run(read) {
       requireWholeJob(context, "download");
-      const { unzip } = await import("../../../steps/files/unzip.ts");
+      const { unzip } = await import("../../../formats/files/unzip.ts");
       using spool = new SpooledFiles(context.spoolDir);
       const file = await fetchFile(options, spool, context, read.signal);
       const files = await unzip(file, options, spool, context, read.signal);

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { systemClock } from "../../../base/system.ts";
 import { openSource } from "../../../engine/catalog/open_step.ts";
 import { SourceRun, testContext } from "../../../steps/fixtures_test.ts";
-import { zipOf } from "../../../steps/formats/xlsx/fixtures_test.ts";
+import { zipOf } from "../../../formats/xlsx/fixtures_test.ts";
 import { StageNotices } from "../../../steps/stage_notices.ts";
 import { DOWNLOAD } from "./source.ts";
 

@@ -1,7 +1,7 @@
 /** Asks an API for the URLs of a batch, and decides whether a failure is that of a URL or of the service. */
 import { forEachAtOnce } from "../../../base/concurrency.ts";
 import { type EvaluationContext, EvaluationError } from "../../../model/expressions/mod.ts";
-import type { Answer, Finder } from "../../../steps/lookup/system.ts";
+import type { Answer, Finder } from "../../../transforms/lookup_systems/system.ts";
 import type { Template } from "../../../steps/options/template.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";

@@ -1,7 +1,7 @@
 /** Gets the answer for one URL of a lookup, through its redirects. */
 import { describeJsonError, isJson } from "../../../model/record/mod.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";
-import { type Answer, ANSWER_BYTES, MISSING } from "../../../steps/lookup/system.ts";
+import { type Answer, ANSWER_BYTES, MISSING } from "../../../transforms/lookup_systems/system.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError, WriteError } from "../../../steps/write_records.ts";
 import { mergeHeaders } from "../headers.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { systemClock } from "../../../base/system.ts";
 import { call, record } from "../../../steps/fixtures_test.ts";
-import { openLookup, type TestLookup } from "../../../steps/lookup/fixtures_test.ts";
+import { openLookup, type TestLookup } from "../../../transforms/lookup_systems/fixtures_test.ts";
 import { StepUnavailableError } from "../../../steps/step.ts";
 
 type Respond = (path: string, request: Request) => Response | Promise<Response>;

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import type { LookupSystem } from "../../../steps/lookup/system.ts";
+import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
 import { integer } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";

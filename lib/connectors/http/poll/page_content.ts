@@ -2,11 +2,11 @@
 import { Buffer } from "node:buffer";
 import { brotliDecompressSync, inflateSync } from "node:zlib";
 import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
-import { readBodyRecords, unpackBody } from "../../../steps/formats/body.ts";
-import { blockFormatOf, formatOfContentType, FORMATS } from "../../../steps/formats/formats.ts";
-import { csvRows } from "../../../steps/formats/csv_format.ts";
-import { ContentError, FileError, FileText } from "../../../steps/formats/file_text.ts";
-import type { CsvOptions, FormatOptions } from "../../../steps/formats/read_options.ts";
+import { readBodyRecords, unpackBody } from "../../../formats/body.ts";
+import { blockFormatOf, formatOfContentType, FORMATS } from "../../../formats/formats.ts";
+import { csvRows } from "../../../formats/csv/csv_format.ts";
+import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
+import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
 import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";

@@ -1,7 +1,7 @@
 /** Sends the request for a page, and follows its redirections. */
 import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
-import type { FileRecord } from "../../../steps/formats/input.ts";
+import type { FileRecord } from "../../../formats/input.ts";
 import type { HttpClient } from "../../../steps/http_client.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type PageRequest, withoutUser } from "./page_request.ts";

@@ -7,7 +7,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../../steps/step.ts";
-import { noticesFor } from "../../../steps/formats/read_options.ts";
+import { noticesFor } from "../../../formats/read_options.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { unpackPage } from "./page_content.ts";

@@ -1,5 +1,5 @@
 /** The request for a page. */
-import type { FormatName } from "../../../steps/formats/formats.ts";
+import type { FormatName } from "../../../formats/formats.ts";
 import { EvaluationError } from "../../../model/expressions/mod.ts";
 import { JsonObject, stringOf } from "../../../model/record/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";

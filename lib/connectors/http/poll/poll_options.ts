@@ -1,8 +1,8 @@
 /** The options of the `poll` source. */
 import * as z from "zod";
-import { FORMAT_NAMES } from "../../../steps/formats/formats.ts";
+import { FORMAT_NAMES } from "../../../formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
-import { formatOptions } from "../../../steps/options/format_options.ts";
+import { formatOptions } from "../../../formats/options/format_options.ts";
 import { asReference } from "../../../steps/options/reference.ts";
 import { duration, encoding, field, integer, isMap } from "../../../steps/options/schema.ts";
 import { HEADER_NAME, REQUEST_OPTIONS } from "../headers.ts";

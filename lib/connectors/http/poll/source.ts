@@ -8,7 +8,7 @@ import { PollRun } from "./poll_run.ts";
 import { parsePollTemplate } from "./poll_template.ts";
 import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
-import { checkCsvOptions, newerFormat } from "../../../steps/options/format_options.ts";
+import { checkCsvOptions, newerFormat } from "../../../formats/options/format_options.ts";
 import type { Finding, PartitionRead, StepContext, Written } from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
 

@@ -12,12 +12,12 @@ import {
   type RecordList,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import { COMPRESSIONS } from "../../../steps/formats/compression.ts";
-import { outputOf } from "../../../steps/formats/formats.ts";
-import { type Encoder, outerCompression } from "../../../steps/formats/output.ts";
+import { COMPRESSIONS } from "../../../formats/compression.ts";
+import { outputOf } from "../../../formats/formats.ts";
+import { type Encoder, outerCompression } from "../../../formats/output.ts";
 import type { Work } from "../../../steps/in_slices.ts";
 import { NO_LINE, toLine } from "../../../steps/lines.ts";
-import { Encoders } from "../../../steps/objects/encoders.ts";
+import { Encoders } from "../../../formats/objects/encoders.ts";
 import type { Targeted } from "../../../steps/options/template.ts";
 import { rejected, type StepContext, type StepResult, warnOnce } from "../../../steps/step.ts";
 import { isFile, ITEMS, type Options } from "./options.ts";

@@ -1,11 +1,11 @@
 /** Makes the codec of a schema in a registry. */
-import { avroCodec } from "../../../steps/formats/schemas/avro.ts";
+import { avroCodec } from "../../../formats/schemas/avro.ts";
 import {
   type Codec,
   type OnSkip,
   SchemaError,
   type SchemaText,
-} from "../../../steps/formats/schemas/codec.ts";
+} from "../../../formats/schemas/codec.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { RegistryClient, Schema } from "./client.ts";
 
@@ -51,10 +51,10 @@ async function creatorOf(
   format: string,
 ): Promise<(schemas: readonly SchemaText[], onSkip?: OnSkip) => Codec> {
   if (format === "PROTOBUF") {
-    return (await import("../../../steps/formats/schemas/protobuf.ts")).protobufCodec;
+    return (await import("../../../formats/schemas/protobuf.ts")).protobufCodec;
   }
   if (format === "JSON") {
-    return (await import("../../../steps/formats/schemas/json_schema.ts")).jsonSchemaCodec;
+    return (await import("../../../formats/schemas/json_schema.ts")).jsonSchemaCodec;
   }
   return avroCodec;
 }

@@ -6,14 +6,14 @@ import {
   RecordError,
   stringOf,
 } from "../../../model/record/mod.ts";
-import { inPlace } from "../../../steps/formats/schemas/avro_reader.ts";
-import { checkDepth } from "../../../steps/formats/schemas/codec.ts";
+import { inPlace } from "../../../formats/schemas/avro_reader.ts";
+import { checkDepth } from "../../../formats/schemas/codec.ts";
 import {
   JSON_STRING,
   TIME_TYPES,
   VARIABLE_DECIMAL,
   ZONED_TIMESTAMP,
-} from "../../../steps/formats/schemas/logical_types.ts";
+} from "../../../formats/schemas/logical_types.ts";
 import {
   decimalOf,
   itemsIn,
@@ -22,7 +22,7 @@ import {
   valueOf,
   valueParser,
   valuePrinter,
-} from "../../../steps/formats/schemas/values.ts";
+} from "../../../formats/schemas/values.ts";
 import type { Decoded } from "./message_decoder.ts";
 
 type Schema = {

@@ -8,7 +8,7 @@ import {
   RecordError,
   stringOf,
 } from "../../../model/record/mod.ts";
-import { valueOf, valuePrinter } from "../../../steps/formats/schemas/values.ts";
+import { valueOf, valuePrinter } from "../../../formats/schemas/values.ts";
 import { connectPayload } from "./connect_json.ts";
 import type { Decoded } from "./message_decoder.ts";
 

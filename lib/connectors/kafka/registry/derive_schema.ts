@@ -1,10 +1,10 @@
 /** Derives the Avro schema that `register: true` registers for values that do not fit the latest one. */
 import { parseJson } from "../../../model/expressions/mod.ts";
 import { RecordError } from "../../../model/record/mod.ts";
-import { avroCodec } from "../../../steps/formats/schemas/avro.ts";
-import { extendAvro } from "../../../steps/formats/schemas/avro_extension.ts";
-import { ByteWriter } from "../../../steps/formats/schemas/bytes.ts";
-import type { Encoder, SchemaText } from "../../../steps/formats/schemas/codec.ts";
+import { avroCodec } from "../../../formats/schemas/avro.ts";
+import { extendAvro } from "../../../formats/schemas/avro_extension.ts";
+import { ByteWriter } from "../../../formats/schemas/bytes.ts";
+import type { Encoder, SchemaText } from "../../../formats/schemas/codec.ts";
 import type { Work } from "../../../steps/in_slices.ts";
 import { tryToWrite, type Value, writeExactly } from "./schema_version.ts";
 

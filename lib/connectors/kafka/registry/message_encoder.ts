@@ -9,7 +9,7 @@ import {
   type Shape,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import { type Encoder, ValueError } from "../../../steps/formats/schemas/codec.ts";
+import { type Encoder, ValueError } from "../../../formats/schemas/codec.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";

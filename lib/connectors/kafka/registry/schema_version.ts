@@ -5,8 +5,8 @@ import {
   RecordError,
   type Shape,
 } from "../../../model/record/mod.ts";
-import type { ByteWriter } from "../../../steps/formats/schemas/bytes.ts";
-import type { Encoder, Rounded } from "../../../steps/formats/schemas/codec.ts";
+import type { ByteWriter } from "../../../formats/schemas/bytes.ts";
+import type { Encoder, Rounded } from "../../../formats/schemas/codec.ts";
 import { HEADER_BYTES } from "./codecs.ts";
 
 export type Value = {

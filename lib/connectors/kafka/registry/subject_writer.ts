@@ -8,9 +8,9 @@ import {
   isMarkedExtension,
   markExtension,
   widenFloats,
-} from "../../../steps/formats/schemas/avro_extension.ts";
-import { ByteWriter } from "../../../steps/formats/schemas/bytes.ts";
-import type { Encoder, Rounded } from "../../../steps/formats/schemas/codec.ts";
+} from "../../../formats/schemas/avro_extension.ts";
+import { ByteWriter } from "../../../formats/schemas/bytes.ts";
+import type { Encoder, Rounded } from "../../../formats/schemas/codec.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import { ConflictError, type RegistryClient, type Schema, type Version } from "./client.ts";

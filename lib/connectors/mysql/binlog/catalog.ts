@@ -1,6 +1,6 @@
 /** The tables of a source, and what the catalog says about them. */
-import type { TableCatalog } from "../../../steps/database/changes/mirrored_tables.ts";
-import type { LoggedTable } from "../../../steps/database/changes/ports.ts";
+import type { TableCatalog } from "../../../databases/changes/mirrored_tables.ts";
+import type { LoggedTable } from "../../../databases/changes/ports.ts";
 import {
   needsListing,
   select,
@@ -8,13 +8,13 @@ import {
   type Selection,
   type SkippedTable,
   type TableName,
-} from "../../../steps/database/changes/selection.ts";
+} from "../../../databases/changes/selection.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
 import type { Server } from "../connection/link.ts";
 import { partsOf, quoteName, quoteTable } from "../connection/quote.ts";
 import { type MysqlColumn, type MysqlTable, readTable, seesAllTables } from "../columns/table.ts";
-import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
+import { DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { type Aliases, columnHash, idOf, longTableHash, tableHash } from "./stable_ids.ts";
 

@@ -5,8 +5,8 @@ import {
   type LogCursor,
   type LogEvent,
   type RowChange,
-} from "../../../steps/database/changes/change_log.ts";
-import { parseRequest } from "../../../steps/database/mirror/requests.ts";
+} from "../../../databases/changes/change_log.ts";
+import { parseRequest } from "../../../databases/mirror/requests.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { Undecodable } from "./bytes.ts";

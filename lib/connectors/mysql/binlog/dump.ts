@@ -1,7 +1,7 @@
 /** Asks a server for its binary log, as a replica does. */
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import type { Run } from "../../../steps/database/changes/ports.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
 import { Client, type Database } from "../connection/database.ts";
 import type { GtidSet } from "./gtids.ts";
 import { explainDenied, findFile } from "./server.ts";

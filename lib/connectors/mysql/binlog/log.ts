@@ -5,8 +5,8 @@ import type {
   LogEvents,
   LogStream,
   Opened,
-} from "../../../steps/database/changes/change_log.ts";
-import type { Run, Scanner } from "../../../steps/database/changes/ports.ts";
+} from "../../../databases/changes/change_log.ts";
+import type { Run, Scanner } from "../../../databases/changes/ports.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import type { Database } from "../connection/database.ts";
 import type { Table } from "./catalog.ts";

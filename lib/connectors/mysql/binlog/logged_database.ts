@@ -1,6 +1,6 @@
 /** Reads the rows of tables beside the log. No read locks a row or stops a writer, except as `begin` says. */
 import { crc32 } from "node:zlib";
-import { CatalogChanged, hasKey } from "../../../steps/database/changes/ports.ts";
+import { CatalogChanged, hasKey } from "../../../databases/changes/ports.ts";
 import type {
   IsVisible,
   LoggedDatabase,
@@ -8,8 +8,8 @@ import type {
   ScannedRows,
   Scanner,
   Tuple,
-} from "../../../steps/database/changes/ports.ts";
-import type { Key } from "../../../steps/database/mirror/ports.ts";
+} from "../../../databases/changes/ports.ts";
+import type { Key } from "../../../steps/capabilities/mirror_ports.ts";
 import { Client, type Database } from "../connection/database.ts";
 import { DENIED, errorNumber, LOCK_TIMEOUT, NO_TABLE, unavailable } from "../connection/errors.ts";
 import { compareKey } from "../columns/key_order.ts";

@@ -1,12 +1,12 @@
 /** The tables of a source, and the formats of their rows in the catalog and in the log. */
 import type { Buffer } from "node:buffer";
 import type { SourceTable } from "../../../model/record/mod.ts";
-import type { Relation } from "../../../steps/database/changes/change_log.ts";
-import type { ReaderOptions as SharedOptions } from "../../../steps/database/changes/change_reader.ts";
-import type { TableName } from "../../../steps/database/changes/selection.ts";
-import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
-import { positionLimit, type Run } from "../../../steps/database/changes/ports.ts";
-import { RowFormat } from "../../../steps/database/changes/row_format.ts";
+import type { Relation } from "../../../databases/changes/change_log.ts";
+import type { ReaderOptions as SharedOptions } from "../../../databases/changes/change_reader.ts";
+import type { TableName } from "../../../databases/changes/selection.ts";
+import { MirroredTables } from "../../../databases/changes/mirrored_tables.ts";
+import { positionLimit, type Run } from "../../../databases/changes/ports.ts";
+import { RowFormat } from "../../../databases/changes/row_format.ts";
 import type { Database } from "../connection/database.ts";
 import type { Server } from "../connection/link.ts";
 import { partsOf } from "../connection/quote.ts";

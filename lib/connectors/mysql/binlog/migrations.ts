@@ -2,8 +2,8 @@
  * What has happened to a table. The catalog decides that; a statement only says which tables to look at, and
  * where the catalog cannot be trusted to show it.
  */
-import type { Difference, Operation } from "../../../steps/database/changes/change_log.ts";
-import type { TableName } from "../../../steps/database/changes/selection.ts";
+import type { Difference, Operation } from "../../../databases/changes/change_log.ts";
+import type { TableName } from "../../../databases/changes/selection.ts";
 import type { MysqlColumn } from "../columns/table.ts";
 import type { Table } from "./catalog.ts";
 import type { LoggedTables, ReaderOptions } from "./logged_tables.ts";

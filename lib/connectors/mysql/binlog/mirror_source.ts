@@ -1,11 +1,11 @@
 /** A `mysql_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
-import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
-import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
+import { toMirrored } from "../../../databases/changes/mirrored_tables.ts";
+import type { Selection, SkippedTable } from "../../../databases/changes/selection.ts";
 import type {
   MirroredTable,
   MirrorSource,
   ReadRequest,
-} from "../../../steps/database/mirror/ports.ts";
+} from "../../../steps/capabilities/mirror_ports.ts";
 import type { Client, Database } from "../connection/database.ts";
 import { DENIED, errorNumber, messageOf, NO_TABLE, READ_ONLY } from "../connection/errors.ts";
 import { quoteName, quoteText } from "../connection/quote.ts";

@@ -1,12 +1,12 @@
 /** The position of a `mysql_changes` source: a line of JSON, then the ids of the tables that were read. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
+import { packIds, unpackIds } from "../../../databases/changes/packed_ids.ts";
 import {
   type LogPosition,
   type PositionFormat,
   positionLimit,
-} from "../../../steps/database/changes/ports.ts";
+} from "../../../databases/changes/ports.ts";
 import { formatLsn } from "./events.ts";
 import { GtidSet } from "./gtids.ts";
 import { type Aliases, maxAliasesOf } from "./stable_ids.ts";

@@ -1,6 +1,6 @@
 /** Whether a stored position is one of this server's log, and where the stream continues. */
 import { crc32 } from "node:zlib";
-import type { Run } from "../../../steps/database/changes/ports.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
 import type { Database } from "../connection/database.ts";
 import { errorNumber, messageOf } from "../connection/errors.ts";
 import type { Server } from "../connection/link.ts";

@@ -1,6 +1,6 @@
 /** The binary log of a server: its settings, its end, and what of it other sessions see. */
 import { sleep } from "../../../base/wait.ts";
-import type { Run } from "../../../steps/database/changes/ports.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
 import type { Server } from "../connection/link.ts";

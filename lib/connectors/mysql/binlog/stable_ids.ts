@@ -5,7 +5,7 @@
  */
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
-import type { TableName } from "../../../steps/database/changes/selection.ts";
+import type { TableName } from "../../../databases/changes/selection.ts";
 
 /** The hash of a table's name, that of a column's name or 0, and the id. The oldest come first. */
 export type Aliases = readonly (readonly [table: number, column: number, id: number])[];

@@ -1,5 +1,5 @@
 /** Which tables a statement in the log names, and whether their catalog can show all that it has done. */
-import type { TableName } from "../../../steps/database/changes/selection.ts";
+import type { TableName } from "../../../databases/changes/selection.ts";
 
 /**
  * - `kept`: it changes no row and no column. `reindexed`: the same, but the table can have another key.

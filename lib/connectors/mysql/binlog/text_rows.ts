@@ -1,7 +1,7 @@
 /** Turns rows of the text protocol into lines. The library would make a string of each value. */
 import type { Buffer } from "node:buffer";
 import { ByteOutput, ESCAPE_LETTERS } from "../../../model/record/mod.ts";
-import { ReceivedLines } from "../../../steps/database/changes/received_lines.ts";
+import { ReceivedLines } from "../../../databases/changes/received_lines.ts";
 
 const TAB = 0x09;
 const NEWLINE = 0x0a;

@@ -1,6 +1,6 @@
 /** What a source says about its server and tables. */
-import { positionLimit } from "../../../steps/database/changes/ports.ts";
-import { listNames } from "../../../steps/database/changes/selection.ts";
+import { positionLimit } from "../../../databases/changes/ports.ts";
+import { listNames } from "../../../databases/changes/selection.ts";
 import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Catalog, Table } from "./catalog.ts";
 import { fitInPosition, type Position, POSITION_FORMAT } from "./position.ts";

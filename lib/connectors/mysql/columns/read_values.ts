@@ -5,7 +5,7 @@ import {
   type DatabaseTraits,
   inNotation,
   type ToJson,
-} from "../../../steps/database/changes/row_format.ts";
+} from "../../../databases/changes/row_format.ts";
 import type { Family, MysqlType } from "./types.ts";
 import { ZERO_DATE } from "./zero_dates.ts";
 

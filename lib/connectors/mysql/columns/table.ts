@@ -1,9 +1,9 @@
 /** What the catalog says about a table. */
 import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { formatValue } from "../../../base/config/mod.ts";
-import { checkLetterCase, DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
-import type { NameRules } from "../../../steps/database/sql/rows.ts";
-import type { Column, Table } from "../../../steps/database/sql/table_shape.ts";
+import { checkLetterCase, DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
+import type { NameRules } from "../../../databases/sql/rows.ts";
+import type { Column, Table } from "../../../databases/sql/table_shape.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber, messageOf, NO_TABLE } from "../connection/errors.ts";
 import { partsOf, quoteName, quoteTable, quoteText } from "../connection/quote.ts";

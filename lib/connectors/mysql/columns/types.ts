@@ -1,6 +1,6 @@
 /** The types of MySQL, and those of fields. */
 import type { Field, FieldType } from "../../../model/record/mod.ts";
-import type { ColumnValues } from "../../../steps/database/sql/dialect.ts";
+import type { ColumnValues } from "../../../databases/sql/dialect.ts";
 import type { Server } from "../connection/link.ts";
 
 export type Family =

@@ -12,7 +12,7 @@ import {
   splitTime,
   toUtc,
 } from "../../../model/values/mod.ts";
-import { invalidValue, parseString } from "../../../steps/database/sql/rows.ts";
+import { invalidValue, parseString } from "../../../databases/sql/rows.ts";
 import { quoteText } from "../connection/quote.ts";
 import { hasCollation, type MysqlType } from "./types.ts";
 

@@ -1,8 +1,5 @@
 import { sleep } from "../../../base/wait.ts";
-import {
-  type Transaction,
-  waitUntilEnded,
-} from "../../../steps/database/polling/open_transactions.ts";
+import { type Transaction, waitUntilEnded } from "../../../databases/polling/open_transactions.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import type { Client } from "./database.ts";
 import { DENIED, errorNumber } from "./errors.ts";

@@ -1,7 +1,7 @@
 /** A column of `show create table`, in the terms of the target. */
 import { Buffer } from "node:buffer";
-import type { Column, Constraint, Gap, Sql } from "../../../steps/database/cutover/plan/schema.ts";
-import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
+import type { Column, Constraint, Gap, Sql } from "../../../steps/capabilities/cutover/schema.ts";
+import { quoteName, quoteText } from "../../../databases/cutover/plan/sql.ts";
 import { hasCollation, type MysqlType, parseType } from "../columns/types.ts";
 import { nowFor, translate } from "./expressions.ts";
 import { after, inside, namesIn, splitList, textOf, type Token, wordOf } from "./tokens.ts";

@@ -1,6 +1,6 @@
 /** Translates those expressions of MySQL that mean the same in the target. Keywords are in upper case. */
-import type { Sql } from "../../../steps/database/cutover/plan/schema.ts";
-import { quoteName, quoteText } from "../../../steps/database/cutover/plan/sql.ts";
+import type { Sql } from "../../../steps/capabilities/cutover/schema.ts";
+import { quoteName, quoteText } from "../../../databases/cutover/plan/sql.ts";
 import type { MysqlType } from "../columns/types.ts";
 import { inside, namesIn, splitList, type Token, wordOf } from "./tokens.ts";
 

@@ -1,6 +1,6 @@
 /** An index of `show create table`, in the terms of the target. */
-import { type Index, plainSql, type Sql } from "../../../steps/database/cutover/plan/schema.ts";
-import { quoteName } from "../../../steps/database/cutover/plan/sql.ts";
+import { type Index, plainSql, type Sql } from "../../../steps/capabilities/cutover/schema.ts";
+import { quoteName } from "../../../databases/cutover/plan/sql.ts";
 import type { MysqlType } from "../columns/types.ts";
 import { columnsIn, type Reading, type TablePart, translateOrName } from "./columns.ts";
 import { after, inside, splitList, type Token, wordOf } from "./tokens.ts";

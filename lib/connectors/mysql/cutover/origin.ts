@@ -1,13 +1,13 @@
 /** A database of MySQL or MariaDB that an application leaves. */
-import type { LeftOut } from "../../../steps/database/cutover/plan/findings.ts";
+import type { LeftOut } from "../../../steps/capabilities/cutover/findings.ts";
 import type {
   SchemaObject,
   Sequence,
   SourceSchema,
   TableName,
   Zone,
-} from "../../../steps/database/cutover/plan/schema.ts";
-import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
+} from "../../../steps/capabilities/cutover/schema.ts";
+import type { Origin, SourceTable } from "../../../steps/capabilities/cutover/ports.ts";
 import type { Client, Database } from "../connection/database.ts";
 import { DENIED, errorNumber } from "../connection/errors.ts";
 import { quoteName, quoteText } from "../connection/quote.ts";

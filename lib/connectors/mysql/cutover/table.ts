@@ -2,7 +2,7 @@
  * Describes a table by its `show create table`. That needs only `select`, has the real counter, and is
  * alike in both servers; `information_schema` hides constraints from such a user, and caches counters.
  */
-import type { Difference } from "../../../steps/database/cutover/plan/findings.ts";
+import type { Difference } from "../../../steps/capabilities/cutover/findings.ts";
 import type {
   Constraint,
   ForeignKey,
@@ -10,8 +10,8 @@ import type {
   Index,
   Sequence,
   Table,
-} from "../../../steps/database/cutover/plan/schema.ts";
-import type { SourceTable } from "../../../steps/database/cutover/ports.ts";
+} from "../../../steps/capabilities/cutover/schema.ts";
+import type { SourceTable } from "../../../steps/capabilities/cutover/ports.ts";
 import { hasCollation } from "../columns/types.ts";
 import { checksOf, columnsIn, type Reading, toColumn, translateOrName, typeOf } from "./columns.ts";
 import { fitsInEntry, toIndex } from "./indexes.ts";

@@ -1,7 +1,7 @@
 /** Finds the rows of a batch's keys in MySQL or MariaDB, with one statement unless that exceeds a packet. */
 import type { FieldType } from "../../../model/record/mod.ts";
-import { RowFormat } from "../../../steps/database/changes/row_format.ts";
-import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
+import { RowFormat } from "../../../databases/changes/row_format.ts";
+import { ANSWER_BYTES } from "../../../transforms/lookup_systems/system.ts";
 import {
   findColumns,
   keepValid,
@@ -11,8 +11,8 @@ import {
   type Rows,
   rowTypeOf,
   type TableKey,
-} from "../../../steps/lookup/table_finder.ts";
-import type { ServerTableOptions } from "../../../steps/lookup/table_options.ts";
+} from "../../../transforms/lookup_systems/table_finder.ts";
+import type { ServerTableOptions } from "../../../transforms/lookup_systems/table_options.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { converterOf } from "../columns/read_values.ts";
 import { type NamedColumn, toColumn } from "../columns/result_columns.ts";

@@ -1,7 +1,7 @@
 /** The statement of a lookup. Its keys are literals, which take the collation of their column. */
 import { Buffer } from "node:buffer";
-import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
-import { type TableKey, textOfKey } from "../../../steps/lookup/table_finder.ts";
+import { ANSWER_BYTES } from "../../../transforms/lookup_systems/system.ts";
+import { type TableKey, textOfKey } from "../../../transforms/lookup_systems/table_finder.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { textOf } from "../columns/read_values.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";

@@ -1,6 +1,9 @@
-import type { LookupSystem } from "../../../steps/lookup/system.ts";
-import { TableFinder } from "../../../steps/lookup/table_finder.ts";
-import { type ServerTableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
+import { TableFinder } from "../../../transforms/lookup_systems/table_finder.ts";
+import {
+  type ServerTableOptions,
+  tableOptions,
+} from "../../../transforms/lookup_systems/table_options.ts";
 import { SERVER_SETTINGS_OPTION } from "../../../steps/options/server_settings.ts";
 import { checkOptions, URL_OPTION } from "../connection/options.ts";
 

@@ -2,8 +2,8 @@
 import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
-import { RowFormat } from "../../../steps/database/changes/row_format.ts";
-import type { Cursor } from "../../../steps/database/polling/cursor.ts";
+import { RowFormat } from "../../../databases/changes/row_format.ts";
+import type { Cursor } from "../../../databases/polling/cursor.ts";
 import type {
   Facts,
   Inspection,
@@ -12,7 +12,7 @@ import type {
   PolledRow,
   ReadOptions,
   Relation,
-} from "../../../steps/database/polling/polled.ts";
+} from "../../../databases/polling/polled.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { TimeLimitError } from "../../../steps/time_limit.ts";
 import type { Client, Database } from "../connection/database.ts";
@@ -21,7 +21,7 @@ import type { Link, Server } from "../connection/link.ts";
 import { applyServerSettings, passOnWarnings } from "../connection/session_settings.ts";
 import { compareKey } from "../columns/key_order.ts";
 import { waitForTransactions } from "../connection/open_transactions.ts";
-import { lacksCursor } from "../../../steps/database/polling/options.ts";
+import { lacksCursor } from "../../../databases/polling/options.ts";
 import { parseQuery, partsOf, quoteTable, quoteText } from "../connection/quote.ts";
 import { converterOf, ROW_TRAITS } from "../columns/read_values.ts";
 import { type NamedColumn, toColumn } from "../columns/result_columns.ts";

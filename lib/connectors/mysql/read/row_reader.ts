@@ -1,14 +1,14 @@
 /** The rows of a table, for comparing it with another. */
 import { createHash } from "node:crypto";
-import { valuesOf } from "../../../steps/database/mirror/keys.ts";
+import { valuesOf } from "../../../databases/mirror/keys.ts";
 import type {
   Key,
   KeyRange,
   RowDigest,
   RowReader,
   View,
-} from "../../../steps/database/mirror/ports.ts";
-import { canonicalJson } from "../../../steps/database/mirror/value_forms.ts";
+} from "../../../steps/capabilities/mirror_ports.ts";
+import { canonicalJson } from "../../../databases/mirror/value_forms.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { Database } from "../connection/database.ts";

@@ -1,9 +1,5 @@
-import {
-  type Alteration,
-  cannotAlter,
-  type NewColumn,
-} from "../../../steps/database/sql/dialect.ts";
-import type { Table } from "../../../steps/database/sql/table_shape.ts";
+import { type Alteration, cannotAlter, type NewColumn } from "../../../databases/sql/dialect.ts";
+import type { Table } from "../../../databases/sql/table_shape.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { Client } from "../connection/database.ts";
 import { errorNumber, isLasting, messageOf, MISFITS } from "../connection/errors.ts";

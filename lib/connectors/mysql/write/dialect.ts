@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Field } from "../../../model/record/mod.ts";
-import type { RowReader } from "../../../steps/database/mirror/ports.ts";
+import type { RowReader } from "../../../steps/capabilities/mirror_ports.ts";
 import type {
   Alteration,
   Cells,
@@ -11,14 +11,14 @@ import type {
   Replacement,
   Session,
   TextRow,
-} from "../../../steps/database/sql/dialect.ts";
-import { NOTES_TABLE, selectCount } from "../../../steps/database/sql/dialect.ts";
-import { DOT_IN_NAME } from "../../../steps/database/sql/column_types.ts";
-import { parseDefinition } from "../../../steps/database/sql/migration.ts";
-import type { SqlOptions } from "../../../steps/database/sql/options.ts";
-import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
-import type { Row } from "../../../steps/database/sql/rows.ts";
-import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+} from "../../../databases/sql/dialect.ts";
+import { NOTES_TABLE, selectCount } from "../../../databases/sql/dialect.ts";
+import { DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
+import { parseDefinition } from "../../../databases/sql/migration.ts";
+import type { SqlOptions } from "../../../databases/sql/options.ts";
+import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
+import type { Row } from "../../../databases/sql/rows.ts";
+import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import { type StepContext, StepUnavailableError, type TableRules } from "../../../steps/step.ts";
 import { alter, collationOf, statementOf } from "./alterations.ts";
@@ -47,7 +47,7 @@ import {
   takesLocalTime,
 } from "../columns/table.ts";
 import { columnTypeOf, valuesOf } from "../columns/types.ts";
-import type { TableCells } from "../../../steps/database/sql/bulk.ts";
+import type { TableCells } from "../../../databases/sql/write/bulk.ts";
 import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 

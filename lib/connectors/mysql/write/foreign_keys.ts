@@ -2,7 +2,7 @@
  * The foreign keys from and to the tables that a job replaces. The catalog hides the keys of tables on which the
  * role has no privilege, so the server is made to show them by what it does.
  */
-import { lacksParent, referredTo } from "../../../steps/database/sql/replace_proof.ts";
+import { lacksParent, referredTo } from "../../../databases/sql/job/replace_proof.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { isTable, type MysqlTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";

@@ -8,8 +8,8 @@ import type {
   Connection,
   Replacement,
   Session,
-} from "../../../steps/database/sql/dialect.ts";
-import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
+} from "../../../databases/sql/dialect.ts";
+import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
 import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { alter, statementOf } from "./alterations.ts";

@@ -1,6 +1,6 @@
 /** The values of a row as the literals of a statement. */
-import type { Cell, RowCells } from "../../../steps/database/sql/dialect.ts";
-import { invalidValue, type Row } from "../../../steps/database/sql/rows.ts";
+import type { Cell, RowCells } from "../../../databases/sql/dialect.ts";
+import { invalidValue, type Row } from "../../../databases/sql/rows.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { MysqlColumn } from "../columns/table.ts";
 import { toLiteral, toText } from "../columns/write_values.ts";

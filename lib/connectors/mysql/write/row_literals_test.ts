@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { JsonObject } from "../../../model/record/mod.ts";
-import type { Cell } from "../../../steps/database/sql/dialect.ts";
-import type { Row } from "../../../steps/database/sql/rows.ts";
+import type { Cell } from "../../../databases/sql/dialect.ts";
+import type { Row } from "../../../databases/sql/rows.ts";
 import { literalOf, rowLiterals } from "./row_literals.ts";
 import type { MysqlColumn } from "../columns/table.ts";
 import { parseType } from "../columns/types.ts";

@@ -1,11 +1,11 @@
 /** Writes rows to their tables, with the result of writing them one by one. */
 import { Buffer } from "node:buffer";
-import type { TableCells } from "../../../steps/database/sql/bulk.ts";
-import { valueIn } from "../../../steps/database/sql/cells.ts";
-import type { Cells, RowCells } from "../../../steps/database/sql/dialect.ts";
-import { netChanges, splitByOperation, withKey } from "../../../steps/database/sql/changes.ts";
-import { isPartial, type Row } from "../../../steps/database/sql/rows.ts";
-import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import type { TableCells } from "../../../databases/sql/write/bulk.ts";
+import { valueIn } from "../../../databases/sql/write/cells.ts";
+import type { Cells, RowCells } from "../../../databases/sql/dialect.ts";
+import { netChanges, splitByOperation, withKey } from "../../../databases/sql/changes.ts";
+import { isPartial, type Row } from "../../../databases/sql/rows.ts";
+import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import { TimeLimitError } from "../../../steps/time_limit.ts";
 import { TargetError, WriteError } from "../../../steps/write_records.ts";
 import type { Client } from "../connection/database.ts";

@@ -1,4 +1,4 @@
-import { NO_UNIQUE_KEY } from "../../../steps/database/sql/column_types.ts";
+import { NO_UNIQUE_KEY } from "../../../databases/sql/column_types.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import { type ErrorCause, TargetError, WriteError } from "../../../steps/write_records.ts";
 

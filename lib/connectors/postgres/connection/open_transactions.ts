@@ -1,7 +1,4 @@
-import {
-  type Transaction,
-  waitUntilEnded,
-} from "../../../steps/database/polling/open_transactions.ts";
+import { type Transaction, waitUntilEnded } from "../../../databases/polling/open_transactions.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import type { Query } from "./database.ts";
 

@@ -1,14 +1,10 @@
 /** Decides for a column whether its values arrive as they are, are converted, or would change their meaning. */
 import type { Message } from "../../../base/mod.ts";
 import { shortTypeName } from "../../../model/values/mod.ts";
-import type { ColumnConversion } from "../../../steps/database/mirror/ports.ts";
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type {
-  Conversions,
-  SourceColumn,
-  Treatment,
-} from "../../../steps/database/sql/conversions.ts";
-import { invalidValue } from "../../../steps/database/sql/rows.ts";
+import type { ColumnConversion } from "../../../steps/capabilities/mirror_ports.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { Conversions, SourceColumn, Treatment } from "../../../databases/sql/conversions.ts";
+import { invalidValue } from "../../../databases/sql/rows.ts";
 import { type ConversionName, type Declaration, parseDeclarations } from "./declarations.ts";
 import {
   BYTES_OR_HEX,

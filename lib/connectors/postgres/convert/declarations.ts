@@ -1,6 +1,6 @@
 /** The option `convert`, and the columns that its keys select. */
 import * as z from "zod";
-import { isNamedBy, type SourceColumn } from "../../../steps/database/sql/conversions.ts";
+import { isNamedBy, type SourceColumn } from "../../../databases/sql/conversions.ts";
 
 const NAMES = [
   "seconds",

@@ -16,7 +16,7 @@ import {
   uuidText,
   withoutNul,
 } from "../../../model/values/mod.ts";
-import type { ColumnConversion } from "../../../steps/database/mirror/ports.ts";
+import type { ColumnConversion } from "../../../steps/capabilities/mirror_ports.ts";
 import type { ConversionName } from "./declarations.ts";
 
 /** What a source or a column has. */

@@ -1,10 +1,10 @@
 /** A PostgreSQL database that an application moves to. */
-import type { TargetSchema } from "../../../steps/database/cutover/plan/schema.ts";
-import { quoteText } from "../../../steps/database/cutover/plan/sql.ts";
-import { type Destination, StatementError } from "../../../steps/database/cutover/ports.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
-import { ownerOf } from "../../../steps/database/sql/preparation.ts";
+import type { TargetSchema } from "../../../steps/capabilities/cutover/schema.ts";
+import { quoteText } from "../../../databases/cutover/plan/sql.ts";
+import { type Destination, StatementError } from "../../../steps/capabilities/cutover/ports.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import { NOTES_TABLE } from "../../../databases/sql/dialect.ts";
+import { ownerOf } from "../../../databases/sql/preparation.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { attempt } from "../write/alterations.ts";
 import { connect, type Connection, destroy } from "../connection/connect.ts";

@@ -1,6 +1,6 @@
 /** A PostgreSQL database that an application leaves. */
-import type { SourceSchema } from "../../../steps/database/cutover/plan/schema.ts";
-import type { Origin, SourceTable } from "../../../steps/database/cutover/ports.ts";
+import type { SourceSchema } from "../../../steps/capabilities/cutover/schema.ts";
+import type { Origin, SourceTable } from "../../../steps/capabilities/cutover/ports.ts";
 import type { Database } from "../connection/database.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import { readSchema } from "./read_schema.ts";

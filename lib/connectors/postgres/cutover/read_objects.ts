@@ -5,7 +5,7 @@ import type {
   SchemaObject,
   TableName,
   Zone,
-} from "../../../steps/database/cutover/plan/schema.ts";
+} from "../../../steps/capabilities/cutover/schema.ts";
 import type { Query } from "../connection/database.ts";
 import * as queries from "./object_queries.ts";
 

@@ -9,7 +9,7 @@ import type {
   Sql,
   Table,
   Zone,
-} from "../../../steps/database/cutover/plan/schema.ts";
+} from "../../../steps/capabilities/cutover/schema.ts";
 import type { Query } from "../connection/database.ts";
 import { CREATED_FOR } from "../write/table.ts";
 import * as queries from "./catalog_queries.ts";

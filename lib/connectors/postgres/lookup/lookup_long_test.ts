@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import postgres from "postgres";
 import { createDatabase } from "../../../../tests/support/shared_servers.ts";
 import { until } from "../../../../tests/support/until.ts";
-import { findNumbers, HOSTILE_KEYS, openLookup } from "../../../steps/lookup/fixtures_test.ts";
+import {
+  findNumbers,
+  HOSTILE_KEYS,
+  openLookup,
+} from "../../../transforms/lookup_systems/fixtures_test.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 const UUID = "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11";

@@ -9,8 +9,8 @@ import {
   type Rows,
   rowTypeOf,
   type TableKey,
-} from "../../../steps/lookup/table_finder.ts";
-import type { ServerTableOptions } from "../../../steps/lookup/table_options.ts";
+} from "../../../transforms/lookup_systems/table_finder.ts";
+import type { ServerTableOptions } from "../../../transforms/lookup_systems/table_options.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { Database, describe, type Query } from "../connection/database.ts";
 import { messageOf, sqlState, unavailable } from "../connection/errors.ts";

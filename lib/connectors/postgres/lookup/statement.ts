@@ -1,8 +1,8 @@
 /** The statement of a lookup, and its keys as parameters. */
 import type { Field } from "../../../model/record/mod.ts";
 import { parseInteger } from "../../../model/values/mod.ts";
-import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
-import { type TableKey, textOfKey } from "../../../steps/lookup/table_finder.ts";
+import { ANSWER_BYTES } from "../../../transforms/lookup_systems/system.ts";
+import { type TableKey, textOfKey } from "../../../transforms/lookup_systems/table_finder.ts";
 import { columnOf } from "../read/relation.ts";
 
 /** `sqlType` has no length or precision, since a cast to those would cut or round a key. */

@@ -1,6 +1,6 @@
 /** The statements of the source that polls. */
 import type { Field, Shape } from "../../../model/record/mod.ts";
-import type { Cursor } from "../../../steps/database/polling/cursor.ts";
+import type { Cursor } from "../../../databases/polling/cursor.ts";
 import type {
   Facts,
   Inspection,
@@ -9,8 +9,8 @@ import type {
   PolledRow,
   ReadOptions,
   Relation,
-} from "../../../steps/database/polling/polled.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+} from "../../../databases/polling/polled.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { describe, type Query, quoteText } from "../connection/database.ts";
 import { readFields } from "./fields.ts";

@@ -1,15 +1,15 @@
 /** The table or query of a source, and what the catalog says about it. */
-import type { Cursor } from "../../../steps/database/polling/cursor.ts";
-import type { Facts, ReadOptions, Relation } from "../../../steps/database/polling/polled.ts";
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { Cursor } from "../../../databases/polling/cursor.ts";
+import type { Facts, ReadOptions, Relation } from "../../../databases/polling/polled.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { lacksCursor } from "../../../steps/database/polling/options.ts";
+import { lacksCursor } from "../../../databases/polling/options.ts";
 import {
   numberRepeated,
   parseStatement,
   type Statement,
   type Syntax,
-} from "../../../steps/database/whole/statement.ts";
+} from "../../../databases/whole/statement.ts";
 import { describe, type Query, quoteText } from "../connection/database.ts";
 
 const CLOCKS = new Map<string | undefined, Relation["clock"]>([

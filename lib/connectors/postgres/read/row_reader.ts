@@ -5,8 +5,8 @@ import type {
   RowDigest,
   RowReader,
   View,
-} from "../../../steps/database/mirror/ports.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+} from "../../../steps/capabilities/mirror_ports.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import { type Database, quoteText } from "../connection/database.ts";
 import { sqlState, unavailable } from "../connection/errors.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";

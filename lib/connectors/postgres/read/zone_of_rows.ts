@@ -1,6 +1,6 @@
 /** The time zone in which a table, view or query is read. */
-import type { ReadOptions } from "../../../steps/database/polling/polled.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { ReadOptions } from "../../../databases/polling/polled.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { warnOfZone } from "../../../steps/options/server_settings.ts";
 import type { StepStatus } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";

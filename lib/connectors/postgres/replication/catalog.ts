@@ -1,5 +1,5 @@
 /** Which tables a source reads, and why it cannot read others. */
-import type { TableCatalog } from "../../../steps/database/changes/mirrored_tables.ts";
+import type { TableCatalog } from "../../../databases/changes/mirrored_tables.ts";
 import {
   needsListing,
   parentsFirst,
@@ -7,8 +7,8 @@ import {
   type Selection,
   type SkippedTable,
   type TableName,
-} from "../../../steps/database/changes/selection.ts";
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+} from "../../../databases/changes/selection.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import type { Names } from "./names.ts";

@@ -5,8 +5,8 @@ import type {
   LogEvent,
   LogEvents,
   Relation,
-} from "../../../steps/database/changes/change_log.ts";
-import { parseRequest } from "../../../steps/database/mirror/requests.ts";
+} from "../../../databases/changes/change_log.ts";
+import { parseRequest } from "../../../databases/mirror/requests.ts";
 import type { Names } from "./names.ts";
 import { decodeMessage, type Message } from "./pgoutput.ts";
 import type { Position } from "./position.ts";

@@ -1,6 +1,6 @@
 /** Turns the text of a value into the JSON that `row_to_json` makes of it. */
 import { quoteString } from "../../../model/record/mod.ts";
-import { inNotation, type ToJson } from "../../../steps/database/changes/row_format.ts";
+import { inNotation, type ToJson } from "../../../databases/changes/row_format.ts";
 import type { Types } from "../read/fields.ts";
 import { toUtcText } from "./utc_text.ts";
 

@@ -1,7 +1,7 @@
 /** The log of PostgreSQL: a publication and a replication slot. */
 import { crc32 } from "node:zlib";
-import type { ChangeLog, LogCursor, Opened } from "../../../steps/database/changes/change_log.ts";
-import { CatalogChanged, type Run, type Scanner } from "../../../steps/database/changes/ports.ts";
+import type { ChangeLog, LogCursor, Opened } from "../../../databases/changes/change_log.ts";
+import { CatalogChanged, type Run, type Scanner } from "../../../databases/changes/ports.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";

@@ -1,9 +1,9 @@
-import type { LoggedDatabase, Run, Scanner, Tuple } from "../../../steps/database/changes/ports.ts";
-import type { Key } from "../../../steps/database/mirror/ports.ts";
+import type { LoggedDatabase, Run, Scanner, Tuple } from "../../../databases/changes/ports.ts";
+import type { Key } from "../../../steps/capabilities/mirror_ports.ts";
 import type { Query } from "../connection/database.ts";
 import { sqlState, unavailable } from "../connection/errors.ts";
 import type { PostgresRows } from "../read/row_reader.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import type { Link } from "./link.ts";
 import { markOf } from "./marks.ts";
 import { parseLsn } from "./position.ts";

@@ -1,8 +1,8 @@
-import type { Run, Tuple } from "../../../steps/database/changes/ports.ts";
-import type { RowFormat } from "../../../steps/database/changes/row_format.ts";
+import type { Run, Tuple } from "../../../databases/changes/ports.ts";
+import type { RowFormat } from "../../../databases/changes/row_format.ts";
 import { type Query, quoteText } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import type { PublishedTables } from "./published_tables.ts";
 import { fromOf } from "./snapshot.ts";
 import { checkVisible, type Table } from "./tables.ts";

@@ -1,6 +1,6 @@
 /** Whether the rows of a table have to be read again after its definition or its publication has changed. */
 import { crc32 } from "node:zlib";
-import type { Difference } from "../../../steps/database/changes/change_log.ts";
+import type { Difference } from "../../../databases/changes/change_log.ts";
 import type { Table } from "./tables.ts";
 
 /** Two checksums in hex, of equal length: of how the table is published, and of its definition. */

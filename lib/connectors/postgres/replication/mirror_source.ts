@@ -1,11 +1,11 @@
 /** A `postgres_changes` source as `reread` and `verify` see it. Requests reach the running one through the log. */
-import { toMirrored } from "../../../steps/database/changes/mirrored_tables.ts";
-import type { Selection, SkippedTable } from "../../../steps/database/changes/selection.ts";
+import { toMirrored } from "../../../databases/changes/mirrored_tables.ts";
+import type { Selection, SkippedTable } from "../../../databases/changes/selection.ts";
 import type {
   MirroredTable,
   MirrorSource,
   ReadRequest,
-} from "../../../steps/database/mirror/ports.ts";
+} from "../../../steps/capabilities/mirror_ports.ts";
 import type { Database, Query } from "../connection/database.ts";
 import { PostgresRows } from "../read/row_reader.ts";
 import { PermanentError } from "../../../steps/step.ts";

@@ -1,7 +1,7 @@
 /** Decodes what PostgreSQL sends in version 1 of the protocol of `pgoutput`. */
 import type { Buffer } from "node:buffer";
-import type { Tuple } from "../../../steps/database/changes/ports.ts";
-import { decodeText } from "../../../steps/database/changes/received_lines.ts";
+import type { Tuple } from "../../../databases/changes/ports.ts";
+import { decodeText } from "../../../databases/changes/received_lines.ts";
 import { StepUnavailableError } from "../../../steps/step.ts";
 
 export type WireColumn = {

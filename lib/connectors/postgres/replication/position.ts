@@ -1,12 +1,12 @@
 /** The position of a `postgres_changes` source: a line of JSON, the ids of the tables that were read, their marks. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { packIds, unpackIds } from "../../../steps/database/changes/packed_ids.ts";
+import { packIds, unpackIds } from "../../../databases/changes/packed_ids.ts";
 import {
   type LogPosition,
   type PositionFormat,
   positionLimit,
-} from "../../../steps/database/changes/ports.ts";
+} from "../../../databases/changes/ports.ts";
 import { shorten } from "./marks.ts";
 
 export type Position = LogPosition & {

@@ -1,7 +1,7 @@
 /** The publication of a source. */
 import type { Query } from "../connection/database.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";
 import { type Table, whyWritesFail } from "./tables.ts";

@@ -1,9 +1,9 @@
 /** The tables of a publication, and the formats of their rows. */
 import type { SourceTable } from "../../../model/record/mod.ts";
-import type { ReaderOptions as SharedOptions } from "../../../steps/database/changes/change_reader.ts";
-import { MirroredTables } from "../../../steps/database/changes/mirrored_tables.ts";
-import type { Run } from "../../../steps/database/changes/ports.ts";
-import { RowFormat } from "../../../steps/database/changes/row_format.ts";
+import type { ReaderOptions as SharedOptions } from "../../../databases/changes/change_reader.ts";
+import { MirroredTables } from "../../../databases/changes/mirrored_tables.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
+import { RowFormat } from "../../../databases/changes/row_format.ts";
 import type { Query } from "../connection/database.ts";
 import { readFields, type TypedColumn } from "../read/fields.ts";
 import { type Catalog, readCatalog } from "./catalog.ts";

@@ -5,12 +5,12 @@ import {
   type IsVisible,
   type ScannedRows,
   type Scanner,
-} from "../../../steps/database/changes/ports.ts";
+} from "../../../databases/changes/ports.ts";
 import { quoteText } from "../connection/database.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
-import { ReceivedLines } from "../../../steps/database/changes/received_lines.ts";
+import { ReceivedLines } from "../../../databases/changes/received_lines.ts";
 import type { Link, Wait } from "./link.ts";
 import { type Table, treeOf } from "./tables.ts";
 import { parseSnapshot, SNAPSHOT } from "./visibility.ts";

@@ -1,8 +1,8 @@
 /** Reads the changes of a slot, and confirms those that are committed. */
 import { sleep } from "../../../base/wait.ts";
-import type { LogEvents, LogStream, Relation } from "../../../steps/database/changes/change_log.ts";
-import type { Run, Tuple } from "../../../steps/database/changes/ports.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import type { LogEvents, LogStream, Relation } from "../../../databases/changes/change_log.ts";
+import type { Run, Tuple } from "../../../databases/changes/ports.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";

@@ -1,8 +1,8 @@
 /** The tables of a source, and what the catalog says about them. */
 import type { Query } from "../connection/database.ts";
 import type { TypedColumn } from "../read/fields.ts";
-import type { TableName } from "../../../steps/database/changes/selection.ts";
-import { quoteName } from "../../../steps/database/sql/column_types.ts";
+import type { TableName } from "../../../databases/changes/selection.ts";
+import { quoteName } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 export type TableColumn = Required<TypedColumn> & {

@@ -1,6 +1,6 @@
 /** Which transactions a read sees. PostgreSQL replicates a commit before other sessions see it. */
 import { sleep } from "../../../base/wait.ts";
-import type { Run } from "../../../steps/database/changes/ports.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
 import type { Query } from "../connection/database.ts";
 
 export const SNAPSHOT = "select pg_current_snapshot()::text as snapshot";

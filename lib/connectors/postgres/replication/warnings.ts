@@ -1,6 +1,6 @@
 /** What a source says about its tables before it reads them. */
-import { positionLimit } from "../../../steps/database/changes/ports.ts";
-import { listNames } from "../../../steps/database/changes/selection.ts";
+import { positionLimit } from "../../../databases/changes/ports.ts";
+import { listNames } from "../../../databases/changes/selection.ts";
 import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";
 import { fitInPosition, markBytesOf } from "./position.ts";

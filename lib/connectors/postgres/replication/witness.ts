@@ -3,7 +3,7 @@
  * standby that was behind. A stream starts at the last transaction that was read, unless the slot proves
  * that the server has it. That one must come again, and no other before the position.
  */
-import { listNames } from "../../../steps/database/changes/selection.ts";
+import { listNames } from "../../../databases/changes/selection.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Catalog } from "./catalog.ts";
 import { type Names, startAgain } from "./names.ts";

@@ -1,10 +1,6 @@
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import {
-  type Alteration,
-  cannotAlter,
-  type NewColumn,
-} from "../../../steps/database/sql/dialect.ts";
-import type { Table } from "../../../steps/database/sql/table_shape.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import { type Alteration, cannotAlter, type NewColumn } from "../../../databases/sql/dialect.ts";
+import type { Table } from "../../../databases/sql/table_shape.ts";
 import { type Query, quoteText, ROLL_BACK_ATTEMPT } from "../connection/database.ts";
 import { sqlState } from "../connection/errors.ts";
 import { CREATED_FOR, type PostgresColumn, type PostgresTable } from "./table.ts";

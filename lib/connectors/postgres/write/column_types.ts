@@ -1,6 +1,6 @@
 /** The types of PostgreSQL for the fields of a source. */
 import type { Field, FieldType } from "../../../model/record/mod.ts";
-import type { ColumnValues } from "../../../steps/database/sql/dialect.ts";
+import type { ColumnValues } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 import { builtInType } from "../read/fields.ts";
 import type { PostgresColumn } from "./table.ts";

@@ -10,8 +10,8 @@ import {
   WORD_CELL,
 } from "../../../model/record/mod.ts";
 import { readDays, readTimestamp, readUnscaled } from "../../../model/values/mod.ts";
-import type { TableCells } from "../../../steps/database/sql/bulk.ts";
-import type { RowCells } from "../../../steps/database/sql/dialect.ts";
+import type { TableCells } from "../../../databases/sql/write/bulk.ts";
+import type { RowCells } from "../../../databases/sql/dialect.ts";
 import { type ColumnPlan, copyTextOf, planColumn } from "./copy_format.ts";
 import type { PostgresColumn } from "./table.ts";
 import { convertValid } from "./values.ts";

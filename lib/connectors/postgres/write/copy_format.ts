@@ -7,9 +7,9 @@ import {
   type Layout,
   stringOf,
 } from "../../../model/record/mod.ts";
-import type { RowCells } from "../../../steps/database/sql/dialect.ts";
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { Row, Run } from "../../../steps/database/sql/rows.ts";
+import type { RowCells } from "../../../databases/sql/dialect.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { Row, Run } from "../../../databases/sql/rows.ts";
 import { CopyBuffer, escapeText } from "./copy_buffer.ts";
 import type { PostgresColumn } from "./table.ts";
 import { type Convert, converterFor, convertValid } from "./values.ts";

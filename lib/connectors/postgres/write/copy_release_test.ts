@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { JsonObject } from "../../../model/record/mod.ts";
-import type { Row } from "../../../steps/database/sql/rows.ts";
+import type { Row } from "../../../databases/sql/rows.ts";
 import { testContext } from "../../../steps/fixtures_test.ts";
 import {
   ALL_VALUES,

@@ -1,7 +1,7 @@
-import type { RowReader } from "../../../steps/database/mirror/ports.ts";
+import type { RowReader } from "../../../steps/capabilities/mirror_ports.ts";
 import { Database, type Query } from "../connection/database.ts";
-import type { Bulk } from "../../../steps/database/sql/bulk.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import type { Bulk } from "../../../databases/sql/write/bulk.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
 import {
   type Connection,
   type Counter,
@@ -9,11 +9,11 @@ import {
   PROGRESS_TABLE,
   type Replacement,
   type Session,
-} from "../../../steps/database/sql/dialect.ts";
-import { HeldTransaction } from "../../../steps/database/sql/held_transaction.ts";
-import type { SqlOptions } from "../../../steps/database/sql/options.ts";
-import type { ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
-import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+} from "../../../databases/sql/dialect.ts";
+import { HeldTransaction } from "../../../databases/sql/job/held_transaction.ts";
+import type { SqlOptions } from "../../../databases/sql/options.ts";
+import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
+import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { statementOf } from "./alterations.ts";

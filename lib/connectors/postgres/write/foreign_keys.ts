@@ -1,6 +1,6 @@
 /** The foreign keys from and to the tables that a job or a mirror replaces. `sqlNames`: those tables. */
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { lacksParent, referredTo } from "../../../steps/database/sql/replace_proof.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import { lacksParent, referredTo } from "../../../databases/sql/job/replace_proof.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { hasRows, hidesRows } from "./hidden_rows.ts";

@@ -1,5 +1,5 @@
 /** Row level security can make a table look empty, and keep rows from a `delete`. */
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { attempt } from "./alterations.ts";

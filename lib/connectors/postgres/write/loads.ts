@@ -1,7 +1,7 @@
 /** Decides for which tables `COPY` is tried. It cannot update a row, and its errors are not ours to report. */
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { isSame, type Row } from "../../../steps/database/sql/rows.ts";
-import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import { isSame, type Row } from "../../../databases/sql/rows.ts";
+import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import { OpenTargets } from "../../../steps/options/open_targets.ts";
 import type { Query } from "../connection/database.ts";
 import { hasRows } from "./hidden_rows.ts";

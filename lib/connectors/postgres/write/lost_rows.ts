@@ -1,5 +1,5 @@
 /** Finds the tables that lose rows in a transaction, by the server's counters. These also count rows that the role cannot see. */
-import { NOTES_TABLE } from "../../../steps/database/sql/dialect.ts";
+import { NOTES_TABLE } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 import { IS_ENFORCED, WITH_REPLACED } from "./replaced_sets.ts";
 

@@ -1,6 +1,6 @@
 /** Records with optional fields would need a statement each. Where order cannot matter, they share one. */
-import { isPartial } from "../../../steps/database/sql/rows.ts";
-import type { Row, Run } from "../../../steps/database/sql/rows.ts";
+import { isPartial } from "../../../databases/sql/rows.ts";
+import type { Row, Run } from "../../../databases/sql/rows.ts";
 import type { PostgresColumn } from "./table.ts";
 
 /** Types of keys, with a notation in which different JSON texts are different values. */

@@ -1,6 +1,6 @@
 /** The text of `money` depends on `lc_monetary`. A sample of a notation, its text for 0, shows its digits and its mark. */
 import type { Field } from "../../../model/record/mod.ts";
-import { invalidValue } from "../../../steps/database/sql/rows.ts";
+import { invalidValue } from "../../../databases/sql/rows.ts";
 
 const NUMBER = /^"?(-?\d+)\.(\d+)"?$/;
 

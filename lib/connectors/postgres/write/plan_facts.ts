@@ -1,5 +1,5 @@
 /** What the plan of a job asks about its tables, beyond their columns. */
-import { DOT_IN_NAME, quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
+import { DOT_IN_NAME, quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { TableRules } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 

@@ -1,7 +1,7 @@
 /** What to do about a row that PostgreSQL refuses, above all for the values of MySQL that it cannot hold. */
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { RefusedValue } from "../../../steps/database/sql/dialect.ts";
-import type { Table } from "../../../steps/database/sql/table_shape.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { RefusedValue } from "../../../databases/sql/dialect.ts";
+import type { Table } from "../../../databases/sql/table_shape.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 

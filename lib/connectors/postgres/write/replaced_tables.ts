@@ -1,6 +1,6 @@
 /** The tables that a job replaces. `truncate` would block readers, and show older snapshots no rows. */
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { referredTo, type ReplaceProof } from "../../../steps/database/sql/replace_proof.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import { referredTo, type ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { attempt } from "./alterations.ts";
 import type { Query } from "../connection/database.ts";

@@ -1,5 +1,5 @@
-import { quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { Counter } from "../../../steps/database/sql/dialect.ts";
+import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { Counter } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 
 /** The rising sequences of identity columns and of defaults. */

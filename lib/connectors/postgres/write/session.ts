@@ -1,6 +1,6 @@
 /** One transaction of the sink. */
 import type { Field, Lines } from "../../../model/record/mod.ts";
-import type { Bulk, TableCells } from "../../../steps/database/sql/bulk.ts";
+import type { Bulk, TableCells } from "../../../databases/sql/write/bulk.ts";
 import {
   type Alteration,
   type Cells,
@@ -11,10 +11,10 @@ import {
   selectCount,
   type Session,
   type TextRow,
-} from "../../../steps/database/sql/dialect.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { Row } from "../../../steps/database/sql/rows.ts";
-import type { Table, TableShape } from "../../../steps/database/sql/table_shape.ts";
+} from "../../../databases/sql/dialect.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import type { Row } from "../../../databases/sql/rows.ts";
+import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";

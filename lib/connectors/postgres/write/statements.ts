@@ -1,11 +1,11 @@
 /** The statements that write rows to their tables, with the result of writing them one by one. */
-import type { TableCells } from "../../../steps/database/sql/bulk.ts";
-import { valueIn } from "../../../steps/database/sql/cells.ts";
-import type { Cells, RowCells } from "../../../steps/database/sql/dialect.ts";
-import { netChanges, splitByOperation, withKey } from "../../../steps/database/sql/changes.ts";
-import { quoteTable } from "../../../steps/database/sql/column_types.ts";
-import { isPartial, type Row, type Run, splitIntoRuns } from "../../../steps/database/sql/rows.ts";
-import type { TableShape } from "../../../steps/database/sql/table_shape.ts";
+import type { TableCells } from "../../../databases/sql/write/bulk.ts";
+import { valueIn } from "../../../databases/sql/write/cells.ts";
+import type { Cells, RowCells } from "../../../databases/sql/dialect.ts";
+import { netChanges, splitByOperation, withKey } from "../../../databases/sql/changes.ts";
+import { quoteTable } from "../../../databases/sql/column_types.ts";
+import { isPartial, type Row, type Run, splitIntoRuns } from "../../../databases/sql/rows.ts";
+import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import { CopyCells } from "./copy_cells.ts";
 import { canEncode, copyStatement, encodeLines, readsAsWritten } from "./copy_format.ts";
 import type { CopyInput } from "../connection/database.ts";

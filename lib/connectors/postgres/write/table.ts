@@ -1,9 +1,9 @@
 /** The table of a sink: what the catalog says about it. */
 import { formatValue } from "../../../base/config/mod.ts";
 import { STEP_ADVICE } from "../../../steps/advice.ts";
-import { DOT_IN_NAME, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { NameRules } from "../../../steps/database/sql/rows.ts";
-import type { Column, Table } from "../../../steps/database/sql/table_shape.ts";
+import { DOT_IN_NAME, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { NameRules } from "../../../databases/sql/rows.ts";
+import type { Column, Table } from "../../../databases/sql/table_shape.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import { isTooLong } from "../connection/checks.ts";
 import type { Query } from "../connection/database.ts";

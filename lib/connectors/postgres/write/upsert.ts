@@ -1,5 +1,5 @@
-import { onConflict, quoteName, quoteTable } from "../../../steps/database/sql/column_types.ts";
-import type { TableOptions } from "../../../steps/database/sql/table_shape.ts";
+import { onConflict, quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
+import type { TableOptions } from "../../../databases/sql/table_shape.ts";
 import { quoteText } from "../connection/database.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 

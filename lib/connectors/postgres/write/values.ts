@@ -1,9 +1,9 @@
 /** PostgreSQL converts JSON to the types of columns itself. These values need help, or a refusal. */
 import { type FieldType, InvalidJsonError, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { bytesText, parseBytes, parseInteger } from "../../../model/values/mod.ts";
-import { hasOddString } from "../../../steps/database/sql/cells.ts";
-import type { Cell, RowCells } from "../../../steps/database/sql/dialect.ts";
-import { invalidValue, parseString, type Row, type Run } from "../../../steps/database/sql/rows.ts";
+import { hasOddString } from "../../../databases/sql/write/cells.ts";
+import type { Cell, RowCells } from "../../../databases/sql/dialect.ts";
+import { invalidValue, parseString, type Row, type Run } from "../../../databases/sql/rows.ts";
 import { moneyConverterFor } from "./money.ts";
 import type { PostgresColumn } from "./table.ts";
 

@@ -1,5 +1,5 @@
 /** SQLite compares times as text, while a source gives every time in ISO 8601. So a lookup asks for each usual notation. */
-import type { TableKey } from "../../../steps/lookup/table_finder.ts";
+import type { TableKey } from "../../../transforms/lookup_systems/table_finder.ts";
 
 const TIMESTAMP = /^"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(Z|[+-]\d\d:\d\d)?"$/;
 const DATE = /^"\d{4}-\d\d-\d\d"$/;

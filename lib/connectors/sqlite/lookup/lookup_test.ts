@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { withFolder } from "../../../steps/fixtures_test.ts";
-import { findNumbers, HOSTILE_KEYS, openLookup } from "../../../steps/lookup/fixtures_test.ts";
+import {
+  findNumbers,
+  HOSTILE_KEYS,
+  openLookup,
+} from "../../../transforms/lookup_systems/fixtures_test.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 /** Returns the path of a new database. */

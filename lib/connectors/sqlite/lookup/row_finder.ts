@@ -4,7 +4,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { type Field, type FieldType, quoteString } from "../../../model/record/mod.ts";
 import { parseInteger } from "../../../model/values/mod.ts";
-import { ANSWER_BYTES } from "../../../steps/lookup/system.ts";
+import { ANSWER_BYTES } from "../../../transforms/lookup_systems/system.ts";
 import {
   findColumns,
   NO_PARAMETERS,
@@ -12,8 +12,8 @@ import {
   type Rows,
   rowTypeOf,
   type TableKey,
-} from "../../../steps/lookup/table_finder.ts";
-import type { TableOptions } from "../../../steps/lookup/table_options.ts";
+} from "../../../transforms/lookup_systems/table_finder.ts";
+import type { TableOptions } from "../../../transforms/lookup_systems/table_options.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { ColumnProfile } from "../column_profile.ts";
 import { isOfStatement, unavailable } from "../errors.ts";

@@ -1,7 +1,10 @@
 import * as z from "zod";
-import type { LookupSystem } from "../../../steps/lookup/system.ts";
-import { TableFinder } from "../../../steps/lookup/table_finder.ts";
-import { type TableOptions, tableOptions } from "../../../steps/lookup/table_options.ts";
+import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
+import { TableFinder } from "../../../transforms/lookup_systems/table_finder.ts";
+import {
+  type TableOptions,
+  tableOptions,
+} from "../../../transforms/lookup_systems/table_options.ts";
 
 export const SQLITE_LOOKUP: LookupSystem<TableOptions & { readonly path: string }> = {
   name: "sqlite",

@@ -1,7 +1,7 @@
 /** Time, CPU and peak memory of a program that runs to its end. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isInstalled } from "../../tools.ts";
-import { type Usage, usageOf } from "../../usage.ts";
+import { isInstalled } from "../../support/tools.ts";
+import { type Usage, usageOf } from "../../support/usage.ts";
 import type { Run } from "../job.ts";
 
 export type Env = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { join } from "@std/path";
 import { TestMysql } from "../../../../tests/support/mysql/start.ts";
 import { isMet } from "../../../../tests/support/needs/mod.ts";
-import { MissingTool } from "../../tools.ts";
+import { MissingTool } from "../../support/tools.ts";
 import { writeCsv } from "../csv_to_sql.ts";
 import type { Job } from "../job.ts";
 import { startDatabase } from "./postgres.ts";

@@ -2,7 +2,7 @@
 import pg from "pg";
 import { isMet } from "../../../../tests/support/needs/mod.ts";
 import { TestPostgres } from "../../../../tests/support/postgres/start.ts";
-import { MissingTool, requireTools } from "../../tools.ts";
+import { MissingTool, requireTools } from "../../support/tools.ts";
 
 export const TABLE = `create table orders (id bigint, status text, net numeric, customer text,
   email text, country text, at timestamptz, note text)`;

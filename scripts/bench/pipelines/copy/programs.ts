@@ -1,7 +1,7 @@
 /** The programs that the jobs of the benchmark `copy` compare. */
 import { join } from "@std/path";
-import { isInstalled } from "../../tools.ts";
-import { eachVersion } from "../../versions.ts";
+import { isInstalled } from "../../support/tools.ts";
+import { eachVersion } from "../../support/versions.ts";
 import type { Run } from "../job.ts";
 import { type Env, runMeasured } from "./measure.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "@std/path";
 import pg from "pg";
 import type { Program } from "../../../program.ts";
-import { eachVersion } from "../../versions.ts";
+import { eachVersion } from "../../support/versions.ts";
 import { writeCsv } from "../csv_to_sql.ts";
 import { type Job, type Run, runNode } from "../job.ts";
 import { runMeasured } from "./measure.ts";

@@ -1,5 +1,5 @@
 import { validateForNodes } from "../../../../engine/catalog/mod.ts";
-import { findNodeNeeds } from "../../../once/mod.ts";
+import { findNodeNeeds } from "../../../jobs/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError } from "../../errors.ts";
 import type { Io } from "../../io.ts";

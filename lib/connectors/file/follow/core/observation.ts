@@ -1,6 +1,6 @@
 /** What the driver has seen of the files of a log. */
 import type { Millis } from "../../../../base/mod.ts";
-import type { FileInfo } from "../../../../steps/files/open_file.ts";
+import type { FileInfo } from "../../../../formats/files/open_file.ts";
 import type { Cursor, Handle, LogFile, LogState } from "./state.ts";
 
 export type Head = {

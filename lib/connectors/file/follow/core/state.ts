@@ -1,7 +1,7 @@
 /** What a follower knows. A _log_ is a path, with the files that have been there. Times named `…At` are monotonic. */
 import type { Millis } from "../../../../base/mod.ts";
-import type { FileInfo } from "../../../../steps/files/open_file.ts";
-import type { Mark } from "../../../../steps/formats/input.ts";
+import type { FileInfo } from "../../../../formats/files/open_file.ts";
+import type { Mark } from "../../../../formats/input.ts";
 import type { Fingerprint } from "./fingerprint.ts";
 
 /** The driver's number for a file that it holds. */

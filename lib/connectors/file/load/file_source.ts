@@ -1,0 +1,328 @@
+/** Finds the files of a source without `follow`, and gives each a partition and a loader. */
+import { resolve } from "@std/path";
+import type { Message } from "../../../base/mod.ts";
+import { Semaphore } from "../../../base/concurrency.ts";
+import { sleep } from "../../../base/wait.ts";
+import { type FilePattern, isPattern, patternOf } from "../file_pattern.ts";
+import { isReadToEnd, isUnfinished, lastChangeOf } from "../file_position.ts";
+import { TableWarnings } from "./find_tables.ts";
+import { PathColumns } from "../../../formats/path_columns.ts";
+import { FileTurns } from "./file_turns.ts";
+import { FileWatcher } from "../file_watcher.ts";
+import { FirstRun, MARKER_PARTITION } from "./first_run.ts";
+import { wasRemoved } from "../gone_files.ts";
+import { checkNewFiles } from "./new_files.ts";
+import { FileLoader } from "./file_loader.ts";
+import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";
+import { checksumOfOptions } from "../repair.ts";
+import { noticesFor } from "../../../formats/read_options.ts";
+import { InputTables } from "../../../formats/typing/input_tables.ts";
+import { hasTyping } from "../../../formats/typing/typing.ts";
+import { findInputFiles } from "./input_files.ts";
+import { readInOrder } from "./read_in_order.ts";
+import { readStandardInput } from "./read_standard_input.ts";
+import { isStandardInput } from "../../../formats/files/standard_input.ts";
+import {
+  endsWithInput,
+  ONLY_PARTITION,
+  type PartitionRead,
+  PermanentError,
+  type SourceContext,
+  type SourceStep,
+} from "../../../steps/step.ts";
+import { FILE_LIMITS } from "../limits.ts";
+import { UnreadInput } from "./unread_input.ts";
+import { readState } from "../../../formats/files/open_file.ts";
+import { keepsNotices } from "../../../steps/stage_notices.ts";
+import type { LoadOptions } from "../source_options.ts";
+
+/** How often the run of a removed file checks whether that matches again. */
+const REMOVED_POLL_MS = 1_000;
+
+/** What the runs of a source share, also after the source was opened again. */
+type Shared = {
+  readonly slots: Semaphore;
+  readonly watcher: FileWatcher;
+  /** Paths that are being read, by partition. They stay partitions when they no longer match. */
+  readonly running: Map<number, string>;
+  /** Paths that were read, until their removal is certain. */
+  readonly left: Map<number, string>;
+  /** Whether a path has left `running` since the last list of partitions. */
+  hasFewerRuns: boolean;
+  /** The pattern, once it has matched a file. */
+  matchedPattern: string | undefined;
+  /** The files of a job that reads them one after another, as one partition. */
+  ordered?: readonly string[];
+  /** Set if a job does so with a partition per file, to continue in its next run. */
+  readonly turns: FileTurns | undefined;
+};
+
+export class FileSource implements SourceStep {
+  readonly #shared: Shared;
+  readonly #pattern: FilePattern | undefined;
+  readonly #pathColumns: PathColumns;
+  readonly #tables: TableWarnings;
+  /** Set if an option names or types the columns. */
+  readonly #inputs: InputTables | undefined;
+  /** Files that an earlier run of the job has finished, and that `#inputs` has not seen. */
+  readonly #finished = new Set<string>();
+  #matched: readonly string[] = [];
+  /** Partitions whose files were unfinished at the start, and that have not run since. */
+  #unfinished: Set<number> | undefined;
+  /** Paths by partition. */
+  #paths: ReadonlyMap<number, string> = new Map();
+  /** Undefined if they have changed. */
+  #partitions: readonly number[] | undefined;
+
+  constructor(
+    private readonly options: LoadOptions,
+    private readonly context: SourceContext<"forgetsPartitions">,
+  ) {
+    const { path } = options;
+    this.#pathColumns = new PathColumns(options.partitions, context.status);
+    this.#tables = new TableWarnings(context);
+    this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
+    const { mode, pipelineId } = context;
+    const takesTurns = mode.kind === "continuing_job" && options.detectTypes && isPattern(path);
+    this.#shared = context.keep("runs", () => ({
+      slots: new Semaphore(FILE_LIMITS.filesAtOnce),
+      watcher: new FileWatcher(context.timers),
+      running: new Map(),
+      left: new Map(),
+      hasFewerRuns: false,
+      matchedPattern: undefined,
+      turns: takesTurns ? new FileTurns(mode.job.hasKey?.(pipelineId) === true) : undefined,
+    }));
+    this.#pattern = patternOf(options, context);
+  }
+
+  async partitions(signal: AbortSignal): Promise<readonly number[]> {
+    const skipsExisting = this.options.since === "latest";
+    if (this.#pattern === undefined) {
+      if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
+      const isFile = this.#partitions === undefined && !isStandardInput(this.options.path);
+      if (isFile && skipsExisting) await this.#firstRun.onListed([this.options.path]);
+      if (isFile) await this.#survey([this.options.path], signal);
+      return this.#partitions ??= ONLY_PARTITION;
+    }
+    if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
+    // A file that arrives later has had no part in the types, and waits for the next run.
+    const isListed = this.#shared.turns !== undefined && this.#paths.size > 0;
+    if (isListed && this.#partitions !== undefined) return this.#partitions;
+    const matched = isListed ? this.#matched : await this.#pattern.match();
+    if (matched !== this.#matched) {
+      if (skipsExisting) await this.#firstRun.onListed(matched);
+      for (const path of matched) this.#pathColumns.note(path);
+      await this.#tables.check(matched);
+      await this.#inputs?.retain(matched);
+      await this.#survey(matched, signal);
+    }
+    if (this.#readsInOrder(matched)) {
+      this.#shared.ordered = this.#matched = matched;
+      return ONLY_PARTITION;
+    }
+    const unfinished = this.#unfinished ??= new Set(
+      this.context.positions?.().entries().filter(([, it]) => isUnfinished(it)).map(([number]) =>
+        number
+      ),
+    );
+    const shared = this.#shared;
+    if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
+    const { mode, status } = this.context;
+    const expectsMore = !endsWithInput(mode) || skipsExisting ||
+      (mode.job?.increment !== undefined && this.#inputs?.hasKeptTypes);
+    const canBeEmpty = expectsMore && this.#pattern.changedMs !== undefined;
+    if (shared.matchedPattern !== this.options.path && unfinished.size === 0 && !canBeEmpty) {
+      throw new PermanentError(`${this.options.path} matches no file`);
+    }
+    if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
+      shared.hasFewerRuns = false;
+      this.#matched = matched;
+      this.#paths = toPartitions(this.options.path, matched, shared.running, status);
+      const marker = skipsExisting ? [MARKER_PARTITION] : [];
+      this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished, ...marker])];
+      shared.turns?.add(this.#paths.values());
+    }
+    return this.#partitions;
+  }
+
+  async findGone(positions: ReadonlyMap<number, Uint8Array>): Promise<ReadonlySet<number>> {
+    const gone = new Set<number>();
+    if (this.#pattern === undefined) return gone;
+    const matched = new Set((await this.#pattern.match()).map(partitionOf));
+    const { changedMs } = this.#pattern;
+    if (changedMs === undefined) return gone;
+    const { left } = this.#shared;
+    for (const [partition, position] of positions) {
+      if (matched.has(partition) || isUnfinished(position) || partition === MARKER_PARTITION) {
+        continue;
+      }
+      if (!await wasRemoved(lastChangeOf(position), left.get(partition), changedMs)) continue;
+      gone.add(partition);
+      left.delete(partition);
+    }
+    return gone;
+  }
+
+  async run(read: PartitionRead): Promise<void> {
+    const { partition, from, push, signal, progress } = read;
+    const { options, context } = this;
+    const { ordered } = this.#shared;
+    if (partition === MARKER_PARTITION) {
+      context.status.setFinished(partition, true);
+      return this.#firstRun.mark(read);
+    }
+    if (ordered !== undefined) {
+      return await readInOrder(ordered, read, context, (name, own, after) => {
+        const unread = new UnreadInput(own.partition, undefined, context, undefined);
+        return this.#readPath(name, own, unread, after);
+      });
+    }
+    const { standardInput } = context.mode.job ?? {};
+    if (isStandardInput(options.path) && standardInput !== undefined) {
+      const format = { ...options, name: "" };
+      signal.addEventListener("abort", () => standardInput.close());
+      return await readStandardInput(standardInput, format, context, from, push);
+    }
+    const isMatch = this.#pattern !== undefined;
+    const isLater = options.since === "latest" && !this.#firstRun.findExisting(options.path)?.size;
+    if (!isMatch && isLater) this.#firstRun.mark(read);
+    if (isMatch && !this.#paths.has(partition)) await this.partitions(signal);
+    const unread = new UnreadInput(partition, from, context, progress);
+    if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
+    this.#unfinished?.delete(partition);
+    const name = isMatch ? this.#paths.get(partition) : this.options.path;
+    if (name === undefined) return;
+    const readNew = async (own: PartitionRead): Promise<void> => {
+      const isDone = this.#finished.has(name) && await this.#isReadToEnd(name, from?.position);
+      if (!isDone) await this.#readPath(name, own, unread);
+    };
+    await (this.#shared.turns?.run(name, read, context, readNew) ?? readNew(read));
+  }
+
+  async #isReadToEnd(name: string, position: Uint8Array | undefined): Promise<boolean> {
+    if (position === undefined) return false;
+    const state = await readState(name);
+    return state !== undefined && isReadToEnd(position, state, checksumOfOptions(this.options));
+  }
+
+  #partitionOf(name: string): number {
+    return this.#pattern === undefined ? 0 : partitionOf(name);
+  }
+
+  get #firstRun(): FirstRun {
+    return this.context.keep("first run", () => new FirstRun(true, this.context));
+  }
+
+  /** A job that has to read all files for their types also keeps their order. */
+  #readsInOrder({ length }: readonly string[]): boolean {
+    const { options: { detectTypes }, context: { mode } } = this;
+    if (mode.kind !== "whole_job" || length === 0) return false;
+    return detectTypes !== undefined || length > FILE_LIMITS.files;
+  }
+
+  async #readPath(
+    name: string,
+    { partition, from, push, signal, progress }: PartitionRead,
+    unread: UnreadInput,
+    after?: bigint,
+  ): Promise<void> {
+    const { context } = this;
+    const isMatch = this.#pattern !== undefined;
+    const { path: _, since, ...format } = this.options;
+    const { running, slots, watcher } = this.#shared;
+    const shownName = context.redact?.(name) ?? name;
+    if (isMatch && from === undefined) await warnIfForgotten(partition, name, context);
+    // A finished file is read again after a restore of its target, or if it has just changed.
+    const inputs = this.#finished.has(name) ? new InputTables(this.options, context) : this.#inputs;
+    // The run continues while its file is missing, since the file can return before the next listing.
+    const onPresence = (isPresent: boolean) => {
+      if (isPresent) running.set(partition, name);
+      else if (running.delete(partition)) this.#shared.hasFewerRuns = true;
+    };
+    const loader = new FileLoader(
+      {
+        partition,
+        name,
+        isMatch,
+        onPresence,
+        slots,
+        watcher,
+        clock: context.clock,
+        ...format,
+        after,
+        existing: since === "latest" && !from ? this.#firstRun.findExisting(name) : undefined,
+        pathColumns: this.#pathColumns,
+        notices: noticesFor(context.status, name),
+        onContinuedLine: () =>
+          context.status.report({
+            kind: "warning",
+            key: "continued line",
+            ...describeContinuedLine(shownName, this.options),
+          }),
+        findTyping: async () => {
+          await inputs?.survey(await findInputFiles([name], context.files), signal);
+          return inputs?.typingOf(name);
+        },
+        optionsChecksum: checksumOfOptions(this.options),
+        isOther: (path) => this.#matched.some((one) => resolve(one) === path),
+        progress,
+        unread,
+        more: () => keepsNotices(context) ? shownName : true,
+        mayStayOpen: () => running.size <= FILE_LIMITS.openFiles,
+      },
+      this.context,
+      push,
+      signal,
+    );
+    onPresence(true);
+    try {
+      await loader.run(from);
+    } finally {
+      onPresence(false);
+      if (isMatch) this.#shared.left.set(partition, name);
+    }
+  }
+
+  async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const positions = this.#inputs?.hasKeptTypes ? this.context.positions?.() : undefined;
+    for (const name of positions === undefined ? [] : names) {
+      const position = positions?.get(this.#partitionOf(name));
+      if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
+    }
+    const unread = names.filter((name) => !this.#finished.has(name));
+    if (this.context.mode.job?.increment !== undefined) {
+      const files = new Map(unread.map((name) => [name, this.#partitionOf(name)]));
+      await checkNewFiles(files, positions ?? new Map(), this.context, signal);
+    }
+    await this.#inputs?.survey(await findInputFiles(unread, this.context.files), signal);
+  }
+
+  /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */
+  async #runRemoved(partition: number, unread: UnreadInput, signal: AbortSignal): Promise<void> {
+    if (unread.exists && !await unread.isElsewhere()) {
+      const { name = `a file that matched ${this.options.path}` } = unread.file;
+      await unread.reportVanished(
+        `${name} was removed before its end was read; put it there again to deliver the rest`,
+      );
+    }
+    this.#unfinished?.delete(partition);
+    this.#partitions = undefined;
+    // If the file is back before the next listing, no other run starts for it.
+    while (!endsWithInput(this.context.mode) && !this.#paths.has(partition)) {
+      await sleep(this.context.timers, REMOVED_POLL_MS, signal);
+    }
+  }
+}
+
+function describeContinuedLine(name: string, { detectTypes }: LoadOptions): Message {
+  const problem = `${name}: a last line was continued after it was read, so its first part can ` +
+    "have arrived as a record too";
+  if (detectTypes) {
+    return {
+      text: `${problem}; remove that, and give files their name only when they are complete`,
+    };
+  }
+  const text = `${problem}; set follow: true to wait for line breaks`;
+  return { text, options: [["follow", "true"]] };
+}

@@ -1,0 +1,87 @@
+import { NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
+import {
+  type PartitionRead,
+  PermanentError,
+  type Push,
+  type ResumePoint,
+  type StepContext,
+} from "../../../steps/step.ts";
+import { ContentError, FileError } from "../../../formats/file_text.ts";
+import type { RecordReader } from "../../../formats/input.ts";
+import { noticesFor } from "../../../formats/read_options.ts";
+import { openReader, type ReadOptions } from "../../../formats/record_reader.ts";
+import type { StandardInput } from "../../../formats/files/standard_input.ts";
+import { baseNumber } from "../../../steps/numbering.ts";
+import { hasTyping } from "../../../formats/typing/typing.ts";
+import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
+import { readWholeFiles } from "../../../formats/files/whole_files.ts";
+
+export const NAME = "stdin";
+
+/** Pushes all records of the input. It cannot be read again, so every failure is final. */
+export async function readStandardInput(
+  input: StandardInput,
+  options: ReadOptions,
+  context: StepContext,
+  from: ResumePoint | undefined,
+  push: Push,
+): Promise<void> {
+  const { clock, status } = context;
+  if (input.isForwardOnly) throw new PermanentError(`${NAME} was read in part already`);
+  const base = baseNumber("bytes", clock.wall(), from);
+  let reader: RecordReader | undefined;
+  try {
+    // A pause in the input would look like the end of a document.
+    const needsAll = hasTyping(options) || options.items !== undefined;
+    if (needsAll) return await readSpooled(input, options, context, { from, push });
+    for (let size = 0;; await input.waitForMore(size)) {
+      const { state } = input;
+      size = input.size;
+      if (reader?.detected === undefined) {
+        reader = await openReader(input, { ...options, notices: noticesFor(context.status, NAME) });
+      }
+      const ending = state === "ended" ? "final" : "growing";
+      for (let records; (records = await reader.read(ending)).length > 0;) {
+        input.isForwardOnly = true;
+        const { detected = "" } = reader;
+        await push(
+          records.toSourceRecords({ name: NAME, base, detected, positionAt: () => NO_BYTES }),
+        );
+        status.setProgress(0, input.size, undefined);
+      }
+      if (state === "open") continue;
+      if (reader.waitsFor === "") return;
+      throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
+    }
+  } catch (error) {
+    throw error instanceof FileError ? new PermanentError(error.about(NAME)) : error;
+  }
+}
+
+/** Keeps all of the input in a temporary file. */
+async function readSpooled(
+  input: StandardInput,
+  options: ReadOptions,
+  context: StepContext,
+  read: Pick<PartitionRead, "from" | "push">,
+): Promise<void> {
+  const spool = new SpooledFiles(context.spoolDir);
+  try {
+    const content = await spool.add(partsOf(input));
+    // After a signal, the last line can be incomplete.
+    const ending = input.state === "ended" ? "final" : "growing";
+    await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
+  } finally {
+    spool[Symbol.dispose]();
+  }
+}
+
+export async function* partsOf(input: StandardInput): AsyncGenerator<Uint8Array> {
+  input.isForwardOnly = true;
+  for (let size = 0; input.state === "open" || size < input.size;) {
+    await input.waitForMore(size);
+    const bytes = await input.read(size, STEP_LIMITS.pushBytes);
+    size += bytes.length;
+    yield bytes;
+  }
+}

@@ -1,0 +1,265 @@
+/** The `file` sink for JSON lines and CSV, which it appends to. */
+import { Buffer } from "node:buffer";
+import { formatValue } from "../../../base/config/mod.ts";
+import type { Millis } from "../../../base/mod.ts";
+import type { RecordList } from "../../../model/record/mod.ts";
+import { OutputNotices } from "../../../steps/changed_values.ts";
+import {
+  append,
+  findLastLine,
+  joinWriters,
+  openForAppending,
+  readFrom,
+  repairEnd,
+  rotate,
+} from "../../../formats/files/line_file.ts";
+import { CsvOutput, type CsvOutputOptions } from "../../../formats/csv/csv_output.ts";
+import { inSlices } from "../../../steps/in_slices.ts";
+import { toLines } from "../../../steps/lines.ts";
+import type { FileLayout } from "../../../formats/objects/file_layout.ts";
+import { fileRules } from "../../../steps/options/job_target.ts";
+import { OpenTargets } from "../../../steps/options/open_targets.ts";
+import { planFiles } from "../../../steps/plan/plan_files.ts";
+import {
+  type Input,
+  type InputTable,
+  type LoadPlan,
+  type SinkContext,
+  type Step,
+  type StepResult,
+  StepUnavailableError,
+} from "../../../steps/step.ts";
+import { withTimeLimit } from "../../../steps/time_limit.ts";
+import { WriteError, writeRecords } from "../../../steps/write_records.ts";
+import { checkNotUtf16 } from "./csv_dialect.ts";
+import { CsvFile, type Lines } from "./csv_file.ts";
+import { explained, sizeOf } from "./file_store.ts";
+import { FILE_LIMITS } from "../limits.ts";
+
+type LineSinkOptions = CsvOutputOptions & {
+  readonly format?: string | undefined;
+  readonly maxBytes?: number | undefined;
+  readonly every?: Millis | undefined;
+  readonly keep?: number | undefined;
+};
+
+type OpenTarget = ReturnType<typeof joinWriters> & { readonly csv: CsvFile | undefined };
+
+export class LineSink implements Step {
+  readonly #csv: CsvOutput | undefined;
+  /** By real path. No file stays open between writes, since others can rename it. */
+  readonly #files: OpenTargets<OpenTarget>;
+  /** The last file that has passed the check, with its real path. */
+  #checked: { readonly name: string; readonly path: string; readonly at: Millis } | undefined;
+
+  constructor(
+    private readonly options: LineSinkOptions,
+    private readonly layout: FileLayout,
+    private readonly context: SinkContext,
+  ) {
+    const missing = context.keep("CSV notices", () => new OutputNotices());
+    this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
+    this.#files = new OpenTargets(
+      (path) => {
+        const joined = joinWriters(path, context.pipelineId);
+        return { ...joined, csv: this.#csv && new CsvFile(this.#csv, joined.writers, context) };
+      },
+      // Once no write is in progress, so that the next sink waits for one that hangs.
+      ({ writers, leave }) => void writers.turn.run(() => Promise.resolve(leave())),
+    );
+  }
+
+  async call(...[given, signal]: Parameters<Step["call"]>): Promise<readonly StepResult[]> {
+    const { layout, context } = this;
+    // Without records it still says whether the path may be used.
+    if (layout.fixed !== undefined && given.length === 0) {
+      await resolveTarget(layout, layout.fixed, context);
+    }
+    const { records, targetAt, results } = await inSlices(context, layout.place(given, context));
+    try {
+      return await writeRecords(results, {
+        write: async (group) => {
+          const name = targetAt(group[0] ?? 0);
+          const written = await withTimeLimit(
+            context,
+            { waitsFor: `the disk with ${name}`, signal },
+            (signal) => this.#write(name, records.pick(group), signal),
+          );
+          group.forEach((position, i) => results[position] = written[i]);
+        },
+        targets: layout.fixed === undefined ? { of: targetAt, areSeparate: true } : undefined,
+        concurrency: FILE_LIMITS.filesWrittenAtOnce,
+        isStopping: context.isStopping,
+      });
+    } finally {
+      this.#csv?.missing.report(context.status);
+      if (layout.fixed === undefined) {
+        this.#files.warnOfOverflow(
+          context.status,
+          "path",
+          "files",
+          "costs a write to disk per batch",
+        );
+      }
+    }
+  }
+
+  async plan(input: Input): Promise<LoadPlan> {
+    const rules = fileRules({}, this.#csv !== undefined);
+    const targets = this.layout.targetsOf(input.tables);
+    return await planFiles(input, targets, rules, this.#check.bind(this), this.measure.bind(this));
+  }
+
+  async measure(name: string): Promise<number> {
+    return await sizeOf(await this.#resolve(name));
+  }
+
+  /** Throws PermanentError for a CSV file that a job cannot append to. */
+  async #check(name: string, table: InputTable | undefined): Promise<void> {
+    if (this.#csv === undefined || this.context.mode.kind !== "whole_job") return;
+    const path = await this.#resolve(name);
+    if (!(await Deno.stat(path).catch(() => undefined))?.isFile) return;
+    const fields = table?.isTransformed ? [] : table?.shape.fields.map((it) => it.name) ?? [];
+    await explained(name, async () => {
+      const file = await Deno.open(path);
+      await this.#files.get(path).csv?.check(file, fields).finally(() => file.close());
+    });
+  }
+
+  close(): Promise<void> {
+    this.#files.clear();
+    return Promise.resolve();
+  }
+
+  /** The check takes a dozen system calls, so it counts for a while if `name` still leads to the same file. */
+  async #resolve(name: string): Promise<string> {
+    const checked = this.#checked;
+    const now = this.context.clock.monotonic();
+    const isRecent = checked?.name === name && now - checked.at < FILE_LIMITS.checkMs;
+    if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
+    const path = await resolveTarget(this.layout, name, this.context);
+    this.#checked = { name, path, at: now };
+    return path;
+  }
+
+  async #write(
+    name: string,
+    records: RecordList,
+    signal: AbortSignal,
+  ): Promise<readonly StepResult[]> {
+    const path = await this.#resolve(name);
+    signal.throwIfAborted();
+    const target = this.#files.get(path);
+    return await target.writers.turn.run(() => {
+      // A write that has waited too long is repeated by a later call.
+      signal.throwIfAborted();
+      return explained(name, () => this.#append(path, records, target, true));
+    });
+  }
+
+  async #append(
+    path: string,
+    records: RecordList,
+    target: OpenTarget,
+    mayRotate: boolean,
+    columns?: readonly string[],
+  ): Promise<readonly StepResult[]> {
+    const { writers, csv } = target;
+    {
+      using file = await openForAppending(path);
+      // A repair would change the time of the last write.
+      let stat = await file.stat();
+      const lastWriteMs = stat.mtime?.getTime() ?? 0;
+      if (!writers.isRepaired && stat.size > 0) {
+        const repair = await (csv?.repair(file) ?? repairLines(file));
+        if (repair !== undefined) {
+          this.context.status.report({
+            kind: "warning",
+            key: `end ${path}`,
+            text: `${path} ${repair}`,
+          });
+        }
+        stat = await file.stat();
+      }
+      writers.isRepaired = true;
+      const { size } = stat;
+      const isDue = (newBytes: number) =>
+        mayRotate && size > 0 && this.#isDue(size + newBytes, lastWriteMs);
+      const written: Lines | undefined = isDue(0)
+        ? undefined
+        : await csv?.toLines(records, file, columns) ?? toLines(records, this.context.status);
+      if (written?.lines.length === 0) return written.results;
+      if (written !== undefined && !isDue(written.lines.length)) {
+        const { lines, results, added } = written;
+        if (added === undefined) return await appendDurably(file, lines, size).then(() => results);
+        if (size <= FILE_LIMITS.csvRewriteBytes) {
+          await csv?.addColumns(path, added);
+          using wider = await openForAppending(path);
+          await appendDurably(wider, lines, (await wider.stat()).size);
+          return results;
+        }
+        columns = added.columns;
+        this.context.status.report({
+          kind: "warning",
+          key: "columns",
+          text:
+            `${path} is too large to get the column ${
+              formatValue(columns[added.oldCount])
+            }, so it was renamed with the ` +
+            "time, and a new file was started; set columns to keep one file",
+          options: [["columns"]],
+        });
+      }
+    }
+    // A new column must not cost an earlier file.
+    const keep = columns === undefined ? this.options.keep : undefined;
+    await rotate(path, this.context.clock.wall(), keep, this.context.files);
+    return await this.#append(path, records, target, false, columns);
+  }
+
+  #isDue(newSize: number, lastWriteMs: Millis): boolean {
+    const { maxBytes = Infinity, every } = this.options;
+    if (newSize > maxBytes) return true;
+    if (every === undefined) return false;
+    const periodOf = (timeMs: Millis) => Math.floor(timeMs / every);
+    return periodOf(lastWriteMs) !== periodOf(this.context.clock.wall());
+  }
+}
+
+async function repairLines(file: Deno.FsFile): Promise<string | undefined> {
+  checkNotUtf16(await readFrom(file, 0, 8));
+  return await repairEnd(file, (size) => findLastLine(file, size));
+}
+
+async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number): Promise<void> {
+  try {
+    await append(file, lines);
+    await file.syncData();
+  } catch (error) {
+    // On a full disk a part of the lines can be in the file.
+    await file.truncate(size);
+    throw error;
+  }
+}
+
+/** The real path. Throws WriteError if only the values of records make it unusable. */
+export async function resolveTarget(
+  layout: FileLayout,
+  name: string,
+  { files }: SinkContext,
+): Promise<string> {
+  if (layout.fixed !== undefined) return await files.resolve(name, "write");
+  const { nameBytes } = FILE_LIMITS;
+  const bytes = Math.max(...name.split("/").map((part) => Buffer.byteLength(part)));
+  try {
+    if (bytes <= nameBytes) return await files.resolve(name, "write");
+    throw new WriteError(
+      `a name in the path is ${bytes} bytes; the limit is ${nameBytes}`,
+      "record",
+    );
+  } catch (error) {
+    if (!(error instanceof StepUnavailableError)) throw error;
+    await files.resolve(layout.sample("VALUE"), "write");
+    throw new WriteError(error.message, "record");
+  }
+}

@@ -1,0 +1,213 @@
+/** The three actions of `cutover`. Each starts from what both databases have, so each can be repeated. */
+import { sleep } from "../../base/wait.ts";
+import { applyAtOnce, applyCounters, applyOnline, CutoverRefused, rehearse } from "./apply.ts";
+import type { Plan, PlanStep } from "./plan/draft.ts";
+import { planCutover } from "./plan/plan.ts";
+import type { Move } from "./move.ts";
+import { StatementError } from "../../steps/capabilities/cutover/ports.ts";
+import {
+  describeComputed,
+  describeDeadLetters,
+  describeUnaccepted,
+  describeUnequal,
+} from "./problems.ts";
+import { analyze, removeMarks } from "./tidy.ts";
+import { WriteWatch } from "./write_watch.ts";
+
+const LOCK_POLL_MS = 250;
+/** A replaced column loses its indexes, which the next plan has. */
+const ROUNDS = 3;
+
+export async function review(move: Move): Promise<Plan> {
+  const plan = await readPlan(move);
+  return { ...plan, problems: [...plan.problems, ...describeUnaccepted(move, plan)] };
+}
+
+async function readPlan(move: Move): Promise<Plan> {
+  const { origin, destination, mappings, pipelineId, accepted, signal } = move;
+  const [source, target] = await Promise.all([
+    origin.read(move.tables),
+    destination.read(mappings.map((it) => it.target)),
+  ]);
+  const refusals = new Map<string, string>();
+  const tried = new Set<string>();
+  for (;;) {
+    const plan = planCutover({ pipelineId, accepted, source, target, mappings, refusals });
+    const before = refusals.size;
+    for (const probe of plan.probes.filter((it) => !tried.has(it))) {
+      tried.add(probe);
+      await destination.run(`begin; ${probe}; rollback`, signal).catch((error: unknown) => {
+        if (!(error instanceof StatementError)) throw error;
+        refusals.set(probe, error.message);
+        return destination.run("rollback", signal);
+      });
+    }
+    if (refusals.size === before) return plan;
+  }
+}
+
+/** Returns what is left for the last step. */
+export async function prepare(move: Move): Promise<Plan> {
+  await lock(move);
+  const plan = await applyPrepared(move, await catchUpAndPlan(move));
+  // What would fail the last step fails now, while the application runs.
+  for (const step of [...plan.steps, ...plan.rechecks]) {
+    if (step.phase === "final" && !step.needsRepair) await rehearse(move, step);
+  }
+  await analyze(move, plan.copies);
+  await compareComputed(move, plan);
+  return { ...plan, problems: describeUnaccepted(move, plan) };
+}
+
+/** Other differences are left to the last step: rows are still changing. */
+async function compareComputed(move: Move, plan: Plan): Promise<void> {
+  const problems: string[] = [];
+  for (const table of new Set(plan.computed.map((it) => it.table))) {
+    move.report(`comparing the generated columns of table ${table}`);
+    const comparisons = await move.pipeline.verifyTable(table, false, move.signal);
+    problems.push(...comparisons.flatMap((it) => describeComputed(plan, it) ?? []));
+  }
+  if (problems.length > 0) throw new CutoverRefused(problems);
+}
+
+/** Returns a plan without steps. Until the last change is confirmed, it adds only what `prepare` does. */
+export async function cutOver(move: Move): Promise<Plan> {
+  const { pipeline } = move;
+  await lock(move);
+  await refuseDeadLetters(move);
+  const offsetBefore = pipeline.offset();
+  // The application is down, and usually the mirror has all changes already. So the comparison starts at once.
+  const hurry = new AbortController();
+  const early = pipeline.verify(AbortSignal.any([move.signal, hurry.signal]));
+  const settled = early.catch(() => {});
+  try {
+    const first = await catchUpAndPlan(move);
+    refuseUnaccepted(move, first);
+    const stale = pipeline.isEnabled ? first.copies.filter((it) => it.missesCascades) : [];
+    if (stale.length > 0) {
+      hurry.abort();
+      await settled;
+      await repair(move, stale.map(({ id }) => id));
+    }
+    using watch = new WriteWatch(move);
+    const watched = { ...move, signal: watch.signal };
+    watch.signal.addEventListener("abort", () => hurry.abort());
+    const isCurrent = stale.length === 0 && watch.offset === offsetBefore &&
+      stepsOf(first, "prepare").length === 0;
+    if (!isCurrent) hurry.abort();
+    try {
+      const plan = isCurrent ? first : await applyPrepared(watched, await readPlan(watched));
+      refuseUnaccepted(move, plan);
+      move.report("comparing all rows");
+      const compared = (isCurrent ? early : settled.then(() => pipeline.verify(watch.signal)))
+        .then((all) => all.flatMap((it) => describeUnequal(move, plan, it) ?? []));
+      // Differences come first: they can be the cause of a violation.
+      const [problems, rechecked] = await Promise.allSettled([compared, recheck(watched, plan)]);
+      if (problems.status === "rejected") throw problems.reason;
+      if (problems.value.length === 0 && rechecked.status === "rejected") throw rechecked.reason;
+      return await finish(watched, watch, plan, problems.value);
+    } catch (error) {
+      watch.signal.throwIfAborted();
+      throw error;
+    }
+  } finally {
+    hurry.abort();
+    await settled;
+  }
+}
+
+function refuseUnaccepted(move: Move, plan: Plan): void {
+  const problems = describeUnaccepted(move, plan);
+  if (problems.length > 0) throw new CutoverRefused(problems, plan);
+}
+
+/** A repair passes the pipeline as changes, so it has to end before writes are watched for. */
+async function repair(move: Move, tables: readonly string[]): Promise<void> {
+  for (const table of tables) {
+    move.report(`applying the cascades that the log lacks to table ${table}`);
+    await move.pipeline.verifyTable(table, true, move.signal);
+  }
+  await move.catchUp(tables.slice(-1));
+}
+
+async function recheck(move: Move, { rechecks }: Plan): Promise<void> {
+  for (const step of rechecks) await rehearse(move, step);
+}
+
+/** `problems`: those of the comparison. */
+async function finish(
+  move: Move,
+  watch: WriteWatch,
+  plan: Plan,
+  problems: readonly string[],
+): Promise<Plan> {
+  if (problems.length > 0) {
+    // A write would be their cause.
+    await watch.confirm();
+    throw new CutoverRefused(problems);
+  }
+  await applyAtOnce(
+    move,
+    stepsOf(plan, "final"),
+    () => watch.confirm().then(() => refuseDeadLetters(move, plan)),
+  );
+  move.report("setting the counters");
+  // A session can take values of a sequence without a change.
+  await applyCounters(move, stepsOf(await readPlan(move), "counter"));
+  move.signal.throwIfAborted();
+  await move.pipeline.disable();
+  await removeMarks(move, plan.copies);
+  await analyze(move, plan.copies.filter((it) => !it.isAnalyzed));
+  return { ...plan, steps: [] };
+}
+
+function stepsOf({ steps }: Plan, phase: PlanStep["phase"]): PlanStep[] {
+  return steps.filter((it) => it.phase === phase);
+}
+
+async function lock({ destination, report, timers, signal }: Move): Promise<void> {
+  if (await destination.tryLock()) return;
+  report(
+    "waiting for another cut-over of the target, or for a statement that one has left running",
+  );
+  do await sleep(timers, LOCK_POLL_MS, signal); while (!await destination.tryLock());
+}
+
+async function refuseDeadLetters(move: Move, plan?: Plan): Promise<void> {
+  const letters = await move.pipeline.deadLetters();
+  if (letters === undefined) return;
+  throw new CutoverRefused([describeDeadLetters(move, plan ?? await readPlan(move), letters)]);
+}
+
+async function catchUpAndPlan(move: Move): Promise<Plan> {
+  move.report("waiting for the end of the source's log");
+  await move.catchUp(move.tables.slice(-1).map(({ sqlName }) => sqlName));
+  let plan = await readPlan(move);
+  if (plan.absent.length > 0) {
+    await move.catchUp(plan.absent);
+    plan = await readPlan(move);
+  }
+  if (plan.problems.length > 0) throw new CutoverRefused(plan.problems);
+  return plan;
+}
+
+/** Returns a plan that has nothing left to prepare. */
+async function applyPrepared(move: Move, first: Plan): Promise<Plan> {
+  let plan = first;
+  for (let round = 0;; round++) {
+    const steps = stepsOf(plan, "prepare");
+    if (plan.problems.length > 0) throw new CutoverRefused(plan.problems);
+    if (steps.length === 0) return plan;
+    if (round === ROUNDS) {
+      throw new CutoverRefused(
+        steps.map(({ subject }) =>
+          `${subject} is gone again after it was added; stop the migrations of both databases`
+        ),
+      );
+    }
+    for (const [i, step] of steps.entries()) {
+      await applyOnline(move, step, `[${i + 1}/${steps.length}] ${step.subject}`);
+    }
+    plan = await readPlan(move);
+  }
+}

@@ -1,0 +1,78 @@
+/** What the target of a mirror lacks of the schema of its source. It is empty once it has been applied. */
+import { compareColumnTraits, compareSettings } from "./behavior.ts";
+import { compareCatalogs, planRefreshes } from "./catalog.ts";
+import { planDefaults, planTypes, planUpdateTimes } from "./columns.ts";
+import { planConstraints, planForeignKeys } from "./constraints.ts";
+import { Draft, type Plan, type PlanInput } from "./draft.ts";
+import { findMissing, sortByWeight } from "../../../steps/capabilities/cutover/findings.ts";
+import { findSurplusConstraints, planGaps } from "./gaps.ts";
+import { planGenerated } from "./generated.ts";
+import { planIndexes } from "./indexes.ts";
+import { planObjects } from "./objects.ts";
+import { missesCascades } from "./pair.ts";
+import { comparePlaces } from "./places.ts";
+import { planSequences } from "./sequences.ts";
+import { planUncheckedKeys } from "./unchecked_keys.ts";
+
+export function planCutover(input: PlanInput): Plan {
+  const { source, target } = input;
+  const draft = new Draft(input);
+  const pairs = [...draft.pairs.values()];
+  comparePlaces(draft);
+  planObjects(draft);
+  for (const pair of pairs) {
+    planTypes(draft, pair);
+    planGenerated(draft, pair);
+  }
+  planSequences(draft);
+  const keys = new Map(pairs.map((pair) => [pair.from.id, planIndexes(draft, pair)]));
+  for (const pair of pairs) {
+    planDefaults(draft, pair);
+    planConstraints(draft, pair);
+    planForeignKeys(draft, pair, keys);
+    planUpdateTimes(draft, pair);
+    planGaps(draft, pair);
+    findSurplusConstraints(draft, pair);
+    planUncheckedKeys(draft, pair);
+    if (source.isForeign) compareColumnTraits(draft, pair);
+    if (pair.from.isPartitioned && !pair.to.isPartitioned) {
+      const part = { topic: "partitions", what: "partitions" } as const;
+      draft.leaveOut(pair, part, "the target has their rows in one table");
+    }
+  }
+  planRefreshes(draft);
+  compareCatalogs(draft);
+  compareSettings(draft);
+  if (
+    target.whyTriggersFire !== undefined && pairs.some(({ from }) => from.foreignKeys.length > 0)
+  ) {
+    const reason =
+      `are added only in the last step, which takes longer, since ${target.whyTriggersFire}`;
+    draft.differ("downtime", "foreign keys", reason);
+  }
+  const leftOut = sortByWeight([...draft.leftOut, ...source.leftOut]);
+  return {
+    steps: draft.steps,
+    rechecks: draft.rechecks,
+    probes: [...draft.probes],
+    leftOut,
+    missing: findMissing(leftOut, input.accepted),
+    differences: sortByWeight([...draft.differences, ...source.differences]),
+    problems: draft.problems,
+    absent: input.mappings.map((it) => it.source).filter((id) => !draft.pairs.has(id)),
+    schemaOrigin: !source.isForeign
+      ? "source"
+      : pairs.every(({ isOwn }) => isOwn)
+      ? "own"
+      : "translated",
+    computed: draft.computed,
+    copies: pairs.map((pair) => ({
+      id: pair.from.id,
+      sqlName: pair.sqlName,
+      isOwn: pair.isOwn,
+      isAnalyzed: pair.to.isAnalyzed ?? false,
+      missesCascades: missesCascades(pair),
+      createdColumns: pair.to.columns.flatMap((it) => it.isCreated ? it.name : []),
+    })),
+  };
+}

@@ -1,0 +1,171 @@
+/** What is compared of a table and its copy, and the digests by which their rows are equal. */
+import type { FieldType } from "../../model/record/mod.ts";
+import { isBareCount } from "../../model/values/mod.ts";
+import { inAnyCase } from "../../steps/names.ts";
+import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
+import type {
+  CopyColumn,
+  FoundTable,
+  MirroredTable,
+  RowReader,
+  View,
+} from "../../steps/capabilities/mirror_ports.ts";
+import { ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
+
+/** `isOfSchema`: the sink may be about to follow a migration. */
+export type Obstacle = { readonly problem: string; readonly isOfSchema?: true };
+
+/** `name` and `type`: in the source. */
+type Pair = {
+  readonly name: string;
+  readonly type: FieldType | undefined;
+  readonly column: CopyColumn;
+  readonly isSameType: boolean;
+  readonly rule: ValueRule;
+};
+
+export async function pairUp(
+  pipelineId: string,
+  reader: RowReader,
+  table: MirroredTable,
+  copy: FoundTable,
+): Promise<ComparedTable | Obstacle> {
+  const { sqlName, shape } = table;
+  if (copy.obstacle !== undefined) return { problem: copy.obstacle };
+  if (!shape.key.every((it) => copy.names.has(it))) {
+    return { problem: "a transform changes the key" };
+  }
+  const reread = `run ${rereadCommand(pipelineId, sqlName)}`;
+  if (!copy.exists) {
+    const remedy = copy.creates ? reread : `create it, then ${reread}`;
+    return { problem: `the sink has no table ${copy.table}; ${remedy}`, isOfSchema: true };
+  }
+  const [, absent] = copy.names.entries().find(([name]) => !copy.columns.has(name)) ?? [];
+  if (absent !== undefined) {
+    const problem =
+      `table ${copy.table} of the sink has no column "${absent}"; add it, then ${reread}`;
+    return { problem, isOfSchema: true };
+  }
+  const refusals = [...copy.columns.values()].flatMap(({ problem }) => problem ?? []);
+  if (refusals.length > 0) return { problem: refusals.join("; also ") };
+  const oneWay = findOneWayKey(shape.key, copy);
+  if (oneWay !== undefined) {
+    const remedy = "give it the source's type, or declare json_string or bytes for it in convert";
+    return { problem: `the key column "${oneWay.name}" cannot be read back; ${remedy}` };
+  }
+  const types = await reader.columns(sqlName);
+  const { dialect, scans } = await copy.read((it) =>
+    Promise.resolve({ dialect: it.dialect, scans: it.scan !== undefined })
+  );
+  const pairs = pairsOf(
+    table,
+    copy,
+    [...types.keys()],
+    (name, { typeName }) => dialect === reader.dialect && types.get(name) === typeName,
+  );
+  const needsValues = dialect !== reader.dialect || pairs.some(isConverted);
+  if (needsValues && shape.key.length === 0 && !scans) return { problem: "it has no key" };
+  return new ComparedTable(table, copy, pairs, needsValues);
+}
+
+function pairsOf(
+  { shape: { fields } }: MirroredTable,
+  copy: FoundTable,
+  sourceNames: readonly string[],
+  hasSameType: (name: string, column: CopyColumn) => boolean,
+): Pair[] {
+  // A generated column can use one that a transform changes.
+  const computed = fields.every(({ name }) => copy.names.has(name)) ? copy.computed : [];
+  const unsent = sourceNames.filter((name) => !fields.some((it) => it.name === name));
+  const columns = [
+    ...copy.columns,
+    ...computed.map((it) => [inAnyCase(unsent, it.name), it] as const)
+      .filter(([name]) => unsent.includes(name)),
+  ];
+  return columns.map(([name, column]) => {
+    const isSameType = column.conversion === undefined && hasSameType(name, column);
+    const type = copy.sourceTypes.get(name);
+    return { name, type, column, isSameType, rule: isSameType ? SAME_TYPE : ruleFor(type, column) };
+  });
+}
+
+/** A checksum compares texts, which does for an enum as `text`, or a composite value as JSON. */
+function isConverted({ column, isSameType, type }: Pair): boolean {
+  const isRetyped = type !== undefined && column.type !== undefined &&
+    type.kind !== column.type.kind && type.kind !== "object" && type.kind !== "list";
+  return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
+}
+
+export class ComparedTable {
+  readonly own: View;
+  readonly other: View;
+  /** Whether rows with the same JSON are equal. */
+  readonly isPlain: boolean;
+
+  /** `givesValues`: otherwise the databases compute the digests. */
+  constructor(
+    { sqlName, shape: { key } }: MirroredTable,
+    readonly copy: FoundTable,
+    private readonly pairs: readonly Pair[],
+    givesValues: boolean,
+  ) {
+    const columnsBy = (nameOf: (pair: Pair) => string): View["columns"] =>
+      pairs.map((it) => ({ name: nameOf(it), isConverted: !it.isSameType }));
+    this.own = { table: sqlName, key, columns: columnsBy((it) => it.name), givesValues };
+    this.other = {
+      table: copy.table,
+      key: key.map((name) => copy.names.get(name) as string),
+      columns: columnsBy((it) => it.column.name),
+      conversions: conversionsOf(copy),
+      givesValues,
+    };
+    this.isPlain = pairs.every(({ rule }) => rule.ofSource === rule.ofCopy);
+  }
+
+  /** Takes what the source's reader gives for `own`, and returns digests that equal rows share. */
+  async digestsOfSource(rows: readonly string[]): Promise<readonly string[]> {
+    if (!this.own.givesValues) return rows;
+    return (await this.#formsOfSource(rows)).map((it) => JSON.stringify(it));
+  }
+
+  /** The counterpart of `digestsOfSource`, for a row of `other`. */
+  digestOfCopy(row: string): string {
+    return this.own.givesValues ? JSON.stringify(this.#formsOfCopy(row)) : row;
+  }
+
+  /** Takes pairs of rows as their values. Returns the source's names of the columns in which one differs. */
+  async findDifferingColumns(rows: readonly (readonly [string, string])[]): Promise<string[]> {
+    const own = await this.#formsOfSource(rows.map(([it]) => it));
+    const others = rows.map(([, it]) => this.#formsOfCopy(it));
+    return this.pairs.filter((_, at) => own.some((forms, i) => forms[at] !== others[i]?.[at]))
+      .map(({ name }) => name);
+  }
+
+  async #formsOfSource(rows: readonly string[]): Promise<(string | null)[][]> {
+    const values = rows.map(valuesOf);
+    for (const [at, { column, rule }] of this.pairs.entries()) {
+      if (!rule.needsParser || values.length === 0) continue;
+      const texts = values.map((it) => it[at] ?? "null");
+      const parsed = await this.copy.read(async (it) =>
+        await it.parse?.(this.copy.table, column.name, texts)
+      );
+      for (const [i, json] of parsed?.entries() ?? []) {
+        // The parser would guess the unit, as it has for the sink.
+        const isGuess = column.typeName.startsWith("interval") && isBareCount(texts[i] as string);
+        if (!isGuess) (values[i] as string[])[at] = json;
+      }
+    }
+    return values.map((it) => this.#formsOf(it, "ofSource"));
+  }
+
+  #formsOfCopy(row: string): (string | null)[] {
+    return this.#formsOf(valuesOf(row), "ofCopy");
+  }
+
+  #formsOf(values: readonly string[], side: "ofSource" | "ofCopy"): (string | null)[] {
+    return this.pairs.map(({ rule }, at) => {
+      const json = values[at]?.trim() ?? "null";
+      return json === "null" ? null : rule[side](json);
+    });
+  }
+}

@@ -1,0 +1,60 @@
+/** Compares a table without a key as a whole, by a checksum of all rows in any order. */
+import { hash } from "node:crypto";
+import type { ComparedTable } from "./compared_table.ts";
+import type { RowReader, View } from "../../steps/capabilities/mirror_ports.ts";
+
+export type WholeResult = {
+  readonly outcome: "equal" | "different" | "unsettled";
+  /** The number of rows in the source. */
+  readonly rows: number;
+};
+
+type Checksum = { readonly count: number; readonly sum: string };
+type ToDigests = (rows: readonly string[]) => Promise<readonly string[]> | readonly string[];
+
+const ROUNDS = 4;
+
+export async function compareWhole(
+  reader: RowReader,
+  compared: ComparedTable,
+  catchUp: () => Promise<void>,
+): Promise<WholeResult> {
+  let rows = 0;
+  const ofOwn = async (): Promise<string> => {
+    const checksum = await sumOf(reader, compared.own, (it) => compared.digestsOfSource(it));
+    rows = checksum.count;
+    return `${checksum.count} ${checksum.sum}`;
+  };
+  const ofOther = async (): Promise<string> => {
+    const { count, sum } = await compared.copy.read((it) =>
+      sumOf(it, compared.other, (some) => some.map((row) => compared.digestOfCopy(row)))
+    );
+    return `${count} ${sum}`;
+  };
+  let before = await ofOwn();
+  let last = await ofOther();
+  if (before === last) return { outcome: "equal", rows };
+  for (let round = 0; round < ROUNDS; round++) {
+    await catchUp();
+    const other = await ofOther();
+    const after = await ofOwn();
+    if (other === before || other === after) return { outcome: "equal", rows };
+    if (before === after && other === last) return { outcome: "different", rows };
+    before = after;
+    last = other;
+  }
+  return { outcome: "unsettled", rows };
+}
+
+async function sumOf(reader: RowReader, view: View, toDigests: ToDigests): Promise<Checksum> {
+  if (!view.givesValues && reader.checksum !== undefined) return await reader.checksum(view, {});
+  let count = 0;
+  let sum = 0n;
+  await reader.scan?.(view, async (rows) => {
+    for (const digest of await toDigests(rows)) {
+      sum += hash("sha256", digest, "buffer").readBigUInt64LE();
+    }
+    count += rows.length;
+  });
+  return { count, sum: String(sum) };
+}

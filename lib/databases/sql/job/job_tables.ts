@@ -1,0 +1,348 @@
+/** What a job does to the tables of a sink, before their first row and after their last. */
+import { Semaphore } from "../../../base/concurrency.ts";
+import { messageOf } from "../../../base/mod.ts";
+import type { Shape } from "../../../model/record/mod.ts";
+import { shortValue } from "../../../steps/changed_values.ts";
+import { inAnyCase } from "../../../steps/names.ts";
+import { isWhole, targetHasData } from "../../../steps/options/job_target.ts";
+import { shapeOfPlan } from "../../../steps/plan/plan.ts";
+import { refusalOf } from "../../../steps/plan/plan_files.ts";
+import { planLoad } from "../../../steps/plan/plan_load.ts";
+import {
+  type ColumnPlan,
+  type Input,
+  type JobOutput,
+  type LoadPlan,
+  PermanentError,
+  type SinkContext,
+  type StepStatus,
+  StepUnavailableError,
+  type TablePlan,
+} from "../../../steps/step.ts";
+import type { Bulk } from "../write/bulk.ts";
+import { type Route, routeOf, sourceColumnsOf } from "../conversions.ts";
+import type { Connection, Counter, Dialect, Replacement, Session } from "../dialect.ts";
+import type { SqlOptions } from "../options.ts";
+import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
+import { ReplaceProof } from "./replace_proof.ts";
+import type { Row } from "../rows.ts";
+import type { Column, TableShape } from "../table_shape.ts";
+import { TargetReader } from "./target_facts.ts";
+import { narrowed } from "../widening.ts";
+
+/** It outlives the instances of its step. */
+export class JobTables<C extends Column> implements JobOutput {
+  /** Set with `replace`. All rows are written through it. */
+  readonly replacement: Replacement<C> | undefined;
+  /** The tables that the plan has found under another name than the options give, by that name. */
+  readonly otherNames: Map<string, string> = new Map();
+  /** Whether a plan has chosen the tables of the source, and has checked their columns. */
+  isPlanned = false;
+  repeatedKeys: NonNullable<JobOutput["repeatedKeys"]> = { count: 0 };
+  readonly #keys: RepeatedKeys | undefined;
+  /** Counts the rows that are written. */
+  readonly proof: ReplaceProof;
+  /** Normalized names of the tables that were checked or emptied. */
+  readonly #claimed = new Set<string>();
+  /** The tables to create also without rows. */
+  readonly #declared = new Map<string, { readonly shape: Shape; readonly route: Route }>();
+  readonly #replayed = new Set<string>();
+  readonly #written = new Set<string>();
+  readonly #counters = new Map<string, Counter>();
+  readonly #turn = new Semaphore(1);
+
+  /** `connection` is its own. */
+  constructor(
+    private readonly dialect: Dialect<C>,
+    private readonly connection: Connection<C>,
+    private readonly options: SqlOptions,
+    private readonly status: StepStatus,
+    keys: RepeatedKeys | undefined,
+  ) {
+    this.#keys = keys;
+    this.proof = new ReplaceProof(options, dialect.normalize, status);
+    this.replacement = options.replace ? connection.replace(this.proof) : undefined;
+  }
+
+  /** `isDryRun`: no `expect` follows, which would find the refusals of `replace`. */
+  plan(input: Input, signal: AbortSignal, isDryRun = false): Promise<LoadPlan> {
+    return this.#turn.run(async () => {
+      try {
+        const plan = await this.#readPlan(input, signal);
+        if (!isDryRun && plan.refusals.length === 0) return plan;
+        const names = plan.tables.filter(({ action }) => action === "replace").map((it) => it.name);
+        const refusal = await refusalOf(() => names.length > 0 && this.replacement?.inspect(names));
+        return refusal === undefined ? plan : { ...plan, refusals: [...plan.refusals, refusal] };
+      } catch (error) {
+        throw this.dialect.toTableError(error);
+      }
+    });
+  }
+
+  async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
+    this.isPlanned ||= tables.some(({ input }) => input !== undefined);
+    for (const { requestedName, name } of tables) {
+      if (name !== requestedName) this.otherNames.set(requestedName, name);
+    }
+    const { fixed } = this.options.table;
+    const names = tables.map(({ name }) => name);
+    await this.#claim(fixed === undefined ? names : [this.otherNames.get(fixed) ?? fixed], signal);
+    for (const table of tables) {
+      for (const column of table.columns) await this.#retype(table.name, column, signal);
+      const { lastId, shape: { key: [field] = [] } = {} } = table.input ?? {};
+      if (lastId !== undefined && field !== undefined) {
+        this.#counters.set(table.name, { field, lastId });
+      }
+      const shape = shapeOfPlan(table);
+      const route = routeOf(table.input?.metadata ?? new Map(), table.name);
+      if (this.options.create && shape) this.#declared.set(table.name, { shape, route });
+    }
+  }
+
+  /** Finds the tables that the plan of an earlier run has chosen, for its dead letters. */
+  async planReplay(
+    metadata: readonly ReadonlyMap<string, string>[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const fresh = new Map(metadata.map((it) => [`${it.get("schema")}.${it.get("table")}`, it]));
+    for (const [id, it] of fresh) {
+      if (this.#replayed.has(id)) continue;
+      const input = { tables: [{ metadata: it, shape: { fields: [], key: [] } }] };
+      for (const { requestedName, name } of (await this.plan(input, signal)).tables) {
+        if (name !== requestedName) this.otherNames.set(requestedName, name);
+      }
+      this.#replayed.add(id);
+    }
+  }
+
+  get countsKeys(): boolean {
+    return this.#keys !== undefined;
+  }
+
+  /** Call with rows that are committed, all of one table. */
+  async countKeys(rows: readonly Row[], table: TableShape<C> | undefined): Promise<void> {
+    const [first] = rows;
+    if (first === undefined || table === undefined) return;
+    await this.#addKeys(first.table, table, rows.length, (index, column) => {
+      const row = rows[index] as Row;
+      if (table.key.length === 1) return row.key ?? "";
+      return row.object.get(table.fieldsOf(row).get(column) ?? "") ?? "";
+    });
+  }
+
+  /** Call with a bulk that is committed. */
+  async countBulkKeys(bulk: Bulk, table: TableShape<C>): Promise<void> {
+    const rows = this.#keys && bulk.readCells();
+    if (rows === undefined) return;
+    const { names } = rows.form;
+    const fields = table.fieldsOf(bulk.first);
+    const places = new Map(table.keyColumns().map((it) => [it, names.indexOf(fields.get(it)!)]));
+    const valueOf = (index: number, column: C): string =>
+      rows.jsonAt(index * names.length + (places.get(column) as number));
+    await this.#addKeys(bulk.first.table, table, rows.rowCount, valueOf);
+  }
+
+  async #addKeys(
+    name: string,
+    table: TableShape<C>,
+    count: number,
+    valueOf: (index: number, column: C) => string,
+  ): Promise<void> {
+    if (this.#keys === undefined) return;
+    const forms = table.keyColumns().map((column) => {
+      const form = keyFormOf(this.dialect.valuesOf(column));
+      return (index: number): string => form(valueOf(index, column));
+    });
+    const keyAt = (index: number): string =>
+      forms.length === 1 ? forms[0]!(index) : forms.map((form) => form(index)).join();
+    await this.#keys.add(name, Array.from({ length: count }, (_, index) => keyAt(index)));
+  }
+
+  /** Call before each write. */
+  async admit(names: readonly string[], signal: AbortSignal): Promise<void> {
+    await this.#claim(names, signal);
+    for (const name of names) this.#written.add(name);
+  }
+
+  /** Warns if `count` rows without a key are written again, after a commit with an unknown outcome. */
+  async watchCommit<T>(
+    count: number,
+    transact: (body: (session: Session<C>) => Promise<T>) => Promise<T>,
+    body: (session: Session<C>) => Promise<T>,
+  ): Promise<T> {
+    const { key, deletes, exactlyOnce } = this.options;
+    let isSent = false;
+    try {
+      return await transact(async (session) => {
+        const result = await body(session);
+        isSent = true;
+        return result;
+      });
+    } catch (error) {
+      const canRepeat = isSent && key.length === 0 && !deletes && !exactlyOnce;
+      const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
+      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
+        this.status.report({
+          kind: "warning",
+          key: Symbol(),
+          text:
+            `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
+            "the job again with replace or key",
+        });
+      }
+      throw error;
+    }
+  }
+
+  async prepare(): Promise<void> {
+    const { signal } = new AbortController();
+    const count = await this.#keys?.count() ?? 0;
+    const example = this.#keys?.example;
+    this.repeatedKeys = { count, example: example && shortValue(example) };
+    for (const [name, { shape, route }] of this.#declared) {
+      if (this.#written.has(name)) continue;
+      await this.#run(signal, (session) => this.#create(session, route, shape));
+    }
+    await this.replacement?.check?.().catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    });
+  }
+
+  async commit(): Promise<void> {
+    await this.replacement?.commit().catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    });
+    for (const name of this.#written.union(this.#counters)) {
+      await this.connection.finishLoad?.(name, this.#counters.get(name));
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#keys?.close();
+    await this.replacement?.close();
+    await this.connection.close();
+  }
+
+  #readPlan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    const { dialect, options, connection } = this;
+    const read = async (session: Session<C>): Promise<LoadPlan> => {
+      const reader = new TargetReader(dialect, options, session, input.asksForData === true);
+      const rules = await reader.readRules();
+      const plan = planLoad(input, await reader.readTargets(input.tables, rules), rules);
+      const { refusals, warnings } = reader.checkConversions(plan.tables);
+      return {
+        ...plan,
+        refusals: [...plan.refusals, ...refusals],
+        warnings: [...plan.warnings, ...warnings],
+      };
+    };
+    // Another source of the pipeline has started to replace, and holds the locks.
+    const isHeld = this.replacement && this.#claimed.size > 0 && !dialect.commitsAlterations;
+    if (isHeld) return this.#run(signal, read);
+    return connection.inspect?.(signal, read) ?? connection.transaction(signal, read);
+  }
+
+  #claim(given: readonly string[], signal: AbortSignal): Promise<void> {
+    const { options: { replace, requireEmpty }, dialect: { normalize } } = this;
+    if (!replace && !requireEmpty) return Promise.resolve();
+    return this.#turn.run(async () => {
+      const names = given.filter((name) => !this.#claimed.has(normalize(name)));
+      if (names.length === 0) return;
+      try {
+        if (this.replacement === undefined) await this.#requireEmpty(names, signal);
+        else this.#warnOfTriggers(await this.replacement.clear(names), names);
+      } catch (error) {
+        throw this.dialect.toTableError(error);
+      }
+      for (const name of names) this.#claimed.add(normalize(name));
+    });
+  }
+
+  #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
+    for (const name of names.length > 1 ? triggered : []) {
+      const areMuted = this.replacement?.mutesTriggers?.();
+      const text = areMuted
+        ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
+        : `triggers of table ${name} fire, and can change the rows that are copied; ` +
+          "if the source has the same triggers, disable them in the target and run the job again";
+      const options = areMuted ? [["triggers", "true"] as const] : [];
+      this.status.report({ kind: "warning", key: `triggers ${name}`, text, options });
+    }
+  }
+
+  #requireEmpty(names: readonly string[], signal: AbortSignal): Promise<void> {
+    return this.connection.transaction(signal, async (session) => {
+      for (const name of names) {
+        const { columns } = await session.readTable(name, undefined, false);
+        if (columns.length > 0 && await session.hasRows(name)) throw targetHasData(`table ${name}`);
+      }
+    });
+  }
+
+  #run<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T> {
+    return (this.replacement ?? this.connection).transaction(signal, body).catch(
+      (error: unknown) => {
+        throw this.dialect.toTableError(error);
+      },
+    );
+  }
+
+  async #retype(name: string, { target, type }: ColumnPlan, signal: AbortSignal): Promise<void> {
+    if (target.kind !== "retyped") return;
+    const place = `column "${target.name}" of table ${name}`;
+    await this.#run(signal, async (session) => {
+      const [wanted = ""] = await session.typesOf([narrowed({ name, type, isNullable: true })]);
+      if (wanted === target.typeName) return;
+      await session.lock(name);
+      const table = await session.readTable(name, undefined, false);
+      await session.alter(name, table, { kind: "retype", name: target.name, type: wanted }, false);
+    }).catch((error: unknown) => {
+      if (!(error instanceof PermanentError)) throw error;
+      const text = `${place} cannot get the type of its new values: ` +
+        `${messageOf(error.cause ?? error)}; alter it`;
+      if (target.reason === "misfit") throw new PermanentError(text);
+      this.status.report({ kind: "warning", key: `type of ${place}`, text });
+    });
+  }
+
+  async #create(session: Session<C>, route: Route, shape: Shape): Promise<void> {
+    const name = route.target;
+    const { key: given, createKey } = this.options;
+    const { fields } = shape;
+    const names = fields.map(({ name }) => name);
+    const key = given.length > 0 || !createKey
+      ? given.map((it) => inAnyCase(names, it))
+      : shape.key;
+    // A transform can add the fields of the key.
+    if (fields.length === 0 || !key.every((it) => names.includes(it))) return;
+    await session.lock(name);
+    const table = await session.readTable(name, undefined, false);
+    if (table.columns.length > 0) return;
+    const types = await session.typesOf(fields.map(narrowed));
+    const columns = sourceColumnsOf(route, shape).map((it, i) => ({
+      name: it.name,
+      type: this.dialect.conversions?.forNewColumn(it)?.type ?? types[i] as string,
+    }));
+    await session.alter(name, table, { kind: "create", columns, key }, false);
+  }
+}
+
+/** Undefined on a node. */
+export function openJob<C extends Column>(
+  dialect: Dialect<C>,
+  connect: () => Connection<C>,
+  options: SqlOptions,
+  context: SinkContext,
+): JobTables<C> | undefined {
+  const { mode, pipelineId, stageId } = context;
+  // A source of changes opens the sink too, only to read.
+  const isInJob = isWhole(options, context) || mode.job !== undefined;
+  if (!isInJob || context.stage === undefined) return undefined;
+  // Only a source that reads each row once shows which keys the input repeats.
+  const readsOnce = mode.kind === "whole_job" || mode.job?.increment?.readsFiles === true;
+  const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
+  const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
+  const tables = new JobTables(dialect, connect(), options, context.status, keys);
+  mode.job?.addOutput?.(pipelineId, stageId, tables);
+  return tables;
+}

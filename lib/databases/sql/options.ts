@@ -1,0 +1,96 @@
+/** The options that the SQL sinks share. */
+import * as z from "zod";
+import {
+  checkWhole,
+  wholeOptions,
+  wholeTarget,
+  whyWholeNeedsJob,
+} from "../../steps/options/job_target.ts";
+import type { Config, Finding, ReplicaOptions, SinkKind } from "../../steps/step.ts";
+import { template, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
+import type { TargetRules } from "../../steps/options/value_rule.ts";
+
+export function tableOptions(tableDescription: string): typeof OTHERS & {
+  readonly table: ReturnType<typeof template>;
+} {
+  return { table: template().meta({ description: tableDescription }), ...OTHERS };
+}
+
+export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>>;
+
+const OTHERS = {
+  key: z.array(z.string().min(1)).default([]).meta({
+    description:
+      "Columns that identify a row; a record with the same key replaces its fields. They " +
+      "need a primary key or unique index",
+  }),
+  create: z.boolean().default(false).meta({
+    description: "Whether to create the table and columns that are missing",
+  }),
+  createKey: z.boolean().default(false).meta({
+    since: 5,
+    description:
+      "Whether `create` gives a table the primary key of its source, if there is no `key`",
+  }),
+  ...wholeOptions("the rows of the table", 5),
+  trustTriggers: z.boolean().default(false).meta({
+    since: 6,
+    description:
+      "Whether `replace` commits although triggers, rules or conflict clauses have added, kept or deleted rows",
+  }),
+  deletes: z.boolean().default(false).meta({
+    since: 3,
+    description: "Whether records can delete rows; `key` then is the primary key by default",
+  }),
+  dropColumns: z.boolean().default(false).meta({
+    since: 4,
+    description: "Whether `create` drops a column that the source's table has lost",
+  }),
+  exactlyOnce: z.boolean().default(false).meta({
+    since: 4,
+    description:
+      "Whether a record that is repeated [adds no row](../exactly-once.md), also without a key",
+  }),
+};
+
+export function checkTableOptions(written: Readonly<Record<string, unknown>>): Finding[] {
+  const others = ["deletes", "exactlyOnce"].filter((name) => written[name] === true);
+  const conflicts = (written.replace === true ? others : []).map((path): Finding => {
+    return { severity: "error", path, message: "cannot be combined with replace; remove one" };
+  });
+  return [...checkWhole(written), ...conflicts];
+}
+
+/** The part of the declaration that all SQL sinks share. */
+export function sqlCapabilities(
+  rules: TargetRules,
+  normalizeTable?: (name: string) => string,
+): Required<Pick<SinkKind, "whyJobOnly" | "target" | "replica" | "exactlyOnce">> {
+  return {
+    whyJobOnly: whyWholeNeedsJob,
+    target: { rules, ...wholeTarget("table", "table") },
+    replica: { readOptions, normalizeTable },
+    exactlyOnce: true,
+  };
+}
+
+const DELETES = new Map<string | undefined, ReplicaOptions["deletes"]>([["true", "yes"], [
+  "false",
+  "no",
+], [undefined, "unset"]]);
+
+function readOptions(config: Config): ReplicaOptions {
+  return {
+    table: config.get("table") ?? "",
+    deletes: DELETES.get(config.get("deletes")) ?? "reference",
+    hasKey: config.has("key"),
+    creates: config.get("create") === "true",
+  };
+}
+
+export const CHANGE_DETAILS: string =
+  `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks). A job can
+[replace the rows of a table](../copy.md#a-target-that-has-data).
+
+\`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
+${TEMPLATE_DETAILS}`;

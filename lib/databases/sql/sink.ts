@@ -1,0 +1,245 @@
+/** The sink for every SQL database. */
+import { LayoutMatcher, type RecordList } from "../../model/record/mod.ts";
+import { inSlices } from "../../steps/in_slices.ts";
+import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
+import { OpenTargets } from "../../steps/options/open_targets.ts";
+import {
+  DONE,
+  type Input,
+  type LoadPlan,
+  PermanentError,
+  type RunCountRequest,
+  type SinkContext,
+  type Step,
+  type StepResult,
+  StepUnavailableError,
+  type TablePlan,
+} from "../../steps/step.ts";
+import { NO_PLAN } from "../../steps/plan/plan.ts";
+import { type WriteError, writeRecords } from "../../steps/write_records.ts";
+import { Bulk } from "./write/bulk.ts";
+import type { Connection, Dialect, Session } from "./dialect.ts";
+import { countKeptColumns } from "./write/kept_columns.ts";
+import { countRows, countRuns } from "./job/target_counts.ts";
+import type { SqlOptions } from "./options.ts";
+import { RefusalSearch } from "./refusals/refusal_search.ts";
+import { findRefusal } from "./refusals/refusals.ts";
+import { SqlReplica } from "./replica.ts";
+import { maxRowsOf, type Row, type Rows, tablesOf, targetsOf, toRows } from "./rows.ts";
+import type { Column, TableShape } from "./table_shape.ts";
+import { SqlTarget } from "./target.ts";
+import { withResults, writeTransactions } from "./write/transactions.ts";
+import { rehearse, runTrial, takesValues } from "./refusals/trials.ts";
+import { countIgnoredDeletes } from "./write/unapplied_changes.ts";
+import { Write } from "./write/write.ts";
+
+/** By which the size of writes recovers with each call, after the server was overloaded. */
+const GROWTH = 1.05;
+/** Calls that are not tried as cells, after those of several in a row were refused. */
+const MAX_PAUSED_CALLS = 32;
+
+export class SqlSink<C extends Column> implements Step {
+  readonly #target: SqlTarget<C>;
+  #maxRows = Infinity;
+  /** The next pause of cells, in calls, and what is left of the current one. */
+  #pauseCalls = 0;
+  #pausedCalls = 0;
+  /** By table. */
+  readonly #matchers = new OpenTargets(() => new LayoutMatcher());
+
+  constructor(
+    private readonly dialect: Dialect<C>,
+    connect: () => Connection<C>,
+    private readonly options: SqlOptions,
+    private readonly context: SinkContext<"exactlyOnce">,
+  ) {
+    this.#target = new SqlTarget(dialect, connect, options, context);
+  }
+
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { dialect, context } = this;
+    const { connection, job, names, progress, source } = this.#target;
+    return connection.inTurn(async () => {
+      if (context.mode.job?.isReplay && !this.options.deletes) {
+        await job?.planReplay(Array.from(records, (it) => it.metadata), signal);
+      }
+      const options = this.#plannedOptions;
+      if (options.exactlyOnce && progress === undefined) {
+        throw new PermanentError("exactlyOnce is for the sink of a pipeline");
+      }
+      await progress?.prepare(connection, signal);
+      if (await this.#writeBulk(records, signal)) return records.indexes.map(() => DONE);
+      const read = () =>
+        inSlices(
+          context,
+          toRows(records, this.#plannedOptions, dialect.names, context, this.#matchers),
+        );
+      let found = await read();
+      if (await names.learn(found, signal)) found = await read();
+      await job?.admit(tablesOf(found), signal);
+      if (options.deletes) await source.skipReread(found, signal);
+      this.#maxRows *= GROWTH;
+      let results: readonly (StepResult | undefined)[] = [];
+      try {
+        const all = await this.#writeAll(found, signal);
+        results = all;
+        return all;
+      } catch (error) {
+        if (error instanceof StepUnavailableError) results = error.results;
+        throw error;
+      } finally {
+        await this.#countKeys(found, results);
+        if (!options.deletes) countIgnoredDeletes(found, context.status);
+        if (options.key.length > 0 || options.deletes) {
+          countKeptColumns(found, (name) => this.#target.knownShape(name), context.status);
+        }
+      }
+    });
+  }
+
+  async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+    return await this.#target.job?.plan(input, signal, this.context.mode.job?.isDryRun) ?? NO_PLAN;
+  }
+
+  async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
+    await this.#target.job?.expect(tables, signal);
+  }
+
+  measure(name: string, signal: AbortSignal): Promise<number | undefined> {
+    return this.#target.connection.inTurn(() => countRows(this.#target, name, signal));
+  }
+
+  countRuns(request: RunCountRequest, signal: AbortSignal): Promise<number | undefined> {
+    return this.#target.connection.inTurn(() => countRuns(this.#target, request, signal));
+  }
+
+  audit(signal: AbortSignal): Promise<void> {
+    return this.#target.connection.inTurn(async () =>
+      await this.#target.progress?.audit(this.#target.connection, signal)
+    );
+  }
+
+  withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T> {
+    return task(new SqlReplica(this.dialect, this.#target.connection, this.options));
+  }
+
+  probe(signal: AbortSignal): Promise<void> {
+    return this.#target.connection.probe(signal);
+  }
+
+  close(): Promise<void> {
+    return this.#target.connection.close();
+  }
+
+  get #plannedOptions(): SqlOptions {
+    const { options } = this;
+    const names = this.#target.names.others;
+    return names.size > 0 ? { ...options, table: options.table.withOtherNames(names) } : options;
+  }
+
+  async #countKeys({ rows }: Rows, results: readonly (StepResult | undefined)[]): Promise<void> {
+    const { job } = this.#target;
+    if (!job?.countsKeys) return;
+    const written = rows.filter((row, i): row is Row => row !== undefined && results[i] === DONE);
+    for (const [name, own] of Map.groupBy(written, ({ table }) => table)) {
+      await job.countKeys(own, this.#target.knownShape(name));
+    }
+  }
+
+  /** Makes no rows. False if nothing is written. */
+  async #writeBulk(records: RecordList, signal: AbortSignal): Promise<boolean> {
+    const { dialect, context } = this;
+    const target = this.#target;
+    using bulk = Bulk.find(records, this.#plannedOptions, dialect.names, context, this.#matchers);
+    if (bulk === undefined) return false;
+    const isTooLarge = bulk.count > this.#maxRows;
+    const areCellsPaused = this.#pausedCalls-- > 0;
+    const write = new Write(target, { kind: "bulk", bulk, isTooLarge, areCellsPaused }, signal);
+    if (!await write.run()) {
+      if (!write.declined.includes("cells")) return false;
+      this.#pausedCalls = this.#pauseCalls;
+      this.#pauseCalls = Math.min(MAX_PAUSED_CALLS, 2 * this.#pauseCalls + 1);
+      return false;
+    }
+    this.#pauseCalls = 0;
+    const { table } = bulk.first;
+    target.job?.proof.noteWritten(table, bulk.count);
+    await target.job?.countBulkKeys(bulk, write.tableOf(table) as TableShape<C>);
+    return true;
+  }
+
+  async #writeAll(found: Rows, signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { options, context } = this;
+    // Its progress counts as committed after each write.
+    const transactions = options.exactlyOnce ? [] : found.transactions;
+    let last: readonly Row[] = [];
+    using search = new RefusalSearch({
+      write: (rows) => this.#write(rows, signal),
+      runTrial: (rows, body) => runTrial(this.#target, rows, body, signal),
+    }, context);
+    for (;;) {
+      try {
+        return await writeTransactions(found.results, transactions, {
+          maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
+          targets: targetsOf(options, found),
+          isStopping: context.isStopping,
+          write: (part) => search.write(last = part.map((i) => found.rows[i] as Row)),
+          writeNothing: () => rehearse(this.#target, last, signal),
+          writeAround: (items) => this.#writeAround(items, found, signal),
+        });
+      } catch (error) {
+        const refusal = findRefusal(error);
+        if (refusal === undefined) throw error;
+        const takes = (row: Row) => takesValues(this.#target, { ...refusal, row }, signal);
+        // If the source does not answer, the refusal is the better reason.
+        const isSkipped = await this.#target.source.skipCorrected(refusal, found, takes, signal)
+          .catch(
+            () => false,
+          );
+        if (!isSkipped) throw error;
+      }
+    }
+  }
+
+  /** Searches for the refused changes of a transaction behind savepoints, and commits the others together. */
+  async #writeAround(items: readonly number[], found: Rows, signal: AbortSignal): Promise<void> {
+    const rows = items.map((i) => found.rows[i] as Row);
+    const search = (session?: Session<C>) =>
+      writeRecords(rows.map(() => undefined), {
+        write: (part) => this.#write(part.map((i) => rows[i] as Row), signal, session),
+      });
+    const results = await this.#target.writer.transaction(signal, search).catch(
+      (thrown: unknown) => {
+        // What it has learned was not committed.
+        this.#target.tables.known.clear();
+        const error = this.dialect.toWriteError(thrown);
+        if (error.cause !== "record") throw withResults(this.dialect.toTableError(thrown), []);
+        // A deferred constraint refuses only the commit, which names no change.
+        this.context.status.report({
+          kind: "warning",
+          key: "parts",
+          text: `a transaction was applied in parts, since its commit failed: ${error.message}`,
+        });
+        return search().catch((error: unknown) => {
+          if (error instanceof StepUnavailableError) adopt(error.results);
+          throw error;
+        });
+      },
+    );
+    adopt(results);
+
+    function adopt(results: readonly (StepResult | undefined)[]): void {
+      items.forEach((item, i) => found.results[item] = results[i]);
+    }
+  }
+
+  /** `within`: an open transaction. */
+  async #write(rows: readonly Row[], signal: AbortSignal, within?: Session<C>): Promise<void> {
+    await new Write(this.#target, { kind: "rows", rows, within }, signal).run().catch((error) => {
+      if ((error as WriteError).cause === "load") this.#maxRows = Math.ceil(rows.length / 2);
+      throw error;
+    });
+    if (!this.options.replace) return;
+    for (const { table } of rows) this.#target.job?.proof.noteWritten(table, 1);
+  }
+}

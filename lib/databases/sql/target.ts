@@ -1,0 +1,92 @@
+/** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
+import { PermanentError, type SinkContext } from "../../steps/step.ts";
+import { WriteError } from "../../steps/write_records.ts";
+import { CheckedCells } from "./write/cells.ts";
+import type { Connection, Dialect, Session } from "./dialect.ts";
+import { Progress } from "./exactly_once/progress.ts";
+import { type JobTables, openJob } from "./job/job_tables.ts";
+import type { SqlOptions } from "./options.ts";
+import type { IsInSource, Known } from "./preparation.ts";
+import { explainRefusal } from "./refusals/refusals.ts";
+import type { Row } from "./rows.ts";
+import { SourceAccess } from "./source_access.ts";
+import { TableNames } from "./table_names.ts";
+import type { Column, TableShape } from "./table_shape.ts";
+import { Tables } from "./tables.ts";
+import { NarrowColumn, Widening } from "./widening.ts";
+
+/** Ends a transaction that is not to be committed. */
+export class RollBack extends Error {}
+
+export class SqlTarget<C extends Column> {
+  readonly tables: Tables<C>;
+  readonly progress: Progress<C> | undefined;
+  readonly source: SourceAccess;
+  readonly job: JobTables<C> | undefined;
+  readonly connection: Connection<C>;
+  readonly names: TableNames<C>;
+  /** All writes go through it. */
+  readonly writer: Pick<Connection<C>, "transaction">;
+  readonly #impossibleWidenings = new Set<string>();
+
+  constructor(
+    readonly dialect: Dialect<C>,
+    connect: () => Connection<C>,
+    readonly options: SqlOptions,
+    readonly context: SinkContext<"exactlyOnce" | "replica">,
+  ) {
+    const { keep, memory } = context;
+    this.job = keep("job tables", () => openJob(dialect, connect, options, context));
+    this.connection = connect();
+    this.writer = this.job?.replacement ?? this.connection;
+    this.tables = keep("tables", () => new Tables(dialect, options, context));
+    this.source = keep("source access", () => new SourceAccess(context));
+    this.names = new TableNames(this);
+    // A replica only reads.
+    if (!options.exactlyOnce || memory === undefined) return;
+    this.progress = keep("progress", () => new Progress(dialect, options, context, memory));
+  }
+
+  /** The table as of the last commit. */
+  knownShape(name: string): TableShape<C> | undefined {
+    return this.tables.known.get(name).value?.shape;
+  }
+
+  newWidening(): Widening<C> {
+    return new Widening(this.dialect, this.context, this.#impossibleWidenings);
+  }
+
+  newCells(widening: Widening<C> = this.newWidening()): CheckedCells<C> {
+    const isInherited = this.context.mirrors?.isInherited(this.context.pipelineId) === true;
+    return new CheckedCells(this.dialect, this.options.create, widening, isInherited);
+  }
+
+  /** See `Tables.prepare`. */
+  async prepare(
+    session: Session<C>,
+    rows: readonly Row[],
+    prepared: Map<string, Known<C>>,
+    signal: AbortSignal,
+    widening?: Widening<C>,
+  ): ReturnType<Tables<C>["prepare"]> {
+    const isInSource: IsInSource = (row, name) => this.source.hasTable(row, name, signal);
+    const tables = await this.tables.prepare(session, rows, prepared, isInSource, widening).catch(
+      (error: unknown) => {
+        const isKnown = error instanceof WriteError || error instanceof NarrowColumn;
+        throw isKnown ? error : this.dialect.toTableError(error);
+      },
+    );
+    for (const [name, { table: { lacksTransactions } }] of this.options.exactlyOnce ? tables : []) {
+      if (!lacksTransactions) continue;
+      throw new PermanentError(
+        `exactlyOnce needs transactions, but table ${name} ${lacksTransactions}`,
+      );
+    }
+    return tables;
+  }
+
+  explain(row: Row, table: TableShape<C> | undefined, thrown: unknown, error: WriteError): Error {
+    const stored = this.knownShape(row.table);
+    return explainRefusal({ row, table, stored, thrown, error }, this.dialect, this.context);
+  }
+}

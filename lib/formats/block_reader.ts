@@ -1,0 +1,187 @@
+/** Reads a binary format whose rows come in blocks. Its positions count rows. */
+import { Buffer } from "node:buffer";
+import { NO_BYTES } from "../base/mod.ts";
+import {
+  cachedByShape,
+  JsonCells,
+  type Shape,
+  SourceBatch,
+  type SourceRecords,
+} from "../model/record/mod.ts";
+import { FileRecords, LARGE_BYTES } from "./file_records.ts";
+import type { FileOrigin, FileRecord, Mark, RecordReader, Records } from "./input.ts";
+
+export type Block =
+  | {
+    /** JSON on one line each; at least one, and about as many as a source pushes at once. */
+    readonly rows: readonly string[];
+    /** The rows, each followed by a line break, if they are cut from one text. */
+    readonly text?: string | undefined;
+    /** By index: why a row is a dead letter. */
+    readonly errors?: ReadonlyMap<number, string> | undefined;
+    readonly shape?: Shape | undefined;
+    /** The metadata `table`. */
+    readonly table?: string | undefined;
+    /** The number of each row in its sheet; by default that in the file. */
+    readonly lines?: readonly number[] | undefined;
+  }
+  /** Rows that cannot be read; at least one. They become one dead letter. */
+  | { readonly lostRows: number; readonly error: string };
+
+export type BlockFile = {
+  /** Differs between files, such as the CRC-32 of a footer, or of a header with its sync marker. */
+  readonly checksum: number;
+  /** Its entry `PATH_TYPES_KEY`. */
+  readonly pathTypes?: string | undefined;
+  /** Of all its rows, if it has a schema. */
+  readonly shape?: Shape | undefined;
+  /** The first row is 0. Errors of the transport pass through. */
+  blocksFrom(row: number): AsyncIterator<Block>;
+};
+
+export class BlockReader implements RecordReader {
+  readonly rest = NO_BYTES;
+  readonly waitsFor = "";
+  readonly isPacked = true;
+  readonly isPlain = false;
+  readonly detected = "";
+  #row = 0;
+  #blocks: AsyncIterator<Block> | undefined;
+
+  constructor(private readonly file: BlockFile) {}
+
+  get mark(): Mark {
+    return markAt(this.#row, this.file.checksum);
+  }
+
+  get pathTypes(): string | undefined {
+    return this.file.pathTypes;
+  }
+
+  skipTo(row: number): Promise<boolean> {
+    if (row !== this.#row) [this.#row, this.#blocks] = [row, undefined];
+    return Promise.resolve(true);
+  }
+
+  seek({ offset }: Mark): void {
+    void this.skipTo(offset);
+  }
+
+  isMidLine(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
+  async read(): Promise<Records> {
+    const next = await (this.#blocks ??= this.file.blocksFrom(this.#row)).next();
+    if (next.done) return FileRecords.NONE;
+    const [block, from] = [next.value, this.#row];
+    if ("rows" in block) {
+      this.#row += block.rows.length;
+      return new BlockRecords(block, from, this.file.checksum);
+    }
+    this.#row += block.lostRows;
+    const payload = Buffer.from(`{"firstRow":${from + 1},"lastRow":${this.#row}}`);
+    return FileRecords.ofOne(payload, block.error, from + 1, this.mark);
+  }
+
+  readRest(): Records {
+    return FileRecords.NONE;
+  }
+}
+
+function markAt(row: number, checksum: number): Mark {
+  return { offset: row, lineBreaks: row, checksum };
+}
+
+class BlockRecords implements Records {
+  readonly length: number;
+  readonly hasErrors: boolean;
+
+  constructor(
+    private readonly block: Extract<Block, { rows: unknown }>,
+    private readonly from: number,
+    private readonly checksum: number,
+  ) {
+    this.length = block.rows.length;
+    this.hasErrors = Boolean(block.errors?.size);
+  }
+
+  openBytesAt(): number {
+    return 0;
+  }
+
+  *[Symbol.iterator](): Generator<FileRecord> {
+    const { block: { rows, errors, lines }, from } = this;
+    for (const [i, row] of rows.entries()) {
+      yield { payload: Buffer.from(row), error: errors?.get(i), line: lines?.[i] ?? from + i + 1 };
+    }
+  }
+
+  toSourceRecords(origin: FileOrigin): SourceRecords {
+    const { block: { rows, text, ...details }, from, checksum } = this;
+    const { errors, shape } = details;
+    const payloads = payloadsOf(rows, text);
+    const numbers = new Float64Array(rows.length);
+    for (let i = 0; i < rows.length; i++) numbers[i] = i + 1;
+    const batch = new SourceBatch({
+      payloads: { ...payloads, areLines: !errors?.size, cells: shape && cellsOf(shape) },
+      base: origin.base + BigInt(from),
+      numbers,
+      failed: new Set(errors?.keys()),
+      detailBytes: 0,
+      ...describeRows(origin, { ...details, from, checksum }),
+    });
+    return (payloads.ranges.at(-1) as number) >= LARGE_BYTES ? [...batch] : batch;
+  }
+}
+
+const cellsOf = cachedByShape((shape) => {
+  const names = shape.fields.map(({ name }) => name);
+  const areDistinct = names.length > 0 && new Set(names).size === names.length;
+  return areDistinct ? new JsonCells({ names, shape }) : undefined;
+});
+
+/** No row has a line break. */
+export function payloadsOf(
+  rows: readonly string[],
+  text = `${rows.join("\n")}\n`,
+): SourceBatch["parts"]["payloads"] {
+  const textRanges = rangesOf(rows.length, (at, i) => at + (rows[i] as string).length);
+  if (Buffer.byteLength(text) === text.length) return { content: text, ranges: textRanges };
+  const bytes = new TextEncoder().encode(text);
+  const ranges = rangesOf(rows.length, (at) => bytes.indexOf(0x0a, at));
+  return text.isWellFormed() ? { content: text, ranges, textRanges } : { content: bytes, ranges };
+}
+
+function rangesOf(count: number, endOf: (start: number, index: number) => number): Uint32Array {
+  const ranges = new Uint32Array(2 * count);
+  let at = 0;
+  for (let i = 0; i < count; i++) {
+    ranges[2 * i] = at;
+    at = (ranges[2 * i + 1] = endOf(at, i)) + 1;
+  }
+  return ranges;
+}
+
+/** Outside `toSourceRecords`, where the closures would keep the rows. */
+function describeRows(
+  { name, metadata: common = [["file", name]], positionAt }: FileOrigin,
+  { from, checksum, errors, shape, table, lines }:
+    & Omit<Extract<Block, { rows: unknown }>, "rows">
+    & {
+      readonly from: number;
+      readonly checksum: number;
+    },
+): Pick<SourceBatch["parts"], "detailsAt" | "positionAt" | "shapeAt"> {
+  return {
+    detailsAt(index) {
+      const line = lines?.[index] ?? from + index + 1;
+      const error = errors?.get(index);
+      const metadata = new Map(common).set("line", `${line}`);
+      if (table !== undefined) metadata.set("table", table);
+      return { metadata, error: error && `${name}:${line}: ${error}` };
+    },
+    positionAt: (index) => positionAt(markAt(from + index + 1, checksum), 0),
+    shapeAt: () => shape,
+  };
+}

@@ -1,0 +1,293 @@
+/** The rows of a CSV file as JSON objects. */
+import { Buffer } from "node:buffer";
+import type { NamedOption } from "../../base/mod.ts";
+import { parseCsvRow } from "./csv.ts";
+import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
+import { readCsvHeader } from "./csv_header.ts";
+import { type Dialect, readRow, spansWholeRows } from "./csv_row.ts";
+import { type CsvHead, filledWidthOf, readCsvHead, textOf } from "./csv_sample.ts";
+import {
+  type Cut,
+  cutAt,
+  type DetectFormat,
+  type FileText,
+  type Incomplete,
+  NO_LINE_END,
+  type PlainLines,
+  quote,
+  type RecordFormat,
+} from "../file_text.ts";
+import { describeFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
+import type { FormatOptions } from "../read_options.ts";
+import type { SkipReason } from "../skipped_rows.ts";
+import { literalPattern } from "../typing/reading.ts";
+import { typedPlainRows } from "../typing/typed_rows.ts";
+import type { Cell, PlainColumn, RowTyping, TableLabel } from "../typing/typing.ts";
+
+const MAX_PLAIN_COLUMNS = 1_000;
+const SHORT_ROW_OPTIONS: readonly NamedOption[] = [["padShortRows", "true"], [
+  "skipFooter",
+  "LINES",
+]];
+const HEADER_OPTIONS: readonly NamedOption[] = [["skipRows", "LINES"], ["delimiter", "CHARACTER"]];
+
+export function csvRows(options: FormatOptions): DetectFormat {
+  return (text, detected) => {
+    const head = readCsvHead(text, options, detected);
+    return head && new CsvFormat(text, head, options, detected !== undefined);
+  };
+}
+
+class CsvFormat implements RecordFormat {
+  readonly start: number;
+  /** The delimiter. */
+  readonly detected: string;
+  readonly label: TableLabel | undefined;
+  readonly checkEnd: RecordFormat["checkEnd"];
+  readonly skippedAbove: readonly SkipReason[];
+  readonly #dialect: Dialect;
+  readonly #typed: RowTyping | undefined;
+  /** Undefined if no row is plain. */
+  readonly #patterns: RowPatterns | undefined;
+  #plain: PlainLines | undefined;
+  /** What `#plain` was made of. */
+  #plainColumns: readonly PlainColumn[] | undefined;
+  /** The JSON before the value of each column. */
+  readonly #prefixes: readonly string[];
+  /** Columns behind these have no name, and are fields only where they have a value. */
+  readonly #namedCount: number;
+  /** The rows of the header, which files that were joined repeat. */
+  readonly #headers: readonly (readonly string[])[];
+  /** Whether a space follows each delimiter. */
+  readonly #isPadded: boolean;
+  readonly #hasTrailingDelimiters: boolean;
+  /** Ends the message about a row that does not fit. */
+  readonly #hint: string;
+  /** The first row, if it is not clear whether it is data. */
+  readonly #doubtful: string | undefined;
+  #hasWarnedOfQuotes = false;
+
+  constructor(
+    text: FileText,
+    head: CsvHead,
+    private readonly options: FormatOptions,
+    isResumed: boolean,
+  ) {
+    const { rows, ...dialect } = head;
+    const { delimiter } = dialect;
+    const { typing, comment } = options;
+    const header = readCsvHeader(text, head, options, isResumed);
+    const { names } = header;
+    const [first] = rows;
+    const values = first?.values ?? [];
+    const hasHeader = header.rows.length > 0;
+    const data = rows.slice(header.rows.length);
+    this.start = header.rows.at(-1)?.end ?? first?.start ?? text.bytes.length;
+    this.detected = delimiter;
+    this.#dialect = dialect;
+    this.skippedAbove = text.chars.slice(0, first?.start).split(/[\r\n]+/).flatMap((line) => {
+      if (comment !== undefined && line.startsWith(comment)) return "comment";
+      // Above a header, such a row is only a margin.
+      return !hasHeader && line.startsWith(delimiter) ? "empty" : [];
+    });
+    this.checkEnd = looksForFooter(options) ? (lines) => this.#checkFooter(lines) : undefined;
+    this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
+    this.#namedCount = header.namedCount;
+    this.#headers = header.rows.flatMap(({ values = [] }) => values.length > 1 ? [values] : []);
+    this.#isPadded = hasHeader && values.length > 1 && values.slice(1).every((it) => it[0] === " ");
+    this.#hasTrailingDelimiters = data.slice(0, 3).every((row) =>
+      (row.values?.length ?? 0) > names.length && filledWidthOf(row) <= names.length
+    );
+    const isHeaderDoubtful = hasHeader && first &&
+      !data.some((it) => it.values?.length === names.length);
+    this.#hint = isHeaderDoubtful
+      ? ` of the header ${textOf(text, first)}; set skipRows or delimiter if that is not the header`
+      : "";
+    this.#doubtful = header.doubtful?.join();
+    const isRegular = this.#namedCount === names.length && !this.#isPadded &&
+      this.#doubtful === undefined && new Set(names).size === names.length;
+    const starts = [...this.#headers.map(([name = ""]) => name), ...comment ? [comment] : []];
+    this.#patterns = isRegular ? patternsOf(names, dialect, starts) : undefined;
+    if (typing === undefined) {
+      this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
+    } else if (names.length > 0) {
+      this.#typed = typing.rows({ names, namedCount: this.#namedCount, delimiter });
+    }
+    this.label = this.#typed?.label;
+  }
+
+  /** In a first pass, the pattern widens with the types. */
+  get plain(): PlainLines | undefined {
+    const typed = this.#typed;
+    if (typed === undefined || this.#patterns === undefined) return this.#plain;
+    const columns = typed.plainColumns();
+    if (columns === this.#plainColumns) return this.#plain;
+    this.#plainColumns = columns;
+    return this.#plain = typedPlainRows(typed, columns, this.detected, this.#patterns);
+  }
+
+  cut(text: FileText, start: number): Cut | Incomplete {
+    const { comment } = this.options;
+    if (comment !== undefined && text.chars.startsWith(comment, start)) {
+      const end = text.lineEnd(start);
+      return end < 0 ? NO_LINE_END : { end, skipped: "comment" };
+    }
+    const row = readRow(text, start, this.#dialect, this.#prefixes.length);
+    if ("waitsFor" in row) return row;
+    const skipped = row.values && this.#whySkipped(row.values);
+    if (skipped !== undefined) return { end: row.end, skipped };
+    return cutAt(text, row.end, () => {
+      if (row.error !== undefined) throw new RecordError(row.error);
+      if (row.end > text.lineEnd(start)) this.#checkQuotes(text, start, row.end);
+      const values = this.#pad(row.values);
+      this.#check(values);
+      const json = this.#typed === undefined
+        ? this.#toJson(values)
+        : this.#typed.toJson(this.#toCells(values, text, start, row.end));
+      return json === undefined ? undefined : Buffer.from(json);
+    });
+  }
+
+  #checkFooter(lines: readonly string[]): void {
+    const { comment, notices } = this.options;
+    const rows = lines.filter((line) => !(comment && line.startsWith(comment))).map((line) => {
+      try {
+        return parseCsvRow(line, this.detected, undefined, this.#dialect);
+      } catch (error) {
+        if (!(error instanceof RecordError)) throw error;
+        // The line is a part of a row, so it is no footer.
+        return ["…", "…"];
+      }
+    });
+    const footer = describeFooter(rows.filter((row) => row.some(Boolean)).slice(-LAST_ROWS));
+    if (footer !== undefined) notices?.onWarning(footer);
+  }
+
+  #whySkipped(values: readonly string[]): SkipReason | undefined {
+    if (values.length > 1 && values.every((value) => value === "")) return "empty";
+    const isHeader = this.#headers.some((header) =>
+      header.length === values.length &&
+      values.every((value, i) => (i === 0 ? value.replace("\ufeff", "") : value) === header[i])
+    );
+    return isHeader ? "header" : undefined;
+  }
+
+  /** A file that never quotes can have a value that starts with a quote, and a later one that ends with one. */
+  #checkQuotes(text: FileText, start: number, end: number): void {
+    const { notices, quote: given } = this.options;
+    if (this.#hasWarnedOfQuotes || notices === undefined || given !== undefined) return;
+    if (!spansWholeRows(text.chars.slice(start, end), this.detected, this.#prefixes.length)) return;
+    this.#hasWarnedOfQuotes = true;
+    notices.onWarning({
+      text: `a value in quotes spans lines that look like whole rows, ${
+        quote(text.decode(start, end))
+      }; if they are, set quote: none on a file or s3 source`,
+      options: [["quote", "none"]],
+    });
+  }
+
+  #pad(values: readonly string[]): readonly string[] {
+    const length = this.#namedCount;
+    if (!this.options.padShortRows || values.length >= length) return values;
+    return Array.from({ length }, (_, i) => values[i] ?? "");
+  }
+
+  #check(values: readonly string[]): void {
+    const prefixes = this.#prefixes;
+    if (this.#doubtful !== undefined && values.join() === this.#doubtful) {
+      throw new RecordError({
+        text: "the row looks like a header; set header to true or false",
+        options: [["header", "true"], ["header", "false"]],
+      });
+    }
+    // An empty value at the end can also come from a delimiter within another value.
+    const isTrailing = this.#hasTrailingDelimiters && filledWidthOf({ values }) <= prefixes.length;
+    if (values.length < this.#namedCount || (values.length > prefixes.length && !isTrailing)) {
+      const count = `${values.length} ${values.length === 1 ? "value" : "values"}`;
+      const columns = `${this.#namedCount} ${this.#namedCount === 1 ? "column" : "columns"}`;
+      throw new RecordError({
+        text: `the row has ${count} for ${this.#hint && "the "}${columns}${this.#hint}`,
+        options: [
+          ...values.length < this.#namedCount ? SHORT_ROW_OPTIONS : [],
+          ...this.#hint === "" ? [] : HEADER_OPTIONS,
+        ],
+      });
+    }
+  }
+
+  /** An empty value is null, unless it is in quotes. */
+  #toCells(values: readonly string[], text: FileText, start: number, end: number): Cell[] {
+    const quoted = new Set<number>();
+    const { quote: mark } = this.#dialect;
+    if (mark && values.includes("") && text.chars.slice(start, end).includes(mark + mark)) {
+      parseCsvRow(text.decode(start, end), this.detected, quoted, this.#dialect);
+    }
+    return values.map((given, i) => {
+      const value = this.#isPadded && i > 0 ? given.replace(/^ /, "") : given;
+      return value === "" && !quoted.has(i) ? null : value;
+    });
+  }
+
+  #toJson(values: readonly string[]): string {
+    const prefixes = this.#prefixes;
+    let json = "";
+    for (let i = 0; i < prefixes.length && i < values.length; i++) {
+      const value = this.#isPadded && i > 0 ? values[i]!.replace(/^ /, "") : values[i]!;
+      if (i < this.#namedCount || value !== "") json += prefixes[i] + quoteString(value);
+    }
+    return `${json}}`;
+  }
+}
+
+type RowPatterns = { readonly start: string; readonly anyValue: string };
+
+/** Patterns that match rows whose values need no escape in JSON, except empty rows and those with one of `starts`. */
+function patternsOf(
+  names: readonly string[],
+  { delimiter, quote, escape }: Dialect,
+  starts: readonly string[],
+): RowPatterns | undefined {
+  if (!/^[\t,;|:]$/.test(delimiter) || names.length > MAX_PLAIN_COLUMNS) return undefined;
+  const separator = literalPattern(delimiter);
+  const skipped = starts.map((start) => {
+    // The pattern sees bytes, so only the ASCII at the start can be compared.
+    const [ascii = ""] = /^[\0-\x7f]*/.exec(start) ?? [];
+    const next = ascii !== start ? String.raw`[\x80-\xff]` : "";
+    const text = start === "" ? `(?:"")?${separator}` : `"?${literalPattern(ascii)}${next}`;
+    return `|${text}`;
+  });
+  // The values of a plain row are cut out with the usual quotes.
+  const special = (quote === '"' ? "" : `"${quote ?? ""}`) + (escape ?? "");
+  const unusual = special && String.raw`|[^\r\n]*[${literalPattern(special)}]`;
+  return {
+    start: String.raw`(?!\xef\xbb\xbf|[${separator}"]*(?:[\r\n]|$)${skipped.join("")}${unusual})`,
+    anyValue: String.raw`(?:"[^"\\\0-\x1f]*"|[^"\\\0-\x1f${separator}]*)`,
+  };
+}
+
+function plainRows(
+  names: readonly string[],
+  delimiter: string,
+  { start, anyValue }: RowPatterns,
+): PlainLines {
+  const layout = new Layout(names);
+  const others = `(?:${literalPattern(delimiter)}${anyValue}){${names.length - 1}}`;
+  return {
+    pattern: new RegExp(start + anyValue + others, "y"),
+    toRow: (line) => ({ layout, values: quotedValues(line, delimiter, names.length) }),
+  };
+}
+
+/** The values of a plain row as JSON strings. */
+function quotedValues(line: string, delimiter: string, count: number): string[] {
+  if (line.includes('"')) return parseCsvRow(line, delimiter).map((it) => `"${it}"`);
+  // A quarter faster than `split` and `map`.
+  const values = new Array<string>(count);
+  let at = 0;
+  for (let i = 0; i < count; i++) {
+    const end = i === count - 1 ? line.length : line.indexOf(delimiter, at);
+    values[i] = `"${line.slice(at, end)}"`;
+    at = end + 1;
+  }
+  return values;
+}

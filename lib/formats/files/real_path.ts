@@ -1,0 +1,55 @@
+import { dirname, join, relative, resolve } from "@std/path";
+import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+
+/** The absolute path without symbolic links. Its last parts may not exist yet. */
+export async function realPath(given: string): Promise<string> {
+  const path = resolve(given);
+  try {
+    return await Deno.realPath(path);
+  } catch (error) {
+    const parent = dirname(path);
+    if (!(error instanceof Deno.errors.NotFound) || parent === path) {
+      // Deno guards devices, and advises a flag of its own.
+      if (error instanceof Deno.errors.NotCapable) {
+        throw new PermanentError(`${path} is a file of the system, which steps may not use`);
+      }
+      const Failure = isLasting(error) ? PermanentError : StepUnavailableError;
+      throw new Failure(`cannot access ${path}: ${(error as Error).message}`);
+    }
+    // Writing to a link creates its target, wherever that is.
+    const target = await Deno.readLink(path).catch(() => undefined);
+    if (target !== undefined) {
+      throw new PermanentError(`${path} is a link to ${target}, which does not exist`);
+    }
+    return join(await realPath(parent), relative(parent, path));
+  }
+}
+
+/** Whether a file operation fails again until the path or its permissions change. */
+export function isLasting(error: unknown): boolean {
+  const { NotFound, NotADirectory, IsADirectory, PermissionDenied, FilesystemLoop } = Deno.errors;
+  return [NotFound, NotADirectory, IsADirectory, PermissionDenied, FilesystemLoop]
+    .some((kind) => error instanceof kind);
+}
+
+/** As many as Linux follows. */
+const MAX_LINKS = 40;
+
+/** Where a path leads, or will lead once the target of a dangling link exists. Never throws. */
+export async function destinationOf(given: string): Promise<string> {
+  let linksLeft = MAX_LINKS;
+  const follow = async (path: string): Promise<string> => {
+    const real = await Deno.realPath(path).catch(() => undefined);
+    if (real !== undefined || dirname(path) === path) return real ?? path;
+    const parent = await follow(dirname(path));
+    const entry = join(parent, relative(dirname(path), path));
+    const target = await Deno.readLink(entry).catch(() => undefined);
+    return target === undefined || linksLeft-- <= 0 ? entry : follow(resolve(parent, target));
+  };
+  return await follow(resolve(given));
+}
+
+export function isBelow(path: string, folder: string): boolean {
+  const rest = relative(folder, path);
+  return rest === "" || (rest !== ".." && !/^\.\.[\\/]/.test(rest) && resolve(rest) !== rest);
+}

@@ -1,0 +1,145 @@
+/** Which file or object a record goes to, and which of its fields are written there. */
+import {
+  type JsonObject,
+  RecordError,
+  RecordList,
+  type StepRecord,
+} from "../../model/record/mod.ts";
+import type { OutputOptions } from "../output.ts";
+import type { Work } from "../../steps/in_slices.ts";
+import { targetsOfTables } from "../../steps/options/job_target.ts";
+import type { LayoutOptions } from "../../steps/options/layout_options.ts";
+import {
+  FILE_NAME,
+  findTargets,
+  type Targeted,
+  type Template,
+} from "../../steps/options/template.ts";
+import { type InputTable, rejected, type StepContext } from "../../steps/step.ts";
+import { isTombstone, NO_ROW } from "../../steps/tombstone.ts";
+import { CHANGE_TYPES, ChangeLog, warnOfUnchanged } from "./change_log.ts";
+import { warnOfMissingReasons, withFailure } from "./failure_line.ts";
+import { PartitionFolders } from "./partition_folders.ts";
+
+export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "schema"> & {
+  readonly target: Template;
+  /** Whether a target ends with the name of its file. */
+  readonly kind: "path" | "prefix";
+  /** In its format, an absent field looks like null. */
+  readonly hasColumns: boolean;
+  /** The records are dead letters, and are written with the reason. */
+  readonly reasons?: boolean | undefined;
+  /** Whether the sink has that option. */
+  readonly offersReasons?: boolean;
+};
+
+export type Placed = Targeted & {
+  /** As they are written. */
+  readonly records: RecordList;
+  /** The types of the columns in the target, as JSON; "" if it has none. */
+  readonly pathTypesAt: (position: number) => string;
+};
+
+export class FileLayout {
+  readonly #folders: PartitionFolders | undefined;
+  readonly #log: ChangeLog | undefined;
+
+  constructor(private readonly options: FileLayoutOptions) {
+    const { partitionBy, schema, changes } = options;
+    this.#folders = partitionBy && new PartitionFolders(partitionBy, schema);
+    this.#log = changes ? new ChangeLog() : undefined;
+  }
+
+  /** The target, if it is the same for all records. */
+  get fixed(): string | undefined {
+    return this.#folders === undefined ? this.options.target.fixed : undefined;
+  }
+
+  sample(value: string): string {
+    const { target, kind, partitionBy } = this.options;
+    return sampleTarget(target, kind, partitionBy, value);
+  }
+
+  /** See `targetsOfTables`. Partitions have no file without a record. */
+  targetsOf(tables: readonly InputTable[]): ReadonlyMap<string, InputTable | undefined> {
+    const targets = targetsOfTables(this.options.target, tables, FILE_NAME);
+    return this.#folders === undefined ? targets : new Map();
+  }
+
+  *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {
+    const { target, kind, changes, hasColumns, reasons } = this.options;
+    const { targetAt, results } = yield* findTargets(given, target, FILE_NAME, { clock, status });
+    if (changes === undefined && hasColumns) warnOfUnchanged(given, status);
+    if (reasons === undefined && this.options.offersReasons) warnOfMissingReasons(given, status);
+    if (this.#folders === undefined && this.#log === undefined && !reasons) {
+      return { records: given, targetAt, results, pathTypesAt: () => "" };
+    }
+    const records = Array.from(given);
+    const targets = new Array<string>(records.length).fill("");
+    const pathTypes = new Array<string>(records.length).fill("");
+    for (const [i, original] of records.entries()) {
+      yield;
+      if (results[i] !== undefined) continue;
+      try {
+        const record = reasons ? withFailure(original) : original;
+        const { object } = record;
+        const partition = this.#folders?.takeFrom(object, record);
+        this.#log?.addTo(object, record, this.options.partitionBy);
+        this.#log?.checkTable(targetAt(i), record, status);
+        records[i] = this.#rewrite(record, object);
+        targets[i] = withFolders(targetAt(i), kind, partition?.folders ?? "");
+        pathTypes[i] = partition?.types ?? "";
+      } catch (error) {
+        if (!(error instanceof RecordError)) throw error;
+        results[i] = rejected(isTombstone(original) ? NO_ROW : error.message);
+      }
+    }
+    this.#folders?.missing.report(status);
+    return {
+      records: RecordList.of(records),
+      results,
+      targetAt: (position) => targets[position] as string,
+      pathTypesAt: (position) => pathTypes[position] as string,
+    };
+  }
+
+  #rewrite(record: StepRecord, object: JsonObject): StepRecord {
+    const { shape } = record;
+    const written = record.withPayload(object);
+    written.adoptShape(shape && (this.#folders?.shapeInFile(shape) ?? shape));
+    return written;
+  }
+}
+
+/** The options for the columns that are in the files. */
+export function optionsOfFiles<Options extends LayoutOptions & OutputOptions>(
+  options: Options,
+): Options {
+  const { partitionBy = [], changes, schema = [], columns } = options;
+  if (partitionBy.length === 0 && !changes) return options;
+  const added = changes ? CHANGE_TYPES : new Map();
+  const isInFile = (name: string): boolean => !partitionBy.includes(name);
+  return {
+    ...options,
+    schema: new Map([...schema, ...added].filter(([name]) => isInFile(name))),
+    columns: columns && [...new Set([...columns, ...added.keys()])].filter(isInFile),
+  };
+}
+
+/** A target with `value` for every expression and partition. */
+export function sampleTarget(
+  target: Template,
+  kind: FileLayoutOptions["kind"],
+  partitionBy: readonly string[] | undefined,
+  value: string,
+): string {
+  const folders = partitionBy?.map((name) => `${name}=${value}/`).join("") ?? "";
+  return withFolders(target.sample(value), kind, folders);
+}
+
+function withFolders(target: string, kind: FileLayoutOptions["kind"], folders: string): string {
+  if (folders === "") return target;
+  const nameAt = target.lastIndexOf("/") + 1;
+  if (kind === "prefix" && nameAt < target.length) return `${target}/${folders}`;
+  return target.slice(0, nameAt) + folders + target.slice(nameAt);
+}

@@ -1,0 +1,110 @@
+/** What the name of a file or object says about its format. */
+import { compressionOfName } from "../compression.ts";
+import { extensionOf } from "../formats.ts";
+import { isReadByName, READ_BY_NAME } from "../known_names.ts";
+import {
+  asLiteral,
+  type Existing,
+  PlaceError,
+  type WrittenStep,
+} from "../../steps/places/place.ts";
+
+type Options = WrittenStep["options"];
+
+/** The source refuses them with a remedy. */
+const OTHER_WORKBOOKS = ["xls", "xlsb", "ods"];
+
+const WRITTEN: Readonly<Record<string, Options>> = {
+  csv: { format: "csv" },
+  tsv: { format: "csv", delimiter: "tab" },
+  jsonl: { format: "jsonl" },
+  ndjson: { format: "jsonl" },
+  json: { format: "json" },
+  parquet: { format: "parquet" },
+  xlsx: { format: "xlsx" },
+};
+
+/** The formats whose files cannot grow, with what to do in place of `--append`. */
+const NOT_APPENDED: Readonly<Record<string, { readonly noun: string; readonly remedy: string }>> = {
+  json: { noun: "a JSON list", remedy: "use --replace, or JSON lines with --write format=jsonl" },
+  xlsx: {
+    noun: "a workbook",
+    remedy: "use --replace, which writes all its sheets, or another name",
+  },
+};
+
+/** Throws PlaceError if neither the name nor `given` has the format. */
+export function readOptionsOf(name: string, given: Options): Options {
+  const extension = extensionOf(name);
+  if (isReadByName(name)) return READ_BY_NAME[extension] as Options;
+  // Documents such as `.geojson` and `.har` are JSON.
+  if (given.items !== undefined) return {};
+  const isOpen = name === "" || /[*?\]}]$/.test(name);
+  if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return {};
+  throw unknownFormat(name, READ_BY_NAME, "--read format=csv");
+}
+
+export type FileTarget = {
+  readonly kind: "folder" | "file";
+  /** The part before the table's name, or the whole path. */
+  readonly start: string;
+  readonly end: string;
+};
+
+/** `out/` and `out/*.csv` have a file per table. */
+export function parseFileTarget(path: string, isFolder: boolean): FileTarget {
+  const [, start, end] = /^((?:.*\/)?[^/*]*)\*([^/*]*)$/s.exec(path) ?? [];
+  if (start !== undefined && end !== undefined) return { kind: "folder", start, end };
+  if (!isFolder) return { kind: "file", start: path, end: "" };
+  return { kind: "folder", start: path.replace(/(?<=[^/])$/, "/"), end: "" };
+}
+
+/** Whether the one file of a target can have several tables. */
+export function isWorkbook({ kind, start }: FileTarget, given: Options): boolean {
+  return kind === "file" && (given.format ?? extensionOf(start)) === "xlsx";
+}
+
+/** The template for the path, and the options of its format. Throws PlaceError. */
+export function planFile(
+  { kind, start, end }: FileTarget,
+  table: string,
+  existing: Existing,
+  given: Options,
+): { readonly path: string; readonly options: Options } {
+  if (existing.kind === "update") {
+    throw new PlaceError("--key needs a database, since a file has no key; use --replace");
+  }
+  const { format: wanted = "parquet" } = given;
+  const known = Object.values(WRITTEN).find((it) => it.format === wanted)?.format;
+  const ending = end || `.${known ?? "parquet"}`;
+  const name = kind === "file" ? start : `*${ending}`;
+  const extension = extensionOf(name);
+  if (!Object.hasOwn(WRITTEN, extension) && given.format === undefined) {
+    throw unknownFormat(name, WRITTEN, "--write format=jsonl; a folder ends with /");
+  }
+  const options = given.format === undefined || WRITTEN[extension]?.format === given.format
+    ? WRITTEN[extension]
+    : {};
+  const path = asLiteral(start) + (kind === "file" ? "" : table + asLiteral(ending));
+  const format = String(given.format ?? options?.format);
+  refuseGrowth(format, existing);
+  const sheet = format === "xlsx" && table !== "" ? table : undefined;
+  return { path, options: { ...options, sheet, compression: compressionOfName(name) } };
+}
+
+function refuseGrowth(format: string, { kind }: Existing): void {
+  if (!Object.hasOwn(NOT_APPENDED, format)) return;
+  const { noun, remedy } = NOT_APPENDED[format] ?? {};
+  if (kind === "append") throw new PlaceError(`${noun} cannot be appended to; ${remedy}`);
+  if (kind !== "continue") return;
+  throw new PlaceError(`${noun} cannot grow, as --data-dir needs; write .csv, .jsonl or .parquet`);
+}
+
+function unknownFormat(name: string, known: Options, flag: string): PlaceError {
+  const extension = extensionOf(name);
+  const problem = extension === "" ? "the name has no extension" : `.${extension} is not supported`;
+  const extensions = Object.keys(known).map((it) => `.${it}`).join(", ");
+  return new PlaceError(
+    `${problem}; use ${extensions} or .db for SQLite, or name the format with ${flag}`,
+  );
+}

@@ -1,0 +1,150 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { systemClock } from "../../base/system.ts";
+import { type FieldType, RecordError } from "../../model/record/mod.ts";
+import { parseType, typeName } from "../../model/values/mod.ts";
+import { OutputNotices } from "../../steps/changed_values.ts";
+import { typedRecord } from "../../steps/fixtures_test.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
+import type { ReadableFile } from "../input.ts";
+import { openParquet } from "./read.ts";
+import { ParquetEncoder } from "./write.ts";
+
+/** Writes values of the field `v` with their types into one file, and reads it. */
+async function oneFile(
+  given: readonly (readonly [json: string, type?: string | FieldType])[],
+  options = {},
+) {
+  const notices = new OutputNotices();
+  const records = given.map(([json, v]) =>
+    typedRecord(json[0] === "{" ? json : `{"v":${json}}`, v ? { v } : undefined)
+  );
+  const encoder = new ParquetEncoder(options, records[0]?.shape, notices);
+  const errors: string[] = [];
+  const lines = records.flatMap((record) => {
+    try {
+      encoder.accept(record);
+      return [Buffer.from(`${record.text}\n`)];
+    } catch (error) {
+      assert.ok(error instanceof RecordError, String(error));
+      errors.push(error.message.replace(/; .*/, ""));
+      return [];
+    }
+  });
+  const bytes = Buffer.concat(await Array.fromAsync(encoder.encode(lines)));
+  const file = {
+    readSize: () => Promise.resolve(bytes.length),
+    read: (at: number, count: number) => Promise.resolve(bytes.subarray(at, at + count)),
+  } as ReadableFile;
+  const { value: { rows, shape } } = await (await openParquet(file)).blocksFrom(0).next();
+  const status = new StageNotices(systemClock);
+  notices.report(status);
+  const values = rows.map((row: string) => row.slice('{"v":'.length, -1)).join(" ");
+  return [typeName(shape.fields[0].type), values, ...errors, ...status.warnings];
+}
+
+Deno.test("parquet: a column widens for the types of later records", async () => {
+  const cases: [Parameters<typeof oneFile>[0], ...string[]][] = [
+    [[["1.25", "decimal(9,2)"], ["1.2345", "decimal(12,4)"]], "decimal(12,4)", "1.2500 1.2345"],
+    [[["52.52", "float"], ["52.5200066123", "double"]], "double", "52.52 52.5200066123"],
+    [[["0.5", "float"], ["52.5200066123"]], "double", "0.5 52.5200066123"],
+    [[["10", "int64"], ["10.5", "double"]], "double", "10 10.5"],
+    [
+      [["9007199254740993", "int64"], ["0.5", "double"]],
+      "decimal(38,9)",
+      "9007199254740993.000000000 0.500000000",
+    ],
+    [
+      [['"2026-03-01"', "date"], ['"2026-03-02T12:30:00Z"', "timestamp"]],
+      "timestamp(6)",
+      '"2026-03-01T00:00:00Z" "2026-03-02T12:30:00Z"',
+    ],
+    [
+      [['"2026-03-01T00:00:00.123456789Z"', "timestamp"]],
+      "timestamp(9)",
+      '"2026-03-01T00:00:00.123456789Z"',
+    ],
+    [[['"9999-12-31T00:00:00Z"', "timestamp(9)"]], "timestamp(6)", '"9999-12-31T00:00:00Z"'],
+  ];
+  for (const [given, ...expected] of cases) assert.deepEqual(await oneFile(given), expected);
+});
+
+Deno.test("parquet: a value of another kind is refused, not converted", async () => {
+  assert.deepEqual(
+    await oneFile([["1", "int32"], ['"01067"', "string"], ["null", "string"], ['"01067"']]),
+    [
+      "int32",
+      "1 null",
+      'v is "01067" of the type string, but its column has the type int32',
+      'v is "01067", but its column has the type int32',
+    ],
+  );
+  assert.match(
+    (await oneFile([['"AP8="', "bytes"], ['"abcd"', "string"]]))[2]!,
+    /^v is "abcd" .* bytes/,
+  );
+  const both = ['"9999-12-31T00:00:00Z"', '"2026-03-01T00:00:00.123456789Z"'];
+  assert.match((await oneFile(both.map((it) => [it, "timestamp(9)"])))[2]!, /^v is "2026/);
+});
+
+Deno.test("parquet: a number of JSON Schema is a double, unless that loses digits", async () => {
+  const type = { kind: "decimal", start: "float" } as const;
+  const of = (...values: string[]) => oneFile(values.map((it) => [it, type]));
+  assert.deepEqual(await of("10"), ["double", "10"]);
+  assert.deepEqual(await of("1234567.5", "5.551115123125783e-17"), [
+    "double",
+    "1234567.5 5.551115123125783e-17",
+  ]);
+  assert.deepEqual(await of("9007199254740993"), ["decimal(38,9)", "9007199254740993.000000000"]);
+});
+
+Deno.test("parquet: a zero keeps its sign", async () => {
+  const zeros = Array.from({ length: 200 }, (_, i) => i % 2 === 0 ? "0" : "-0.0");
+  assert.deepEqual(await oneFile(zeros.map((it) => [it, "double"])), ["double", zeros.join(" ")]);
+});
+
+Deno.test("parquet: schema warns of what it rounds, and of a name that no record has", async () => {
+  const schema = new Map([["v", parseType("float")]]);
+  const [, values, warning] = await oneFile([["52.5200066123"], ["0.1"], ["0.123456789012"]], {
+    schema,
+  });
+  assert.equal(values, "52.520008 0.1 0.12345679");
+  assert.match(
+    warning!,
+    /^2 values were rounded in column v, which is a float, such as 52.5200066123/,
+  );
+  const misspelled = await oneFile([['{"amount":1}']], {
+    schema: new Map([["amuont", parseType("int32")]]),
+  });
+  assert.match(misspelled[2]!, /^the field amuont was in no record so far; did you mean amount/);
+});
+
+Deno.test("parquet: schema takes an integer in any notation, and warns of a leading zero", async () => {
+  const schema = new Map([["v", parseType("int32")]]);
+  const [, values, warning] = await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { schema });
+  assert.equal(values, "300 1000 1067");
+  assert.match(warning!, /^1 value was stored without a leading 0 or \+ in column v/);
+});
+
+Deno.test("parquet: in a log of changes, a decimal without a size is a string", async () => {
+  const values = await oneFile([["0.0000000001234", { kind: "decimal" }]], { changes: true });
+  assert.deepEqual(values, ["string", '"0.0000000001234"']);
+});
+
+Deno.test("parquet: types: spark writes only what Spark reads", async () => {
+  const options = { types: "spark" };
+  const uuid = '"123e4567-e89b-12d3-a456-426614174000"';
+  for (
+    const [json, type] of [[uuid, "uuid"], ['"12:00:00"', "time"], [
+      '"1.5"',
+      "decimal(50,1)",
+    ]] as const
+  ) {
+    assert.deepEqual(await oneFile([[json, type]], options), ["string", json]);
+  }
+  const times = ['"2026-03-01T00:00:00.5Z"', '"2026-03-01T00:00:00.123456789Z"'];
+  const [type, values, error] = await oneFile(times.map((it) => [it, "timestamp(9)"]), options);
+  assert.deepEqual([type, values], ["timestamp(6)", times[0]]);
+  assert.match(error!, /^v is "2026-03-01T00:00:00.123456789Z"/);
+  assert.match((await oneFile([["1"], ['{"V":1}']], options))[2]!, /^V and v differ only in case/);
+});

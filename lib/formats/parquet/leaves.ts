@@ -1,0 +1,140 @@
+/** A column of scalars, and how it widens as far as no earlier value changes. */
+import type { FieldType } from "../../model/record/mod.ts";
+import {
+  fitOf,
+  isCode,
+  isSameType,
+  type ScalarType,
+  typeName,
+  widen,
+} from "../../model/values/mod.ts";
+import { shortValue } from "../../steps/changed_values.ts";
+import { NO_DECIMALS, NO_DOUBLES, NO_NUMBERS, type Numbers, withNumber } from "./numbers.ts";
+import { type Convert, converterOf, DECIMAL_DIGITS, storedType } from "./scalars.ts";
+
+/** Immutable. */
+export type Typed = {
+  readonly kind: "typed";
+  /** What has given the type. That of `schema` never changes. */
+  readonly origin: "schema" | "source" | "values";
+  readonly type: ScalarType;
+  readonly convert: Convert;
+  /** Of integers and decimals, for when they have to share their column with floats. */
+  readonly numbers?: Numbers | undefined;
+  /** Of timestamps: one has nanoseconds, or a year that 64 bits of nanoseconds do not reach. */
+  readonly needs?: "nanos" | "range" | undefined;
+};
+
+/** `null`: it has had no other value. */
+export type Leaf = Typed | Numbers | { readonly kind: "null" };
+
+export const ONLY_NULL: Leaf = { kind: "null" };
+
+const NANOS = /\.\d{6}0{0,2}[1-9]/;
+const isRoundedTo = {
+  32: fitOf({ kind: "float", bits: 32 }),
+  64: fitOf({ kind: "float", bits: 64 }),
+} as const;
+
+export function leafOf(given: ScalarType, origin: Typed["origin"], isForSpark: boolean): Leaf {
+  const type = storedType(given, isForSpark);
+  if (type.kind === "decimal") {
+    const { precision, scale = 0, start } = type;
+    if (start !== undefined) return start === "integer" ? NO_NUMBERS : NO_DOUBLES;
+    if (precision === undefined || scale < 0 || scale > precision) return NO_DECIMALS;
+  }
+  const isCounted = origin === "source" && (type.kind === "integer" || type.kind === "decimal");
+  const numbers = isCounted ? NO_NUMBERS : undefined;
+  return { kind: "typed", origin, type, convert: converterOf(type), numbers };
+}
+
+/** The column for the values of both. Undefined if there is none. */
+export function withType(leaf: Leaf, given: FieldType, isForSpark: boolean): Leaf | undefined {
+  if (leaf.kind === "typed" && leaf.origin === "schema") return leaf;
+  const isNested = given.kind === "list" || given.kind === "object";
+  const type = isNested ? given : storedType(given, isForSpark);
+  if (leaf.kind !== "typed") {
+    return ["integer", "decimal", "float"].includes(type.kind) ? leaf : undefined;
+  }
+  // Their text is not what a reader of strings would take them for.
+  if (leaf.type.kind === "string") return type.kind === "bytes" ? undefined : leaf;
+  const wide = widen(leaf.type, type) as ScalarType | undefined;
+  if (wide === undefined || isSameType(wide, leaf.type)) return wide && leaf;
+  if (wide.kind === "decimal" && (wide.precision ?? Infinity) > DECIMAL_DIGITS) {
+    if (leaf.type.kind === "float") return retyped(leaf, { kind: "float", bits: 64 });
+    if (leaf.numbers !== undefined) return leaf.numbers;
+    return wide.precision === undefined ? leaf : leafOf(wide, leaf.origin, isForSpark);
+  }
+  const isOutOfRange = wide.kind === "timestamp" && wide.precision > 6 && leaf.needs === "range";
+  return retyped(leaf, isOutOfRange ? { ...wide, precision: 6 } : wide);
+}
+
+/** The column with a value other than `null`. Undefined if it cannot have it. */
+export function withValue(leaf: Typed, json: string, isForSpark: boolean): Typed | undefined {
+  const next = leaf.origin === "schema" ? leaf : adapt(leaf, json, isForSpark);
+  return next?.convert(json) === undefined ? undefined : next;
+}
+
+/** `text` follows "3 values were". */
+export type Change = { readonly key: string; readonly text: string };
+
+/** What a type of `schema` does to a value that it takes; undefined for nothing. */
+export function changeOf(leaf: Typed, json: string, path: string): Change | undefined {
+  const { kind } = leaf.type;
+  if (kind !== "integer" && kind !== "decimal" && kind !== "float") return undefined;
+  const isRounded = rounds(leaf, json);
+  if (!isRounded && !isCode(json)) return undefined;
+  const at = `in column ${path}, which is a ${typeName(leaf.type)}, such as ${shortValue(json)}`;
+  const text = isRounded
+    ? `rounded ${at}; to keep all digits, give it a decimal type in schema`
+    : `stored without a leading 0 or + ${at}; if they are codes, make it a string in schema`;
+  return { key: `${isRounded ? "rounded" : "code"} ${path}`, text };
+}
+
+function rounds({ type }: Typed, json: string): boolean {
+  return type.kind === "float" && isRoundedTo[type.bits]?.(json) !== "exact";
+}
+
+function adapt(leaf: Typed, json: string, isForSpark: boolean): Typed | undefined {
+  const { type, origin } = leaf;
+  switch (type.kind) {
+    case "string":
+      return origin === "source" || json[0] === '"' ? leaf : undefined;
+    case "boolean":
+      return origin === "source" || json[0] !== '"' ? leaf : undefined;
+    case "integer":
+    case "decimal": {
+      if (isCode(json)) return undefined;
+      const numbers = leaf.numbers && withNumber(leaf.numbers, json);
+      return numbers === leaf.numbers ? leaf : { ...leaf, numbers };
+    }
+    case "float":
+      if (isCode(json)) return undefined;
+      if (!rounds(leaf, json)) return leaf;
+      return type.bits === 32
+        ? adapt(retyped(leaf, { ...type, bits: 64 }), json, false)
+        : undefined;
+    case "date":
+    case "timestamp": {
+      const needs = needsOf(json);
+      if (needs === undefined || needs === leaf.needs) return leaf;
+      if (leaf.needs !== undefined || (needs === "nanos" && isForSpark)) return undefined;
+      if (type.kind === "date") return { ...leaf, needs };
+      const precision = needs === "nanos" ? 9 : Math.min(6, type.precision);
+      return { ...retyped(leaf, { ...type, precision }), needs };
+    }
+    default:
+      return leaf;
+  }
+}
+
+function needsOf(json: string): Typed["needs"] {
+  if (json.length > 28 && NANOS.test(json)) return "nanos";
+  const isFar = json < '"1678' || json >= '"2262' || json[5] !== "-" || json.endsWith('BC"');
+  return isFar && json !== '""' ? "range" : undefined;
+}
+
+function retyped(leaf: Typed, type: ScalarType): Typed {
+  const numbers = type.kind === "float" ? undefined : leaf.numbers;
+  return { ...leaf, type, convert: converterOf(type), numbers };
+}

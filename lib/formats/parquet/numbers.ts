@@ -1,0 +1,68 @@
+/** The type of a column that has exactly the numbers that were seen. */
+import {
+  isSameNumber,
+  parseDecimal,
+  parseInteger,
+  type ScalarType,
+  SHORT_INTEGER,
+} from "../../model/values/mod.ts";
+import { DECIMAL_DIGITS } from "./scalars.ts";
+
+/** What all numbers of a field have in common. Immutable. */
+export type Numbers = {
+  readonly kind: "numbers";
+  readonly areIntegers: boolean;
+  readonly areDoubles: boolean;
+  /** The most digits before the point, and after it. */
+  readonly whole: number;
+  readonly scale: number;
+};
+
+export const NO_NUMBERS: Numbers = {
+  kind: "numbers",
+  areIntegers: true,
+  areDoubles: true,
+  whole: 0,
+  scale: 0,
+};
+
+export const NO_DOUBLES: Numbers = { ...NO_NUMBERS, areIntegers: false };
+
+/** For a decimal of any size. */
+export const NO_DECIMALS: Numbers = { ...NO_NUMBERS, areIntegers: false, areDoubles: false };
+
+/** The least scale of a decimal that is not declared. */
+const DECIMAL_SCALE = 9;
+/** Every number with so many digits survives as a double. */
+const DOUBLE_DIGITS = 15;
+const SHORT_FRACTION = /^-?\d+\.\d+$/;
+
+export function typeOfNumbers({ areIntegers, areDoubles, whole, scale }: Numbers): ScalarType {
+  if (areIntegers && whole > 0) return { kind: "integer", bits: 64, isSigned: true };
+  if (areDoubles) return { kind: "float", bits: 64 };
+  const padded = Math.max(scale, Math.min(DECIMAL_SCALE, DECIMAL_DIGITS - whole));
+  return { kind: "decimal", precision: DECIMAL_DIGITS, scale: padded };
+}
+
+/** Undefined if no type has the number together with the earlier ones. */
+export function withNumber(before: Numbers, json: string): Numbers | undefined {
+  if (json.length <= Math.min(before.whole, DOUBLE_DIGITS) && SHORT_INTEGER.test(json)) {
+    return before;
+  }
+  if (!before.areIntegers && json.length <= DOUBLE_DIGITS && SHORT_FRACTION.test(json)) {
+    const point = json.indexOf(".");
+    if (point <= before.whole && json.length - point - 1 <= before.scale) return before;
+  }
+  const number = parseDecimal(json);
+  if (number === undefined) return undefined;
+  const whole = Math.max(before.whole, number.digits.length + number.exponent, 1);
+  const scale = Math.max(before.scale, -number.exponent);
+  const isWhole = !/[.eE]/.test(json);
+  const areIntegers = before.areIntegers && isWhole && parseInteger(json, 64, true) !== undefined;
+  const areDoubles = before.areDoubles && isSameNumber(json, `${Number(json)}`) &&
+    (!isWhole || Number.isSafeInteger(Number(json)));
+  if (!areIntegers && !areDoubles && whole + scale > DECIMAL_DIGITS) return undefined;
+  const isSame = whole === before.whole && scale === before.scale &&
+    areIntegers === before.areIntegers && areDoubles === before.areDoubles;
+  return isSame ? before : { kind: "numbers", areIntegers, areDoubles, whole, scale };
+}

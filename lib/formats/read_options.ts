@@ -1,0 +1,74 @@
+import type { Message } from "../base/mod.ts";
+import type { RecordError } from "../model/record/mod.ts";
+import type { StepStatus } from "../steps/step.ts";
+import type { Typing, TypingOptions } from "./typing/typing.ts";
+
+/** What the reader of one input reports. */
+export type ReadNotices = {
+  /** The records may not be what the user expects. The warning names the last input with the same text. */
+  onWarning(message: Message): void;
+  /** Says what was left out, as the options or the format demand. */
+  onNote(text: string): void;
+  /** A record becomes a dead letter. */
+  onError(error: RecordError): void;
+};
+
+export function noticesFor(status: StepStatus, input: string): ReadNotices {
+  return {
+    onWarning: (message) => {
+      const { text } = message;
+      status.report({
+        ...message,
+        kind: "warning",
+        key: `read ${text}`,
+        text: `${input}: ${text}`,
+      });
+    },
+    onNote: (text) => status.report({ kind: "note", text: `${input}: ${text}` }),
+    onError: ({ data }) => data.options && status.report({ kind: "error", ...data }),
+  };
+}
+
+export type CsvOptions = {
+  readonly delimiter?: string | undefined;
+  /** The character that quotes values, or `none`. */
+  readonly quote?: string | undefined;
+  readonly escape?: string | undefined;
+  readonly comment?: string | undefined;
+  readonly padShortRows?: boolean | undefined;
+  readonly columns?: readonly string[] | undefined;
+  readonly header?: boolean | undefined;
+  readonly headerRows?: number | undefined;
+};
+
+/** What a format gets to read a file. */
+export type FormatOptions = CsvOptions & TypingOptions & {
+  /** The name of the file. Its extension can choose the format, and a table can get it. */
+  readonly name?: string;
+  readonly follow?: boolean;
+  /** Lines at the start of the file that are ignored. */
+  readonly skipRows?: number;
+  /** Lines with a value at its end that are ignored. */
+  readonly skipFooter?: number | undefined;
+  /** The path of the list in a JSON document whose items are the records. */
+  readonly items?: string | undefined;
+  /** Whether the step has that option, so that a message can name it. */
+  readonly offersItems?: boolean | undefined;
+  /** Whether a header that is in doubt ends the read, as in the first pass of a job. Else it gets a warning. */
+  readonly refusesDoubt?: boolean;
+  /** Whether a quote or JSON value that is open at the end of the file ends the read. Else it becomes a dead letter. */
+  readonly refusesOpenEnd?: boolean;
+  /** Of a workbook. */
+  readonly sheet?: string | undefined;
+  /** Names of sheets, with `*` and `?`. */
+  readonly sheets?: readonly string[] | undefined;
+  readonly excludeSheets?: readonly string[] | undefined;
+  /** Lowers the limit of what a workbook keeps in memory. */
+  readonly maxMemoryBytes?: number;
+  /** Applies the options of `TypingOptions`. */
+  readonly typing?: Typing | undefined;
+  /** Not set in a first pass. */
+  readonly notices?: ReadNotices | undefined;
+  /** Ends a first pass, which can read for long without a record. */
+  readonly signal?: AbortSignal | undefined;
+};

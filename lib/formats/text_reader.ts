@@ -1,0 +1,333 @@
+import { Buffer } from "node:buffer";
+import type { FormatOptions } from "./read_options.ts";
+import { STEP_LIMITS } from "../base/mod.ts";
+import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
+import { advance, FileRecords } from "./file_records.ts";
+import {
+  ContentError,
+  type DetectFormat,
+  type Ending,
+  FileText,
+  NO_LINE_END,
+  type RecordFormat,
+} from "./file_text.ts";
+import { findFooter } from "./footer.ts";
+import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
+import { streamItems } from "./items/item_stream.ts";
+import { SkippedRows } from "./skipped_rows.ts";
+import { openText, readFrom, type TextStream } from "./text_stream.ts";
+import type { LinePattern } from "./typing/pattern_chain.ts";
+
+const READ_BYTES = STEP_LIMITS.pushBytes / 4;
+const TAIL_BYTES = 8 * 1_024;
+const EMPTY = Buffer.alloc(0);
+const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
+
+type TextOptions =
+  & Pick<FormatOptions, "notices" | "skipFooter" | "items" | "refusesDoubt" | "refusesOpenEnd">
+  & {
+    readonly detectFormat: DetectFormat;
+    readonly encoding?: string | undefined;
+    readonly skipRows: number;
+    readonly skipsHole?: boolean;
+    readonly readBytes?: number;
+    readonly signal?: AbortSignal | undefined;
+  };
+
+/** Reads the records of a text file, which can grow meanwhile. */
+export class TextReader implements RecordReader {
+  #mark = START;
+  /** The text from `#mark` on. */
+  #buffer: Buffer = EMPTY;
+  #read: TextStream["read"];
+  #format: RecordFormat | undefined;
+  /** The beginning of a line above the limit, while its end is searched. */
+  #longLine: { readonly excerpt: Uint8Array; readonly start: Mark } | undefined;
+  /** The end of the text that has had records, for a format that checks it. */
+  #tail: Buffer = EMPTY;
+  readonly #skipped = new SkippedRows();
+  waitsFor = "";
+
+  private constructor(
+    private readonly file: ReadableFile,
+    private readonly options: TextOptions,
+    private readonly stream: TextStream,
+    private readonly detectedBefore: string | undefined,
+  ) {
+    this.#read = stream.read;
+  }
+
+  /** `detected`: by an earlier reader of the same file. Throws FileError. */
+  static async open(
+    file: ReadableFile,
+    options: TextOptions,
+    detected?: string,
+  ): Promise<TextReader> {
+    const { encoding, items, signal } = options;
+    const text = await openText(file, encoding);
+    return new TextReader(file, options, items ? streamItems(text, items, signal) : text, detected);
+  }
+
+  get isPacked(): boolean {
+    return this.stream.isPacked;
+  }
+
+  get isPlain(): boolean {
+    return this.stream.isPlain;
+  }
+
+  get mark(): Mark {
+    return this.#mark;
+  }
+
+  get detected(): string | undefined {
+    return this.#format?.detected;
+  }
+
+  get rest(): Uint8Array {
+    return this.#longLine?.excerpt ?? this.#buffer;
+  }
+
+  async skipTo(offset: number): Promise<boolean> {
+    while (this.#mark.offset < offset) {
+      const isEnd = this.#buffer.length < READ_BYTES && !await this.#fill();
+      if (this.#buffer.length === 0) return false;
+      const text = this.#toText(isEnd ? "growing" : "more");
+      const count = Math.min(offset - this.#mark.offset, withoutLastReturns(text));
+      this.#advance(count, text.countLineBreaks(0, count));
+    }
+    return true;
+  }
+
+  seek(mark: Mark): void {
+    [this.#mark, this.#buffer, this.#read] = [mark, EMPTY, readFrom(this.file, mark.offset)];
+  }
+
+  async isMidLine(): Promise<boolean> {
+    if (this.#buffer.length === 0) await this.#fill();
+    return /[^\r\n]/.test(this.#buffer.toString("latin1", 0, 1));
+  }
+
+  async read(fileEnding: FileEnding): Promise<FileRecords> {
+    this.#format ??= await this.#detectFormat(fileEnding);
+    if (this.#format === undefined) return FileRecords.NONE;
+    for (let isEnd = false;;) {
+      const isFull = this.#buffer.length > STEP_LIMITS.sourceRecordBytes;
+      const { offset } = this.#mark;
+      const records = isEnd
+        ? this.#cutEnd(this.#format, fileEnding)
+        : this.#cut(this.#format, isFull ? "limit" : "more");
+      if (records.length === 0 && isEnd) this.#endText(fileEnding);
+      if (records.length > 0 || isEnd) return records;
+      this.options.signal?.throwIfAborted();
+      if (this.#mark.offset === offset) isEnd = !await this.#fill();
+    }
+  }
+
+  readRest(fileEnding: FileEnding): FileRecords {
+    return this.#format === undefined ? FileRecords.NONE : this.#cut(this.#format, fileEnding);
+  }
+
+  #cutEnd(format: RecordFormat, fileEnding: FileEnding): FileRecords {
+    if (fileEnding !== "final" || !this.options.refusesOpenEnd) {
+      return this.#cut(format, fileEnding);
+    }
+    const records = this.#cut(format, "resting");
+    if (records.length > 0) return records;
+    if (["", NO_LINE_END.waitsFor].includes(this.waitsFor)) return this.#cut(format, fileEnding);
+    throw new ContentError(
+      `line ${
+        this.#mark.lineBreaks + 1
+      } lacks ${this.waitsFor}; complete the file, or correct that line`,
+    );
+  }
+
+  /** Only the end of a complete file says which lines are its footer. */
+  #endText(fileEnding: FileEnding): void {
+    const { skipFooter, notices, refusesDoubt } = this.options;
+    if (refusesDoubt && fileEnding === "final" && this.#format?.isInList?.()) {
+      throw new ContentError("ends before the ] of its list, so items can be missing; complete it");
+    }
+    if (skipFooter && this.#buffer.length > 0 && this.waitsFor === "") {
+      if (fileEnding === "final") {
+        const { length } = this.#buffer;
+        this.#skipped.add("footer", findFooter(this.#buffer, skipFooter).count);
+        this.#advance(length, this.#toText("final").countLineBreaks(0, length));
+      } else this.waitsFor = "the end of the file";
+    }
+    if (fileEnding === "final" && this.#tail.length > 0) {
+      const lines = new TextDecoder(this.stream.decoder?.encoding).decode(this.#tail);
+      this.#format?.checkEnd?.(lines.split(/[\r\n]+/));
+      this.#tail = EMPTY;
+    }
+    const note = this.#skipped.take();
+    if (note !== undefined) notices?.onNote(note);
+  }
+
+  /** Moves behind the header. Undefined if the file is too short yet. */
+  async #detectFormat(fileEnding: FileEnding): Promise<RecordFormat | undefined> {
+    const { skipRows, detectFormat } = this.options;
+    const head = await TextReader.open(this.file, this.options);
+    if (this.options.skipsHole) await head.#skipHole();
+    let isEnd = false;
+    while (!isEnd && head.#buffer.length < READ_BYTES) isEnd = !await head.#fill();
+    const { markBytes, decoder } = head.stream;
+    const all = head.#toText(isEnd ? fileEnding : "more");
+    let start = Math.min(markBytes, all.bytes.length);
+    for (let skipped = 0; skipped < skipRows && start >= 0; skipped++) {
+      start = all.lineEnd(start) < 0 ? -1 : all.nextLine(all.lineEnd(start));
+    }
+    const text = new FileText(this.#withoutFooter(all.bytes.subarray(start)), all.ending, decoder);
+    // The encoding is known only from a few bytes on.
+    const isTooShort = start < 0 || (all.bytes.length < 2 && fileEnding !== "final");
+    const format = isTooShort ? undefined : detectFormat(text, this.detectedBefore);
+    if (format === undefined) {
+      this.waitsFor = all.bytes.length === 0 || all.chars.endsWith("\n")
+        ? ""
+        : "the end of the line";
+      return undefined;
+    }
+    if (this.#mark.offset === 0) format.skippedAbove?.forEach((it) => this.#skipped.add(it));
+    await this.skipTo(head.#mark.offset + start + format.start);
+    return format;
+  }
+
+  /** A program that keeps its offset in a truncated file leaves NUL bytes before its next line. */
+  async #skipHole(): Promise<void> {
+    while (this.#buffer.length === 0 && await this.#fill()) {
+      const end = this.#buffer.findIndex((byte) => byte !== 0);
+      this.#advance(end < 0 ? this.#buffer.length : end, 0);
+    }
+  }
+
+  /** Returns false at the end of the file. */
+  async #fill(): Promise<boolean> {
+    // A long record is searched again after each read, so reads grow with it.
+    const room = STEP_LIMITS.sourceRecordBytes + 1 - this.#buffer.length;
+    const { readBytes = READ_BYTES } = this.options;
+    const bytes = await this.#read(Math.max(readBytes, Math.min(this.#buffer.length, room)));
+    // The copy frees the large buffer of a file at rest.
+    const isWhole = this.#buffer.length === 0 && bytes.length > 0;
+    this.#buffer = isWhole ? bytes : Buffer.concat([this.#buffer, bytes]);
+    return bytes.length > 0;
+  }
+
+  #cut(format: RecordFormat, ending: Ending): FileRecords {
+    const isLong = ending === "limit" || this.#longLine !== undefined;
+    const part = isLong ? this.#buffer : this.#withoutFooter(this.#buffer);
+    const text = new FileText(part, ending, this.stream.decoder);
+    if (this.#longLine !== undefined) return this.#skipLongLine(text, this.#longLine);
+    const { bytes } = text;
+    const from = this.#mark;
+    const { plain, label } = format;
+    const records = new FileRecords(text, from, plain, label);
+    const pattern = ending === "limit" ? undefined : plain?.pattern;
+    records.fit = pattern && fitOf(text, plain?.matcher);
+    let [at, lineBreaks] = [0, from.lineBreaks];
+    this.waitsFor = "";
+    while (records.length < STEP_LIMITS.pushRecords) {
+      let plainEnd = records.fit === undefined ? -1 : plainEndAt(text, at, records.fit.pattern);
+      if (plainEnd < 0 && pattern !== undefined) {
+        if ((plainEnd = plainEndAt(text, at, pattern)) > 0) records.fit = undefined;
+      }
+      if (plainEnd > 0) {
+        const end = text.nextLine(plainEnd);
+        records.addPlain(at, plainEnd, end, ++lineBreaks);
+        at = end;
+        continue;
+      }
+      const start = text.skipEmptyLines(at);
+      if (start > at) lineBreaks += text.countLineBreaks(at, start);
+      at = start;
+      if (start === bytes.length) break;
+      const cut = format.cut(text, start);
+      if ("waitsFor" in cut) {
+        this.waitsFor = cut.waitsFor;
+        if (ending !== "limit" || start > 0) break;
+        this.#longLine = { excerpt: excerptOf(bytes), start: from };
+        return this.#skipLongLine(text, this.#longLine);
+      }
+      const line = lineBreaks + 1;
+      const end = at = text.lineEnd(cut.end) === cut.end ? text.nextLine(cut.end) : cut.end;
+      const count = lineBreaks += text.countLineBreaks(start, end);
+      if (cut.skipped !== undefined) this.#skipped.add(cut.skipped);
+      if (cut.cause !== undefined) this.options.notices?.onError(cut.cause);
+      const payload = cut.error === undefined
+        ? cut.payload
+        : cut.excerpt ?? bytes.subarray(start, cut.end);
+      if (payload !== undefined) {
+        const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";
+        const openBytes = endsFile ? end - start : 0;
+        records.add({ payload, error: cut.error, line, end, openBytes, lineBreaks: count });
+      }
+      // The limit concerns the first record only.
+      if (ending === "limit") break;
+    }
+    if (format.checkEnd !== undefined && records.length > 0) {
+      const last = bytes.subarray(Math.max(0, at - TAIL_BYTES), at);
+      this.#tail = Buffer.concat([this.#tail.subarray(-TAIL_BYTES), last]).subarray(-TAIL_BYTES);
+    }
+    this.#advance(at, lineBreaks - from.lineBreaks);
+    records.end = this.#mark;
+    return records;
+  }
+
+  #skipLongLine(
+    text: FileText,
+    { excerpt, start }: { readonly excerpt: Uint8Array; readonly start: Mark },
+  ): FileRecords {
+    const lineEnd = text.lineEnd(0);
+    if (lineEnd < 0) {
+      this.#advance(withoutLastReturns(text), 0);
+      return FileRecords.NONE;
+    }
+    const error = `the line is ${this.#mark.offset + lineEnd - start.offset} bytes; the limit ` +
+      `is ${STEP_LIMITS.sourceRecordBytes}`;
+    this.#advance(text.nextLine(lineEnd), 1);
+    this.#longLine = undefined;
+    return FileRecords.ofOne(excerpt, error, start.lineBreaks + 1, this.#mark);
+  }
+
+  #withoutFooter(bytes: Buffer): Buffer {
+    const { skipFooter } = this.options;
+    return skipFooter ? bytes.subarray(0, findFooter(bytes, skipFooter).start) : bytes;
+  }
+
+  #toText(ending: Ending): FileText {
+    return new FileText(this.#buffer, ending, this.stream.decoder);
+  }
+
+  #advance(count: number, lineBreaks: number): void {
+    this.#mark = advance(this.#mark, this.#buffer.subarray(0, count), lineBreaks);
+    this.#buffer = this.#buffer.subarray(count);
+  }
+}
+
+/** That of the first line. Names that are not ASCII differ between `chars` and the payload. */
+function fitOf(text: FileText, matcher: LayoutMatcher | undefined): Fit | undefined {
+  const end = text.lineEnd(0);
+  const fit = end > 0 ? matcher?.find(text.chars.slice(0, end)) : undefined;
+  return fit?.layout.prefixes.every((prefix) => /^[ -~]+$/.test(prefix)) ? fit : undefined;
+}
+
+/** The end of the line at `start`, if it is complete and matches; else -1. */
+function plainEndAt(text: FileText, start: number, pattern: LinePattern): number {
+  const first = text.bytes[start] ?? 0;
+  const end = first > 0x20 ? text.lineEnd(start) : -1;
+  if (end < 0 || end === text.bytes.length || end - start > MAX_MATCHED_CHARS) return -1;
+  pattern.lastIndex = start;
+  return pattern.test(text.chars) && pattern.lastIndex === end && text.isUtf8(start, end)
+    ? end
+    : -1;
+}
+
+function excerptOf(bytes: Uint8Array): Uint8Array {
+  return Buffer.from(bytes.subarray(0, STEP_LIMITS.excerptBytes));
+}
+
+/** Length of the text without CRs at its end that an LF may follow. */
+function withoutLastReturns({ chars, ending }: FileText): number {
+  return ending === "more"
+    ? chars.length - /\r{0,2}$/.exec(chars.slice(-2))![0].length
+    : chars.length;
+}

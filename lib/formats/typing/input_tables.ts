@@ -1,0 +1,379 @@
+/** The tables in the files of a source: finds their types in a first pass, and announces them. */
+import { Semaphore } from "../../base/concurrency.ts";
+import {
+  endsWithInput,
+  type InputTable,
+  type KeptText,
+  PermanentError,
+  type StepContext,
+} from "../../steps/step.ts";
+import { FileError, isListFormat } from "../file_text.ts";
+import type { ReadableFile } from "../input.ts";
+import { openReader, type ReadOptions } from "../record_reader.ts";
+import { FileChangedError } from "../text_stream.ts";
+import { addFileColumn } from "./file_column.ts";
+import { FlatColumns } from "./flat_columns.ts";
+import {
+  decodeKeptTypes,
+  encodeKeptTypes,
+  findChange,
+  type KeptTypes,
+  updateTable,
+} from "./kept_types.ts";
+import { tableNameOf } from "./names.ts";
+import { findOtherColumns } from "./other_columns.ts";
+import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
+import { TableSurvey } from "./table_survey.ts";
+import { checkDeclared, TypedTable } from "./typed_table.ts";
+import type { Header, Typing } from "./typing.ts";
+
+export type InputFile = {
+  /** Its path, or the URL of an object. */
+  readonly name: string;
+  /** Changes with its content. */
+  readonly version: string;
+  /** Does not call `read` if the file is gone. */
+  use(read: (file: ReadableFile) => Promise<void>): Promise<void>;
+};
+
+type Table = {
+  readonly survey: TableSurvey;
+  /** The first file or sheet, for messages. */
+  readonly origin: string;
+  /** The file, if the table is a sheet and the only one that is read of it. */
+  readonly soleOf: string | undefined;
+  readonly otherName: InputTable["otherName"];
+  typed?: TypedTable | undefined;
+  /** What was last said about it. */
+  described?: string;
+};
+
+/** The key of the only table, without the option `tables`. */
+const ALL = "";
+
+export class InputTables {
+  readonly #tables = new Map<string, Table>();
+  /** By name: all that were listed, and those of them that `#tables` does not know yet. */
+  readonly #files = new Map<string, InputFile>();
+  readonly #fresh = new Set<string>();
+  readonly #sharedSheets = new Set<string>();
+  readonly #givenNotes = new Set<string>();
+  /** By the key of their table. */
+  readonly #flatColumns = new Map<string, FlatColumns>();
+  readonly #emptyFiles = new Set<string>();
+  #refusal: { readonly listing: string; readonly error: PermanentError } | undefined;
+  #isDeclared = false;
+  readonly #lock = new Semaphore(1);
+  readonly #store: KeptText | undefined;
+  /** What earlier runs of the job have found. */
+  #kept: KeptTypes | undefined;
+
+  constructor(
+    private readonly options: Omit<ReadOptions, "name">,
+    private readonly context: StepContext,
+  ) {
+    const { mode, pipelineId, stageId } = context;
+    this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
+  }
+
+  /** Whether an earlier run has kept its types. The files that it has finished then need no survey. */
+  get hasKeptTypes(): boolean {
+    return this.#store?.earlier !== undefined;
+  }
+
+  /**
+   * Reads the files that are new or have changed. A job does so only once, since its sinks rely on the types.
+   * Throws PermanentError.
+   */
+  survey(files: readonly InputFile[], signal?: AbortSignal): Promise<void> {
+    return this.#lock.run(() => this.#surveyAll(files, signal));
+  }
+
+  /** Forgets all other files. Their tables keep their types. */
+  retain(names: readonly string[]): Promise<void> {
+    const listed = new Set(names);
+    return this.#lock.run(() => {
+      for (const name of this.#files.keys().filter((name) => !listed.has(name))) {
+        this.#files.delete(name);
+        this.#fresh.delete(name);
+        this.#emptyFiles.delete(name);
+      }
+      return Promise.resolve();
+    });
+  }
+
+  /** For the second pass over a file. */
+  typingOf(file: string): Typing {
+    const tableOf = (header?: Header): TypedTable => {
+      const key = this.#keyOf(file, header);
+      return this.#tables.get(key)?.typed ??
+        new TypedTable(key || undefined, undefined, this.options);
+    };
+    const typing: Typing = {
+      needsRows: true,
+      rows: (header) => tableOf(header).rows(header),
+      objects: (shape) => tableOf().objects(shape),
+      note: () => {},
+    };
+    return this.#reshape(typing, file, "second");
+  }
+
+  /** Applies `flatten`, and then `fileColumn`. */
+  #reshape(typing: Typing, file: string, pass: Pass): Typing {
+    const { flatten, fileColumn } = this.options;
+    const extended = fileColumn ? addFileColumn(typing, fileColumn, file, pass) : typing;
+    if (!flatten) return extended;
+    const key = this.#keyOf(file, undefined);
+    const { mode, pipelineId } = this.context;
+    const columns = this.#flatColumns.get(key) ?? new FlatColumns(flatten, {
+      earlier: this.#kept?.tables.get(key)?.paths ?? [],
+      addsNulls: mode.job?.hasKey?.(pipelineId) === true,
+    });
+    this.#flatColumns.set(key, columns);
+    return reshapeObjects(extended, columns.reshape, pass);
+  }
+
+  async #surveyAll(files: readonly InputFile[], signal: AbortSignal | undefined): Promise<void> {
+    if (this.options.follow || this.#isDeclared) return;
+    const listing = files.map(({ name, version }) => `${name} ${version}`).join("\n");
+    if (this.#refusal?.listing === listing) throw this.#refusal.error;
+    for (const file of files) {
+      if (this.#files.get(file.name)?.version !== file.version) this.#fresh.add(file.name);
+      this.#files.set(file.name, file);
+    }
+    // A run without new files still has its sinks look at their targets.
+    if (this.#fresh.size === 0 && !this.hasKeptTypes) return;
+    this.#loadKept();
+    const isFirst = this.#tables.size === 0;
+    try {
+      for (const name of this.#fresh) {
+        await this.#surveyFile(this.#files.get(name) as InputFile, signal);
+      }
+      this.#findTypes();
+    } catch (error) {
+      // The next attempt must not know the columns of a file that is corrected by then.
+      this.#tables.clear();
+      this.#flatColumns.clear();
+      for (const name of this.#files.keys()) this.#fresh.add(name);
+      if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
+      throw error;
+    }
+    try {
+      if (endsWithInput(this.context.mode)) await this.#declare();
+    } finally {
+      for (const table of this.#tables.values()) this.#report(table);
+    }
+    await this.context.mode.job?.waitForStart?.();
+    this.#fresh.clear();
+    this.#refusal = undefined;
+  }
+
+  #loadKept(): void {
+    const text = this.#store?.earlier;
+    if (text === undefined) return;
+    this.#kept = decodeKeptTypes(text);
+    for (const sheet of this.#kept.sharedSheets) this.#sharedSheets.add(sheet);
+  }
+
+  /** Call it before the first record. */
+  async #saveKept(): Promise<void> {
+    if (this.#store === undefined || this.#tables.size === 0) return;
+    const tables = new Map(this.#kept?.tables);
+    for (const [name, { survey, typed }] of this.#tables) {
+      const found = (typed?.columnNames ?? []).map((column) => {
+        return { name: column, type: typed?.typeOf(column), notation: survey.notationOf(column) };
+      });
+      const earlier = new Map(tables.get(name)?.columns.map((it) => [it.name, it]));
+      for (const text of found.flatMap((it) => findChange(earlier.get(it.name), it) ?? [])) {
+        this.context.status.report({ kind: "warning", key: `${name} ${text}`, text });
+      }
+      const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
+      tables.set(name, updateTable(tables.get(name), table, found));
+    }
+    await this.#store.save(encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets }));
+  }
+
+  async #surveyFile(file: InputFile, signal: AbortSignal | undefined): Promise<void> {
+    const { name } = file;
+    const { detectTypes, types, snakeCase, flatten, fileColumn } = this.options;
+    const needsRows = Boolean(detectTypes || types);
+    let readsOn = needsRows;
+    let isEmpty = needsRows;
+    const typing: Typing = {
+      needsRows,
+      rows: (header) => {
+        isEmpty = false;
+        const survey = this.#surveyOf(name, header);
+        const warning = findOtherColumns(name, header, survey);
+        if (warning) {
+          this.context.status.report({ kind: "warning", key: `columns of ${name}`, ...warning });
+        }
+        return survey.rows(header);
+      },
+      objects: (shape) => {
+        isEmpty &&= shape === undefined;
+        readsOn = shape === undefined && Boolean(needsRows || snakeCase || flatten || fileColumn);
+        const objects = this.#surveyOf(name, undefined).objects(shape);
+        const convert = objects.convert && ((json: string) => {
+          isEmpty = false;
+          return objects.convert?.(json);
+        });
+        return { ...objects, convert };
+      },
+      note: (text) => this.#note(`${name}: ${text}`),
+      noteOnce: (text) => {
+        if (!this.#givenNotes.has(text)) typing.note(text);
+        this.#givenNotes.add(text);
+      },
+    };
+    try {
+      await file.use(async (content) => {
+        const refusesDoubt = endsWithInput(this.context.mode);
+        const reshaped = this.#reshape(typing, name, "first");
+        const options = {
+          ...this.options,
+          name,
+          typing: reshaped,
+          signal,
+          refusesDoubt,
+          // The next run would continue within the value.
+          refusesOpenEnd: this.context.mode.job?.increment !== undefined,
+          offersItems: true,
+        };
+        const reader = await openReader(content, options);
+        if (reader.detected !== undefined && !readsOn) return;
+        while ((await reader.read("final")).length > 0 && readsOn) {
+          isEmpty = false;
+          signal?.throwIfAborted();
+        }
+        // `[]` says that there are no records.
+        if (isEmpty && !isListFormat(reader.detected)) this.#emptyFiles.add(name);
+      });
+    } catch (error) {
+      // On a node, the reader of the file reports it, and the other files are read.
+      if (error instanceof FileError && endsWithInput(this.context.mode)) {
+        throw new PermanentError(error.about(name));
+      }
+      if (!(error instanceof FileError || error instanceof FileChangedError)) throw error;
+    }
+  }
+
+  #surveyOf(file: string, header: Header | undefined): TableSurvey {
+    const sheet = header?.sheet;
+    const soleOf = sheet !== undefined && header?.isOnlySheet ? file : undefined;
+    const isKept = this.#findKeptTable(header) !== undefined;
+    if (sheet !== undefined && soleOf !== undefined && !isKept) this.#findSharedSheet(sheet, file);
+    const key = this.#keyOf(file, header);
+    const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
+    const table = this.#tables.get(key) ??
+      { survey: new TableSurvey(this.options), origin, soleOf, otherName: otherNameOf(header) };
+    if (key !== ALL && table.origin !== origin && !isKept) {
+      throw new PermanentError(
+        `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
+          "into one table",
+      );
+    }
+    this.#tables.set(key, table);
+    return table.survey;
+  }
+
+  /** Workbooks that each have one sheet with the same name are tables with the names of their files. */
+  #findSharedSheet(sheet: string, file: string): void {
+    const table = this.#tables.get(sheet);
+    if (table?.soleOf === undefined || table.soleOf === file) return;
+    const key = tableNameOf(table.soleOf);
+    if (key !== sheet && this.#tables.has(key)) return;
+    this.#sharedSheets.add(sheet);
+    this.#tables.delete(sheet);
+    this.#tables.set(key, table);
+  }
+
+  /** A sheet keeps the table that an earlier run has named after it, whatever other sheets and workbooks there are. */
+  #findKeptTable(header: Header | undefined): string | undefined {
+    const sheet = header?.sheet ?? header?.otherTableName ?? header?.loneSheetName;
+    if (sheet === undefined || this.#kept === undefined) return undefined;
+    const names = [...this.#kept.tables.keys()];
+    return names.find((it) => it === sheet) ??
+      names.find((it) => it.toLowerCase() === sheet.toLowerCase());
+  }
+
+  #keyOf(file: string, header: Header | undefined): string {
+    if (!this.options.tables) return ALL;
+    const kept = this.#findKeptTable(header);
+    if (kept !== undefined) return kept;
+    const { sheet, otherTableName, isOnlySheet } = header ?? {};
+    // Without a plan to find the earlier table, a node keeps the names that its pipelines have had.
+    if (!endsWithInput(this.context.mode)) {
+      return (isOnlySheet ? undefined : sheet ?? otherTableName) ?? tableNameOf(file);
+    }
+    const isShared = isOnlySheet && sheet !== undefined && this.#sharedSheets.has(sheet);
+    return (isShared ? undefined : sheet) ?? tableNameOf(file);
+  }
+
+  #findTypes(): void {
+    for (const [key, table] of this.#tables) {
+      const kept = this.#kept?.tables.get(key);
+      if (kept !== undefined) table.survey.follow(kept);
+      table.typed = new TypedTable(key || undefined, table.survey, this.options);
+    }
+    const names = new Set(this.#tables.values().flatMap(({ typed }) => typed?.columnNames ?? []));
+    const keptNames = [...this.#kept?.tables.values() ?? []]
+      .flatMap(({ columns }) => columns.map(({ name }) => name));
+    try {
+      if (names.size > 0) checkDeclared(this.options, [...names, ...keptNames]);
+    } catch (error) {
+      throw error instanceof FileError ? new PermanentError(error.data) : error;
+    }
+  }
+
+  #report(table: Table): void {
+    const { typed } = table;
+    if (typed === undefined) return;
+    const within = typed.name === undefined ? "" : ` of ${typed.name}`;
+    for (const column of typed.columnNames) {
+      const doubt = typed.doubts.get(column);
+      const state = typed.isParsed(column) ? "has other values too" : "stays a string";
+      const text = doubt && `column ${column}${within} ${state}: ${doubt.text}`;
+      const key = `type of ${column}${within}`;
+      this.context.status.report({ ...doubt, kind: "warning", key, text });
+    }
+    const described = typed.describe();
+    // The plan of a dry run has the columns.
+    if (!this.options.detectTypes || this.context.mode.job?.isDryRun) return;
+    if (described === "" || described === table.described) return;
+    table.described = described;
+    this.#note(`columns${within}: ${described}`);
+  }
+
+  /** The plan of the job can give columns other names and conversions. */
+  async #declare(): Promise<void> {
+    const { options, context: { mode, pipelineId, stageId } } = this;
+    const declared = new Map<InputTable | undefined, Table>();
+    for (const table of this.#tables.values()) {
+      const { name, shape, findings } = table.typed as TypedTable;
+      if (shape === undefined) continue;
+      const metadata = new Map(name === undefined ? [] : [["table", name]]);
+      const surveys = options.detectTypes ? findings : undefined;
+      const otherName = table.otherName?.name === name ? undefined : table.otherName;
+      declared.set({ metadata, shape, surveys, otherName }, table);
+    }
+    const tables = [...declared.keys()] as InputTable[];
+    const input = { tables, emptyFiles: [...this.#emptyFiles] };
+    for (const plan of await mode.job?.declare?.(pipelineId, stageId, input) ?? []) {
+      const table = declared.get(plan.input);
+      if (table === undefined || !options.detectTypes) continue;
+      table.typed = new TypedTable(table.typed?.name, table.survey, options, plan.columns);
+    }
+    await this.#saveKept();
+    this.#isDeclared = true;
+  }
+
+  #note(text: string): void {
+    this.context.status.report({ kind: "note", text });
+  }
+}
+
+function otherNameOf(header: Header | undefined): InputTable["otherName"] {
+  const name = header?.otherTableName ?? header?.loneSheetName;
+  return name === undefined ? undefined : { name, isLikely: header?.otherTableName !== undefined };
+}

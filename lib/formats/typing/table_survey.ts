@@ -1,0 +1,216 @@
+/** The first pass over the files of one table. */
+import {
+  type Field,
+  type FieldType,
+  Layout,
+  membersOf,
+  type Shape,
+  stringOf,
+  valuePattern,
+} from "../../model/record/mod.ts";
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { widen } from "../../model/values/mod.ts";
+import { lettersOf } from "../../steps/names.ts";
+import { ContentError, FileError } from "../file_text.ts";
+import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
+import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
+import { ColumnNames } from "./names.ts";
+import { PatternChain } from "./pattern_chain.ts";
+import { literalPattern } from "./reading.ts";
+import type { Notation } from "./text_clues.ts";
+import type {
+  Header,
+  KnownCell,
+  ObjectTyping,
+  PlainColumn,
+  RowTyping,
+  TableLabel,
+  TypingOptions,
+} from "./typing.ts";
+
+const MARKUP = /^<(!doctype\s|html[\s>]|\?xml\s)/i;
+const NO_LABEL: TableLabel = { name: undefined, shape: undefined };
+/** Beyond them, a pattern is slow to compile. */
+const MAX_PATTERN_FIELDS = 100;
+
+export class TableSurvey {
+  /** Whether the columns are known. Those of JSON are known only from its records. */
+  hasHeader = false;
+  readonly #columns = new Map<string, ColumnSurvey>();
+  readonly #foldedNames = new Set<string>();
+  /** The names that one header or record has in several letter cases. */
+  readonly #twins = new Set<string>();
+  /** Of files that have a schema. */
+  readonly #stated = new Map<string, FieldType>();
+  /** Files of regions with a decimal comma have semicolons. */
+  #hasSemicolons = false;
+  #hasOtherDelimiters = false;
+  #kept: ReadonlyMap<string, KeptColumn> = new Map();
+
+  constructor(private readonly options: TypingOptions) {}
+
+  /** The kinds of delimiters that the files have. Files with another kind can be from another region. */
+  get dialect(): string {
+    return (this.#hasSemicolons ? ";" : "") + (this.#hasOtherDelimiters ? "," : "");
+  }
+
+  /** Call it after the last file, with what earlier runs have found. */
+  follow({ dialect, columns }: KeptTable): void {
+    this.#kept = new Map(columns.map((it) => [it.name, it]));
+    for (const { name, notation } of dialect === this.dialect ? columns : []) {
+      if (notation !== undefined && notation !== "mixed") this.#columns.get(name)?.follow(notation);
+    }
+  }
+
+  notationOf(name: string): Notation | undefined {
+    return this.#columns.get(name)?.notation;
+  }
+
+  /** By column, in the order in which they were found. */
+  judge(): Map<string, Verdict> {
+    const marks = new Set(this.#columns.values().map((it) => it.decimalMark));
+    const ofTable: TableMarks = {
+      doubtsPoint: marks.has(",") || (this.#hasSemicolons && !marks.has(".")),
+      doubtsComma: marks.has(".") && !this.#hasSemicolons,
+      hasDialects: this.#hasSemicolons && this.#hasOtherDelimiters,
+    };
+    return new Map(
+      this.#columns.entries().map(([name, column]) => {
+        const type = this.#stated.get(name);
+        if (type !== undefined) return [name, { type }];
+        return [name, withKeptType(column.judge(ofTable), this.#kept.get(name))];
+      }),
+    );
+  }
+
+  /** Whether only a schema gives the column its type. */
+  isStated(name: string): boolean {
+    return this.#stated.has(name);
+  }
+
+  hasTwin(name: string): boolean {
+    return this.#twins.has(name);
+  }
+
+  /** Whether the table has columns, and the header has none of them. */
+  hasOnlyOtherColumns({ names }: Header): boolean {
+    const isKnown = (name: string): boolean => this.#foldedNames.has(name.toLowerCase());
+    return this.#columns.size > 0 && !new ColumnNames(this.options).of(names).some(isKnown);
+  }
+
+  /** Returns a column that the header lacks, and a new one of the header that differs from it only in its punctuation. */
+  findRespelling(header: Header): readonly [string, string] | undefined {
+    const names = new ColumnNames(this.options).of(header.names);
+    const given = new Set(names.map((name) => name.toLowerCase()));
+    const lacking = this.#columns.keys().filter((name) => !given.has(name.toLowerCase()));
+    const byLetters = new Map(lacking.map((name) => [lettersOf(name), name]));
+    for (const name of names.filter((name) => !this.#foldedNames.has(name.toLowerCase()))) {
+      const earlier = byLetters.get(lettersOf(name));
+      if (earlier !== undefined) return [earlier, name];
+    }
+    return undefined;
+  }
+
+  rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
+    // Without detection, the cells of a workbook keep their own kinds.
+    this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;
+    this.#hasSemicolons ||= delimiter === ";";
+    this.#hasOtherDelimiters ||= delimiter !== undefined && delimiter !== ";";
+    if (delimiter !== undefined && MARKUP.test(originals[0] ?? "")) {
+      throw new FileError("is HTML or XML, not CSV; check how it was downloaded");
+    }
+    const names = new ColumnNames(this.options).of(originals);
+    this.#noteTwins(names);
+    const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));
+    for (const column of columns) column.enter(delimiter === ";" ? delimiter : "");
+    let plain: readonly PlainColumn[] = [];
+    return {
+      label: NO_LABEL,
+      layout: new Layout(names),
+      plainColumns: () => {
+        const patterns = columns.map((it) => it.pattern);
+        const isSame = plain.length > 0 && plain.every((it, i) => it.pattern === patterns[i]);
+        if (isSame) return plain;
+        return plain = patterns.map((pattern) => {
+          return { pattern, toJson: String, notation: "other", empty: "", quotedEmpty: "" };
+        });
+      },
+      toJson: (cells) => {
+        for (let i = 0; i < cells.length && i < names.length; i++) {
+          const cell = cells[i];
+          if (cell) (columns[i] ?? this.#columnOf(names[i] as string)).add(cell);
+        }
+        return undefined;
+      },
+    };
+  }
+
+  objects(shape: Shape | undefined): ObjectTyping {
+    const names = new ColumnNames(this.options);
+    if (shape !== undefined) {
+      this.hasHeader = true;
+      const renamed = names.of(shape.fields.map(({ name }) => name));
+      this.#noteTwins(renamed);
+      shape.fields.forEach((field, i) => this.#state({ ...field, name: renamed[i] as string }));
+      return { label: NO_LABEL, convert: undefined };
+    }
+    /** Of the last record that was new: each name as it is written, with its colon. */
+    let last: (readonly [prefix: string, column: ColumnSurvey])[] = [];
+    let known: PatternChain | undefined;
+    return {
+      label: NO_LABEL,
+      convert: (json) => {
+        const members = membersOf(json) ?? [];
+        const renamed = names.of(members.map(({ key }) => key));
+        last = members.map(({ text, valueAt }, i) => {
+          const column = this.#columnOf(renamed[i] as string);
+          column.add(cellOf(text.slice(valueAt)));
+          return [text.slice(0, valueAt), column];
+        });
+        if (this.#foldedNames.size < this.#columns.size) this.#noteTwins(renamed);
+        return undefined;
+      },
+      knownLines: () => {
+        if (last.length === 0 || last.length > MAX_PATTERN_FIELDS) return known;
+        const fields = last.map(([prefix, { jsonPattern = valuePattern(2) }], i) =>
+          `${i === 0 ? "\\{" : ", ?"}${literalPattern(prefix)}(?:${jsonPattern})(?=[,}])`
+        );
+        last = [];
+        return known = new PatternChain([...fields, "\\}"]);
+      },
+    };
+  }
+
+  #noteTwins(names: readonly string[]): void {
+    for (const same of Map.groupBy(new Set(names), (name) => name.toLowerCase()).values()) {
+      for (const name of same.length > 1 ? same : []) this.#twins.add(name);
+    }
+  }
+
+  #state({ name, type }: Field): void {
+    this.#columnOf(name);
+    this.#stated.set(name, widen(this.#stated.get(name) ?? type, type) ?? STRING);
+  }
+
+  #columnOf(name: string): ColumnSurvey {
+    let column = this.#columns.get(name);
+    if (column !== undefined) return column;
+    if (this.#columns.size >= STEP_LIMITS.typedColumns) {
+      throw new ContentError(
+        `its table has more than ${STEP_LIMITS.typedColumns} columns, which is the limit; split ` +
+          "the input, or set detectTypes to false",
+      );
+    }
+    this.#foldedNames.add(name.toLowerCase());
+    this.#columns.set(name, column = new ColumnSurvey(this.options));
+    return column;
+  }
+}
+
+export function cellOf(json: string): KnownCell | null {
+  const text = json.trim();
+  if (text === "null") return null;
+  if (text[0] === '"') return { kind: "string", text: stringOf(text) };
+  if (text[0] === "{" || text[0] === "[") return { kind: "json", text };
+  return { kind: text === "true" || text === "false" ? "boolean" : "number", text };
+}

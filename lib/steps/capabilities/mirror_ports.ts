@@ -1,0 +1,193 @@
+/** What a mirror needs of its source, its sinks and the node. */
+import type { Field, FieldType, Shape, StepRecord } from "../../model/record/mod.ts";
+
+/** The values of a key as a JSON list, such as `[7,"eu"]`. */
+export type Key = string;
+
+/** The keys above `after`, up to and including `upTo`, in the order of the database. */
+export type KeyRange = { readonly after?: Key | undefined; readonly upTo?: Key | undefined };
+
+/** What is compared of a table. */
+export type View = {
+  /** As the reader names it. */
+  readonly table: string;
+  readonly key: readonly string[];
+  /** `isConverted`: the other table has another type, so the values are compared as JSON. */
+  readonly columns: readonly { readonly name: string; readonly isConverted: boolean }[];
+  /** The digest of a row is the JSON list of its values. */
+  readonly givesValues?: boolean;
+  /** The conversions by column. A reader returns these keys and values in the terms of the source. */
+  readonly conversions?: ReadonlyMap<string, ColumnConversion>;
+};
+
+export type RowDigest = {
+  readonly key: Key;
+  readonly digest: string;
+  /** Changes with every write of the row. */
+  readonly version?: string;
+};
+
+/** Each call sees the table as it is then, and holds nothing afterwards. */
+export interface RowReader {
+  /** Digests and checksums are comparable within a dialect. */
+  readonly dialect: string;
+  /** Types by name; empty if there is no such table. */
+  columns(table: string): Promise<ReadonlyMap<string, string>>;
+  /** In the order of their keys. */
+  list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]>;
+  find(view: View, keys: readonly Key[]): Promise<readonly (RowDigest | undefined)[]>;
+  /** The key that ends a range of `count` rows; undefined if there are fewer. */
+  endOfRange?(view: View, after: Key | undefined, count: number): Promise<Key | undefined>;
+  checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
+  /** Passes the digests of all rows, which need no key. */
+  scan?(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void>;
+  /** Returns each value as the column's type writes it, without rounding. A value that it refuses stays. */
+  parse?(table: string, column: string, values: readonly string[]): Promise<readonly string[]>;
+}
+
+/** A sink that applies changes to tables. */
+export interface Replica {
+  readonly creates: boolean;
+  /** The table for changes with this metadata; undefined if that depends on more. */
+  locate(metadata: ReadonlyMap<string, string>): string | undefined;
+  /** Reads what the database has for changes with this metadata and shape. */
+  describe(metadata: ReadonlyMap<string, string>, shape: Shape, signal: AbortSignal): Promise<Copy>;
+  reader(signal: AbortSignal): RowReader;
+  /** For each sink of a mirror, the tables that it has filled in this database, by `conveyor_tables`. */
+  tablesOf(sinks: readonly MirrorSink[], signal: AbortSignal): Promise<readonly string[][]>;
+}
+
+/** `table`: the option, as it is written. */
+export type MirrorSink = { readonly pipelineId: string; readonly table: string };
+
+/** A table of a source of changes. */
+export type MirroredTable = {
+  /** For messages, and for the source's reader. */
+  readonly sqlName: string;
+  readonly schema: string;
+  readonly name: string;
+  /** The shape has only the names of the fields, since their types cost a query. */
+  readonly shape: Shape;
+  readonly readFields: () => Promise<readonly Field[]>;
+};
+
+/** Asks a source to read a table again, or only the rows with `keys`, which are as in its records. */
+export type ReadRequest = {
+  readonly schema: string;
+  readonly name: string;
+  readonly keys?: readonly string[] | undefined;
+};
+
+/** A source of changes, on any node. */
+export interface MirrorSource {
+  readonly reader: RowReader;
+  tables(): Promise<readonly MirroredTable[]>;
+  /** The selected tables that the last call of `tables` has left out, and why. */
+  readonly skipped: readonly { readonly sqlName: string; readonly problem: string }[];
+  /** Set by `tables` if the database may hide selected ones, with the remedy. */
+  readonly whyHidden?: string | undefined;
+  /** Resolves when the request is durable. The running source carries it out between its changes. */
+  request(request: ReadRequest): Promise<void>;
+  /** Returns a test for positions that are after all changes so far, and have all rows of `table`. */
+  barrier(table: MirroredTable): Promise<(position: Uint8Array) => boolean>;
+}
+
+/** A conversion that the sink applies to a column. The functions take and return expressions in the sink's SQL. */
+export type ColumnConversion = {
+  /** The name in the option `convert`, such as `microseconds`. */
+  readonly name: string;
+  /** The type of a new column. */
+  readonly type: string;
+  readonly toTarget: (sql: string) => string;
+  readonly toSource: (sql: string) => string;
+  /** How values are compared if `toSource` does not restore them. Bytes use `toSource` only in a key. */
+  readonly compares?: "number" | "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
+};
+
+export type CopyColumn = {
+  readonly name: string;
+  /** The type as `RowReader.columns` names it. */
+  readonly typeName: string;
+  /** The type of its values; undefined if no `FieldType` describes them. */
+  readonly type: FieldType | undefined;
+  /** A time without a zone is not taken for UTC. */
+  readonly hasOtherZone: boolean;
+  /** The conversion that its values have had. */
+  readonly conversion: ColumnConversion | undefined;
+  /** Why its values need not mean what those of the source do. */
+  readonly problem: string | undefined;
+};
+
+/** The table of a sink as its database has it. Names can have another letter case than those of the source. */
+export type Copy = {
+  readonly table: string;
+  readonly exists: boolean;
+  /** The column of each field, if there is one, and the conversion that the column has or is to get. */
+  readonly fields: ReadonlyMap<string, {
+    readonly column: CopyColumn | undefined;
+    readonly conversion: ColumnConversion | undefined;
+  }>;
+  /** The generated columns that no field is meant for. */
+  readonly computed: readonly CopyColumn[];
+};
+
+/** The table of one sink for one table of the source. */
+export type TargetTable = {
+  readonly stageId: string;
+  readonly table: string;
+  readonly creates: boolean;
+  /** Names in the sink by those in the source, for the fields that no transform changes. */
+  readonly names: ReadonlyMap<string, string>;
+  /** Whether the sink gets the records of the source as they are. */
+  readonly isDirect: boolean;
+  /** Why its rows need not equal those of the source. */
+  readonly obstacle: string | undefined;
+  /** Another pipeline that writes to the table. */
+  readonly sharedWith: string | undefined;
+  readonly read: <T>(task: (reader: RowReader) => Promise<T>) => Promise<T>;
+  /** Asks the sink's database for the names that a reader needs. */
+  readonly find: () => Promise<FoundTable>;
+};
+
+/** A target table with the names that its database has. */
+export type FoundTable = TargetTable & Pick<Copy, "exists" | "computed"> & {
+  /** The columns that exist, by the names in the source. */
+  readonly columns: ReadonlyMap<string, CopyColumn>;
+  /** The conversions that columns have or are to get, by the names in the source. */
+  readonly conversions: ReadonlyMap<string, ColumnConversion>;
+  /** The types of the source's fields. */
+  readonly sourceTypes: ReadonlyMap<string, FieldType>;
+};
+
+/** The sinks of a pipeline that apply changes. */
+export interface TargetTables extends AsyncDisposable {
+  /** A string says why the table of a sink is not known. */
+  of(table: MirroredTable): Promise<readonly (TargetTable | string)[]>;
+}
+
+/** What the sinks of a pipeline make of its changes. */
+export type ChangeSinks = {
+  /** One applies them to tables. */
+  readonly hasReplica: boolean;
+  /** One writes them to files, from which a query gives the table. */
+  readonly hasLog: boolean;
+  /** One writes them to Parquet files as plain rows. */
+  readonly hasPlainFiles: boolean;
+};
+
+/** What a node lends the steps of a mirror. */
+export interface MirrorAccess {
+  sinksOf(pipelineId: string): ChangeSinks;
+  /** Whether 0.5.0 or an earlier release stored the pipeline. A new refusal must not block it. */
+  isInherited(pipelineId: string): boolean;
+  openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
+  /** Whether the record is a change that later ones may have passed. */
+  isReplayed(record: StepRecord): boolean;
+  request(sourceId: string, requests: readonly ReadRequest[], signal: AbortSignal): Promise<void>;
+  /** Undefined unless it is a source of changes. */
+  withMirrorSource<T>(
+    sourceId: string,
+    signal: AbortSignal,
+    task: (mirrorSource: MirrorSource) => Promise<T>,
+  ): Promise<T | undefined>;
+}

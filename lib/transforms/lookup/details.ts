@@ -1,0 +1,139 @@
+import { MIB, STEP_LIMITS } from "../../base/mod.ts";
+
+const LIMITS = STEP_LIMITS;
+
+/** The page of `lookup`, below the table of its options. */
+export const DETAILS: string =
+  `Give one of \`file\`, \`postgres\`, \`mysql\`, \`sqlite\` and \`http\`. For a key of several columns, write two lists:
+\`column: [country, zip]\` and \`key: [record.json.country, record.json.zip]\`. A null key is a miss. A record that lacks the
+key's field becomes a dead letter; to make that a miss, write \`key: 'has(record.json.customer) ? record.json.customer : null'\`.
+
+## A database
+
+\`\`\`yaml
+steps:
+  - lookup:
+      sqlite: { path: shop.db, query: "select sku, name, price from items where is_active" }
+      column: sku
+      key: record.json.sku
+      into: item
+      missing: null
+  - flatten: {} # makes item_sku, item_name and item_price
+\`\`\`
+
+| Option           | Description                                                                                       |
+| ---------------- | ------------------------------------------------------------------------------------------------- |
+| \`url\`            | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference     |
+| \`path\`           | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it         |
+| \`table\`          | a table or view                                                                                   |
+| \`query\`          | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key         |
+| \`serverSettings\` | whether a query or view runs in [the server's time zone](../export.md#time-zones), and not in UTC |
+
+The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
+one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in a read-only transaction, so a query that
+writes, also through a function, blocks the stage.
+
+Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
+keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
+For a miss, \`flatten\` gives null for each column of a database. The fields of an API are not known, so a sink with a \`key\` keeps
+their earlier values, with a warning: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
+
+The database compares a key with its column, by the column's type and collation:
+
+| Column                                             | Key                  | Result                             |
+| -------------------------------------------------- | -------------------- | ---------------------------------- |
+| an integer, 7                                      | \`7\`, \`7.0\`, \`"7"\`    | found                              |
+| an integer, 7 or 0                                 | \`"7abc"\`, \`"abc"\`    | a miss, also in MySQL              |
+| text, \`7\`                                          | \`7\`, \`7.0\`, \`"7"\`    | found; \`"007"\` is a miss           |
+| \`uuid\`, \`citext\`, or a collation that ignores case | in another case      | found                              |
+| \`char(n)\`, or a collation that pads                | with trailing blanks | found                              |
+| a date, an enum or any other type                  | no value of the type | a miss; a date must be ISO 8601    |
+| a time in SQLite, \`2026-03-01 12:00:00\`            | with \`T\` or \`.000\`   | found; with another offset, a miss |
+| without a type, in SQLite, 7                       | \`"7"\`                | a miss                             |
+
+If a key has several rows, or its row is larger than [a record](../limits.md), its records become dead letters, whatever
+\`missing\` is. To choose one row, give a query such as \`select distinct on (customer) * from addresses order by customer, since desc\`.
+
+## An API
+
+\`\`\`yaml
+steps:
+  - lookup:
+      http:
+        url: "https://shop.example/items/\${record.json.sku}"
+        headers: { Authorization: { env: SHOP_AUTHORIZATION } }
+      into: item
+\`\`\`
+
+| Option                                  | Description                                                |
+| --------------------------------------- | ---------------------------------------------------------- |
+| \`url\`                                   | address with \`\${…}\` for the key, in its path or query      |
+| \`headers\`, \`oauth2\`, \`tls\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
+| \`concurrency\`                           | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
+
+The step sends one \`GET\` for each distinct URL of a batch that is not in the cache. Each value is percent-encoded, so it
+stays one segment. A null or empty value is a miss without a request, and one such as \`..\` is a dead letter.
+
+| Response                                        | Effect                                                                               |
+| ----------------------------------------------- | ------------------------------------------------------------------------------------ |
+| 2xx with JSON                                   | \`into\` gets the JSON, numbers with all their digits                                  |
+| 404, 410, 204; the JSON \`null\`                  | a miss                                                                               |
+| 400, 409, 413, 422; a body larger than a record | a dead letter                                                                        |
+| 408, 425, 429, 501 to 599, or none              | the stage waits; with \`Retry-After\`, at least until that time                        |
+| 403 whose headers or body name a rate limit     | the stage waits, until its reset if a header has that                                |
+| 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits         |
+| 500                                             | the record is retried if the service still answers another URL; else the stage waits |
+| 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                          |
+
+To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
+Until a request has succeeded, such a failure blocks the stage.
+
+## The cache
+
+Each node keeps the answers of a database or an API in memory. The cache never holds an error, and an outage does not empty it.
+
+| Option of \`cache\` | Default | Description                                                                 |
+| ----------------- | ------- | --------------------------------------------------------------------------- |
+| \`maxKeys\`         | ${
+    LIMITS.lookupCacheKeys.toLocaleString("en")
+  } | keys that are kept; 0 turns the cache off                                   |
+| \`maxBytes\`        | ${
+    LIMITS.lookupCacheBytes / MIB
+  } MiB  | memory that they may take, as a number of bytes                             |
+| \`ttl\`             | \`${
+    LIMITS.lookupTtlMs / 1_000
+  }s\`   | lifetime of an answer, so a record can get a row as it was that long ago    |
+| \`missTtl\`         | \`${
+    LIMITS.lookupMissTtlMs / 1_000
+  }s\`    | lifetime of a miss, at most \`ttl\`, so a new row can be missed for that long |
+
+\`describe pipeline\` and the [metrics](../metrics.md) count the records whose key was in the cache, and the others.
+
+## Outages, order and mirrors
+
+While a database or an API does not answer, the stage is blocked: no record passes without its answer, and none becomes a dead letter.
+The cache gives no expired answer, but a record can wait with its answer for the rest of its batch. Records keep their order. A record that is delivered again, as after a crash, can get a newer answer.
+
+The answers of a batch are in memory together. If they have megabytes each, lower \`batch.maxRecords\` of the [step](../pipelines.md#steps).
+
+In a [mirror](../mirror.md), deletes, truncates and Kafka tombstones pass unchanged. A later change of the row that was looked up does not
+reach the target, and \`verify\` compares all columns but \`into\`. Set \`missing: null\`, or a row without a match is missing from the target.
+
+\`test\` and the web page never call a database or an API. [Give them the answers](../testing.md#lookups).
+
+## A file
+
+\`\`\`yaml
+steps:
+  - lookup: { file: countries.csv, column: code, key: record.json.country, into: country_info }
+\`\`\`
+
+The file is read as by the [file source](file.md#formats), so values from CSV are strings. Two strings are
+compared as text. A number is compared by value: 1.5 finds \`1.50\` and 7 finds \`7\`, but not \`007\`. If several
+rows have the same key, the last is used, with a warning. In a JSON table, a column can be a path such as \`address.zip\`.
+
+The table is kept in memory, where it takes about the size of its CSV file plus 20 bytes per row. When the file
+changes, it is read again before the next batch. Replace it by renaming a new file to its name: a file that is
+written in place counts as complete after ${LIMITS.lookupRestMs} ms without a change. While the file is missing, is empty, has an
+invalid row or does not fit in the node's memory, the stage is blocked. In a cluster, every node that runs the
+pipeline needs the file.`;

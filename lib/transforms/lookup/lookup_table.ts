@@ -1,0 +1,127 @@
+/** The rows of a file by the values of some columns. */
+import { STEP_LIMITS } from "../../base/mod.ts";
+import { closestMatch, didYouMean } from "../../base/config/mod.ts";
+import { JsonObject } from "../../model/record/mod.ts";
+import { ContentError, FileError } from "../../formats/file_text.ts";
+import { compareKeys, hashOf, type Key, toKey } from "./lookup_key.ts";
+import type { OpenFile } from "../../formats/files/open_file.ts";
+import { PackedRows } from "./packed_rows.ts";
+import type { RecordReader } from "../../formats/input.ts";
+import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
+
+export type TableOptions = ReadOptions & {
+  readonly keyColumns: readonly string[];
+  /** What the table may take however little memory is left. */
+  readonly grantedBytes: number;
+  readonly freeMemoryBytes: (() => number) | undefined;
+};
+
+/** Other work runs between two reads. */
+const READ_BYTES = 8 * 1_024;
+
+const DECODER = new TextDecoder();
+
+export class LookupTable {
+  /** Says which key is in several rows, of which the last counts. */
+  warning: string | undefined;
+  takenBytes = 0;
+  readonly #rows: PackedRows;
+
+  private constructor(private readonly options: TableOptions, fileBytes: number) {
+    // A compressed file can have a row per byte.
+    this.#rows = new PackedRows(fileBytes, (bytes) => this.#reserve(bytes));
+  }
+
+  /** Throws FileError if any row cannot be read: a table with holes would give wrong results. */
+  static async read(file: OpenFile, options: TableOptions): Promise<LookupTable> {
+    const table = new LookupTable(options, (await file.readState()).size);
+    try {
+      await table.#read(await openReader(file, { ...options, readBytes: READ_BYTES }));
+      return table;
+    } catch (error) {
+      table.free();
+      throw error;
+    }
+  }
+
+  /** The row as a JSON object. */
+  find(key: Key): string | undefined {
+    let byValue: string | undefined;
+    for (const row of this.#rows.find(hashOf(key))) {
+      const match = compareKeys(key, toKey(this.#keyValuesOf(JsonObject.parse(row)!))!);
+      if (match === "exact") return row;
+      if (match === "by_value") byValue ??= row;
+    }
+    return byValue;
+  }
+
+  /** The last call. */
+  free(): void {
+    this.#rows.free();
+  }
+
+  async #read(reader: RecordReader): Promise<void> {
+    const { keyColumns } = this.options;
+    const unseen = new Set(keyColumns);
+    let [count, bytes] = [0, 0];
+    let names: readonly string[] | undefined;
+    for (let records; (records = await reader.read("final")).length > 0;) {
+      for (const { payload, error, line } of records) {
+        const row = error === undefined ? JsonObject.parse(DECODER.decode(payload)) : undefined;
+        if (row === undefined) throw new ContentError(`line ${line}: ${error ?? NO_OBJECT}`);
+        checkSize(count, bytes += payload.length);
+        names ??= row.names;
+        const values = this.#keyValuesOf(row);
+        if (unseen.size > 0) keyColumns.forEach((name, i) => values[i] && unseen.delete(name));
+        const key = toKey(values);
+        if (key === undefined) continue;
+        if (this.warning === undefined && this.find(key) !== undefined) {
+          this.warning = `line ${line} repeats the key ${values.join(", ")}; the last row with ` +
+            "a key counts";
+        }
+        this.#rows.add(hashOf(key), row);
+        count++;
+      }
+    }
+    if (reader.mark.offset === 0) throw new FileError("is empty");
+    const [column] = unseen;
+    if (column === undefined || names === undefined) return;
+    const hint = didYouMean(closestMatch(column, names)) ||
+      `; it has ${names.slice(0, 20).join(", ")}`;
+    throw new ContentError(`has no column ${column}${hint}`);
+  }
+
+  #keyValuesOf(row: JsonObject): (string | undefined)[] {
+    return this.options.keyColumns.map((name) => valueAt(row, name));
+  }
+
+  #reserve(bytes: number): void {
+    const isGranted = (this.takenBytes += bytes) <= this.options.grantedBytes;
+    if (isGranted || bytes <= (this.options.freeMemoryBytes?.() ?? Infinity)) return;
+    throw new FileError(
+      `does not fit in memory, which is near its limit after ${
+        Math.round(this.takenBytes / 1e6)
+      } MB ` +
+        "of the table; raise the memory limit, remove columns, or join in a database",
+    );
+  }
+}
+
+const NO_OBJECT = "is not a JSON object; for lines of text, set format: text and column: line";
+
+/** `path` is the name of a field, or else names with dots. */
+function valueAt(object: JsonObject | undefined, path: string): string | undefined {
+  const [value, dot] = [object?.get(path), path.indexOf(".")];
+  if (value !== undefined || dot < 0) return value;
+  const inner = object?.get(path.slice(0, dot));
+  return inner === undefined ? undefined : valueAt(JsonObject.parse(inner), path.slice(dot + 1));
+}
+
+function checkSize(rowCount: number, bytes: number): void {
+  const { lookupRows, lookupBytes } = STEP_LIMITS;
+  if (rowCount < lookupRows && bytes <= lookupBytes) return;
+  throw new FileError(
+    `is too large: the limit is ${lookupRows} rows and ${lookupBytes} bytes as JSON; ` +
+      "remove columns, or join in a database",
+  );
+}

@@ -1,0 +1,162 @@
+/** Parsers that make a JSON object of a line of a log. */
+import { Buffer, isUtf8 } from "node:buffer";
+import { PIPELINE_LIMITS, STEP_LIMITS } from "../base/mod.ts";
+import { formatValue } from "../base/config/mod.ts";
+import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
+import { quoteString, RecordError } from "../model/record/mod.ts";
+import { notA } from "./parse_values.ts";
+
+export function regexParser(pattern: string): Compiled<(text: string) => string> {
+  const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
+  const compiled = compileRegex(pattern, budget, STEP_LIMITS.linePatternLength);
+  if (!compiled.ok) return compiled;
+  const regex = compiled.value;
+  const groups = regex.names.map(([name, number], i) => ({
+    prefix: `${i === 0 ? "{" : ","}${quoteString(name)}:`,
+    at: 2 * number,
+  }));
+  if (groups.length === 0) {
+    return { ok: false, error: String.raw`has no named group, such as (?P<status>\d+)` };
+  }
+  const maxLength = Math.floor(STEP_LIMITS.lineSearchSteps / regex.instructions);
+  const value = (text: string): string => {
+    if (text.length > maxLength) {
+      throw new RecordError(
+        `the text is ${text.length} characters; the limit for this pattern is ${maxLength}`,
+      );
+    }
+    const bounds = regex.findBounds(text);
+    if (bounds === undefined) {
+      throw new RecordError(`${formatValue(text)} does not match the regex`);
+    }
+    let json = "";
+    for (const { prefix, at } of groups) {
+      const start = bounds[at] ?? -1;
+      json += prefix + (start < 0 ? "null" : quoteString(text.slice(start, bounds[at + 1])));
+    }
+    return `${json}}`;
+  };
+  return { ok: true, value };
+}
+
+const QUOTED = String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"`;
+const ACCESS_LOG = new RegExp(
+  String.raw`^(\S+) (\S+) ([^[]+) \[(\d\d)/(\w{3})/(\d{4}):((?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d) ` +
+    String.raw`([+-]\d\d)([0-5]\d)\] ${QUOTED} ([1-9]\d\d|000|-) (0|[1-9]\d*|-)` +
+    String.raw`(?: ${QUOTED} ${QUOTED})?(?: (.*))?$`,
+);
+const ADDRESS = String
+  .raw`(?:\d+\.\d+\.\d+\.\d+(?::\d+)?|\[?[\da-f]*:[\da-f]*:[\da-f:.]*(?:%\w+)?(?:\]:\d+|\])?)`;
+const IS_ADDRESS = new RegExp(`^${ADDRESS},?$`, "i");
+const CLIENT = new RegExp(String.raw`^(?:${ADDRESS}|[\w.-]+(?::\d+)?|unix:|@)$`, "i");
+/** Apache's `%v:%p`. */
+const VIRTUAL_HOST = /^[\w.-]+:\d+ (?=\S+ \S+ [^[\s]+ \[)/;
+const MAX_CLIENT_LENGTH = 260;
+const REQUEST = /^([A-Z][A-Z_-]*) (.+) (HTTP\/[\d.]+)$/;
+const MONTHS: ReadonlyMap<string, string> = new Map(
+  "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ")
+    .map((name, i) => [name, String(i + 1).padStart(2, "0")]),
+);
+const CONTROLS: Readonly<Record<string, string>> = { b: "\b", n: "\n", r: "\r", t: "\t", v: "\v" };
+
+/** The common and the combined format of Apache and nginx, and Apache's `vhost_combined`. */
+export function parseAccessLog(text: string): string {
+  const line = text.trim();
+  let match = matchAccessLog(line);
+  const host = match === null ? VIRTUAL_HOST.exec(line)?.[0] : undefined;
+  if (host !== undefined) match = matchAccessLog(line.slice(host.length));
+  if (host !== undefined && !isAddress(match?.[1] ?? "")) match = null;
+  const time = match === null ? undefined : timeOf(match);
+  if (match === null || time === undefined) {
+    throw notA("in the common or combined log format; read other formats with { regex: … }", text);
+  }
+  const request = REQUEST.exec(match[10] ?? "");
+  const [status, bytes] = [match[11], match[12]];
+  return `{"client":${valueOf(match[1])},"identity":${valueOf(match[2])},"user":${
+    valueOf(match[3])
+  }` +
+    `,"time":"${time}","method":${valueOf(request?.[1])},"path":${
+      valueOf(request?.[2] ?? match[10])
+    }` +
+    `,"protocol":${valueOf(request?.[3])},"status":${status === "-" ? null : Number(status)}` +
+    `,"bytes":${bytes === "-" ? 0 : bytes},"referer":${valueOf(match[13])}` +
+    `,"user_agent":${valueOf(match[14])},"extra":${valueOf(match[15])}` +
+    `${host === undefined ? "" : `,"host":"${host.trimEnd()}"`}}`;
+}
+
+/** A user's name can have spaces, so the pattern alone also takes lines with more fields in front. */
+function matchAccessLog(line: string): RegExpExecArray | null {
+  const match = ACCESS_LOG.exec(line);
+  if (match === null) return null;
+  const [, client = "", identity = "", user = ""] = match;
+  if (client.length > MAX_CLIENT_LENGTH || !CLIENT.test(client)) return null;
+  const isShifted = user.includes(" ")
+    ? identity !== "-" || user.split(" ").some((word) => word === "-" || isAddress(word))
+    : isAddress(identity);
+  return isShifted ? null : match;
+}
+
+function isAddress(text: string): boolean {
+  return text.length <= MAX_CLIENT_LENGTH && IS_ADDRESS.test(text);
+}
+
+/** RFC 3339 with the offset of the log; undefined if there is no such day. */
+function timeOf(match: RegExpExecArray): string | undefined {
+  const [day, month, year] = [Number(match[4]), MONTHS.get(match[5] ?? ""), match[6]];
+  if (month === undefined || day === 0) return undefined;
+  if (day > 28 && new Date(Date.UTC(Number(year), Number(month) - 1, day)).getUTCDate() !== day) {
+    return undefined;
+  }
+  const offset = `${match[8]}:${match[9]}`;
+  return `${year}-${month}-${match[4]}T${match[7]}${offset === "+00:00" ? "Z" : offset}`;
+}
+
+function valueOf(text = "-"): string {
+  if (text === "-") return "null";
+  return quoteString(text.includes("\\") ? unescape(text) : text);
+}
+
+/** Bytes that are not UTF-8 stay as they are written. */
+function unescape(text: string): string {
+  return text.replaceAll(/(?:\\x[\da-fA-F]{2})+|\\(["\\bnrtv])/g, (all, letter?: string) => {
+    if (letter !== undefined) return CONTROLS[letter] ?? letter;
+    const bytes = Buffer.from(all.replaceAll("\\x", ""), "hex");
+    return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : all;
+  });
+}
+
+/** It can contain apostrophes, and ends before the next such value. */
+const SINGLE_QUOTED = String.raw`'((?:\\.|(?!\s[^\s=]+=')[^\\])*?)'`;
+const PAIR = new RegExp(
+  String.raw`\s*([^\s="]+)(?:=(?:${QUOTED}|${SINGLE_QUOTED}|(?!")(\S*)))?(?=\s|$)`,
+  "y",
+);
+
+/** A key that has no value anywhere in the line is true. Of several values the last counts. */
+export function parseLogfmt(text: string): string {
+  const line = text.trimEnd();
+  const values = new Map<string, string>();
+  let hasValue = false;
+  for (let at = PAIR.lastIndex = 0; at < line.length; at = PAIR.lastIndex) {
+    const match = PAIR.exec(line);
+    if (match === null) throw notA(`logfmt: there is no key=value at character ${at + 1}`, text);
+    const key = match[1] ?? "";
+    const quoted = match[2] ?? match[3]?.replaceAll(/\\./g, (it) => it === "\\'" ? "'" : it);
+    const value = quoted === undefined ? match[4] : unquote(quoted);
+    hasValue ||= value !== undefined;
+    values.set(key, value === undefined ? values.get(key) ?? "true" : quoteString(value));
+  }
+  if (!hasValue) throw notA("logfmt: it has no key=value", text);
+  let json = "";
+  for (const [key, value] of values) json += `${json && ","}${quoteString(key)}:${value}`;
+  return `{${json}}`;
+}
+
+function unquote(text: string): string {
+  if (!text.includes("\\")) return text;
+  try {
+    return JSON.parse(`"${text}"`);
+  } catch {
+    return unescape(text);
+  }
+}

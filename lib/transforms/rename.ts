@@ -1,0 +1,50 @@
+import { formatName } from "../base/config/mod.ts";
+import { transform } from "../steps/define_step.ts";
+import { field, nonEmptyMap } from "../steps/options/schema.ts";
+import { RecordError, type Shape, withRenamedField } from "../model/record/mod.ts";
+import type { Finding } from "../steps/step.ts";
+import { checkPath, fieldPath } from "../steps/options/field_paths.ts";
+import { reshapeEach } from "./transform_each.ts";
+
+export const RENAME = transform({
+  name: "rename",
+  since: 1,
+  summary: "Renames fields of the JSON payload",
+  details: `Values stay as they were written. Fields that a record does not have are ignored. A path
+such as \`items.sku: id\` renames the field where it is; to move a field, use [set](set.md) and
+[remove](remove.md). A record that has both the old and the new name becomes a dead letter.`,
+  example: `rename:
+  mail: email
+  customer.id: number`,
+  options: nonEmptyMap(field(), "must be a map from old to new names, such as { mail: email }"),
+  check: (names) => Object.entries(names).flatMap(([key, name]) => checkRename(key, name)),
+  rows: { reshape: renameIn },
+  create: (names, context) => {
+    const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
+    return reshapeEach(context, (shape) => renameIn(shape, names), (record, missing) => {
+      const { object } = record;
+      for (const [path, name] of renames) {
+        const outcome = object.rename(path, name);
+        missing.note(path, outcome !== "missing", record);
+        if (outcome !== "taken") continue;
+        throw new RecordError(`cannot rename ${path}: there is already a field "${name}"`);
+      }
+      return [record.withPayload(object)];
+    });
+  },
+});
+
+function renameIn(shape: Shape, names: Readonly<Record<string, string>>): Shape {
+  return Object.entries(names)
+    .reduce((renamed, [key, name]) => withRenamedField(renamed, fieldPath(key), name), shape);
+}
+
+function checkRename(key: string, name: unknown): Finding[] {
+  const path = formatName(key);
+  const errors = checkPath(path, key);
+  const parent = key.slice(0, key.lastIndexOf(".") + 1);
+  if (parent === "" || typeof name !== "string" || !name.startsWith(parent)) return errors;
+  const message = `the new name is no path: the field will be called ${name} inside ` +
+    `${parent.slice(0, -1)}; write ${name.slice(parent.length)}`;
+  return [...errors, { severity: "warning", path, message }];
+}

@@ -1,0 +1,71 @@
+/** What `set` and the option `set` of `split` share. */
+import { formatName } from "../base/config/mod.ts";
+import type { JsonEvaluator } from "../model/expressions/mod.ts";
+import {
+  type Field,
+  JsonObject,
+  NO_SHAPE,
+  RecordError,
+  type Shape,
+  withDerived,
+  withoutFields,
+} from "../model/record/mod.ts";
+import { checkExpression, checkLiteral } from "../steps/options/check_expression.ts";
+import type { Finding } from "../steps/step.ts";
+import { checkKey, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
+import { copiedField, copiedFields } from "./copies.ts";
+
+export type Assignments = {
+  /** The new payload, in which the fields are set. */
+  readonly payload: JsonEvaluator | undefined;
+  readonly fields: readonly { readonly path: string; readonly evaluate: JsonEvaluator }[];
+};
+
+export function toAssignments(map: Readonly<Record<string, JsonEvaluator>>): Assignments {
+  const { [PAYLOAD]: payload, ...rest } = map;
+  const fields = Object.entries(rest).map(([key, evaluate]) => {
+    return { path: fieldPath(key), evaluate };
+  });
+  return { payload, fields };
+}
+
+/**
+ * The shape of the result for a record with `shape`. `others`: the fields of the object that gets the assignments,
+ * if that is not the payload.
+ */
+export function assignedShape(
+  { payload, fields }: Assignments,
+  shape: Shape,
+  others?: readonly Field[],
+): Shape | undefined {
+  const replaced = payload === undefined ? others : copiedFields(payload.copy, shape);
+  const target = replaced === undefined ? shape : withDerived(NO_SHAPE, replaced);
+  const copies = fields.flatMap(({ path, evaluate }) => copiedField(path, evaluate.copy, shape));
+  const result = withDerived(withoutFields(target, fields.map(({ path }) => path)), copies);
+  return replaced !== undefined && result.fields.length === 0 ? undefined : result;
+}
+
+export function checkAssignments(map: object, parent = ""): Finding[] {
+  return Object.entries(map).flatMap(([key, expression]) => [
+    ...checkKey(key, parent),
+    ...checkExpression(parent + formatName(key), expression),
+    ...checkLiteral(parent + formatName(key), expression),
+  ]);
+}
+
+/** `values` are those of `fields`. Returns undefined if there are any, and `target` is no object. */
+export function setFields(
+  target: JsonObject | string,
+  fields: Assignments["fields"],
+  values: readonly string[],
+): JsonObject | string | undefined {
+  if (fields.length === 0) return target;
+  const object = typeof target === "string" ? JsonObject.parse(target) : target;
+  if (object === undefined) return undefined;
+  for (let i = 0; i < fields.length; i++) {
+    const { path } = fields[i] as Assignments["fields"][number];
+    if (object.set(path, values[i] ?? "null")) continue;
+    throw new RecordError(`cannot set ${path}: a part of the path is not a JSON object`);
+  }
+  return object;
+}

@@ -1,0 +1,25 @@
+import type { TransformKind } from "../steps/step.ts";
+import { DEDUPE } from "./dedupe.ts";
+import { FILTER } from "./filter.ts";
+import { FLATTEN } from "./flatten.ts";
+import { KEEP } from "./keep.ts";
+import { MASK } from "./mask.ts";
+import { PARSE } from "./parse.ts";
+import { REMOVE } from "./remove.ts";
+import { RENAME } from "./rename.ts";
+import { SET } from "./set.ts";
+import { SPLIT } from "./split.ts";
+
+/** In the order of the manual. The connectors add `lookup`, which can ask their systems. */
+export const TRANSFORMS: readonly TransformKind[] = [
+  FILTER,
+  SET,
+  KEEP,
+  REMOVE,
+  RENAME,
+  FLATTEN,
+  MASK,
+  PARSE,
+  SPLIT,
+  DEDUPE,
+];
