@@ -5,7 +5,8 @@
  * Owns: connections to other systems. Packages for them are loaded when a step needs them.
  * Never: keeps progress; a source gets it with `run`.
  */
-import { declareLookup, type Places, type StepKind, type TransformKind } from "../steps/mod.ts";
+import type { Places, StepKind, TransformKind } from "../steps/mod.ts";
+import { declareLookup } from "../transforms/mod.ts";
 import { FILE_PLACES } from "./file/places.ts";
 import { FILE_SINK } from "./file/sink.ts";
 import { FILE_SOURCE } from "./file/source.ts";

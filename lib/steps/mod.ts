@@ -1,10 +1,10 @@
 /**
- * steps: the interface of built-in steps, the transforms, and the parts that connectors share.
+ * steps: the interface of built-in steps, and the helpers that all of them share.
  *
  * In:  options as in a manifest or in a stage's config; records; what the node lends a step
  *      (`StepContext`).
- * Out: `StepKind` with its traits; `TRANSFORMS`; validation and JSON Schema of options.
- * Never: knows a connector, or lets the value of a reference out.
+ * Out: `StepKind` with its traits; validation and JSON Schema of options.
+ * Never: knows a format, a transform or a connector, or lets the value of a reference out.
  *
  * Connectors import the parts that they need directly, so that large ones are loaded on first use.
  */
@@ -22,19 +22,6 @@ export type {
 } from "./capabilities/mirror_ports.ts";
 
 export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
-export { listNames } from "../databases/changes/selection.ts";
-export { CutoverRefused } from "../databases/cutover/apply.ts";
-export { cutOver, prepare, review } from "../databases/cutover/cutover.ts";
-export type { Move, MovingPipeline } from "../databases/cutover/move.ts";
-export type { Plan } from "../databases/cutover/plan/draft.ts";
-export type { Mapping } from "../databases/cutover/plan/pair.ts";
-export { sendRequests } from "../databases/mirror/requests.ts";
-export { type OtherSink, sharesTarget } from "../databases/mirror/shared_target.ts";
-export { newVerdict, type Verdict, Verification } from "../databases/mirror/verify.ts";
-export { whyNotExactlyOnce } from "../databases/sql/exactly_once/check.ts";
-export { AllowedFiles, type AllowedFolders } from "../formats/files/allowed_files.ts";
-export { isStandardInput, StandardInput } from "../formats/files/standard_input.ts";
-export { wouldRead } from "../formats/files/would_read.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { Slices } from "./in_slices.ts";
 export { keepState } from "./keep_state.ts";
@@ -61,12 +48,7 @@ export { ReferencedValues } from "./options/referenced_values.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { parseTemplate } from "./options/template.ts";
 export type { TargetRules } from "./options/value_rule.ts";
-export { isReadByName } from "../formats/known_names.ts";
-export { readOptionsOf } from "../formats/options/file_names.ts";
 export * from "./places/place.ts";
 export { NO_PLAN } from "./plan/plan.ts";
 export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
-export { type PassCounts, type PassOptions, runPass } from "../transforms/pass.ts";
-export { declareLookup } from "../transforms/lookup.ts";
-export { TRANSFORMS } from "../transforms/transforms.ts";

@@ -2,7 +2,7 @@
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
 import type { JobOutput, JobSink } from "./capabilities/target.ts";
-import type { StandardInput } from "../formats/files/standard_input.ts";
+import type { InputStream } from "./input_stream.ts";
 import type { Notice } from "./notice.ts";
 import type { Input } from "./plan/facts.ts";
 import type { TablePlan } from "./plan/plan.ts";
@@ -35,7 +35,7 @@ export type KeptText = {
 
 /** What `once` and `copy` provide to steps and to the engine. */
 export type JobContext = {
-  readonly standardInput?: StandardInput;
+  readonly standardInput?: InputStream;
   /** Returns the store for the keys of a stage; undefined if they end with the job. */
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
   /** Returns the store for the types that a source has detected; undefined if they end with the job. */

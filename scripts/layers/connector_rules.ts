@@ -1,8 +1,7 @@
 /** The rules that each connector has in its `layer.json`, so that no shared table lists connectors. */
 import { z } from "zod";
 import { findCycles } from "./cycles.ts";
-import { findClosest, type Place } from "./place.ts";
-import { STEP_HELPERS } from "./table/connectors.ts";
+import { findClosest, folderPathOf, type Place } from "./place.ts";
 
 export const RULES_FILE = "layer.json";
 
@@ -13,7 +12,7 @@ const RULES = z.strictObject({
   pure: z.array(z.string()).optional(),
   /**
    * A part is a sub-folder, a file, or `.` for the other files directly in the folder. It lists the
-   * parts and the sub-folders of `steps` that it may import.
+   * parts that it may import: its own, and those of `STEP_FOLDERS`.
    */
   parts: z.record(z.string(), z.array(z.string())),
 });
@@ -36,15 +35,15 @@ export function partOf({ path, subfolder }: Place, { parts }: ConnectorRules): s
   return findClosest(Object.keys(parts), path) ?? subfolder ?? ".";
 }
 
-/** For an import of the connector's own files, or of `steps`. */
+/** Checks an import of the connector's own files, or of a part of `STEP_FOLDERS`. */
 export function partProblem(from: Place, to: Place, rules: ConnectorRules): string | undefined {
   const isOwn = to.folder === from.folder;
-  if (isOwn ? to.path === "limits.ts" : STEP_HELPERS.includes(to.path)) return undefined;
-  if (!isOwn && (to.subfolder === undefined || to.subfolder === "transforms")) {
-    return `${from.folder} may not import steps/${to.path}`;
+  if (isOwn && to.path === "limits.ts") return undefined;
+  if (to.folder === "transforms" && to.subfolder !== "lookup_systems") {
+    return `${from.folder} may not import transforms/${to.path}`;
   }
   const part = partOf(from, rules);
-  const target = isOwn ? partOf(to, rules) : `steps/${to.subfolder}`;
+  const target = isOwn ? partOf(to, rules) : folderPathOf(to);
   if (target === part || rules.parts[part]?.includes(target)) return undefined;
   return `"${part}" may not import "${target}"; see lib/${from.folder}/${RULES_FILE}`;
 }

@@ -33,7 +33,8 @@ Deno.test("a connector may import only what all may, and what its layer.json lis
     const refused of [
       "pg",
       "../../steps/mod.ts",
-      "../../steps/formats/a.ts",
+      "../../formats/a.ts",
+      "../../transforms/set.ts",
       "../../cluster/raft/mod.ts",
     ]
   ) {
@@ -54,4 +55,13 @@ Deno.test("a connector or a part without valid rules is an error", () => {
   assert.match(problemOf("connectors/other/a.ts", "zod"), /not listed in .*other\/layer.json/);
   assert.match(problemOf("connectors/queue/new/a.ts", "zod"), /new is not listed/);
   assert.throws(() => parseRules("{}"), /packages/);
+});
+
+Deno.test("steps, formats, databases and transforms import the listed parts, in one direction", () => {
+  assert.equal(problemOf("databases/sql/a.ts", "../../formats/files/a.ts"), "");
+  assert.equal(problemOf("formats/a.ts", "../steps/step.ts"), "");
+  assert.match(problemOf("databases/mirror/a.ts", "../../formats/files/a.ts"), /may not import/);
+  assert.match(problemOf("steps/a.ts", "../formats/input.ts"), /may not import/);
+  assert.match(problemOf("transforms/a.ts", "../formats/mod.ts"), /may not import/);
+  assert.match(problemOf("engine/a.ts", "../formats/input.ts"), /may import formats\/mod.ts/);
 });

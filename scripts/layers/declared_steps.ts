@@ -13,7 +13,7 @@ const ROLES: readonly string[] = ["source", "transform", "sink"];
 
 /** The connector or transform that a file belongs to. Any other file is its own owner. */
 export function ownerOf(file: string): string {
-  return connectorOf(file) ?? /^lib\/(steps\/transforms\/\w+)/.exec(file)?.[1] ?? file;
+  return connectorOf(file) ?? /^lib\/(transforms\/\w+)/.exec(file)?.[1] ?? file;
 }
 
 /** Reads declarations such as `const COPY = sink({ name: "copy", … })`, and those that a function returns. */

@@ -1,9 +1,10 @@
 /** Decides whether a file of lib/ may have an import. */
 import { type ConnectorRules, partProblem } from "./connector_rules.ts";
 import { COMPUTED, importedFile } from "./imports.ts";
-import { connectorOf, type Place, placeOf, topFolderOf } from "./place.ts";
+import { connectorOf, folderPathOf, type Place, placeOf, topFolderOf } from "./place.ts";
 import { ENTRIES } from "./table/exceptions.ts";
 import { TOP_FOLDERS } from "./table/mod.ts";
+import { STEP_FOLDERS, STEP_HELPERS } from "./table/steps.ts";
 
 /** `connector`: set if the importing file belongs to one. */
 export function importProblem(
@@ -25,11 +26,27 @@ export function importProblem(
   if (!target.startsWith("lib/")) return `${folder} may not import ${target}: it is outside lib/`;
   const to = placeOf(target);
   if (to === undefined) return `${folder} may not import ${target}: it is in no component`;
-  if (connector !== undefined && (to.folder === folder || to.folder === "steps")) {
-    return partProblem(from, to, connector);
+  if (to.folder === folder) {
+    return connector === undefined ? subfolderProblem(from, to) : partProblem(from, to, connector);
   }
   if (connectorOf(target) !== undefined) return connectorImportProblem(file, specifier);
-  return to.folder === folder ? subfolderProblem(from, to) : componentProblem(from, to);
+  const isStepCode = connector !== undefined || STEP_FOLDERS.includes(folder);
+  if (isStepCode && STEP_FOLDERS.includes(to.folder)) return stepPartProblem(from, to, connector);
+  return componentProblem(from, to);
+}
+
+function stepPartProblem(
+  from: Place,
+  to: Place,
+  connector: ConnectorRules | undefined,
+): string | undefined {
+  const target = folderPathOf(to);
+  const refusal = `${folderPathOf(from)} may not import ${to.folder}/${to.path}`;
+  if (!isInOrder(from.folder, to.folder) || to.path === "mod.ts") return refusal;
+  if (target === "steps") return STEP_HELPERS.includes(to.path) ? undefined : refusal;
+  if (connector !== undefined) return partProblem(from, to, connector);
+  const rules = from.subfolder === undefined ? from.layer : from.layer.subfolders[from.subfolder];
+  return rules?.folders.includes(target) ? undefined : refusal;
 }
 
 /** For a file outside the imported connector. */

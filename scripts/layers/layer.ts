@@ -21,7 +21,7 @@ export type Layer = {
 
 export type Subfolder = {
   readonly purpose: string;
-  /** Sub-folders of the same folder that it may import. */
+  /** Sub-folders of the same folder that it may import. In `STEP_FOLDERS`, also parts of the others. */
   readonly folders: readonly string[];
 };
 

@@ -41,3 +41,8 @@ export function findClosest(paths: readonly string[], path: string): string | un
 export function topFolderOf(folder: string): string {
   return folder.replace(/\/.*/, "");
 }
+
+/** Returns the component with its sub-folder, such as `formats/csv`. */
+export function folderPathOf({ folder, subfolder }: Place): string {
+  return subfolder === undefined ? folder : `${folder}/${subfolder}`;
+}

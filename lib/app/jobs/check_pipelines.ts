@@ -1,6 +1,6 @@
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { findStep } from "../../engine/catalog/mod.ts";
-import { isStandardInput } from "../../steps/mod.ts";
+import { isStandardInput } from "../../formats/mod.ts";
 
 /** Why the pipelines cannot run without a node; one message per cause. */
 export function findNodeNeeds(specs: readonly PipelineSpec[]): string[] {

@@ -16,7 +16,8 @@ import {
   type StoreCommand,
   WHOLE_PIPELINE,
 } from "../../cluster/state/mod.ts";
-import { AllowedFiles, type Mode, StandardInput } from "../../steps/mod.ts";
+import { AllowedFiles, StandardInput } from "../../formats/mod.ts";
+import type { Mode } from "../../steps/mod.ts";
 import { Mirrors } from "../../engine/catalog/mod.ts";
 import {
   createMemoryDir,

@@ -2,7 +2,7 @@
 import { resolve } from "@std/path";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { filesOf } from "../../engine/catalog/mod.ts";
-import { wouldRead } from "../../steps/mod.ts";
+import { wouldRead } from "../../formats/mod.ts";
 
 /** Why dead letters cannot be appended to `path`; undefined if no step uses that file. */
 export function findRejectsConflict(

@@ -4,14 +4,16 @@ import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   cutOver,
   CutoverRefused,
-  fromStageConfig,
   type Mapping,
-  type MirroredTable,
   type Move,
   type MovingPipeline,
   type Plan,
   prepare,
   review,
+} from "../../databases/mod.ts";
+import {
+  fromStageConfig,
+  type MirroredTable,
   type SinkKind,
   type SourceKind,
   writtenOptions,

@@ -2,16 +2,15 @@
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { type Field, NO_SHAPE, type Shape } from "../../model/record/mod.ts";
 import { type OpenStep, openStep } from "./open_step.ts";
+import { type OtherSink, sharesTarget } from "../../databases/mod.ts";
 import {
   type Copy,
   type FoundTable,
   fromStageConfig,
   type HostContext,
   type MirroredTable,
-  type OtherSink,
   type Replica,
   type ReplicaOptions,
-  sharesTarget,
   type SinkKind,
   type TargetTable,
   type TargetTables,

@@ -5,22 +5,24 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
 import {
+  listNames,
+  newVerdict,
+  sendRequests,
+  type Verdict,
+  Verification,
+} from "../../databases/mod.ts";
+import {
   fromStageConfig,
   type HostContext,
-  listNames,
   type MirrorAccess,
   type MirroredTable,
   type MirrorSource,
-  newVerdict,
   type ReadRequest,
-  sendRequests,
   type SourceKind,
   StageNotices,
   StepUnavailableError,
   type TargetTable,
   type TargetTables,
-  type Verdict,
-  Verification,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { PipelineTargetTables, replicasOf, sourceOfChanges } from "./mirror_copies.ts";

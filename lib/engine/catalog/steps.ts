@@ -1,6 +1,7 @@
 import { CONNECTOR_STEPS } from "../../connectors/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { type StepKind, TRANSFORMS } from "../../steps/mod.ts";
+import type { StepKind } from "../../steps/mod.ts";
+import { TRANSFORMS } from "../../transforms/mod.ts";
 
 const ROLES: readonly StepKind["role"][] = ["source", "transform", "sink"];
 

@@ -1,12 +1,12 @@
 import type { FieldError } from "../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../base/config/mod.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
+import { whyNotExactlyOnce } from "../../databases/mod.ts";
 import {
   checkOptions,
   type Finding,
   fromStageConfig,
   validateOptions,
-  whyNotExactlyOnce,
   writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep, STEPS } from "./steps.ts";

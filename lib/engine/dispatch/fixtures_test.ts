@@ -1,6 +1,7 @@
 import { type Clock, type DeliveryLimits, nodeId, seededRng, type Timers } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { AllowedFiles, ON_NODE } from "../../steps/mod.ts";
+import { AllowedFiles } from "../../formats/mod.ts";
+import { ON_NODE } from "../../steps/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { MemoryPlane } from "../../../tests/support/memory_plane.ts";
 import { type Edge, pipelineOf } from "../../../tests/support/pipelines.ts";

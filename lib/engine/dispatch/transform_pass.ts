@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { CallOutcome, Deferral } from "./core/mod.ts";
 import { LayoutMatcher, type RecordList, type StepRecord } from "../../model/record/mod.ts";
-import { type PassOptions, runPass } from "../../steps/mod.ts";
+import { type PassOptions, runPass } from "../../transforms/mod.ts";
 import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 import { failureOf } from "../services/stage_call.ts";

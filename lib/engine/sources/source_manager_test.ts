@@ -5,7 +5,8 @@ import { seededRng } from "../../base/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { FEATURE_VERSION } from "../../cluster/state/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { AllowedFiles, ON_NODE } from "../../steps/mod.ts";
+import { AllowedFiles } from "../../formats/mod.ts";
+import { ON_NODE } from "../../steps/mod.ts";
 import { TestNode } from "../fixtures_test.ts";
 import { SourceManager } from "./source_manager.ts";
 

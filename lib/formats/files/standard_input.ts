@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { type Millis, STEP_LIMITS, type Timers } from "../../base/mod.ts";
+import type { InputStream } from "../../steps/input_stream.ts";
 import { compressionOfBytes } from "../compression.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
@@ -15,8 +16,7 @@ const CHUNK_BYTES = 256 * 1_024;
 type Stream = { read(bytes: Uint8Array): Promise<number | null> };
 
 /** A stream that is read like a file which grows. */
-export class StandardInput implements ReadableFile {
-  /** Whether no read starts before the one before it. Until then all bytes are kept. */
+export class StandardInput implements InputStream, ReadableFile {
   isForwardOnly = false;
   #state: "open" | "ended" | "closed" = "open";
   #chunks: Buffer[] = [];
@@ -38,13 +38,11 @@ export class StandardInput implements ReadableFile {
     return this.#end;
   }
 
-  /** Reads no more from the stream. */
   close(): void {
     if (this.#state === "open") this.#state = "closed";
     this.#wake();
   }
 
-  /** Resolves when there are more than `size` bytes, or no more will come. */
   async waitForMore(size: number): Promise<void> {
     while (this.#end <= size && this.#state === "open") await this.#readChunk();
   }

@@ -38,7 +38,7 @@ export const APP: Layers = {
     ],
     packages: ["@std/path"],
   }),
-  "app/once": impure({
+  "app/jobs": impure({
     purpose: "Runs pipelines on a node without ports until their sources end",
     folders: [
       "base",
@@ -52,6 +52,7 @@ export const APP: Layers = {
       "cluster/storage",
       "cluster/transport",
       "steps",
+      "formats",
       "engine",
       "engine/buffer",
       "engine/catalog",
@@ -76,6 +77,7 @@ export const APP: Layers = {
       "cluster/backup",
       "cluster/storage",
       "steps",
+      "formats",
       "engine",
       "engine/catalog",
       "api/table",
@@ -83,7 +85,7 @@ export const APP: Layers = {
       "api/operations",
       "app/doctor",
       "app/migration",
-      "app/once",
+      "app/jobs",
       "app/restore",
     ],
     packages: [

@@ -8,9 +8,12 @@ import { APP } from "./app.ts";
 import { BASE } from "./base.ts";
 import { CLUSTER } from "./cluster.ts";
 import { CONNECTORS } from "./connectors.ts";
+import { DATABASES } from "./databases.ts";
 import { ENGINE } from "./engine.ts";
+import { FORMATS } from "./formats.ts";
 import { MODEL } from "./model.ts";
 import { STEPS } from "./steps.ts";
+import { TRANSFORMS } from "./transforms.ts";
 
 /** Each may import only those before it. */
 export const TOP_FOLDERS: readonly string[] = [
@@ -18,6 +21,9 @@ export const TOP_FOLDERS: readonly string[] = [
   "model",
   "cluster",
   "steps",
+  "formats",
+  "databases",
+  "transforms",
   "connectors",
   "engine",
   "api",
@@ -29,6 +35,9 @@ export const LAYERS: Layers = {
   ...MODEL,
   ...CLUSTER,
   ...STEPS,
+  ...FORMATS,
+  ...DATABASES,
+  ...TRANSFORMS,
   ...CONNECTORS,
   ...ENGINE,
   ...API,

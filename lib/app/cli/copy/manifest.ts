@@ -1,12 +1,6 @@
 /** The manifest of a copy. */
-import {
-  asLiteral,
-  isReadByName,
-  type Origin,
-  readOptionsOf,
-  type Target,
-  type WrittenStep,
-} from "../../../steps/mod.ts";
+import { isReadByName, readOptionsOf } from "../../../formats/mod.ts";
+import { asLiteral, type Origin, type Target, type WrittenStep } from "../../../steps/mod.ts";
 import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
 import type { CopyRequest } from "./request.ts";

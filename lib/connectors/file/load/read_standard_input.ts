@@ -10,7 +10,7 @@ import { ContentError, FileError } from "../../../formats/file_text.ts";
 import type { RecordReader } from "../../../formats/input.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../../formats/record_reader.ts";
-import type { StandardInput } from "../../../formats/files/standard_input.ts";
+import type { InputStream } from "../../../steps/input_stream.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
 import { hasTyping } from "../../../formats/typing/typing.ts";
 import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
@@ -20,7 +20,7 @@ export const NAME = "stdin";
 
 /** Pushes all records of the input. It cannot be read again, so every failure is final. */
 export async function readStandardInput(
-  input: StandardInput,
+  input: InputStream,
   options: ReadOptions,
   context: StepContext,
   from: ResumePoint | undefined,
@@ -60,7 +60,7 @@ export async function readStandardInput(
 
 /** Keeps all of the input in a temporary file. */
 async function readSpooled(
-  input: StandardInput,
+  input: InputStream,
   options: ReadOptions,
   context: StepContext,
   read: Pick<PartitionRead, "from" | "push">,
@@ -76,7 +76,7 @@ async function readSpooled(
   }
 }
 
-export async function* partsOf(input: StandardInput): AsyncGenerator<Uint8Array> {
+export async function* partsOf(input: InputStream): AsyncGenerator<Uint8Array> {
   input.isForwardOnly = true;
   for (let size = 0; input.state === "open" || size < input.size;) {
     await input.waitForMore(size);

@@ -1,0 +1,15 @@
+/**
+ * formats: reads and writes CSV, JSON, Parquet, Avro and workbooks, whatever the transport.
+ *
+ * In:  a `ReadableFile`, or records for a file or an object.
+ * Out: records with their positions, or the bytes of a file; the rules for the paths of steps.
+ * Owns: temporary files.
+ * Never: knows a connector, or stores a position.
+ *
+ * Connectors import the parts that they need directly, so that large ones are loaded on first use.
+ */
+export { AllowedFiles, type AllowedFolders } from "./files/allowed_files.ts";
+export { isStandardInput, StandardInput } from "./files/standard_input.ts";
+export { wouldRead } from "./files/would_read.ts";
+export { isReadByName } from "./known_names.ts";
+export { readOptionsOf } from "./options/file_names.ts";
