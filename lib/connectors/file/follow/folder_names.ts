@@ -1,7 +1,7 @@
 import type { Clock } from "../../../base/mod.ts";
 import { type FileInfo, isSameState } from "../../../formats/files/open_file.ts";
 import { isFolderSettled } from "../folder_listings.ts";
-import { withoutEntries } from "../load/moved_file.ts";
+import { withoutEntries } from "../moved_file.ts";
 import type { QuickStat } from "../quick_stat.ts";
 
 type Listing = {

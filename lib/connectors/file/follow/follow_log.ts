@@ -11,7 +11,7 @@ import { reportReadAgain } from "../../../steps/read_again.ts";
 import type { Mode, PartitionRead, SourceContext } from "../../../steps/step.ts";
 import { ContainerLog } from "../containers/container_log.ts";
 import type { FilePattern } from "../file_pattern.ts";
-import type { FirstRun } from "../load/first_run.ts";
+import type { FirstRun } from "../first_run.ts";
 import { checksumOfOptions, isRepair, READ_AGAIN } from "../repair.ts";
 import type { SourceOptions } from "../source_options.ts";
 import { emptyLog, type LogSettings, type LogState } from "./core/mod.ts";

@@ -4,7 +4,7 @@ import type { FileInfo } from "../../../formats/files/open_file.ts";
 import { compressionOfName } from "../../../formats/compression.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
 import { FILE_LIMITS } from "../limits.ts";
-import { listEntries } from "../load/moved_file.ts";
+import { listEntries } from "../moved_file.ts";
 import {
   familyOf,
   isFollowed,

@@ -2,7 +2,7 @@ import type { Buffer } from "node:buffer";
 import type { Clock, Millis } from "../../../base/mod.ts";
 import type { Mark, ReadableFile, RecordReader, Records } from "../../../formats/input.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
-import { readRest } from "../load/file_reading.ts";
+import { readRest } from "../file_reading.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { reachesMark, readerAtMark, skipExisting } from "../resume_reader.ts";
 import {

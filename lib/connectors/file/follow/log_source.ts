@@ -13,8 +13,8 @@ import {
 } from "../../../steps/step.ts";
 import { type FilePattern, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodeUnread, lastChangeOf } from "../file_position.ts";
-import { TableWarnings } from "../load/find_tables.ts";
-import { FirstRun, MARKER_PARTITION } from "../load/first_run.ts";
+import { TableWarnings } from "../find_tables.ts";
+import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";

@@ -9,7 +9,7 @@ import {
   type HeadPosition,
   pendingPointOf,
 } from "../file_position.ts";
-import { findSiblings } from "../load/moved_file.ts";
+import { findSiblings } from "../moved_file.ts";
 import { readerAtOffset } from "../resume_reader.ts";
 import { type LogState, START, withFile } from "./core/mod.ts";
 import { decodeLog, type StoredLog } from "./log_position.ts";

@@ -16,12 +16,12 @@ import {
   type HeadPosition,
   TRAILING_BYTES,
 } from "../file_position.ts";
-import { FileReading, type ReadingOptions } from "./file_reading.ts";
+import { FileReading, type ReadingOptions } from "../file_reading.ts";
 import { ContentError, FileError } from "../../../formats/file_text.ts";
 import type { FileWatcher } from "../file_watcher.ts";
 import { isWrittenBy } from "../../../formats/files/line_file.ts";
 import { type FileState, OpenFile, readState } from "../../../formats/files/open_file.ts";
-import { findCandidates, findSiblings } from "./moved_file.ts";
+import { findCandidates, findSiblings } from "../moved_file.ts";
 import { BrokenCompressionError } from "../../../formats/compression.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
 import { baseNumber } from "../../../steps/numbering.ts";

@@ -1,9 +1,9 @@
 /** Finds a file that was renamed or compressed before its end was loaded. */
 import { basename, dirname, extname, join } from "@std/path";
-import { type FileState, isMissing, readState } from "../../../formats/files/open_file.ts";
-import { compressionOfName } from "../../../formats/compression.ts";
-import { parseName } from "../follow/core/mod.ts";
-import { FILE_LIMITS } from "../limits.ts";
+import { type FileState, isMissing, readState } from "../../formats/files/open_file.ts";
+import { compressionOfName } from "../../formats/compression.ts";
+import { parseName } from "./follow/core/mod.ts";
+import { FILE_LIMITS } from "./limits.ts";
 
 /** A file in the same folder. */
 export type Sibling = FileState & { readonly path: string };

@@ -1,21 +1,21 @@
-import type { Clock, Millis } from "../../../base/mod.ts";
-import type { SourceRecords } from "../../../model/record/mod.ts";
+import type { Clock, Millis } from "../../base/mod.ts";
+import type { SourceRecords } from "../../model/record/mod.ts";
 import {
   encodeFilePosition,
   type FilePosition,
   type HeadPosition,
   type More,
   TRAILING_BYTES,
-} from "../file_position.ts";
-import { type FileState, isSameState, type OpenFile } from "../../../formats/files/open_file.ts";
-import { advance, FileRecords } from "../../../formats/file_records.ts";
-import type { FileEnding, RecordReader, Records } from "../../../formats/input.ts";
-import type { Extend, PathColumns } from "../../../formats/path_columns.ts";
-import { openReader, type ReadOptions } from "../../../formats/record_reader.ts";
-import { FileChangedError } from "../../../formats/text_stream.ts";
-import type { Typing } from "../../../formats/typing/typing.ts";
-import { FILE_LIMITS } from "../limits.ts";
-import { reachesMark, readerAtMark, readerAtOffset } from "../resume_reader.ts";
+} from "./file_position.ts";
+import { type FileState, isSameState, type OpenFile } from "../../formats/files/open_file.ts";
+import { advance, FileRecords } from "../../formats/file_records.ts";
+import type { FileEnding, RecordReader, Records } from "../../formats/input.ts";
+import type { Extend, PathColumns } from "../../formats/path_columns.ts";
+import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
+import { FileChangedError } from "../../formats/text_stream.ts";
+import type { Typing } from "../../formats/typing/typing.ts";
+import { FILE_LIMITS } from "./limits.ts";
+import { reachesMark, readerAtMark, readerAtOffset } from "./resume_reader.ts";
 
 export type ReadingOptions = ReadOptions & {
   /** Checksum of the options that decide which lines are dead letters. */

@@ -1,11 +1,6 @@
 /** Warns of the tables of Delta Lake, Iceberg and Hudi whose files a source reads. */
-import {
-  describeTable,
-  findTable,
-  foldersOfRows,
-  TABLE_FOLDERS,
-} from "../../../formats/data_sets.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import { describeTable, findTable, foldersOfRows, TABLE_FOLDERS } from "../../formats/data_sets.ts";
+import type { StepContext } from "../../steps/step.ts";
 
 export class TableWarnings {
   /** The root folders of the last listing. Each folder is searched once. */

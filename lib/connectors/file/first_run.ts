@@ -1,8 +1,8 @@
-import type { Millis } from "../../../base/mod.ts";
-import { type FileInfo, readState } from "../../../formats/files/open_file.ts";
-import type { PartitionRead, SourceContext } from "../../../steps/step.ts";
-import { encodeOrigin, followedAt } from "../file_position.ts";
-import { partitionOf } from "../path_partitions.ts";
+import type { Millis } from "../../base/mod.ts";
+import { type FileInfo, readState } from "../../formats/files/open_file.ts";
+import type { PartitionRead, SourceContext } from "../../steps/step.ts";
+import { encodeOrigin, followedAt } from "./file_position.ts";
+import { partitionOf } from "./path_partitions.ts";
 
 /** A partition without a file. Its position says that a pattern has run, also while no file has one. */
 export const MARKER_PARTITION: number = partitionOf("");
