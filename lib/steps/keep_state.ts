@@ -1,6 +1,6 @@
 import type { StepContext } from "./step.ts";
 
-/** Returns the `keep` of one stage. The state is freed together with the function. */
+/** Creates `context.keep`, which stores a stage's state across restarts of its step. The state is freed together with the function. */
 export function keepState(): StepContext["keep"] {
   const states = new Map<string, unknown>();
   return <State>(key: string, create: () => State): State => {

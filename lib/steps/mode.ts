@@ -4,7 +4,7 @@ import type { KeptKeys } from "./capabilities/keys.ts";
 import type { JobOutput, JobSink } from "./capabilities/target.ts";
 import type { InputStream } from "./input_stream.ts";
 import type { Notice } from "./notice.ts";
-import type { Input } from "./plan/facts.ts";
+import type { DeclaredTables } from "./plan/facts.ts";
 import type { TablePlan } from "./plan/plan.ts";
 
 export type Mode =
@@ -57,7 +57,7 @@ export type JobContext = {
   readonly declare?: (
     pipelineId: string,
     stageId: string,
-    input: Input,
+    input: DeclaredTables,
   ) => Promise<readonly TablePlan[]>;
   /** A source calls it after `declare`, before it reads records. In a dry run, it throws when the job has ended. */
   readonly waitForStart?: () => Promise<void>;

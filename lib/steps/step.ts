@@ -15,7 +15,13 @@ export type * from "./context.ts";
 export * from "./mode.ts";
 export * from "./notice.ts";
 export type * from "./options/written.ts";
-export type { ColumnFindings, Family, Input, InputTable, TableRules } from "./plan/facts.ts";
+export type {
+  ColumnFindings,
+  DeclaredTables,
+  Family,
+  InputTable,
+  TableRules,
+} from "./plan/facts.ts";
 export type { ColumnPlan, Conversion, LoadPlan, TablePlan } from "./plan/plan.ts";
 export type * from "./source_run.ts";
 export * from "./step_errors.ts";

@@ -1,5 +1,11 @@
 /** What `copy --data-dir` adds to a job: it compares the targets with those of its earlier runs. */
-import type { Input, JobContext, LoadPlan, RunCountRequest, TablePlan } from "../../steps/mod.ts";
+import type {
+  DeclaredTables,
+  JobContext,
+  LoadPlan,
+  RunCountRequest,
+  TablePlan,
+} from "../../steps/mod.ts";
 
 /** Asks the sink about its targets; see `JobSink`. */
 export type TargetProbe = {
@@ -17,7 +23,7 @@ export interface JobGuard {
   readonly typesDir: string | undefined;
   readonly increment: NonNullable<JobContext["increment"]>;
   /** Applies to all that the sources declare. */
-  readonly inputTraits: Pick<Input, "widensToText" | "asksForData">;
+  readonly inputTraits: Pick<DeclaredTables, "widensToText" | "asksForData">;
   /** The job has its storage, and has changed no offset yet. Throws FatalError. */
   onOpened(): Promise<void>;
   /** Returns the targets of earlier runs, for a replay, which makes no plan. */

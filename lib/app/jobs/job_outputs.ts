@@ -2,7 +2,7 @@
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep } from "../../engine/catalog/mod.ts";
-import type { Input, JobOutput } from "../../steps/mod.ts";
+import type { DeclaredTables, JobOutput } from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import type { Ledger } from "./job_state.ts";
 
@@ -67,7 +67,7 @@ export class JobOutputs {
     this.#outputs.set(`${pipelineId}/${stageId}`, output);
   }
 
-  onDeclared(pipelineId: string, { tables }: Input): void {
+  onDeclared(pipelineId: string, { tables }: DeclaredTables): void {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (tables.length === 0 && spec?.stages.some(replacedBy)) this.#withoutTables.add(pipelineId);
   }

@@ -4,7 +4,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { traceTables } from "../../engine/catalog/mod.ts";
 import {
-  type Input,
+  type DeclaredTables,
   type JobSink,
   type LoadPlan,
   NO_PLAN,
@@ -56,7 +56,11 @@ export class JobPlans {
   }
 
   /** See `JobContext.declare`. */
-  async declare(pipelineId: string, sourceId: string, input: Input): Promise<readonly TablePlan[]> {
+  async declare(
+    pipelineId: string,
+    sourceId: string,
+    input: DeclaredTables,
+  ): Promise<readonly TablePlan[]> {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (spec === undefined) return [];
     const directSink = findDirectSink(spec, sourceId);

@@ -220,7 +220,7 @@ export function decodeUnread(position: Uint8Array): Unread {
  * The same place, at the end of the file as it is now. The position of a record cannot say that, since a row can
  * hide in `TRAILING_BYTES`. Undefined if the file has had no record.
  */
-export function withEnd(
+export function markReadToEnd(
   position: Uint8Array,
   { file: { inode, size, modifiedMs, changedMs }, isSettled }: FilePosition,
 ): Uint8Array | undefined {

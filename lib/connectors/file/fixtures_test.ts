@@ -5,7 +5,7 @@ import type { Shape, SourceRecord } from "../../model/record/mod.ts";
 import { typeName } from "../../model/values/mod.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { Input, JobContext, TablePlan } from "../../steps/step.ts";
+import type { DeclaredTables, JobContext, TablePlan } from "../../steps/step.ts";
 import { FILE_SOURCE } from "./source.ts";
 
 export type JobResult = {
@@ -28,7 +28,7 @@ export async function readFiles(
   files: Readonly<Record<string, string | Uint8Array>>,
   options: object = {},
   between: (folder: string) => Promise<void> = () => Promise.resolve(),
-  plan: (input: Input) => readonly TablePlan[] = () => [],
+  plan: (input: DeclaredTables) => readonly TablePlan[] = () => [],
 ): Promise<JobResult> {
   const result: JobResult = {
     rows: [],

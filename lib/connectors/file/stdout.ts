@@ -16,7 +16,7 @@ import { objectStep, type Stage } from "../../formats/objects/object_sink.ts";
 import { checkOutput, newerOutput, outputOptions } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import {
-  type Input,
+  type DeclaredTables,
   type LoadPlan,
   PermanentError,
   rejected,
@@ -110,7 +110,7 @@ class Printer implements Step {
     });
   }
 
-  plan(input: Input): Promise<LoadPlan> {
+  plan(input: DeclaredTables): Promise<LoadPlan> {
     const targets = new Map([["", input.tables[0]]]);
     return planFiles(input, targets, fileRules({}, this.#csv !== undefined));
   }

@@ -12,7 +12,7 @@ export type Oversized = { readonly bytes: number };
 
 /** Starts a text that is in hex. The driver cuts text at a null character, and replaces invalid bytes. */
 const IN_HEX = "\x01";
-/** Starts the size of such a value. */
+/** The prefix of a result that has only the size of an oversized value. */
 const OVERSIZED = "\x01\x02";
 const COPY = "temp.conveyor_copy";
 

@@ -1,6 +1,6 @@
 /** Writes cells, with the result that `writeRows` has for their records. */
 import type { DatabaseSync } from "node:sqlite";
-import { MARKED_CELL, PLAIN_CELL, WORD_CELL } from "../../model/record/mod.ts";
+import { LITERAL_CELL, MARKED_CELL, PLAIN_CELL } from "../../model/record/mod.ts";
 import { readUnscaled } from "../../model/values/mod.ts";
 import type { TableCells } from "../../databases/sql/write/bulk.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
@@ -89,7 +89,7 @@ function readerOf(
     if (keepsText && (kind === PLAIN_CELL || kind === MARKED_CELL)) {
       return fromField(rows.textAt(cell), field, column, blobs);
     }
-    const integer = takesIntegers && kind === WORD_CELL
+    const integer = takesIntegers && kind === LITERAL_CELL
       ? readUnscaled(rows.bytes, rows.startAt(cell), rows.endAt(cell), 0, false)
       : NaN;
     // The driver binds a number as a float, which a view does not convert.

@@ -4,8 +4,8 @@ import { inSlices } from "../../steps/in_slices.ts";
 import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
 import {
+  type DeclaredTables,
   DONE,
-  type Input,
   type LoadPlan,
   PermanentError,
   type RunCountRequest,
@@ -97,7 +97,7 @@ export class SqlSink<C extends Column> implements Step {
     });
   }
 
-  async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+  async plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     return await this.#target.job?.plan(input, signal, this.context.mode.job?.isDryRun) ?? NO_PLAN;
   }
 

@@ -2,7 +2,7 @@ import { systemClock } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/mod.ts";
 import { SourceRun, testContext } from "../../steps/fixtures_test.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import type { Input, InputTable, SourceKind, SourceRecord } from "../../steps/step.ts";
+import type { DeclaredTables, InputTable, SourceKind, SourceRecord } from "../../steps/step.ts";
 
 export type WholeResult = {
   readonly payloads: readonly string[];
@@ -27,7 +27,7 @@ export async function readInJob(
 ): Promise<WholeResult> {
   const declared: InputTable[] = [];
   const status = new StageNotices(systemClock);
-  const declare = (_pipeline: string, _stage: string, { tables }: Input) => {
+  const declare = (_pipeline: string, _stage: string, { tables }: DeclaredTables) => {
     declared.push(...tables);
     return Promise.resolve([]);
   };

@@ -3,10 +3,10 @@ import {
   ByteOutput,
   type CellRows,
   copyRange,
+  LITERAL_CELL,
   MARKED_CELL,
   NULL_CELL,
   PLAIN_CELL,
-  WORD_CELL,
 } from "../../model/record/mod.ts";
 
 export type CsvLayout = {
@@ -93,7 +93,7 @@ function needsRule(
   if (kind === PLAIN_CELL || kind === MARKED_CELL) {
     return end === start || SUSPECT[bytes[start] as number] === 1 || bytes[end - 1] === SPACE;
   }
-  if (kind === WORD_CELL) return layout.hasDecimalComma[column] === 1;
+  if (kind === LITERAL_CELL) return layout.hasDecimalComma[column] === 1;
   return kind !== NULL_CELL || !layout.isNullSilent;
 }
 

@@ -4,8 +4,8 @@ import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { CellRows, type RecordList, type Shape } from "../../model/record/mod.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import {
+  type DeclaredTables,
   DONE,
-  type Input,
   type JobOutput,
   type LoadPlan,
   PermanentError,
@@ -109,7 +109,7 @@ class ObjectSink implements JobOutput {
     });
   }
 
-  plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+  plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     const { layout, store, rules } = this.options;
     const check = (target: string) => this.#ofJob && store.check(target, signal);
     return planFiles(

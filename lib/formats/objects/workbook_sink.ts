@@ -11,8 +11,8 @@ import type { SinkRules } from "../../steps/plan/facts.ts";
 import { shapeOfPlan } from "../../steps/plan/plan.ts";
 import { planFiles } from "../../steps/plan/plan_files.ts";
 import {
+  type DeclaredTables,
   DONE,
-  type Input,
   type InputTable,
   type JobOutput,
   type LoadPlan,
@@ -91,7 +91,7 @@ class WorkbookSink implements JobOutput {
     });
   }
 
-  async plan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+  async plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     const { layout, store, rules } = this.options;
     const tables = new Map<string, InputTable | undefined>();
     for (const [target, own] of layout.targetsOf(input.tables)) {

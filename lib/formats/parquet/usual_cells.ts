@@ -1,5 +1,5 @@
 /** The cells that a column takes without their JSON. All others go the way of the values of records. */
-import { type CellRows, MARKED_CELL, PLAIN_CELL, WORD_CELL } from "../../model/record/mod.ts";
+import { type CellRows, LITERAL_CELL, MARKED_CELL, PLAIN_CELL } from "../../model/record/mod.ts";
 import {
   POWERS_OF_TEN,
   readDays,
@@ -82,7 +82,7 @@ function readerOfSeen({ areIntegers, whole, scale }: Numbers): ReadCell {
 /** The bounds are exclusive. */
 function numberReader(scale: number, allowsPoint: boolean, below: number, above: number): ReadCell {
   return (rows, cell) => {
-    if (rows.kindAt(cell) !== WORD_CELL) return NaN;
+    if (rows.kindAt(cell) !== LITERAL_CELL) return NaN;
     const value = readUnscaled(
       rows.bytes,
       rows.startAt(cell),

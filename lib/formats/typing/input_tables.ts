@@ -15,8 +15,8 @@ import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
 import {
   decodeKeptTypes,
+  describeTypeChange,
   encodeKeptTypes,
-  findChange,
   type KeptTypes,
   updateTable,
 } from "./kept_types.ts";
@@ -184,7 +184,9 @@ export class InputTables {
         return { name: column, type: typed?.typeOf(column), notation: survey.notationOf(column) };
       });
       const earlier = new Map(tables.get(name)?.columns.map((it) => [it.name, it]));
-      for (const text of found.flatMap((it) => findChange(earlier.get(it.name), it) ?? [])) {
+      for (
+        const text of found.flatMap((it) => describeTypeChange(earlier.get(it.name), it) ?? [])
+      ) {
         this.context.status.report({ kind: "warning", key: `${name} ${text}`, text });
       }
       const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };

@@ -107,7 +107,7 @@ export function withKeptType(verdict: Verdict, kept: KeptColumn | undefined): Ve
 }
 
 /** Warns of a column whose values have another meaning than in earlier runs. */
-export function findChange(
+export function describeTypeChange(
   before: KeptColumn | undefined,
   { name, type, notation }: FoundColumn,
 ): string | undefined {

@@ -77,7 +77,8 @@ function checkChoice(
   if (hidden.length === 0 || sheets?.includes("*") === false) return;
   const choice: Message["options"] = [["sheet", hidden[0]?.name]];
   if (filled.length === 0) {
-    const text = `only its hidden sheets can have data: ${listOf(hidden)}; choose one with sheet`;
+    const text = "all visible sheets are empty; these hidden ones may have data: " +
+      `${listOf(hidden)}; choose one with sheet`;
     throw new ContentError({ text, options: choice });
   }
   const text = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
@@ -112,8 +113,8 @@ function readHeader({ sheet, sample }: Sampled, isOnly: boolean, options: Format
     // Such an option would apply to the other sheets too, and take rows from them.
     throw new ContentError({
       text:
-        `${error.message}; such an option applies to all sheets, so read this one in a run of ` +
-        "its own with sheet, and the others with excludeSheets",
+        `${error.message}; such an option applies to all sheets, so read this one separately: ` +
+        "select it with sheet, and the others with excludeSheets",
       options: [["sheet", sheet.name], ["excludeSheets", sheet.name]],
     });
   }

@@ -114,7 +114,7 @@ export type CopyColumn = {
   readonly hasOtherZone: boolean;
   /** The conversion that its values have had. */
   readonly conversion: ColumnConversion | undefined;
-  /** Why its values need not mean what those of the source do. */
+  /** Why the column may give the source's values another meaning. */
   readonly problem: string | undefined;
 };
 

@@ -1,6 +1,6 @@
 import type { TargetRules } from "../options/value_rule.ts";
 import type { Config } from "../options/written.ts";
-import type { Input } from "../plan/facts.ts";
+import type { DeclaredTables } from "../plan/facts.ts";
 import type { LoadPlan, TablePlan } from "../plan/plan.ts";
 
 /** The sink describes its target: the file, table, topic or URL that it writes to. */
@@ -32,7 +32,7 @@ export type RunCountRequest = {
 /** A sink as a job uses it, apart from delivery. */
 export interface JobSink {
   /** Looks at the targets, and writes nothing. Fails as `call` does. */
-  plan(input: Input, signal: AbortSignal): Promise<LoadPlan>;
+  plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
   expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
   /** Returns the rows of a table, or the bytes of files; undefined if the sink cannot tell. Fails as `call` does. */

@@ -6,7 +6,7 @@ import type { FieldType, Shape } from "../../model/record/mod.ts";
 export type Family = "boolean" | "number" | "time";
 
 /** Everything that one source reads. */
-export type Input = {
+export type DeclaredTables = {
   readonly tables: readonly InputTable[];
   /** Files that have neither a header nor a record. */
   readonly emptyFiles?: readonly string[];
@@ -101,7 +101,7 @@ export type ExistingTable = {
   readonly columns: readonly ExistingColumn[];
   /** Undefined if they are not certain, as for a view. */
   readonly rules?: TableRules | undefined;
-  /** Set with `Input.asksForData`. */
+  /** Set with `DeclaredTables.asksForData`. */
   readonly hasData?: boolean | undefined;
   /** Why the sink cannot write to it in its mode, such as rows that it must not have. */
   readonly refusal?: Message | undefined;

@@ -19,7 +19,7 @@ export type TablePlan = {
   readonly name: string;
   readonly action: "create" | "append" | "update" | "replace";
   readonly columns: readonly ColumnPlan[];
-  /** Whether the target has data already. It is set with `Input.asksForData`, if the sink can tell. */
+  /** Whether the target has data already. It is set with `DeclaredTables.asksForData`, if the sink can tell. */
   readonly hasData?: boolean;
 };
 

@@ -12,7 +12,7 @@ export type ColumnPlace = {
   readonly rules: SinkRules;
   /** Whether the source carries out conversions. */
   readonly canConvert: boolean;
-  /** See `Input.widensToText`. */
+  /** See `DeclaredTables.widensToText`. */
   readonly widensToText: boolean;
   readonly isTransformed: boolean;
 };

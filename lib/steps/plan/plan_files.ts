@@ -1,13 +1,13 @@
 /** The plan of a sink whose targets are files or objects. */
 import type { Message } from "../../base/mod.ts";
 import { PermanentError } from "../step.ts";
-import type { Input, InputTable, SinkRules, TargetFacts } from "./facts.ts";
+import type { DeclaredTables, InputTable, SinkRules, TargetFacts } from "./facts.ts";
 import type { LoadPlan } from "./plan.ts";
 import { planLoad } from "./plan_load.ts";
 
 /** `check` throws PermanentError for a target that the sink refuses. `findSize` returns the bytes that one has. */
 export async function planFiles(
-  input: Input,
+  input: DeclaredTables,
   targets: ReadonlyMap<string, InputTable | undefined>,
   rules: SinkRules,
   check?: (name: string, table: InputTable | undefined) => Promise<unknown> | undefined,

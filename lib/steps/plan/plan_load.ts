@@ -6,8 +6,8 @@ import { chooseTable } from "./choose_table.ts";
 import { findColumn, nameColumns } from "./column_names.ts";
 import type {
   DatabaseRules,
+  DeclaredTables,
   ExistingTable,
-  Input,
   SinkRules,
   TableRules,
   TargetFacts,
@@ -24,7 +24,7 @@ import { planColumn } from "./plan_column.ts";
 const LISTED_NAMES = 8;
 
 export function planLoad(
-  input: Input,
+  input: DeclaredTables,
   targets: readonly TargetFacts[],
   rules: SinkRules,
 ): LoadPlan {
@@ -37,7 +37,7 @@ export function planLoad(
 }
 
 function planTable(
-  { isDirect = false, widensToText = false, asksForData }: Input,
+  { isDirect = false, widensToText = false, asksForData }: DeclaredTables,
   target: TargetFacts,
   requested: ReadonlySet<string>,
   rules: SinkRules,
@@ -171,7 +171,7 @@ function findMismatch(
 
 /** A file without even a header is more likely a failed download than an empty table. */
 function checkEmptyFiles(
-  { emptyFiles = [], tables }: Input,
+  { emptyFiles = [], tables }: DeclaredTables,
   { mode }: SinkRules,
 ): Pick<Decision<undefined>, "refusals" | "warnings"> {
   // The job itself reports an input that is empty as a whole.

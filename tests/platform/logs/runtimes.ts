@@ -28,7 +28,7 @@ export type Runtime = {
   removeWriter(name: string): Promise<void>;
 };
 
-/** As the names of fields, these labels would conflict in OpenSearch. */
+/** These labels would conflict in OpenSearch if they became field names. */
 const LABELS: readonly string[] = ["app=shop", "app.tier=web"];
 
 export const DOCKER: Runtime = {

@@ -64,7 +64,7 @@ export function* judge(history: History): Generator<Violation> {
   if (problem !== undefined) yield { check: LOG_CHECKS.healthy, detail: problem };
 }
 
-/** A copy that is not truncated yet cannot be told from a backup. */
+/** Until the log is truncated, its copy looks like a backup. */
 function isOfBackup(warning: string): boolean {
   return /equals the first \d+ bytes/.test(warning);
 }

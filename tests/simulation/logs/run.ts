@@ -1,4 +1,4 @@
-/** One run of the `file` source on logs that are written and rotated, in virtual time. */
+/** Runs the `file` source on logs that are written and rotated, in virtual time. */
 import type { Cancel, Clock, Timers } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { settled, VirtualTime } from "../../support/virtual_time.ts";

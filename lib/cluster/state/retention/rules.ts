@@ -49,7 +49,7 @@ export function ageState(
   return { ok: true, result: { changed: groupIds.length + names.length > 0 } };
 }
 
-/** Replaces `ages` with those of `unused`. Returns the names that have reached the retention. */
+/** Adds `elapsedMs` to the age of each unused name, and forgets the others. Returns the names that have reached the retention. */
 function addAge(
   ages: Map<string, Millis>,
   unused: readonly string[],

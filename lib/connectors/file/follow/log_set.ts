@@ -20,7 +20,7 @@ export type KnownLog = {
   isUnfinished: boolean;
   /** Undefined until its run starts. */
   requestSearch?: RequestSearch | undefined;
-  /** Its entries in the index. */
+  /** The keys under which the index lists this log. */
   keys: readonly string[];
 };
 

@@ -7,7 +7,7 @@ export type Poll = (checksAll: boolean) => Promise<boolean>;
 const FIRST_POLL_MS: Millis = 25;
 const ROUND_MS: Millis = 1_000;
 const MAX_ROUND_MS: Millis = 5_000;
-/** One round in so many also polls the rotated files that have long been quiet. */
+/** The number of rounds between two polls of rotated files that have long been quiet. */
 const FULL_ROUNDS = 10;
 
 /**

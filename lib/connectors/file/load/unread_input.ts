@@ -8,10 +8,10 @@ import {
   encodeListed,
   type FilePosition,
   isUnfinished,
+  markReadToEnd,
   type More,
   TRAILING_BYTES,
   type Unread,
-  withEnd,
   withoutUnread,
   withPending,
 } from "../file_position.ts";
@@ -77,7 +77,7 @@ export class UnreadInput {
 
   /** A job has read the file to its end. Its next run then need not open it. */
   onEnd(now: FilePosition): void {
-    const position = withEnd(this.#position, now);
+    const position = markReadToEnd(this.#position, now);
     if (position !== undefined) this.#mark(position);
   }
 

@@ -21,7 +21,7 @@ import { fileRules } from "../../../steps/options/job_target.ts";
 import { OpenTargets } from "../../../steps/options/open_targets.ts";
 import { planFiles } from "../../../steps/plan/plan_files.ts";
 import {
-  type Input,
+  type DeclaredTables,
   type InputTable,
   type LoadPlan,
   type SinkContext,
@@ -104,7 +104,7 @@ export class LineSink implements Step {
     }
   }
 
-  async plan(input: Input): Promise<LoadPlan> {
+  async plan(input: DeclaredTables): Promise<LoadPlan> {
     const rules = fileRules({}, this.#csv !== undefined);
     const targets = this.layout.targetsOf(input.tables);
     return await planFiles(input, targets, rules, this.#check.bind(this), this.measure.bind(this));

@@ -5,7 +5,7 @@ import type { Answer, Finder } from "../../../transforms/lookup_systems/system.t
 import type { Template } from "../../../steps/options/template.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
-import type { ServiceOptions } from "../send/web_service.ts";
+import type { ServiceOptions } from "../send/paced_http_client.ts";
 import { URL_SEGMENT } from "../url_template.ts";
 import { type Doubt, JsonApi } from "./json_api.ts";
 

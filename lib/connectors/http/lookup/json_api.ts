@@ -8,7 +8,12 @@ import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { findEncoding } from "../response_encoding.ts";
 import { isSuccess, StatusErrors } from "../send/statuses.ts";
-import { readBytes, type Reply, type ServiceOptions, WebService } from "../send/web_service.ts";
+import {
+  PacedHttpClient,
+  readBytes,
+  type Reply,
+  type ServiceOptions,
+} from "../send/paced_http_client.ts";
 
 /** The URL may be at fault, or the whole service. */
 export type Doubt = {
@@ -25,11 +30,11 @@ const NOT_TEXT = "\ufffd";
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
 export class JsonApi {
-  readonly #service: WebService;
+  readonly #service: PacedHttpClient;
   readonly #errors: StatusErrors;
 
   constructor(private readonly options: ServiceOptions, context: StepContext) {
-    this.#service = new WebService({ ...options, waitsForReset: true }, context, readAnswer);
+    this.#service = new PacedHttpClient({ ...options, waitsForReset: true }, context, readAnswer);
     // A status such as 503 blocks the stage, and never makes a dead letter.
     this.#errors = new StatusErrors(context.clock, false);
   }

@@ -24,7 +24,7 @@ import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
 import { countRecords } from "./sink_warnings.ts";
 import { isSuccess, StatusErrors } from "./statuses.ts";
 import { addRequests, Unanswered } from "./unanswered.ts";
-import { readResponse, type Reply, WebService } from "./web_service.ts";
+import { PacedHttpClient, readResponse, type Reply } from "./paced_http_client.ts";
 
 const CONFLICT = 409;
 const TOO_LARGE = 413;
@@ -64,7 +64,7 @@ type Sent = Reply & {
 /** Turns the records of a call into requests, and their responses into results. */
 export class HttpSink implements Step {
   readonly #history: History;
-  readonly #service: WebService;
+  readonly #service: PacedHttpClient;
   readonly #bodies: RequestBodies;
   readonly #isOrdered: boolean;
   /** Requests of one call at the same time. */
@@ -77,7 +77,7 @@ export class HttpSink implements Step {
     const { ordering, parallelism } = context.stage ?? {};
     this.#isOrdered = ordering !== "none";
     this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
-    this.#service = new WebService(options, context, options.response && readResponse);
+    this.#service = new PacedHttpClient(options, context, options.response && readResponse);
     this.#bodies = new RequestBodies(options, context);
     this.#history = context.keep("history", () => ({
       unanswered: new Unanswered(context.clock),

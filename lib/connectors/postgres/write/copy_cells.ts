@@ -5,9 +5,9 @@ import {
   type CellRows,
   copyRange,
   ESCAPE_LETTERS,
+  LITERAL_CELL,
   MARKED_CELL,
   PLAIN_CELL,
-  WORD_CELL,
 } from "../../../model/record/mod.ts";
 import { readDays, readTimestamp, readUnscaled } from "../../../model/values/mod.ts";
 import type { TableCells } from "../../../databases/sql/write/bulk.ts";
@@ -91,7 +91,7 @@ function copyCell(rows: CellRows, cell: number, plan: CellPlan, output: ByteOutp
   if (kind === MARKED_CELL) {
     return plan.copiesStrings && copyEscaped(rows.bytes, start, end, output);
   }
-  const isCopied = kind === WORD_CELL
+  const isCopied = kind === LITERAL_CELL
     ? plan.copiesWords ||
       Math.abs(readUnscaled(rows.bytes, start, end, 0, false)) < plan.integerLimit
     : kind === PLAIN_CELL &&

@@ -10,7 +10,7 @@ import { refusalOf } from "../../../steps/plan/plan_files.ts";
 import { planLoad } from "../../../steps/plan/plan_load.ts";
 import {
   type ColumnPlan,
-  type Input,
+  type DeclaredTables,
   type JobOutput,
   type LoadPlan,
   PermanentError,
@@ -65,7 +65,7 @@ export class JobTables<C extends Column> implements JobOutput {
   }
 
   /** `isDryRun`: no `expect` follows, which would find the refusals of `replace`. */
-  plan(input: Input, signal: AbortSignal, isDryRun = false): Promise<LoadPlan> {
+  plan(input: DeclaredTables, signal: AbortSignal, isDryRun = false): Promise<LoadPlan> {
     return this.#turn.run(async () => {
       try {
         const plan = await this.#readPlan(input, signal);
@@ -223,7 +223,7 @@ export class JobTables<C extends Column> implements JobOutput {
     await this.connection.close();
   }
 
-  #readPlan(input: Input, signal: AbortSignal): Promise<LoadPlan> {
+  #readPlan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     const { dialect, options, connection } = this;
     const read = async (session: Session<C>): Promise<LoadPlan> => {
       const reader = new TargetReader(dialect, options, session, input.asksForData === true);

@@ -31,7 +31,7 @@ export class TargetReader<C extends Column> {
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
     private readonly session: Session<C>,
-    /** See `Input.asksForData`. */
+    /** See `DeclaredTables.asksForData`. */
     private readonly asksForData: boolean,
   ) {}
 

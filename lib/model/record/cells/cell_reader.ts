@@ -2,11 +2,11 @@
 import { ByteOutput } from "./byte_output.ts";
 import {
   type CellRows,
+  LITERAL_CELL,
   MARKED_CELL,
   PLAIN_CELL,
   type RowForm,
   SPECIAL_BYTES,
-  WORD_CELL,
 } from "./cell_rows.ts";
 
 /** Makes cells of the lines of a source. */
@@ -110,7 +110,7 @@ export function endInNotation(
     : notation === "boolean"
     ? toBoolean(rows)
     : toTimestamp(rows.bytes, rows.size, end, notation);
-  if (converted >= 0) rows.endCell(isWord ? WORD_CELL : PLAIN_CELL, converted);
+  if (converted >= 0) rows.endCell(isWord ? LITERAL_CELL : PLAIN_CELL, converted);
   return converted >= 0;
 }
 

@@ -7,7 +7,7 @@ import { ByteOutput } from "./byte_output.ts";
 /** A cell without bytes. */
 export const NULL_CELL = 0;
 /** A number, `true` or `false`. */
-export const WORD_CELL = 1;
+export const LITERAL_CELL = 1;
 /** The content of a string without any of `SPECIAL_BYTES`. */
 export const PLAIN_CELL = 2;
 /** The content of any other string, without escapes. */
@@ -98,7 +98,7 @@ export class CellRows extends ByteOutput implements Disposable {
       const isTrimmed = first > 0x20 && json.charCodeAt(json.length - 1) > 0x20;
       const isWord = isTrimmed && first !== QUOTE && first !== 0x5b && first !== 0x7b;
       this.addText(json);
-      this.endCell(isWord ? WORD_CELL : JSON_CELL, this.size);
+      this.endCell(isWord ? LITERAL_CELL : JSON_CELL, this.size);
       return isWord || (isTrimmed && !json.includes("\n"));
     }
     return true;

@@ -6,11 +6,11 @@ import { type CellReader, copyPlain, type LineInput } from "./cell_reader.ts";
 import {
   type CellRows,
   JSON_CELL,
+  LITERAL_CELL,
   MARKED_CELL,
   NULL_CELL,
   PLAIN_CELL,
   type RowForm,
-  WORD_CELL,
 } from "./cell_rows.ts";
 
 const QUOTE = 0x22;
@@ -86,7 +86,7 @@ function addValue(input: LineInput, start: number, rows: CellRows): number {
   const end = findEnd(bytes, start);
   if (end < 0) return -1;
   rows.addRange(input, start, end);
-  rows.endCell(isWord ? WORD_CELL : JSON_CELL, rows.size);
+  rows.endCell(isWord ? LITERAL_CELL : JSON_CELL, rows.size);
   return end;
 }
 

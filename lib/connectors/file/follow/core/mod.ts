@@ -1,7 +1,7 @@
 /**
  * The follower of one log, as pure functions.
  *
- * In: what the driver has seen in the folder, and how far it has read. Out: the next state, notices, and the next read.
+ * In: what the driver has seen in the folder, and the position of each read. Out: the next state, notices, and the next read.
  * It owns the identity and the order of the files. It never opens a file or reads a clock.
  */
 export type { Need, Outcome, Report } from "./effects.ts";

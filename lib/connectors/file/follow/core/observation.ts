@@ -30,7 +30,7 @@ export type Observation = {
   readonly path: string;
   /** The held files, in the order in which they were opened. With a listing, also those of the folder. */
   readonly sightings: readonly Sighting[];
-  /** One of `sightings`. */
+  /** The entry of `sightings` for the file at the log's path. */
   readonly atPath: Sighting | undefined;
   readonly startedAt: Millis;
   readonly wallMs: Millis;

@@ -1,4 +1,4 @@
-/** Derives the files of a log anew from a listing of its folder. */
+/** Rebuilds the list of a log's files from a listing of its folder. */
 import type { Millis } from "../../../../base/mod.ts";
 import { findBackups } from "./backups.ts";
 import { type Claim, findClaim, isClaimed } from "./claims.ts";

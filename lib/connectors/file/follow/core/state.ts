@@ -7,7 +7,7 @@ import type { Fingerprint } from "./fingerprint.ts";
 /** The driver's number for a file that it holds. */
 export type Handle = number;
 
-/** How far a file is read. */
+/** The read position in a file. */
 export type Cursor = {
   readonly mark: Mark;
   /** Bytes of the last record, if only the end of the file has ended it. */

@@ -36,7 +36,7 @@ const CERTIFICATE_REFUSED =
   /^<html>\s*<head><title>400 (The SSL certificate error|No required SSL certificate)/;
 
 /** Sends the requests of a sink or a lookup with its token, and none while the service has asked for a pause. */
-export class WebService {
+export class PacedHttpClient {
   readonly #client: HttpClient;
   readonly #tokens: AccessTokens | undefined;
   /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
