@@ -20,6 +20,7 @@ export class Runs {
   readonly reports: string[] = [];
   featureVersion = Infinity;
   mode: Mode = IN_TRIAL;
+  status: StageNotices | undefined;
 
   constructor(readonly folder: string) {}
 
@@ -42,10 +43,11 @@ export class Runs {
   async read(path: string, options: object = {}, afterListing = () => {}): Promise<string[]> {
     const { points, folder, mode } = this;
     const onWarning = (text: string) => this.reports.push(text.replaceAll(`${folder}/`, ""));
+    this.status = new StageNotices(systemClock, { onWarning });
     const context = testContext({
       folder,
       mode,
-      status: new StageNotices(systemClock, { onWarning }),
+      status: this.status,
       featureVersion: () => this.featureVersion,
       positions: () => new Map(points.entries().map(([number, it]) => [number, it.position])),
       sequenceOf: (partition) => points.get(partition)?.sequence,

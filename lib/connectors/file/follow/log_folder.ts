@@ -241,10 +241,13 @@ export class LogFolder {
     const log = await this.#findPath();
     const folder = await this.#readFolder();
     const names = folder === undefined ? [] : await folders.list(dirname(log), folder);
+    const newest = state.files.at(-1)?.info;
+    const isUntouched = !!newest && !!current && isUnchanged(newest, current.info);
     return await listLog(names, {
       log,
       state,
       hasMoved: state.files.some((it) => isFollowed(it) && it.info.inode !== current?.info.inode),
+      hasRotated: state.shape !== undefined || !isUntouched,
       isRotated,
       isMatched: (path) => this.#isMatched(log, path),
       readInfo: (path) => stat.read(path, dirname(path) === dirname(log) ? folder : undefined),

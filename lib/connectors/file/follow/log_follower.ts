@@ -4,7 +4,7 @@ import { sleep } from "../../../base/wait.ts";
 import { FileError } from "../../../formats/file_text.ts";
 import { reportReadAgain } from "../../../steps/read_again.ts";
 import { type SourceContext, StepUnavailableError } from "../../../steps/step.ts";
-import { LOG_LIMITS, nextLookAt, nextRead, statusOf } from "./core/mod.ts";
+import { countUnreadBytes, LOG_LIMITS, nextLookAt, nextRead, statusOf } from "./core/mod.ts";
 import type { FollowedLog } from "./followed_log.ts";
 import type { LogFolder } from "./log_folder.ts";
 import type { LogPusher } from "./log_pusher.ts";
@@ -53,6 +53,8 @@ export class LogFollower {
   /** Why the last look has failed. */
   #failure: string | undefined;
   #warning: string | undefined;
+  /** The largest backlog that a job has seen. */
+  #totalBytes = 0;
 
   constructor(private readonly options: LogFollowerOptions) {}
 
@@ -163,6 +165,13 @@ export class LogFollower {
     if (warning !== this.#warning) status.report({ kind: "warning", key, text: warning });
     this.#warning = warning;
     if (settings.lifetime === "endless") status.report({ kind: "wait", key, text: problem });
+    else this.#showProgress(countUnreadBytes(state));
+  }
+
+  #showProgress(unreadBytes: number): void {
+    const { partition, context: { status } } = this.options;
+    this.#totalBytes = Math.max(this.#totalBytes, unreadBytes);
+    status.setProgress(partition, this.#totalBytes - unreadBytes, this.#totalBytes);
   }
 
   /** Throws if the log cannot be read. */

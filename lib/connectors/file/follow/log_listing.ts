@@ -29,6 +29,8 @@ export type ListingScope = {
   readonly state: LogState;
   /** Whether a known file is no longer at the path. It can then have any name. */
   readonly hasMoved: boolean;
+  /** Whether the log has rotated before, or its file may have been replaced or truncated. */
+  readonly hasRotated: boolean;
   /** Whether the path can itself be a rotated name. */
   readonly isRotated: boolean;
   readonly isMatched: (path: string) => boolean;
@@ -65,25 +67,22 @@ export async function listLog(
   return entries;
 }
 
-/** The rotated files in subfolders that the pattern reads, such as logrotate's `olddir`. */
+/** Lists the rotated files in subfolders, such as logrotate's `olddir`. For an unchanged log, only the pattern's subfolders count. */
 async function listArchives(
   folder: readonly Deno.DirEntry[],
-  { log, isMatched }: ListingScope,
+  { log, hasRotated, isMatched }: ListingScope,
 ): Promise<string[]> {
   const own = basename(log);
   const subfolders = folder.filter((it) => it.isDirectory).map(({ name }) =>
     join(dirname(log), name)
   );
+  const takesAll = hasRotated && subfolders.length <= FILE_LIMITS.smallFolder;
   const paths: string[] = [];
-  for (const subfolder of subfolders.filter((it) => isMatched(join(it, own)))) {
+  for (const subfolder of subfolders.filter((it) => takesAll || isMatched(join(it, own)))) {
     const names = (await listEntries(subfolder)).filter((it) => it.isFile).map(({ name }) => name);
     // Such a folder has a log of its own.
     if (names.includes(own)) continue;
-    paths.push(
-      ...names.filter((it) => parseName(log, it)).map((it) => join(subfolder, it)).filter(
-        isMatched,
-      ),
-    );
+    paths.push(...names.filter((it) => parseName(log, it)).map((it) => join(subfolder, it)));
   }
   return paths;
 }

@@ -166,3 +166,11 @@ testRuns(
     assert.deepEqual([await runs.read("a.log*"), runs.reports], [["history"], []]);
   },
 );
+
+testRuns("a job counts the new bytes of a log as its progress", async (runs) => {
+  runs.append({ "a.log": "1\n" });
+  await runs.read("a.log");
+  runs.append({ "a.log": "2\n3\n" });
+  await runs.read("a.log");
+  assert.deepEqual(runs.status?.progress, { readBytes: 4, totalBytes: 4 });
+});

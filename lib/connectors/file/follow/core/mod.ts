@@ -12,5 +12,5 @@ export { nextRead, type ReadTask } from "./reading.ts";
 export { nextLookAt } from "./retirement.ts";
 export { familyOf, findParentNames, isPacked, parseName } from "./rotated_names.ts";
 export * from "./state.ts";
-export { statusOf } from "./status.ts";
+export { countUnreadBytes, statusOf } from "./status.ts";
 export { type Input, type ReadPoint, stateAt, step } from "./step.ts";

@@ -1,5 +1,5 @@
 /** Finds the files that have come to the path and left it again while the source did not look. */
-import { basename } from "@std/path";
+import { basename, dirname } from "@std/path";
 import type { FileOrder } from "./file_order.ts";
 import { isModifiedSince, type Search, type Sighting } from "./observation.ts";
 import { dateOf, hasRotationSuffix, indexOf, isAlike, parseName } from "./rotated_names.ts";
@@ -31,6 +31,10 @@ export function findSuccessors(
   const judge = (sighting: Sighting): Likeness => {
     const { path = "", wasAtPath } = sighting;
     if (wasAtPath) return "certain";
+    // A subfolder can have the files of another program, unless a known file has moved there.
+    const isElsewhere = !sighting.isMatched && dirname(path) !== dirname(search.path) &&
+      dirname(path) !== dirname(anchor?.path ?? search.path);
+    if (isElsewhere) return "other";
     return anchor?.path === undefined
       ? judgeAlone(search.path, sighting, state)
       : judgeBeside(search, path, anchor.path);
