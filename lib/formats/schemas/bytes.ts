@@ -1,4 +1,4 @@
-/** The numbers and strings that Avro, Protobuf and Kafka's record batches consist of. */
+/** The numbers and strings that Avro, Protobuf, Thrift and Kafka's record batches consist of. */
 import { Buffer } from "node:buffer";
 import { ConveyorError } from "../../base/mod.ts";
 import { decodeString, writeVarint } from "../../base/protobuf/mod.ts";
@@ -68,6 +68,7 @@ export class ByteReader {
   zigzag(): Integer {
     const value = this.varint();
     if (typeof value === "bigint") return (value >> 1n) ^ -(value & 1n);
+    if (value < 2 ** 31) return value >> 1 ^ -(value & 1);
     return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
   }
 
@@ -91,6 +92,7 @@ export class ByteReader {
   }
 }
 
+/** Writes into pooled memory. Encoders create a writer per value, for which the allocation of a `ByteOutput` is too slow. */
 export class ByteWriter {
   /** Lowering it discards the end. */
   length = 0;

@@ -17,6 +17,7 @@ export function constantOf(text: string): Constant {
   return { words, length: bytes.length };
 }
 
+/** Unlike a `ByteOutput`, this buffer keeps earlier views valid when it grows, so records can share its memory. */
 export class JsonBytes {
   /** Lowering it discards the end. */
   length = 0;

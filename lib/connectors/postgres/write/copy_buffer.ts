@@ -1,5 +1,6 @@
 /** The bytes of lines for `COPY`. Joining the values as strings takes several times as long. */
-import { Buffer } from "node:buffer";
+import type { Buffer } from "node:buffer";
+import { ByteOutput } from "../../../model/record/mod.ts";
 
 const TAB = 0x09;
 const NEWLINE = 0x0a;
@@ -21,42 +22,41 @@ const ESCAPES: Readonly<Record<string, string>> = {
 };
 /** A longer text is encoded faster by the runtime. */
 const SHORT_CHARS = 256;
-const KEPT_BYTES = 2 ** 20;
 
 export class CopyBuffer {
-  #bytes: Buffer = Buffer.alloc(0);
-  #at = 0;
+  readonly #output = new ByteOutput();
   #lineStart = 0;
 
+  /** The lines so far, valid until the next change. */
   get bytes(): Buffer {
-    return this.#bytes.subarray(0, this.#at);
+    return this.#output.written;
   }
 
   clear(): void {
-    if (this.#bytes.length > KEPT_BYTES) this.#bytes = Buffer.alloc(0);
-    this.#at = this.#lineStart = 0;
+    this.#output.clear();
+    this.#lineStart = 0;
   }
 
   /** Adds a part of the text as a value, if it is short ASCII that needs no escape. */
   addPlain(text: string, from: number, to: number): boolean {
     if (to - from > SHORT_CHARS) return false;
-    const bytes = this.#reserve(to - from);
-    let at = this.#at;
+    this.#output.reserve(to - from + 1);
+    const { bytes } = this.#output;
+    let at = this.#output.size;
     for (let i = from; i < to; i++) {
       const unit = text.charCodeAt(i);
       if (unit < 0x20 || unit > 0x7f || unit === BACKSLASH) return false;
       bytes[at++] = unit;
     }
     bytes[at] = TAB;
-    this.#at = at + 1;
+    this.#output.size = at + 1;
     return true;
   }
 
   /** Adds a value that has its escapes. */
   add(escaped: string): void {
-    const bytes = this.#reserve(maxBytesOf(escaped));
-    this.#at += bytes.write(escaped, this.#at);
-    bytes[this.#at++] = TAB;
+    this.#output.addText(escaped);
+    this.#output.addByte(TAB);
   }
 
   /**
@@ -65,9 +65,12 @@ export class CopyBuffer {
    * nothing added, if a value is nested, or has an escape or space around it.
    */
   addObject(json: string, nameBytes: readonly number[], places: Uint32Array): number {
-    const bytes = this.#reserve(maxBytesOf(json));
-    const start = this.#at;
-    const size = bytes.write(json, start);
+    const output = this.#output;
+    const start = output.size;
+    output.addText(json);
+    const { bytes } = output;
+    const size = output.size - start;
+    output.size = start;
     let at = start;
     let from = start;
     for (let i = 0; i < nameBytes.length; i++) {
@@ -96,36 +99,22 @@ export class CopyBuffer {
       places[2 * i + 1] = from - start;
       bytes[at++] = TAB;
     }
-    this.#at = at;
+    this.#output.size = at;
     return size;
   }
 
   /** Takes back the values of the current line. */
   clearLine(): void {
-    this.#at = this.#lineStart;
+    this.#output.size = this.#lineStart;
   }
 
   /** Call after the last value of a row. */
   endLine(): void {
-    this.#bytes[this.#at - 1] = NEWLINE;
-    this.#lineStart = this.#at;
-  }
-
-  /** Makes room for a value and its delimiter. */
-  #reserve(size: number): Buffer {
-    const end = this.#at + size + 1;
-    if (end <= this.#bytes.length) return this.#bytes;
-    const larger = Buffer.allocUnsafeSlow(Math.max(end, 2 * this.#bytes.length));
-    larger.set(this.bytes);
-    return this.#bytes = larger;
+    this.#output.bytes[this.#output.size - 1] = NEWLINE;
+    this.#lineStart = this.#output.size;
   }
 }
 
 export function escapeText(text: string): string {
   return text.replace(SPECIAL, (char) => ESCAPES[char] as string);
-}
-
-/** A UTF-16 unit has at most 3 bytes in UTF-8. */
-function maxBytesOf(text: string): number {
-  return text.length > 16 * SHORT_CHARS ? Buffer.byteLength(text) : 3 * text.length;
 }
