@@ -22,6 +22,7 @@ export async function testCommands(page: string): Promise<void> {
   if (!stepsOf(text).some(({ kind }) => kind !== "file")) return;
   Deno.test(`the commands of ${page} print what it says`, async () => {
     if (text.includes("\n$ dig ")) await needs("dig");
+    if (text.includes("\n$ curl ")) await needs("curl");
     if (/^\$ .*\| jq /m.test(text)) await needs("jq");
     const session = await Session.open();
     const printed: { readonly command: Command; readonly lines: string[] }[] = [];

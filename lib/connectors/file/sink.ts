@@ -107,7 +107,7 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
   The sink refuses UTF-16, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
   ASCII for a file that is not UTF-8. A job without a data directory also refuses a file that has none of its fields.
 
-\`byteOrderMark\` starts each new file with the mark, also after a rotation. An existing file stays with or without it.
+\`byteOrderMark\` starts each new file with the mark, also after a rotation. The option does not add a mark to an existing file, or remove one.
 
 A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
 

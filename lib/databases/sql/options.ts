@@ -90,7 +90,7 @@ function readOptions(config: Config): ReplicaOptions {
 
 export const CHANGE_DETAILS: string =
   `With \`deletes\`, the sink also applies [deletes and truncates](README.md#deletes-in-sql-sinks). A job can
-[replace the rows of a table](../copy.md#a-target-that-has-data).
+[replace the rows of a table](../copy-reference.md#a-target-that-has-data).
 
 \`table\` can be \`\${record.metadata.table}\` or \`orders_\${record.json.year}\`; a value is part of one name.
 ${TEMPLATE_DETAILS}`;

@@ -124,7 +124,7 @@ export const UNZIP: z.ZodType<boolean | string | undefined> = switchOrString(
 ).optional().meta({
   since: 6,
   description:
-    "For `once`: `true` reads the files of a [zip archive](../copy.md#urls-and-zip-archives), and a pattern chooses them",
+    "For `once`: `true` reads the files of a [zip archive](../copy-reference.md#urls-and-zip-archives), and a pattern chooses them",
 });
 
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({

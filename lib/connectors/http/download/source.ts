@@ -31,7 +31,7 @@ export const DOWNLOAD = source({
   since: 6,
   summary: "Reads one file or zip archive from a URL, in a job",
   details:
-    `It is the source of [\`copy\`](../copy.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
+    `It is the source of [\`copy\`](../copy-reference.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
 \`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record. It can
 have any [format](file.md#formats), and a zip archive is detected. To read an API page by page, use [\`poll\`](poll.md).
 
