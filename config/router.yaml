@@ -160,7 +160,7 @@ http:
   # Allowed: a list of at most 100 names
   hostnames: []
 
-# Discovery of services by DNS. docs/discovery.md explains it.
+# Discovery of services by DNS. `help discovery` explains it.
 dns:
   # Address for DNS queries, over UDP and TCP; empty to disable them (--dns-addr).
   # Allowed: empty, or host:port, such as 127.0.0.1:8600; port 0 selects a free port
@@ -234,7 +234,7 @@ tls:
   # Allowed: empty, or the path of a file
   http_ca: ""
 
-# Access of clients. docs/security.md explains it.
+# Access of clients. `help security` explains it.
 security:
   # File with the admin token; it turns authentication on (--admin-token-file). Clients then need
   # this token, or one that `token create` makes.

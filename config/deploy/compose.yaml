@@ -2,7 +2,7 @@
 # localhost:50051, :50061 or :50071. The web page, webhooks and metrics are at localhost:9090, :9091 and
 # :9092. Build the image with `deno task image`.
 #
-# Three workers (docs/growing.md) are optional:
+# Three workers (`help growing`) are optional:
 #
 #   docker compose --profile workers up -d
 #   docker compose stop worker-1 worker-2 worker-3
@@ -25,7 +25,7 @@ x-node: &node
 x-peers: &peers node-1:50052,node-2:50052,node-3:50052
 
 x-access: &access # No encryption and no authentication: every program on this machine has full access. For anything
-  # but tests, set CONVEYOR_TLS__… and CONVEYOR_SECURITY__ADMIN_TOKEN_FILE instead (docs/security.md).
+  # but tests, set CONVEYOR_TLS__… and CONVEYOR_SECURITY__ADMIN_TOKEN_FILE instead (`help security`).
   CONVEYOR_SECURITY__INSECURE: "true"
 
 x-worker: &worker

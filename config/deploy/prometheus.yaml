@@ -1,5 +1,5 @@
 # Scrape job for the voters and workers in kubernetes/, for a Prometheus in the same Kubernetes cluster
-# that may list and watch pods. docs/kubernetes.md creates the two files.
+# that may list and watch pods. `help kubernetes` creates the two files.
 scrape_configs:
   # alerts.yaml expects this name.
   - job_name: conveyor

@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import type { VersionInfo } from "../../lib/app/cli/mod.ts";
+import { DEPLOYMENT_FILES } from "../../lib/api/manual/mod.ts";
 import { formatManifestSchema, SCHEMA_FILE } from "../../lib/api/operations/manifest_schema.ts";
 import { NOTICES_FILE } from "../../lib/base/mod.ts";
 import { filesBelow } from "../files.ts";
@@ -20,6 +21,9 @@ export const BUNDLE = "dist/bundle";
 
 /** Files of the repository that the program reads at run time. package.json lists them too. */
 export const ASSETS = [
+  "CHANGELOG.md",
+  "docs",
+  ...DEPLOYMENT_FILES,
   "proto",
   "config/router.yaml",
   "config/templates",

@@ -39,6 +39,7 @@ function sectionOf(command: CliCommand): string {
     `\`${usageOf(command)}\``,
     `${escape(summary)}.`,
     ...paragraphsOf(description ?? ""),
+    ...paragraphsOf(command.exitCodes === undefined ? "" : `Exit codes:\n${command.exitCodes}`),
     ...choices,
     ...flags.length === 0 ? [] : [flagTable(flags, command)],
     `\`\`\`sh\n${lines.join("\n")}\n\`\`\``,

@@ -15,7 +15,7 @@ const FILES = new Map(
 
 Deno.test("no recipe has more than 15 lines", () => {
   const manifests = [...FILES].filter(([name]) => name.endsWith(".yaml"));
-  assert.equal(manifests.length, 6);
+  assert.equal(manifests.length, 7);
   for (const [name, text] of manifests) assert.ok(text.trim().split("\n").length <= 15, name);
 });
 

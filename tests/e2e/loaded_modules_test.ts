@@ -7,6 +7,7 @@ import { writeManifest } from "../support/jobs.ts";
 import { ROOT, runDeno, withTempDir } from "../support/nodes.ts";
 
 const PACKAGE = /\/npm\/[^/]+\/((?:@[^/]+\/)?[^/]+)\/\d[^/]*\/(.*)/;
+const MANUAL = /\/lib\/.*\/manual\/|\/marked\//;
 
 Deno.test("a job on files loads only these packages and folders", () =>
   withTempDir(async (cwd) => {
@@ -40,6 +41,7 @@ Deno.test("a job on files loads only these packages and folders", () =>
       "yaml",
       "zod",
     ]);
+    assert.deepEqual(find(MANUAL, 0), []);
     const ofGrpc = urls.filter((url) => url.includes("/@grpc/"));
     assert.deepEqual(find(PACKAGE, 2, ofGrpc), ["build/src/constants.js"]);
     assert.deepEqual(
@@ -59,7 +61,7 @@ Deno.test("a job on files loads only these packages and folders", () =>
     assert.deepEqual(find(/^node:(https?|http2|sqlite|child_process)$/, 1), []);
   }));
 
-Deno.test("a node without --dns-addr loads no code for DNS", () =>
+Deno.test("a node without --dns-addr loads no code for DNS, and none for the manual", () =>
   withTempDir(async (cwd) => {
     const preload = `--preload=${import.meta.resolve("../support/list_modules.ts")}`;
     const command = [Deno.execPath(), "run", "--allow-all", preload, join(ROOT, "main.ts")];
@@ -69,4 +71,5 @@ Deno.test("a node without --dns-addr loads no code for DNS", () =>
     const urls = await Deno.readTextFile(join(cwd, "modules.txt"));
     assert.match(urls, /\/lib\/api\/grpc\/server\.ts/);
     assert.doesNotMatch(urls, /\/lib\/api\/dns\/|\/dns-packet\//);
+    assert.doesNotMatch(urls, MANUAL);
   }));

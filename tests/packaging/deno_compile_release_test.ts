@@ -12,6 +12,7 @@ import { GrpcClient } from "../support/grpc_client.ts";
 import { UnmetNeed } from "../support/needs/mod.ts";
 import { PROTOS, runCommand, runDeno, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
+import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
 import { fetchStandIn, STAND_IN_TARGET } from "./stand_in.ts";
 
@@ -41,6 +42,7 @@ Deno.test("a binary of deno compile has the templates, the page and the protobuf
       }
     }
     assertNotices(await runCommand([binary, "licenses"], { cwd: dir }));
+    await assertManual((...args) => runCommand([binary, ...args], { cwd: dir }));
     const program = { command: [binary], cwd: dir };
     await using node = NodeProcess.start({ dataDir: "data", program });
     const { http } = await node.event("serving");

@@ -12,6 +12,7 @@ import { binaryInfo, type CommandResult, PROTOS, runCommand } from "../support/n
 import { withTempDir } from "../support/nodes.ts";
 import { freeAddress } from "../../scripts/ports.ts";
 import { registerRequest } from "../support/requests.ts";
+import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
 
 const LICENSES = {
@@ -67,6 +68,7 @@ async function testContainer(image: Image): Promise<void> {
     const [uid = 0, gid = 0] = image.config.User.split(":").map(Number);
     await Deno.chown(data, uid, gid);
     assertNotices(await runContainer(image, data, ["licenses"]));
+    await assertManual((...args) => runContainer(image, data, args));
     const address = freeAddress();
     const args = [`--listen-addr=${address}`, "--raft-addr=127.0.0.1:0"];
     const health = () => runContainer(image, data, ["health", `--server=${address}`]);

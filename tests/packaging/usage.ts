@@ -6,6 +6,7 @@ import { NodeProcess } from "../../scripts/node_process.ts";
 import { assertAnswersDns } from "../support/dns.ts";
 import { runCommand } from "../support/nodes.ts";
 import { until } from "../support/until.ts";
+import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
 
 export type Installation = {
@@ -36,6 +37,7 @@ export async function checkUsage({ command, name, cwd, env }: Installation): Pro
     `unknown command "frobnicate"\nSee "${name} --help" for all commands.\n`,
   );
   assertNotices(await run("licenses"));
+  await assertManual(run);
   const created = await run("new", "transform", "mask");
   assert.ok(created.stdout.includes(`  ${name} apply -f mask/pipeline.yaml`), created.stderr);
 

@@ -1,4 +1,4 @@
-# Three voters with TLS and authentication. docs/kubernetes.md explains how to install and operate them.
+# Three voters with TLS and authentication. `help kubernetes` explains how to install and operate them.
 #
 # The name of a pod in the headless service is its Raft address. Increasing `replicas` alone does not add
 # nodes to the cluster.
@@ -9,7 +9,7 @@ metadata:
   labels: { app.kubernetes.io/name: conveyor-etl-router }
 data:
   # The settings file of each pod. A pod that has lost its volume needs a new id: see "A lost volume in
-  # Kubernetes" in docs/cluster.md. Keep the ids when you take this manifest from a later release.
+  # Kubernetes" in `help cluster-guide`. Keep the ids when you take this manifest from a later release.
   conveyor-1.yaml: "node: { id: 1 }"
   conveyor-2.yaml: "node: { id: 2 }"
   conveyor-3.yaml: "node: { id: 3 }"

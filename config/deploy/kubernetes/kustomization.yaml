@@ -1,4 +1,4 @@
-# The whole cluster: kubectl apply -k . (docs/kubernetes.md).
+# The whole cluster: kubectl apply -k . (`help kubernetes`).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Workers run pipelines, never vote, and need no persistent volume: see docs/kubernetes.md. Their label
+# Workers run pipelines, never vote, and need no persistent volume: see `help kubernetes`. Their label
 # differs from that of the voters, so that the Services and the disruption budget do not select them.
 apiVersion: apps/v1
 kind: Deployment

@@ -1,4 +1,4 @@
-# Sends the logs of all containers of this Docker engine to OpenSearch (docs/container-logs.md).
+# Sends the logs of all containers of this Docker engine to OpenSearch (`help container-logs`).
 name: conveyor-logs
 
 services:

@@ -1,4 +1,4 @@
-# Sends the logs of all pods to OpenSearch: kubectl apply -k . (docs/container-logs.md).
+# Sends the logs of all pods to OpenSearch: kubectl apply -k . (`help container-logs`).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: conveyor-logs

@@ -122,6 +122,15 @@ function checkArguments(command: CliCommand, args: readonly string[], errors: st
     }
   }
   if (command.arguments.at(-1)?.isRepeated) return;
+  const pattern = command.arguments.find(({ isPattern }) => isPattern);
+  if (pattern !== undefined && args.length > command.arguments.length) {
+    const names = command.arguments.map(({ name }) => name).join(" and ");
+    errors.push(
+      `expected ${names}, got ${args.length} arguments; if ${pattern.name} or the value of a flag ` +
+        "is a pattern, put the pattern in quotes: 'in/*.csv'",
+    );
+    return;
+  }
   for (const arg of args.slice(command.arguments.length)) {
     errors.push(`${JSON.stringify(hideInArgument(arg))}: unexpected argument`);
   }

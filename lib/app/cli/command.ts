@@ -21,6 +21,8 @@ export type Argument = {
   readonly choices?: readonly string[];
   /** The argument is a program with its own flags, and so follows `--`. */
   readonly isProgram?: boolean;
+  /** The argument can be a pattern of files, which a shell expands unless it is quoted. */
+  readonly isPattern?: boolean;
 };
 
 /** A parsed command line. Flags that the command does not have are at their defaults. */
@@ -70,6 +72,10 @@ export type CliCommand = {
   readonly flagValueNames?: Readonly<Partial<Record<FlagName, string>>>;
   readonly requiredFlags?: readonly FlagName[];
   readonly examples: readonly (readonly [comment: string, commandLine: string])[];
+  /** Where the manual says more: the arguments of `help`, and what they print. */
+  readonly topics?: readonly (readonly [topic: string, content: string])[];
+  /** Replaces the usual exit codes, as indented lines. */
+  readonly exitCodes?: string;
   /** Loads the implementation, so that a command loads only the code it needs. */
   readonly load: () => Promise<{ readonly run: CommandHandler }>;
 };

@@ -1,4 +1,4 @@
-/** All subcommands, in the order of `--help`. Argument parsing, help and shell completion use this table. */
+/** All subcommands. Argument parsing, help and shell completion use this table. */
 import { type CliCommand, PROGRAM, SHELLS } from "./command.ts";
 import { AUTHORING_COMMANDS } from "./declarations/authoring_commands.ts";
 import { CLUSTER_COMMANDS } from "./declarations/cluster_commands.ts";
@@ -6,6 +6,33 @@ import { FIRST_COMMANDS } from "./declarations/first_commands.ts";
 import { JOB_COMMANDS } from "./declarations/job_commands.ts";
 import { PIPELINE_COMMANDS } from "./declarations/pipeline_commands.ts";
 import { RECORD_COMMANDS } from "./declarations/record_commands.ts";
+import { DEFAULT_SEARCH_LIMIT } from "./flags.ts";
+
+export const HELP: CliCommand = {
+  name: "help",
+  summary: "Read or search the manual, or show help for a command",
+  description: "TOPIC is a command, a page of the manual, a built-in step, or an example file or " +
+    "folder. Pages fit the width of the terminal, or $COLUMNS.",
+  arguments: [
+    { name: "TOPIC", isRequired: false },
+    { name: "SECTION", isRequired: false, isRepeated: true },
+  ],
+  flags: ["search", "limit", "save"],
+  flagHelp: {
+    limit: `Number of sections that --search lists (default ${DEFAULT_SEARCH_LIMIT})`,
+    save: "Write an example file, or the files of a folder, into DIR; overwrites nothing",
+  },
+  flagValueNames: { save: "DIR" },
+  examples: [
+    ["List the pages", "help manual"],
+    ["Read a page", "help nightly-loads | less"],
+    ["Show the options of a sink", "help steps/postgres sink"],
+    ["Find sections", "help --search 'webhook signature'"],
+    ["Print an example file", "help config/deploy/compose.yaml"],
+    ["Save a folder of examples", "help config/deploy/kubernetes --save conveyor"],
+  ],
+  load: async () => (await import("./commands/help.ts")).createHandler(COMMANDS),
+};
 
 export const COMMANDS: readonly CliCommand[] = [
   ...FIRST_COMMANDS,
@@ -14,6 +41,7 @@ export const COMMANDS: readonly CliCommand[] = [
   ...PIPELINE_COMMANDS,
   ...RECORD_COMMANDS,
   ...CLUSTER_COMMANDS,
+  HELP,
   {
     name: "version",
     summary: "Show the version",

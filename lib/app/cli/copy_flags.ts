@@ -74,13 +74,13 @@ export const COPY_FLAGS = {
     name: "read",
     value: "OPTION=VALUE",
     isRepeatable: true,
-    help: "Option of the source step, such as dateOrder=dmy; can be repeated",
+    help: "Source option, such as dateOrder=dmy; can be repeated (help copy-reference options)",
   },
   write: {
     name: "write",
     value: "OPTION=VALUE",
     isRepeatable: true,
-    help: "Option of the sink step, such as format=csv; can be repeated",
+    help: "Sink option, such as format=csv; can be repeated (help copy-reference options)",
   },
   print: { name: "print", help: "Print the manifest, and run nothing" },
 } as const;

@@ -46,6 +46,7 @@ export type FlagName =
   | "role"
   | "save"
   | "scratch"
+  | "search"
   | "server"
   | "stage"
   | "timeout"
@@ -95,6 +96,7 @@ export const TLS_VARIABLES = {
   "tls-key": "CONVEYOR_TLS__KEY",
 } as const;
 export const DEFAULT_SCRATCH = "/tmp";
+export const DEFAULT_SEARCH_LIMIT = 10;
 export const INTERVAL_SECONDS = { min: 0.1, max: 3_600, default: 2 } as const;
 
 /** Flags of the subcommands. Those of `run` are in lib/base/config. */
@@ -197,6 +199,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     value: "FILE",
     help: "Write the data of one checkpoint to this file; - for standard output",
   },
+  search: { name: "search", value: "WORDS", help: "List the sections that have all these words" },
   input: { name: "input", value: "FILE", help: "Sample records: JSON lines, or CSV" },
   limit: { name: "limit", value: "COUNT", help: "Stop after this many results" },
   expect: { name: "expect", value: "FILE", help: "Expected results of --input, as JSON" },

@@ -2,7 +2,7 @@ import { closestMatch, didYouMean } from "../../base/config/mod.ts";
 import { hideInArgument } from "../../base/mod.ts";
 import type { CliCommand } from "./command.ts";
 import { commandLine } from "./command_line.ts";
-import { COMMANDS, findCommand } from "./command_table.ts";
+import { COMMANDS, findCommand, HELP } from "./command_table.ts";
 import { COMMAND_FLAGS } from "./flags.ts";
 
 /** What the program does, by its first argument. */
@@ -46,16 +46,25 @@ function withCommandFirst(args: readonly string[]): readonly string[] {
   return args;
 }
 
-/** `help COMMAND` is `COMMAND --help`. */
-function selectHelp([name]: readonly string[]): Program {
+/** `help COMMAND` is `COMMAND --help`. All other arguments are for the manual. */
+function selectHelp(args: readonly string[]): Program {
+  const [name, word, ...rest] = args;
+  // The word to search for can be a flag, as in `help --search --replace`.
+  if (name === "--search" && word !== undefined) {
+    return { kind: "command", command: HELP, args: [`--search=${word}`, ...rest] };
+  }
+  if (args.some((arg) => arg.startsWith("--search"))) {
+    return { kind: "command", command: HELP, args };
+  }
   if (name === undefined) return { kind: "help" };
   if (name === "run" || name === "quickstart") return { kind: "node", args: ["--help"] };
   const command = findCommand(name);
-  return command === undefined ? unknown(name) : { kind: "command", command, args: ["--help"] };
+  if (command === undefined) return { kind: "command", command: HELP, args };
+  return { kind: "command", command, args: ["--help"] };
 }
 
 function unknown(name: string): Program {
-  const names = ["run", "quickstart", "help", ...COMMANDS.map((command) => command.name)];
+  const names = ["run", "quickstart", ...COMMANDS.map((command) => command.name)];
   const suggestion = didYouMean(closestMatch(name, names));
   const message =
     `unknown command ${JSON.stringify(hideInArgument(name).slice(0, 80))}${suggestion}\n` +

@@ -35,11 +35,11 @@ Deno.test("an unknown command suggests a similar one", () => {
     message: 'unknown command "aply"; did you mean apply?\n' +
       `See "npx -y deno@${Deno.version.deno} task cli --help" for all commands.`,
   });
-  assert.equal(selectProgram(["help", "nope"]).kind, "unknown");
 });
 
 Deno.test("the help of the program lists every command", () => {
   const text = programHelp();
+  assert.doesNotMatch(text, /undefined/);
   for (const { name, summary } of COMMANDS) {
     assert.match(text, new RegExp(`^  ${name} +${summary}$`, "m"));
   }
@@ -94,6 +94,14 @@ Deno.test("the help of every command fits a terminal of 120 columns", async () =
   }
 });
 
+Deno.test("the help of a job has one list of exit codes, with that for dead letters", async () => {
+  for (const name of ["copy", "once"]) {
+    const [, ...lists] = (await run([name, "--help"])).out.split("Exit codes");
+    assert.equal(lists.length, 1);
+    assert.match(lists[0]!, /^ {2}3 .* dead letters$/m);
+  }
+});
+
 Deno.test("paragraphs of descriptions are wrapped once", () => {
   for (const { name, description = "" } of COMMANDS) {
     assert.doesNotMatch(description, /^\S.{60,}\n\S/m, name);
@@ -136,6 +144,10 @@ const INVALID_COMMAND_LINES: Readonly<Record<string, readonly string[]>> = {
   "graph --format svg": ['--format: must be one of text, dot, mermaid, got "svg"'],
   "completion tcsh": [
     'SHELL: must be one of bash, zsh, fish, got "tcsh"; did you mean bash?',
+  ],
+  "copy a.csv b.csv postgres://app:secret@db/shop": [
+    "expected FROM and TO, got 3 arguments; if FROM or the value of a flag is a pattern, " +
+    "put the pattern in quotes: 'in/*.csv'",
   ],
   "version now": ['"now": unexpected argument'],
 };
@@ -210,6 +222,7 @@ _conveyor_etl_router; echo "\${COMPREPLY[@]}"`;
     return new TextDecoder().decode(stdout).trim();
   };
   assert.equal(await complete("c", "de"), "describe delete dead");
+  assert.equal(await complete("c", "help", "cop"), "copy copy-reference copy-guide");
   assert.equal(await complete("c", "get", "p"), "pipelines");
   assert.equal(await complete("c", "disable", "p"), "pipeline");
   assert.equal(await complete("c", "disable", "--d"), "--drain");

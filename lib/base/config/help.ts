@@ -71,5 +71,10 @@ ${formatColumns(SETTINGS.map(settingRow))}
 
 Every setting also has an environment variable, such as ${example ? variableOf(example) : ""}.
 Flags override environment variables, which override the settings file.
+
+Manual:
+  ${PROGRAM} help control-plane  A first cluster
+  ${PROGRAM} help operations     Running nodes
+  ${PROGRAM} help configuration  All settings
 `;
 }

@@ -327,7 +327,7 @@ const dns = z.strictObject({
     description: "Answer from this node's own state while it reaches no majority",
     details: "Such an answer can lack the latest changes. With false, the node answers SERVFAIL.",
   }),
-}).describe("Discovery of services by DNS. docs/discovery.md explains it.");
+}).describe("Discovery of services by DNS. `help discovery` explains it.");
 
 const replacing = (setting: string, use: string) =>
   file().default("").meta({ description: `Replaces ${setting} for ${use}` });
@@ -366,7 +366,7 @@ const security = z.strictObject({
     description: "Allow addresses at which everyone on the network has full access",
     details: "Without it, a node with such an address does not start.",
   }),
-}).describe("Access of clients. docs/security.md explains it.");
+}).describe("Access of clients. `help security` explains it.");
 
 const sidecars = z.strictObject({
   heartbeat_interval_secs: integer(CONFIG_LIMITS.sidecarHeartbeatIntervalSecs).default(10).meta({

@@ -102,7 +102,7 @@ function checkAddress(address: string, id: NodeId, membership: Membership | unde
       `start it with --raft-addr ${own.address} or --raft-advertise-addr ${own.address}; ` +
       "if that address is gone, remove the node from the cluster and add it with a new id; " +
       "if most nodes have new addresses, stop all, run `restore DATA_DIR --data-dir NEW_DIR` for one, " +
-      "start it on NEW_DIR and add the others (docs/cluster.md)",
+      "start it on NEW_DIR and add the others; see `help cluster-guide new-addresses`",
   );
 }
 

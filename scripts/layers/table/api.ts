@@ -107,6 +107,11 @@ export const API: Layers = {
     purpose: "DNS over UDP and TCP; loaded only if it is enabled",
     folders: ["base", "base/config", "base/ports", "cluster/node", "cluster/state", "api/dns/zone"],
   }),
+  "api/manual": impure({
+    purpose: "Pages, search and example files of the manual; loaded only when it is read",
+    folders: ["base"],
+    packages: ["marked"],
+  }),
   "api/web": impure({
     purpose: "The web page",
     folders: ["base", "api/http"],

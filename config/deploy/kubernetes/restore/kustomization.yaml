@@ -1,4 +1,4 @@
-# Restores a backup into a new volume for the pod conveyor-1 (docs/kubernetes.md).
+# Restores a backup into a new volume for the pod conveyor-1 (`help kubernetes`).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# docs/log-stores.md explains these options.
+# `help log-stores` explains these options.
 apiVersion: conveyor.etl/v1
 kind: Sink
 metadata: { name: opensearch }

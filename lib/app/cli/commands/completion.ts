@@ -1,3 +1,4 @@
+import { listTopics } from "../../../api/manual/mod.ts";
 import { FLAGS } from "../../../base/config/mod.ts";
 import {
   type Argument,
@@ -24,7 +25,8 @@ export function createHandler(table: Commands): { run: CommandHandler } {
   };
 }
 
-export function completionScript(shell: Shell, table: Commands): string {
+export function completionScript(shell: Shell, commands: Commands): string {
+  const table = withHelpTopics(commands);
   switch (shell) {
     case "bash":
       return bashScript(table);
@@ -43,7 +45,14 @@ const RUN_FLAGS = FLAGS.map(({ name }) => `--${name}`);
 const FUNCTION_NAME = `_${PROGRAM.replaceAll("-", "_")}`;
 
 function listNames(table: Commands): string[] {
-  return ["run", "quickstart", "help", ...table.map(({ name }) => name)];
+  return ["run", "quickstart", ...table.map(({ name }) => name)];
+}
+
+/** The declaration of `help` has no choices, since every start loads it. */
+function withHelpTopics(table: Commands): Commands {
+  const choices = [...listNames(table), ...listTopics().map(({ name }) => name)];
+  const topic: Argument = { name: "TOPIC", isRequired: false, choices };
+  return table.map((it) => it.name === "help" ? { ...it, arguments: [topic] } : it);
 }
 
 function commandFlags(command: CliCommand): CommandFlag[] {
@@ -88,7 +97,6 @@ ${flagValues.join("\n")}
   fi
   case "\${COMP_WORDS[1]}" in
 ${commandWords.join("\n")}
-    help) words="${listNames(table).join(" ")}" ;;
     *) words="${RUN_FLAGS.join(" ")}" ;;
   esac
   COMPREPLY=($(compgen -W "$words" -- "$current"))
@@ -101,7 +109,6 @@ function zshScript(table: Commands): string {
   const quoted = (text: string) => text.replaceAll("'", "'\\''").replaceAll(/[[\]:]/g, "\\$&");
   const commands = [
     "'run:Run a node'",
-    "'help:Show help for a command'",
     ...table.map(({ name, summary }) => `'${name}:${quoted(summary)}'`),
   ];
   const flagSpecs = (one: CommandFlag) => {
@@ -134,7 +141,6 @@ ${FUNCTION_NAME}() {
   (( CURRENT-- ))
   case "$command" in
 ${cases.join("\n")}
-    help) compadd -- ${listNames(table).join(" ")} ;;
     *) compadd -- ${RUN_FLAGS.join(" ")} ;;
   esac
 }
@@ -151,7 +157,6 @@ function fishScript(table: Commands): string {
   const onFirstArgument = `complete -c ${PROGRAM} -n __fish_use_subcommand`;
   const commands = [
     `${onFirstArgument} -f -a run -d ${quoted("Run a node")}`,
-    `${onFirstArgument} -f -a help -d ${quoted("Show help for a command")}`,
     ...table.map(({ name, summary }) => `${onFirstArgument} -f -a ${name} -d ${quoted(summary)}`),
     ...FLAGS.map(({ name, short, value, help }) => {
       const shortOption = short === undefined ? "" : ` -s ${short}`;

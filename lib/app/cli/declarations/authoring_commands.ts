@@ -34,6 +34,7 @@ export const AUTHORING_COMMANDS: readonly CliCommand[] = [
         "test -f orders.yaml --input sample.jsonl -o json | jq 'select(.result == \"dead\")'",
       ],
     ],
+    topics: [["testing", "Samples, expected results and CI"]],
     load: () => import("../commands/pipelines/test_pipeline.ts"),
   },
 ];

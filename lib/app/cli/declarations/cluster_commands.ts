@@ -23,6 +23,11 @@ A node hands over its records before it is removed. One that does not respond is
       ["Remove a lost node whose records have no copies", "cluster remove 1 --force"],
       ["Before maintenance of the leader", "cluster transfer"],
     ],
+    topics: [
+      ["control-plane", "Starting a first cluster"],
+      ["operations", "Running nodes on several machines"],
+      ["cluster-guide", "Adding, removing and replacing nodes"],
+    ],
     load: () => import("../commands/cluster/cluster.ts"),
   },
   {
@@ -47,6 +52,7 @@ viewer reads; operator also applies, enables, disables and replays; admin may do
       ["Let a client certificate read", "token create grafana --role viewer --certificate"],
       ["Revoke a token", "token revoke ci"],
     ],
+    topics: [["security tokens-and-roles", "Tokens and roles"]],
     load: () => import("../commands/access/token.ts"),
   },
   {
@@ -66,6 +72,7 @@ FILE can be - for standard output or input. Records that wait for delivery are n
       ["Save the state", "backup save cluster.backup"],
       ["Verify a backup", "backup verify cluster.backup"],
     ],
+    topics: [["backup-guide", "Backup and restore"]],
     load: () => import("../commands/cluster/backup.ts"),
   },
   {
@@ -81,6 +88,7 @@ FILE can be - for standard output or input. Records that wait for delivery are n
       ["Restore a backup", "restore cluster.backup --data-dir restored"],
       ["Restore a cluster that has lost most nodes", "restore data --data-dir restored"],
     ],
+    topics: [["backup-guide", "Backup and restore"]],
     load: () => import("../commands/cluster/restore.ts"),
   },
   {
@@ -115,6 +123,7 @@ FILE can be - for standard output or input. Records that wait for delivery are n
       ],
       ["Add a client certificate", "certs create certs --client ci"],
     ],
+    topics: [["security", "TLS, tokens and secrets"]],
     load: () => import("../commands/access/certs.ts"),
   },
   {

@@ -24,7 +24,13 @@ export const GET: CliCommand = {
   description: `Resources:
 ${formatColumns(Object.entries(DESCRIPTIONS))}
 
-NAME selects by id. It also selects services by name, and offsets, checkpoints and watermarks by pipeline. For audit, it selects clients.
+What NAME matches:
+  pipelines, sidecars, groups  the id
+  services                     the id or the name
+  offsets                      the id of a source, a pipeline or a consumer group
+  checkpoints                  the id of a service or a pipeline
+  watermarks                   the id of a source or a pipeline
+  audit                        the client
 
 groups and offsets also list the offsets of consumer groups.`,
   arguments: [
@@ -121,5 +127,6 @@ With a COMMAND, it starts that, passes on signals, and ends with its exit code.`
       "register --name shop --type lookup --endpoint web1:80 --check http://web1/health --label zone=a",
     ],
   ],
+  topics: [["register-guide", "Registering any server"]],
   load: () => import("../commands/register.ts"),
 };

@@ -38,6 +38,7 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
       ["Write records in TypeScript", "new sink warehouse --lang typescript"],
       ["Read records in Go", "new source orders --lang go"],
     ],
+    topics: [["services", "Writing a service"]],
     load: () => import("../commands/new.ts"),
   },
   {
@@ -56,6 +57,10 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
         "Apply two files, using any of three nodes",
         "apply -f orders.yaml -f sinks.yaml --server a:50051,b:50051,c:50051",
       ],
+    ],
+    topics: [
+      ["pipelines", "Writing and editing manifests"],
+      ["steps", "Sources, transforms and sinks"],
     ],
     load: () => import("../commands/pipelines/apply.ts"),
   },

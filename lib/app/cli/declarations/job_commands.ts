@@ -1,21 +1,22 @@
 /** The commands of `COMMANDS` that run a job. */
 import type { CliCommand } from "../command.ts";
 
-const EXIT_CODES = `Exit codes:
-  0  all records are delivered or filtered
-  3  finished, with dead letters
+const EXIT_CODES = `  0  all records are delivered or filtered
   1  not finished: a permanent error, or a stage is blocked for longer than --timeout
-  2  wrong command line`;
+  2  invalid command line
+  3  finished, with dead letters`;
 
 export const JOB_COMMANDS: readonly CliCommand[] = [
   {
     name: "copy",
     summary: "Copy a file, a query or a whole database",
     description:
-      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace. With --data-dir, each run copies only new files, or the rows after --cursor.
-
-${EXIT_CODES}`,
-    arguments: [{ name: "FROM", isRequired: true }, { name: "TO", isRequired: true }],
+      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace. With --data-dir, each run copies only new files, or the rows after --cursor.`,
+    exitCodes: EXIT_CODES,
+    arguments: [{ name: "FROM", isRequired: true, isPattern: true }, {
+      name: "TO",
+      isRequired: true,
+    }],
     flags: [
       "table",
       "exclude",
@@ -64,15 +65,23 @@ ${EXIT_CODES}`,
       ["Copy some tables", "copy mysql://app@old/shop postgres://app@db/shop --table 'order*'"],
       ["Start a pipeline with more steps", "copy orders.csv shop.db --print > load.yaml"],
     ],
+    topics: [
+      ["copy-guide", "A first job"],
+      ["nightly-loads", "Loading only what is new"],
+      ["replace", "Replacing a table or file"],
+      ["steps/file source", "The options of --read for a file"],
+      ["steps/file sink", "The options of --write for a file"],
+      ["copy-reference options", "Those for databases, S3 and URLs"],
+      ["copy-reference", "All rules and exceptions"],
+    ],
     load: () => import("../commands/pipelines/copy.ts"),
   },
   {
     name: "once",
     summary: "Run pipelines without a server until their sources end",
     description:
-      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input.
-
-${EXIT_CODES}`,
+      `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input.`,
+    exitCodes: EXIT_CODES,
     arguments: [],
     flags: ["file", "data-dir", "from-start", "rejects", "replay", "timeout", "config", "output"],
     requiredFlags: ["file"],
@@ -84,6 +93,7 @@ ${EXIT_CODES}`,
         "once -f load.yaml --data-dir state --rejects rejects.jsonl --replay",
       ],
     ],
+    topics: [["once-guide", "Jobs without a node"]],
     load: () => import("../commands/pipelines/once.ts"),
   },
 ];

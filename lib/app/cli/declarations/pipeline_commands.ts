@@ -79,6 +79,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
       ["Print the keys of the rows that differ", "verify mirror"],
       ["Repair those of one table", "verify mirror orders --repair"],
     ],
+    topics: [["mirror", "Mirroring a database"]],
     load: () => import("../commands/pipelines/verify.ts"),
   },
   {
@@ -97,6 +98,7 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
       ["Finish the move, unless anything is missing", "cutover move --strict"],
       ["Finish it without the views", "cutover move --strict --accept 'view *'"],
     ],
+    topics: [["move", "Moving a database to PostgreSQL"]],
     load: () => import("../commands/pipelines/cutover.ts"),
   },
   {

@@ -77,6 +77,7 @@ replay exits with 1 if records fail again. It needs --force for records that no 
       ["Replay them with the payloads of the file", "dead replay orders --from dead.jsonl"],
       ["Delete all dead letters of a pipeline", "dead discard orders"],
     ],
+    topics: [["troubleshooting", "Finding, correcting and replaying dead letters"]],
     load: () => import("../commands/records/dead.ts"),
   },
 ];

@@ -1,7 +1,7 @@
 // Original file: access.proto
 
 /**
- * docs/permissions.md lists what each role may do.
+ * `help permissions` lists what each role may do.
  */
 export const Role = {
   ROLE_UNSPECIFIED: "ROLE_UNSPECIFIED",
@@ -17,7 +17,7 @@ export const Role = {
 } as const;
 
 /**
- * docs/permissions.md lists what each role may do.
+ * `help permissions` lists what each role may do.
  */
 export type Role =
   | "ROLE_UNSPECIFIED"
@@ -39,6 +39,6 @@ export type Role =
   | 6;
 
 /**
- * docs/permissions.md lists what each role may do.
+ * `help permissions` lists what each role may do.
  */
 export type Role__Output = typeof Role[keyof typeof Role];
