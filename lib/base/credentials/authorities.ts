@@ -1,7 +1,7 @@
 /** The certificate authorities that a TLS client accepts unless it names its own. */
 import { X509Certificate } from "node:crypto";
 import { env } from "node:process";
-import { getCACertificates } from "node:tls";
+import tls from "node:tls";
 import { formatCertificates } from "./pem.ts";
 
 export type Authorities = {
@@ -27,7 +27,7 @@ export function readDefaultAuthorities(): Authorities {
   const bundle = bundles.values().map(readText).find((it) => it !== "") ?? "";
   const text = `${bundle}\n${env.DENO_CERT ? readText(env.DENO_CERT) : ""}`;
   if (parsed?.text === text) return parsed.authorities;
-  const all = [...text.match(PEM) ?? [], ...getCACertificates("default")].flatMap(parse);
+  const all = [...text.match(PEM) ?? [], ...tls.getCACertificates("default")].flatMap(parse);
   const unique = new Map(all.map((it) => [it.fingerprint256, it]));
   parsed = { text, authorities: toAuthorities([...unique.values()]) };
   return parsed.authorities;
