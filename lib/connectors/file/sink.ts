@@ -46,7 +46,7 @@ const OPTIONS = z.strictObject({
   format: z.enum(FILE_OUTPUT_NAMES).optional().meta({
     since: 3,
     description:
-      "See [formats](../formats.md#writing); `parquet` if the name says so, else `jsonl`",
+      "See [formats](../formats.md#writing); by the name `parquet`, or `xlsx` for a whole file; else `jsonl`",
   }),
   ...outputOptions(3),
   sheet: SHEET,
@@ -133,7 +133,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkStream(written.path),
     ...checkFormat(written),
     ...checkWhole(written),
-    ...checkWorkbook(written),
+    ...checkWorkbook({ ...written, format: formatOf(written) }),
     ...checkLayout(written, "path"),
   ],
   newerValues: ({ path, format, every }) => [

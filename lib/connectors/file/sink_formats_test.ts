@@ -23,10 +23,15 @@ import { FILE_SINK } from "./sink.ts";
 type Written = { files: Buffer[]; results: string[]; warnings: string; error: string };
 
 /** Writes each record in a call of its own, as a job does. `old` is in the file before. */
-async function write(records: readonly StepRecord[], options: object, old = ""): Promise<Written> {
+async function write(
+  records: readonly StepRecord[],
+  options: object,
+  old = "",
+  name = "a.json",
+): Promise<Written> {
   const written: Written = { files: [], results: [], warnings: "", error: "" };
   await withFolder(async (folder) => {
-    const path = `${folder}/a.json`;
+    const path = `${folder}/${name}`;
     if (old !== "") await Deno.writeTextFile(path, old);
     let output: JobOutput | undefined;
     const job = { addOutput: (_: string, __: string, it: JobOutput) => void (output = it) };
@@ -49,6 +54,21 @@ async function write(records: readonly StepRecord[], options: object, old = ""):
 
 const WORKBOOK = { format: "xlsx", replace: true };
 
+Deno.test("a whole file with the extension of a workbook is a workbook", async () => {
+  const records = [typedRecord('{"v":1}', { v: "int64" })];
+  const { files } = await write(records, { replace: true }, "", "a.xlsx");
+  assert.equal(files[0]?.toString("latin1", 0, 2), "PK");
+  assert.deepEqual((await readFiles({ "a.xlsx": files[0] }, {})).rows, ['{"v":1}']);
+});
+
+Deno.test("half a surrogate pair is refused for Parquet, with a remedy that works", async () => {
+  const records = [typedRecord('{"v":"\\ud83d"}', { v: "string" })];
+  const options = { format: "parquet", replace: true };
+  assert.match((await write(records, options)).results.join(), /half a surrogate pair/);
+  const { files } = await write(records, { ...options, schema: { v: "json" } });
+  assert.deepEqual((await readFiles({ "a.parquet": files[0]! }, {})).rows, ['{"v":"\\ud83d"}']);
+});
+
 Deno.test("a cell keeps its value, or a warning says how it has changed", async () => {
   const text = JSON.stringify(' =1+1 <&"\u0001\r\n_x0041_ _x000D\u0002 😀\uffff ');
   const cases: readonly (readonly [type: string, json: string, read: string, warning?: RegExp])[] =
@@ -59,7 +79,14 @@ Deno.test("a cell keeps its value, or a warning says how it has changed", async 
       ["int64", "-999999999999999", "-999999999999999"],
       ["int64", "1000000000000000", '"1000000000000000"', /more than 15 digits/],
       ["decimal(38,18)", "0.500000000000000000", "0.5"],
-      ["double", "0.1234567890123456", '"0.1234567890123456"', /more than 15 digits/],
+      ["double", "0.3333333333333333", "0.3333333333333333"],
+      [
+        "decimal(38,16)",
+        "0.3333333333333333",
+        "0.3333333333333333",
+        /rounded .*; to keep all digits/,
+      ],
+      ["decimal(38,1)", "1234567890123456.5", '"1234567890123456.5"', /more than 15 digits/],
       ["double", "1e-320", '"1e-320"', /no such number/],
       ["double", '"NaN"', '"NaN"', /no such number/],
       ["json", '{"a":[1]}', '"{\\"a\\":[1]}"'],

@@ -268,6 +268,12 @@ function firstColumnFor(json: string): Column {
 }
 
 function misfit(path: string, json: string, column: Column): never {
+  if (json[0] === '"' && !(JSON.parse(json) as string).isWellFormed()) {
+    throw new RecordError(
+      `${path} is ${shortValue(json)}, which has half a surrogate pair, and Parquet stores only ` +
+        "valid UTF-8; correct the value, or give the field the type json in schema",
+    );
+  }
   throw new RecordError(
     `${path} is ${shortValue(json)}, but its column has the type ${nameOf(column)}; convert the ` +
       "value, or give the field another type in schema, such as string",

@@ -10,10 +10,12 @@ export function checkStream(path: unknown): Finding[] {
   return [{ severity: "error", path: "path", message }];
 }
 
+/** Only a sink that writes one whole file can write a workbook. Any other writes JSON lines, with a warning. */
 export function formatOf(
-  { format, path }: { readonly format?: unknown; readonly path?: unknown },
+  { format, path, replace, requireEmpty }: Readonly<Record<string, unknown>>,
 ): unknown {
-  return format ?? (/\.parquet$/i.test(String(path)) ? "parquet" : "jsonl");
+  const isWorkbook = /\.xlsx$/i.test(String(path)) && (replace === true || requireEmpty === true);
+  return format ?? (isWorkbook ? "xlsx" : /\.parquet$/i.test(String(path)) ? "parquet" : "jsonl");
 }
 
 export function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {

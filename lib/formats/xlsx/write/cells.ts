@@ -4,14 +4,22 @@ import { daysOf } from "../../../model/values/mod.ts";
 import { decimalStyle, STYLES } from "./styles.ts";
 
 /** Each text follows "3 values were" in a warning. */
-export const CHANGES = {
+const CHANGES = {
   digits: "written as text, since Excel would round a number of more than 15 digits",
+  rounded: "rounded to the 15 digits that Excel shows",
   notNumber: "written as text, since Excel has no such number",
   notTime:
     "written as text, since Excel has only the dates from March 1900 to 9999, and times of day",
   zone: "written in UTC, since Excel has no time zones",
   fraction: "cut to milliseconds, since Excel has no finer times",
 } as const;
+
+export function describeChange(change: keyof typeof CHANGES, place: string): string {
+  const remedy = change === "rounded"
+    ? "; to keep all digits as text, cast the column to text in the query, or give it the type string"
+    : "";
+  return `${CHANGES[change]}, in ${place}${remedy}`;
+}
 
 export type OnChange = (change: keyof typeof CHANGES) => void;
 
@@ -75,24 +83,35 @@ function stringCell(text: string, kind: FieldType["kind"] | undefined, onChange:
 function numberCell(text: string, type: FieldType | undefined, onChange: OnChange): Cell {
   const isWhole = !/[.eE]/.test(text);
   const isShort = text.length <= EXACT_DIGITS && !/[eE]/.test(text);
-  const change = isShort ? undefined : findLoss(text, isWhole);
-  if (change !== undefined) {
-    onChange(change);
-    return { kind: "text", text };
-  }
+  const change = isShort ? undefined : findLoss(text, type);
+  if (change !== undefined) onChange(change);
+  if (change === "digits" || change === "notNumber") return { kind: "text", text };
   const scale = type?.kind === "decimal" ? type.scale ?? 0 : 0;
   const style = decimalStyle(scale) ??
     (isWhole && text.length > GENERAL_DIGITS ? STYLES.whole : STYLES.general);
-  return { kind: "number", text, style, width: text.length + (isWhole ? scale + 1 : scale) };
+  const stored = change === "rounded" ? String(Number(text)) : text;
+  return {
+    kind: "number",
+    text: stored,
+    style,
+    width: stored.length + (isWhole ? scale + 1 : scale),
+  };
 }
 
-function findLoss(text: string, isWhole: boolean): "digits" | "notNumber" | undefined {
-  const all = text.replace(/[eE].*/, "").replace(/[-.]/g, "").replace(/^0+/, "");
-  // The zeros at the end of a long id count, so that all ids of its length are text.
-  const digits = isWhole ? all : all.replace(/0+$/, "");
-  if (digits.length > EXACT_DIGITS) return "digits";
+function findLoss(
+  text: string,
+  type: FieldType | undefined,
+): "digits" | "rounded" | "notNumber" | undefined {
+  const digits = text.replace(/[eE].*/, "").replace(/[-.]/g, "").replace(/^0+|0+$/g, "");
   const size = Math.abs(Number(text));
-  return digits === "" || (size >= SMALLEST && size <= LARGEST) ? undefined : "notNumber";
+  if (digits !== "" && (size < SMALLEST || size > LARGEST)) return "notNumber";
+  // A cell stores a double with all its digits.
+  if (type?.kind === "float") return undefined;
+  // The zeros at the end of a long id count, so that all ids of its length are text.
+  const wholeDigits = /^-?(\d*)/.exec(text)?.[1] ?? "";
+  if (wholeDigits.length > EXACT_DIGITS) return "digits";
+  const isDouble = type === undefined && String(Number(text)) === text;
+  return digits.length > EXACT_DIGITS && !isDouble ? "rounded" : undefined;
 }
 
 function timeCell(text: string, onChange: OnChange): Cell | undefined {

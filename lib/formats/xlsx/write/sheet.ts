@@ -8,7 +8,7 @@ import {
 } from "../../../model/record/mod.ts";
 import type { ChangedValues } from "../../../steps/changed_values.ts";
 import { quote } from "../../file_text.ts";
-import { type Cell, cellOf, CHANGES, type OnChange } from "./cells.ts";
+import { type Cell, cellOf, describeChange, type OnChange } from "./cells.ts";
 import { STYLES } from "./styles.ts";
 import { inlineString, MAIN_NAMESPACE, XML_START } from "./xml_text.ts";
 
@@ -145,7 +145,7 @@ export class Sheet {
     this.#checkLength(name, name, 1);
     const place = `column ${quote(name)} of sheet ${quote(this.name)}`;
     const onChange: OnChange = (change) =>
-      this.changed.note(`${change} ${place}`, () => `${CHANGES[change]}, in ${place}`);
+      this.changed.note(`${change} ${place}`, () => describeChange(change, place));
     const width = Math.max("FALSE".length, name.length);
     const column = { name, index, letters: lettersOf(index), onChange, width };
     this.#columns.set(name, column);
