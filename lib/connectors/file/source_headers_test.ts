@@ -84,7 +84,7 @@ Deno.test("a first row in doubt is refused with the option that reads the file",
   }
 });
 
-Deno.test("a title is refused in CSV with the number of its lines, and skipped in a sheet", async () => {
+Deno.test("a clear title is skipped with a note, and without types refused with the number of its lines", async () => {
   const cases: [table: string, skipRows: number, names: string][] = [
     ["Spend in June,,, / Supplier,Paid,Amount, / Tools,yes,310.00,", 1, "Amount,Paid,Supplier"],
     ["# station 4, hourly / day,mm / a,4", 1, "day,mm"],
@@ -93,13 +93,18 @@ Deno.test("a title is refused in CSV with the number of its lines, and skipped i
     ["Prices,, / country,2019,2020 / DE,1.5,2.5", 1, "2019,2020,country"],
   ];
   for (const [table, skipRows, names] of cases) {
-    assert.match((await readCsv(table)).error, new RegExp(`skipRows: ${skipRows},`), table);
+    const untyped = await readCsv(table, { detectTypes: false });
+    assert.match(untyped.error, new RegExp(`skipRows: ${skipRows},`), table);
     assert.equal(namesOf(await readCsv(table, { skipRows })), names);
-    const sheet = await readSheet(table);
-    assert.equal(namesOf(sheet), names, table);
-    assert.match(sheet.notes.join(), /skipped the title/);
+    for (const result of [await readCsv(table), await readSheet(table)]) {
+      assert.deepEqual([namesOf(result), result.rows.length], [names, 1], table);
+      assert.match(result.notes.join(), /skipped the title/);
+    }
   }
-  const long = await readCsv(`${"# note / ".repeat(80)}day,mm / a,4`, { skipRows: 5 });
+  const long = await readCsv(`${"# note / ".repeat(80)}day,mm / a,4`, {
+    skipRows: 5,
+    detectTypes: false,
+  });
   assert.match(long.error, /skipRows: 80,/);
 });
 

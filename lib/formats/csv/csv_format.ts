@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import type { NamedOption } from "../../base/mod.ts";
 import { parseCsvRow } from "./csv.ts";
 import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
-import { readCsvHeader } from "./csv_header.ts";
+import { readCsvHeader, skipTitle } from "./csv_header.ts";
 import { type Dialect, readRow, spansWholeRows } from "./csv_row.ts";
 import { type CsvHead, filledWidthOf, readCsvHead, textOf } from "./csv_sample.ts";
 import {
@@ -34,7 +34,8 @@ const HEADER_OPTIONS: readonly NamedOption[] = [["skipRows", "LINES"], ["delimit
 export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
     const head = readCsvHead(text, options, detected);
-    return head && new CsvFormat(text, head, options, detected !== undefined);
+    return head &&
+      new CsvFormat(text, skipTitle(text, head, options), options, detected !== undefined);
   };
 }
 

@@ -4,7 +4,7 @@ import { type CsvHead, filledWidthOf, type SampleRow, textOf } from "./csv_sampl
 import { ContentError, FileError, type FileText } from "../file_text.ts";
 import { guessKind, type HeadRow, isMost } from "../header/cells.ts";
 import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_header.ts";
-import { findHeader } from "../header/find_header.ts";
+import { findHeader, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
 
@@ -17,6 +17,22 @@ export type CsvHeader = {
   /** The first row, if it is not clear whether it is data. */
   readonly doubtful: readonly string[] | undefined;
 };
+
+/** Returns the head without a clear title above its header. As for a sheet, only `detectTypes` skips one. */
+export function skipTitle(text: FileText, head: CsvHead, options: FormatOptions): CsvHead {
+  const { rows } = head;
+  if (!options.detectTypes || !isHeaderOpen(options) || hasRowNames(text, head)) return head;
+  const sample = toHeadRows(text, rows, options.skipRows ?? 0);
+  const finding = findHeader(sample);
+  if (finding.kind !== "title" || !finding.isCertain) return head;
+  const { index } = finding;
+  const hasBrokenRow = rows.slice(0, index + 1).some(({ values }) => values === undefined);
+  if (hasBrokenRow || mayStartList(sample, index)) return head;
+  const title = textOf(text, rows[0] as SampleRow);
+  const line = (sample[index] as HeadRow).linesAbove + 1;
+  options.typing?.note(`skipped the title ${title}; the header is line ${line}`);
+  return { ...head, rows: rows.slice(index) };
+}
 
 /** `isResumed`: a file that has been read in part is not refused any more. Throws FileError. */
 export function readCsvHeader(
