@@ -2,6 +2,7 @@
 import { NO_BYTES } from "../../base/mod.ts";
 import { ContentError, FileError } from "../file_text.ts";
 import type { FileEnding, ReadableFile } from "../input.ts";
+import { PathColumns } from "../path_columns.ts";
 import { noticesFor } from "../read_options.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { InputTables } from "../typing/input_tables.ts";
@@ -12,7 +13,9 @@ import { type PartitionRead, PermanentError, type StepContext } from "../../step
 /** `name` is a label for messages, tables and the format, and never a path. */
 export type WholeFile = { readonly name: string; readonly content: ReadableFile };
 
-export type WholeOptions = Omit<ReadOptions, "name">;
+export type WholeOptions = Omit<ReadOptions, "name"> & {
+  readonly partitions?: boolean | undefined;
+};
 
 /** A first pass finds the columns. Records have no position, so no run can continue another. Throws PermanentError. */
 export async function readWholeFiles(
@@ -28,6 +31,8 @@ export async function readWholeFiles(
     files.map(({ name, content }) => ({ name, version: "", use: (read) => read(content) })),
     signal,
   );
+  const pathColumns = new PathColumns(options.partitions, status);
+  for (const { name } of files) pathColumns.note(name);
   const sizes = await Promise.all(files.map(({ content }) => content.readSize()));
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
   let doneBytes = 0;
@@ -38,9 +43,11 @@ export async function readWholeFiles(
       const notices = noticesFor(status, name);
       const own = { ...options, name, typing, notices, offersItems: true };
       const reader = await openReader(content, own);
+      const extend = pathColumns.open(name, reader.pathTypes);
       for (let records; (records = await reader.read(ending)).length > 0;) {
         const { detected = "", mark, isPlain } = reader;
-        await push(records.toSourceRecords({ name, base, detected, positionAt: () => NO_BYTES }));
+        const read = records.toSourceRecords({ name, base, detected, positionAt: () => NO_BYTES });
+        await push(extend(read));
         signal?.throwIfAborted();
         if (isPlain) status.setProgress(0, doneBytes + mark.offset, totalBytes);
       }

@@ -146,9 +146,8 @@ export function checkFileDialect(written: Readonly<Record<string, unknown>>): Fi
 }
 
 function checkUnzip(written: Readonly<Record<string, unknown>>): Finding[] {
-  const other = written.unzip && ["follow", "partitions"].find((name) => written[name]);
-  const message = `cannot be combined with ${other}; unpack the archive, or remove ${other}`;
-  return other ? [{ severity: "error", path: "unzip", message }] : [];
+  const message = "cannot be combined with follow; unpack the archive, or remove follow";
+  return written.unzip && written.follow ? [{ severity: "error", path: "unzip", message }] : [];
 }
 
 function checkItems(written: Readonly<Record<string, unknown>>): Finding[] {

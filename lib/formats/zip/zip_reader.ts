@@ -16,6 +16,11 @@ const DEFLATED = 8;
 const UTF8_FLAG = 0x800;
 const TYPE_BITS = 0o170000;
 const LINK_TYPE = 0o120000;
+const END_SIGNATURE = "PK\x05\x06";
+/** The size of the record that ends an archive. Its last field is the length of the comment that follows. */
+const END_BYTES = 22;
+/** The longest comment, and as much padding. */
+const TAIL_BYTES = 128 * KIB;
 
 export type ZipEntry = Entry;
 
@@ -34,9 +39,10 @@ export class ZipReader {
   static async open(given: ReadableFile, damaged: Damaged): Promise<ZipReader> {
     const size = await given.readSize();
     const file = new WindowedFile(given, size);
+    const end = await file.findEnd();
     return await file.guard(async () => {
       const options = { autoClose: false, decodeStrings: false };
-      const zip = await yauzl.fromRandomAccessReaderPromise(file, size, options);
+      const zip = await yauzl.fromRandomAccessReaderPromise(file, end, options);
       if (zip.entryCount > STEP_LIMITS.workbookParts) {
         throw new FileError(
           `is a zip archive of more than ${STEP_LIMITS.workbookParts} files; unpack it`,
@@ -131,6 +137,15 @@ class WindowedFile extends yauzl.RandomAccessReader {
       target.set(bytes, offset);
       done(null, bytes.length);
     }, (error: unknown) => done(this.#transportError = error));
+  }
+
+  /** Returns the size without the bytes after the archive, such as padding or a line break, which the library refuses. */
+  async findEnd(): Promise<number> {
+    const start = Math.max(0, this.size - TAIL_BYTES);
+    const tail = await this.#read(start, this.size - start);
+    const at = tail.lastIndexOf(END_SIGNATURE, -END_BYTES);
+    if (at < 0 || at + END_BYTES > tail.length) return this.size;
+    return Math.min(this.size, start + at + END_BYTES + tail.readUInt16LE(at + END_BYTES - 2));
   }
 
   async *pieces(start: number, length: number): AsyncGenerator<Buffer> {

@@ -69,3 +69,17 @@ Deno.test("an archive that cannot be trusted delivers no row", async () => {
   const atLimit = await readZip(patched((it) => it.writeUint32LE(limit, 24)));
   assert.deepEqual(atLimit.rows, ['{"id":1}']);
 });
+
+Deno.test("the folders of an archive give their columns, or a warning", async () => {
+  const archive = zipOf({ "region=north/a.csv": "id\n1\n", "region=7/a.csv": "id\n2\n" });
+  const { rows } = await readZip(archive, { tables: false, partitions: true });
+  assert.deepEqual(rows, ['{"id":2,"region":"7"}', '{"id":1,"region":"north"}']);
+  assert.match((await readZip(archive, { tables: false })).warnings.join(), /records lack region/);
+});
+
+Deno.test("an archive is read with bytes after its end", async () => {
+  for (const tail of [[13, 10], new Uint8Array(10_240)]) {
+    const { rows } = await readZip(Uint8Array.of(...zipOf({ "a.csv": "id\n1\n" }), ...tail));
+    assert.deepEqual(rows, ['{"id":1}']);
+  }
+});
