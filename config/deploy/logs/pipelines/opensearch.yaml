@@ -14,5 +14,8 @@ spec:
     response:
       items: body.items
       success: item.create.status in [201, 409]
-      retry: item.create.status != 400 || item.create.error.type == "index_closed_exception"
+      retry: >-
+        item.create.status != 400 ||
+        !item.create.error.type.matches("pars|mapp|x_content|script|timestamp|illegal_argument") ||
+        item.create.error.reason.startsWith("Validation Failed")
       reason: 'item.create.error.type + ": " + item.create.error.reason'

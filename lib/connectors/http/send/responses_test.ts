@@ -45,18 +45,33 @@ Deno.test("the recipe for OpenSearch gives each record its result", async () => 
   const respond = (body: string): Response => {
     const documents = body.trimEnd().split("\n").filter((_, i) => i % 2 === 1);
     const items = documents.map((line) => {
-      const { status, type = "t" } = JSON.parse(line);
-      return { create: { status, ...status > 201 && { error: { type, reason: "why" } } } };
+      const { status, type = "mapper_parsing_exception", reason = "why" } = JSON.parse(line);
+      return { create: { status, ...status > 201 && { error: { type, reason } } } };
     });
     return Response.json({ errors: true, items });
   };
   await using sink = openSink((origin) => recipe("Elasticsearch", origin), respond);
   const records = recordsOf(...[201, 400, 429, 409, 403].map((status) => ({ status })));
-  assert.deepEqual(await sink.send(records), ["done", "200: t: why", "waits", "done", "waits"]);
+  assert.deepEqual(await sink.send(records), [
+    "done",
+    "200: mapper_parsing_exception: why",
+    "waits",
+    "done",
+    "waits",
+  ]);
   assert.equal(sink.bodies.length, 1);
   assert.match(sink.notices.warnings.join(), /^1 record was retried after the service had stored/);
   const closed = recordsOf({ status: 400, type: "index_closed_exception" });
   assert.deepEqual(await sink.send(closed), ["waits"]);
+  const reason = "Validation Failed: 1: this action would add [2] total shards";
+  for (const type of ["validation_exception", "illegal_argument_exception"]) {
+    assert.deepEqual(await sink.send(recordsOf({ status: 400, type, reason })), ["waits"]);
+  }
+});
+
+Deno.test("the recipe for Loki waits while the tenant is blocked", async () => {
+  await using sink = openSink((it) => recipe("Loki", it), () => new Response("", { status: 260 }));
+  assert.deepEqual(await sink.send([record("a", { sequence: 1, eventTimeMs: 1 })]), ["waits"]);
 });
 
 Deno.test("a response that does not fit the records never counts as delivered", async () => {
