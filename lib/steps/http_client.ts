@@ -1,4 +1,4 @@
-import { explainTlsFailure } from "../base/credentials/mod.ts";
+import { bypassesProxy, explainTlsFailure } from "../base/credentials/mod.ts";
 import type { VerifyingAgent } from "../base/https/mod.ts";
 import { messageOf } from "../base/mod.ts";
 import { StepUnavailableError } from "./step.ts";
@@ -77,7 +77,7 @@ export class HttpClient {
       const failure = this.#explain(error, url);
       if (failure !== undefined || !(error instanceof ConnectError)) throw failure ?? error;
       throw new StepUnavailableError(
-        `${url.host} does not answer: ${error.message}`,
+        `${describeNoConnection(url)}: ${error.message}`,
         [],
         url.origin,
       );
@@ -92,4 +92,18 @@ export class HttpClient {
       : `; only ${this.#path}.ca applies to another origin than ${this.#origin}`;
     return toTlsError(failure, failure.message + note);
   }
+}
+
+/** Names the proxy if one applies, since the failure can be its own. Leaves out the login in the proxy's URL. */
+export function describeNoConnection(
+  { protocol, host, hostname, port }: URL,
+  env: Readonly<Record<string, string>> = Deno.env.toObject(),
+): string {
+  const isSecure = protocol === "https:";
+  const variable = [isSecure ? "HTTPS_PROXY" : "HTTP_PROXY", "ALL_PROXY"]
+    .flatMap((name) => [name, name.toLowerCase()]).find((name) => env[name]);
+  const isBypassed = bypassesProxy(hostname, Number(port || (isSecure ? 443 : 80)), env);
+  if (variable === undefined || isBypassed) return `${host} does not answer`;
+  const address = env[variable]?.replace(/^.*@|^\w+:\/\//, "").replace(/\/$/, "");
+  return `the proxy ${address} (${variable}) gives no connection to ${host}`;
 }

@@ -1,7 +1,7 @@
-import { Buffer } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { messageOf, type Millis, STEP_LIMITS } from "../base/mod.ts";
 import { startTimeLimit } from "../base/wait.ts";
-import type { HttpClient } from "./http_client.ts";
+import { describeNoConnection, type HttpClient } from "./http_client.ts";
 import { type StepContext, StepUnavailableError } from "./step.ts";
 import { TimeLimitError, withTimeLimit } from "./time_limit.ts";
 
@@ -52,9 +52,10 @@ export async function exchange<T>(
     const message = messageOf(error);
     // Deno names all layers, from the request to the system call; the last one is the cause.
     const cause = message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
-    const reason = `${host} does not answer: ${cause}`;
-    if (NO_CONNECTION.test(message)) throw new StepUnavailableError(reason, [], origin);
-    throw new NoResponseError(reason);
+    if (!NO_CONNECTION.test(message)) {
+      throw new NoResponseError(`${host} does not answer: ${cause}`);
+    }
+    throw new StepUnavailableError(`${describeNoConnection(target)}: ${cause}`, [], origin);
   }
 }
 
@@ -85,11 +86,18 @@ function redirection(
   url: string,
   option: string,
 ): string | undefined {
-  const target = status < 400 ? URL.parse(headers.get("location") ?? "//", url) : null;
+  const target = status < 400 ? URL.parse(locationOf(headers) ?? "//", url) : null;
   // The query can repeat a secret of the URL.
   return target === null
     ? undefined
     : `it redirects to ${target.origin}${target.pathname}; if that is right, set ${option} to it`;
+}
+
+/** Returns the target of a redirect. Headers arrive as Latin-1, but many servers write this one in UTF-8. */
+export function locationOf(headers: Headers): string | undefined {
+  const location = headers.get("location") ?? undefined;
+  const bytes = Buffer.from(location ?? "", "latin1");
+  return location && isUtf8(bytes) ? bytes.toString() : location;
 }
 
 /** Seconds or a date (RFC 9110, 10.2.3). A date counts from the service's own clock. */

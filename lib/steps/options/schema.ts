@@ -97,7 +97,7 @@ export function encoding(): z.ZodOptional<z.ZodString> {
   }).optional().meta({ description: "Such as `windows-1252`; UTF-8 and UTF-16 are detected" });
 }
 
-function isEncoding(name: string): boolean {
+export function isEncoding(name: string): boolean {
   try {
     // ISO-2022-JP has states, so a line cannot be decoded by itself.
     return new TextDecoder(name).encoding !== "iso-2022-jp";

@@ -1,45 +1,33 @@
-/** Downloads one file into a spool, and follows redirections. */
-import { type Message, messageOf } from "../../../base/mod.ts";
+/** Downloads one file into a spool. */
+import { messageOf } from "../../../base/mod.ts";
 import type { SpooledFiles } from "../../../formats/files/spooled_file.ts";
 import { explainingFile, type WholeFile } from "../../../formats/files/whole_files.ts";
 import { type Compression, compressionOfBytes, unpack } from "../../../formats/compression.ts";
 import type { ReadableFile } from "../../../formats/input.ts";
 import { readFrom } from "../../../formats/text_stream.ts";
-import { HttpClient } from "../../../steps/http_client.ts";
-import { answerOf, exchange, type Limit } from "../../../steps/http_request.ts";
-import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import type { Limit } from "../../../steps/http_request.ts";
+import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
-import type { TlsOptions } from "../../../steps/tls_option.ts";
-import { mergeHeaders } from "../headers.ts";
-import { HTTP_STEP_LIMITS } from "../limits.ts";
-import { REDIRECTS, withoutUnpacking } from "../poll/page_fetch.ts";
-import { userOf, withoutUser } from "../poll/page_request.ts";
+import { linkOf } from "../poll/pages.ts";
 import { fileNameOf, isWebPage } from "./file_name.ts";
+import { type Answered, type DownloadOptions, requestFile } from "./request_file.ts";
+import { findStatedEncoding } from "./stated_encoding.ts";
 
-export type DownloadOptions = {
-  readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly tls?: TlsOptions | undefined;
-  readonly timeoutMs: number;
-  readonly format?: string | undefined;
-  readonly encoding?: string | undefined;
-};
-
-type Answered = { readonly response: Response; readonly url: URL };
+/** `encoding` is that of the option, or else the one that the server states. */
+export type Download = WholeFile & { readonly encoding: string | undefined };
 
 const READ_BYTES = 256 * 1_024;
 const SHORT_BODY_BYTES = 1_024;
-const AGAIN = "run the job again";
 
-/** Throws PermanentError: a job does not wait for the server. */
+/** Throws PermanentError. */
 export async function fetchFile(
   options: DownloadOptions,
   spool: SpooledFiles,
   context: StepContext,
   signal: AbortSignal,
-): Promise<WholeFile> {
+): Promise<Download> {
   const limit = { signal, limitMs: options.timeoutMs };
-  const answered = await request(options, context, limit);
+  const answered = await requestFile(options, context, limit);
   const { response: { headers }, url } = answered;
   const name = fileNameOf(new URL(options.url), url, headers);
   const body = await spool.add(readBody(answered, context, limit));
@@ -54,25 +42,23 @@ export async function fetchFile(
         "headers, or else use the direct link to the file",
     );
   }
-  await checkStatedType({ name, content }, answered, options, context);
-  return { name, content };
+  await checkStatedType({ name, content }, answered, options);
+  if (linkOf(headers) !== undefined) {
+    const text =
+      `${url.host} links to a next page, but only this one is read; to read all pages, use the source poll`;
+    context.status.report({ kind: "warning", key: "next page", text });
+  }
+  const encoding = options.encoding ?? await findStatedEncoding(content, answered, context.status);
+  return { name, content, encoding };
 }
 
 /** An API can send its error with the status 200, which would pass for the header of a CSV file. */
 async function checkStatedType(
   { name, content }: WholeFile,
   { response: { headers }, url: { host } }: Answered,
-  { format, encoding }: DownloadOptions,
-  { status }: StepContext,
+  { format }: DownloadOptions,
 ): Promise<void> {
   const type = headers.get("content-type") ?? "";
-  const [, charset] = /charset="?((?!utf|us-ascii)[\w-]+)/i.exec(type) ?? [];
-  // Many servers state one charset for all files, so it is not applied.
-  if (charset !== undefined && encoding === undefined) {
-    const text =
-      `${host} states the charset ${charset}; if lines are not UTF-8, set it as encoding`;
-    status.report({ kind: "warning", key: "charset", text, options: [["encoding", charset]] });
-  }
   if (format !== undefined || !/\.[ct]sv$/i.test(name)) return;
   const head = (await content.read(0, SHORT_BODY_BYTES)).toString().trim();
   const isJson = /json/i.test(type) && /^[{[]/.test(head);
@@ -84,68 +70,6 @@ async function checkStatedType(
       "file, set format",
     options: [["format", isJson ? "json" : "csv"]],
   });
-}
-
-/** Only the origin of the URL gets its user and the headers. */
-async function request(
-  options: DownloadOptions,
-  context: StepContext,
-  limit: Limit,
-): Promise<Answered> {
-  const first = withoutUser(options.url);
-  const { pollRedirects } = HTTP_STEP_LIMITS;
-  const client = new HttpClient(options);
-  let url = first;
-  for (let count = 0; count <= pollRedirects; count++) {
-    const isOwn = url.origin === first.origin;
-    const headers = isOwn ? mergeHeaders(userOf(options.url), options.headers) : new Headers();
-    const init = { headers: withoutUnpacking(headers) };
-    const response = await exchange(
-      client,
-      url.href,
-      init,
-      context,
-      limit,
-      (it) => Promise.resolve(it),
-    )
-      .catch((error: unknown) => {
-        if (!(error instanceof StepUnavailableError) || error instanceof PermanentError) {
-          throw error;
-        }
-        throw new PermanentError(`${error.message}; check the URL and the network`);
-      });
-    const { status } = response;
-    if (status === 200 || status === 203) return { response, url };
-    const { message } = await answerOf(response, url.href, context);
-    const location = REDIRECTS.includes(status) ? response.headers.get("location") : null;
-    const target = location === null ? null : URL.parse(location, url);
-    if (target === null || !/^https?:$/.test(target.protocol)) {
-      throw new PermanentError(describeStatus(response, message, url, isOwn));
-    }
-    url = withoutUser(target);
-  }
-  throw new PermanentError(
-    `${first.host} redirects more than ${pollRedirects} times; use the direct link to the file`,
-  );
-}
-
-function describeStatus(
-  { status, headers }: Response,
-  message: string,
-  url: URL,
-  isOwn: boolean,
-): string | Message {
-  const isPage = /html/i.test(headers.get("content-type") ?? "");
-  const answer = status < 400 || isPage
-    ? `${url.host} responded with ${status}`
-    : message.slice(0, 300);
-  if (status === 401 || status === 403) {
-    return isOwn
-      ? { text: `${answer}; check the login in the URL, or set headers`, options: [["headers"]] }
-      : `${answer}; credentials do not follow a redirect to another host, so use its URL if it needs them`;
-  }
-  const isTransient = status >= 500 || [202, 408, 429].includes(status);
-  return `${answer}; ${isTransient ? `${AGAIN} later` : "check the URL"}`;
 }
 
 /** The time limit applies to each part, so a large file can take any time. */
@@ -163,7 +87,7 @@ async function* readBody(
   const brokenOff = (cause: string): PermanentError => {
     const total = totalBytes === undefined ? "" : ` of ${totalBytes}`;
     return new PermanentError(
-      `the download from ${host} broke off after ${bytes}${total} bytes: ${cause}; ${AGAIN}`,
+      `the download from ${host} broke off after ${bytes}${total} bytes: ${cause}; run the job again`,
     );
   };
   try {

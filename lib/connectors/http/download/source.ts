@@ -4,6 +4,7 @@ import {
   checkFileDialect,
   FILE_DIALECT,
   formatOptions,
+  PARTITIONS,
   UNZIP,
 } from "../../../formats/options/format_options.ts";
 import { checkTyping, TYPING } from "../../../formats/options/typing_options.ts";
@@ -21,6 +22,7 @@ const OPTIONS = z.strictObject({
     description: "Time for the server to answer, and to send each part of the file",
   }),
   unzip: UNZIP,
+  partitions: PARTITIONS.meta({ ...PARTITIONS.meta(), since: 7 }),
   ...formatOptions({}),
   ...FILE_DIALECT,
   ...TYPING,
@@ -36,6 +38,9 @@ export const DOWNLOAD = source({
 have any [format](file.md#formats), and a zip archive is detected. To read an API page by page, use [\`poll\`](poll.md).
 
 The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
+Text that is not UTF-8 is read in the charset of the response. If the server accepts no connection, or answers 408, 425, 429 or
+502 to 504, the job waits for up to \`--timeout\`.
+
 Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login of the URL.
 \`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply.`,
   example: 'download: { url: "https://example.com/orders.csv", detectTypes: true }',
@@ -57,7 +62,7 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
       using spool = new SpooledFiles(context.spoolDir);
       const file = await fetchFile(options, spool, context, read.signal);
       const files = await unzip(file, options, spool, context, read.signal);
-      await readWholeFiles(files, options, context, read);
+      await readWholeFiles(files, { ...options, encoding: file.encoding }, context, read);
     },
   }),
 });

@@ -124,14 +124,39 @@ Deno.test("credentials follow a redirect only within their origin", async () => 
   assert.doesNotMatch(other.requests.join(), /authorization|hunter2/i);
 });
 
-Deno.test("an error with the status 200 does not pass for CSV, and a stated charset is named", async () => {
+Deno.test("an error with the status 200 does not pass for CSV", async () => {
   await using server = await serve({
     "/text.csv": answer("Service unavailable"),
     "/json.csv": answer('{"error":"limit","retry":5}', "content-type: application/json\r\n"),
-    "/old.csv": answer("id\n1\n", "content-type: text/csv; charset=windows-1251\r\n"),
   });
   for (const name of ["text", "json"]) {
     assert.match((await download(`http://${server.host}/${name}.csv`)).error, /in place of CSV/);
   }
-  assert.match((await download(`http://${server.host}/old.csv`)).warnings, /windows-1251/);
+});
+
+Deno.test("a stated charset applies to text that is not UTF-8", async () => {
+  const type = "content-type: text/csv; charset=windows-1250\r\n";
+  await using server = await serve({
+    "/old.csv": answer(Buffer.from("id,city\n1,\xa3\xf3d\x9f\n", "latin1"), type),
+    "/new.csv": answer("id,city\n1,Łódź\n", type),
+    "/new.csv.gz": answer(gzipSync("id,city\n1,Łódź\n"), type),
+  });
+  for (const name of ["old.csv", "new.csv", "new.csv.gz"]) {
+    const { rows, warnings } = await download(`http://${server.host}/${name}`);
+    assert.deepEqual(rows, ['{"id":1,"city":"Łódź"}']);
+    assert.match(warnings, name.endsWith(".gz") ? /states the charset windows-1250/ : /^$/);
+  }
+});
+
+Deno.test("a download waits for its server, follows a location in UTF-8, and warns of a next page", async () => {
+  const answers = [answer("", "retry-after: 0.01\r\n", 503), answer("", "location: /ö\r\n", 302)];
+  await using server = await serve({
+    get "/a.csv"() {
+      return answers.shift()!;
+    },
+    "/%C3%B6": answer("id\n1\n", 'link: </2>; rel="next"\r\n'),
+  });
+  const { rows, warnings } = await download(`http://${server.host}/a.csv`);
+  assert.deepEqual(rows, ['{"id":1}']);
+  assert.match(warnings, /links to a next page/);
 });

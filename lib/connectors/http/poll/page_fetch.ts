@@ -9,6 +9,7 @@ import {
   answerOf,
   exchange,
   type Limit,
+  locationOf,
   RATE_LIMITED,
   rateLimitMs,
   retryAfterMs,
@@ -122,8 +123,8 @@ async function readResponse(
   const pauseMs = retryAfterMs(headers, now) || rateLimitMs(status, headers, now);
   if (ok) return { url, status, headers, pauseMs, bytes: await readBody(response, url) };
   const { message } = await answerOf(withPlainBody(response), url.href, context);
-  const location = headers.get("location");
-  if (REDIRECTS.includes(status) && location !== null) {
+  const location = locationOf(headers);
+  if (REDIRECTS.includes(status) && location !== undefined) {
     return { status, target: resolveLink(location, url) };
   }
   const note = isOwn ? "" : `; it got no headers, since ${url.origin} is not the origin of url`;

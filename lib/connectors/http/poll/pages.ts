@@ -155,8 +155,8 @@ function findLink(
   return { kind: place.kind === "delta" ? "delta" : "link", text: resolveLink(target, url).href };
 }
 
-/** RFC 8288. */
-function linkOf(headers: Headers): string | undefined {
+/** Returns the link to the next page (RFC 8288). */
+export function linkOf(headers: Headers): string | undefined {
   for (const [, target, parameters = ""] of (headers.get("link") ?? "").matchAll(LINK)) {
     const rel = parameters.matchAll(PARAMETER).find(([, name]) => name?.toLowerCase() === "rel");
     const [, , quoted, plain = ""] = rel ?? [];

@@ -2,7 +2,13 @@ import { Buffer } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
 import type { Millis } from "../../../base/mod.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
-import { answerOf, exchange, rateLimitMs, readStart } from "../../../steps/http_request.ts";
+import {
+  answerOf,
+  exchange,
+  locationOf,
+  rateLimitMs,
+  readStart,
+} from "../../../steps/http_request.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { AccessTokens } from "../access_tokens.ts";
 import { mergeHeaders } from "../headers.ts";
@@ -120,7 +126,7 @@ export class PacedHttpClient {
         `${host} requires a client certificate that it trusts and that has not expired; set tls.cert and tls.key to one`,
       );
     }
-    const location = headers.get("location") ?? undefined;
+    const location = locationOf(headers);
     const resetMs = this.options.waitsForReset && LIMITING_STATUSES.includes(status)
       ? rateLimitMs(status, headers, this.context.clock.wall())
       : 0;
