@@ -10,6 +10,7 @@ import type { SourceOptions } from "../../databases/polling/options.ts";
 import { quoteTable } from "../../databases/sql/column_types.ts";
 import { findCursor, refuseSkipped, type WholeTable } from "../../databases/whole/read_whole.ts";
 import { numberRepeated } from "../../databases/whole/statement.ts";
+import { warnOfPolicies } from "./read/policies.ts";
 import { warnOfZone } from "../../steps/options/server_settings.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { Query } from "./connection/database.ts";
@@ -30,7 +31,6 @@ import {
 
 /** The server can compute for long between two rows, which is no outage. */
 const COMPUTES = { limitMs: POSTGRES_LIMITS.readMs, slowMs: POSTGRES_LIMITS.readMs };
-const INSUFFICIENT_PRIVILEGE = "42501";
 
 export async function openWhole(
   options: SourceOptions,
@@ -75,7 +75,9 @@ async function openTable(
   const { cursor } = options;
   const isView = table.kind === "v";
   const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
-  if (isView || table.isHidden) await warnOfPolicies(link, subject, table.sqlName, run);
+  if (isView || table.isHidden) {
+    await warnOfPolicies((it) => link.query(it), subject, table.sqlName, run.context.status);
+  }
   const isInZone = isView && await needsServerZone(link, subject, options, run);
   const key = table.key.length > 0 ? table.key : table.deferredKey;
   const ordered = { ...table, key: [...new Set([...findCursor(cursor, table.columns), ...key])] };
@@ -112,7 +114,7 @@ async function openQuery(
   const from = `(${text}) r`;
   const isInZone = await needsServerZone(link, "the query", options, run);
   if (isInZone) await link.query(ENTER_SERVER_ZONE);
-  await warnOfPolicies(link, "the query", from, run);
+  await warnOfPolicies((it) => link.query(it), "the query", from, run.context.status);
   const found = await link.describe(`select * from ${from}`);
   const names = numberRepeated(found.map(({ name }) => name));
   const columns = found.map((it, i) => ({ ...it, name: names[i] ?? it.name }));
@@ -162,26 +164,6 @@ function explain(error: unknown): never {
   }
   const isInvalid = /^(22|25|54|55000)/.test(sqlState(error) ?? "");
   throw isInvalid ? new PermanentError(unavailable(error).message) : error;
-}
-
-/** One table, a view or a query can be meant to give only what its role may see, so this is no error. */
-async function warnOfPolicies(link: Link, subject: string, from: string, run: Run): Promise<void> {
-  const probe = `select from ${from} limit 0`;
-  await link.query("set local row_security = off; savepoint probe");
-  const isHidden = await link.query(probe).then(() => false, (error: unknown) => {
-    if (sqlState(error) === INSUFFICIENT_PRIVILEGE) return true;
-    throw error;
-  });
-  await link.query("rollback to probe; set local row_security = on");
-  if (!isHidden) return;
-  // A missing privilege has the same state.
-  await link.query(probe);
-  run.context.status.report({
-    kind: "warning",
-    key: `policy ${subject}`,
-    text:
-      `row level security applies to ${subject}, so it gives only the rows that the role may see`,
-  });
 }
 
 function whyUnreadable(table: Table, isListed: boolean): string | undefined {

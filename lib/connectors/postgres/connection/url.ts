@@ -71,6 +71,9 @@ export function parseUrl(url: string, env: (name: string) => string | undefined)
     if (OPTIONS.has(name)) options.set(name, value);
     else if (!IGNORED.has(name)) settings.set(name, value);
   }
+  const zone = findZone(options.get("options") ?? "");
+  const hasZone = settings.keys().some((name) => name.toLowerCase() === "timezone");
+  if (zone !== undefined && !hasZone) settings.set("TimeZone", zone);
   for (const [name, variable] of OPTIONS) {
     const value = options.get(name) || (variable && env(variable));
     if (value) options.set(name, value);
@@ -90,6 +93,12 @@ export function parseUrl(url: string, env: (name: string) => string | undefined)
     options,
     settings,
   };
+}
+
+/** Finds the time zone among the server's arguments. Each transaction sets a zone, which would otherwise replace it. */
+function findZone(args: string): string | undefined {
+  const last = [...args.matchAll(/(?:^|\s)(?:-c\s*|--)timezone=((?:\\.|[^\s\\])+)/gi)].at(-1);
+  return last?.[1]?.replaceAll(/\\(.)/g, "$1");
 }
 
 type Parameter = readonly [name: string, value: string];

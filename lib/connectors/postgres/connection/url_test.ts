@@ -66,3 +66,14 @@ Deno.test("a table name that PostgreSQL would cut off is refused", () => {
 Deno.test("ssl=true verifies the certificate", () => {
   assert.equal(parse("db?ssl=true").sslMode, "verify-full");
 });
+
+Deno.test("a time zone means the same in each notation", () => {
+  const queries = [
+    "options=-c%20TimeZone%3DAsia/Tokyo",
+    "options=-c+jit=off+--timezone=Asia/Tokyo+-clog_timezone=UTC",
+    "TimeZone=Asia/Tokyo&options=-ctimezone=UTC",
+  ];
+  for (const query of queries) {
+    assert.deepEqual([...parse(`db/shop?${query}`).settings], [["TimeZone", "Asia/Tokyo"]]);
+  }
+});

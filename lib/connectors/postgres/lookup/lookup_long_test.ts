@@ -27,6 +27,31 @@ Deno.test("lookups in PostgreSQL", async (t) => {
   const open = (place: object, rest: object = {}) =>
     openLookup({ postgres: { url, ...place }, column: "id", ...rest });
 
+  await t.step("a key with an offset finds the time that a sink stores for it", async () => {
+    await sql.unsafe(`create table hours as select n, make_timestamp(2026, 3, 1, n, 0, 0) as at,
+      make_time(n, 0, 0) as clock from generate_series(0, 23) n`);
+    const times = ["12:00:00+02:00", "12:00:00", "12:00:00.0Z", "25:00:00+02:00"];
+    const inTokyo = new URL(url);
+    inTokyo.searchParams.set("options", "-c TimeZone=Asia/Tokyo");
+    for (const [column, day] of [["at", "2026-03-01T"], ["clock", ""]]) {
+      const keys = times.map((time) => `"${day}${time}"`);
+      const findAt = (url: string) =>
+        findNumbers({ postgres: { url, table: "hours" }, column }, keys);
+      assert.deepEqual(await findAt(url), [10, 12, 12, null]);
+      assert.deepEqual(await findAt(inTokyo.href), [19, 12, 21, null]);
+    }
+  });
+
+  await t.step("a table with row level security gets a warning", async () => {
+    await sql.unsafe(`create table guarded as select generate_series(1, 2) as id;
+      alter table guarded enable row level security; create policy one on guarded using (id = 1)`);
+    const asReader = new URL(url);
+    asReader.searchParams.set("role", "pg_read_all_data");
+    await using lookup = open({ url: asReader.href, table: "guarded" }, { missing: null });
+    assert.deepEqual(await lookup.ask("1", "2"), ['{"id":1}', "null"]);
+    assert.match(lookup.notices.warnings.join(), /row level security applies to guarded/);
+  });
+
   await t.step(
     "a query runs in the server's zone with serverSettings, or gets a warning",
     async () => {

@@ -15,6 +15,7 @@ import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { Database, describe, type Query } from "../connection/database.ts";
 import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { readFields } from "../read/fields.ts";
+import { warnOfPolicies } from "../read/policies.ts";
 import { readFrom } from "../read/relation.ts";
 import { needsServerZone } from "../read/zone_of_rows.ts";
 import {
@@ -134,6 +135,7 @@ export class PostgresRowFinder implements RowFinder {
   async #describe(query: Query): Promise<Relation> {
     const from = await readFrom(query, this.options);
     const described = await describe(query, `select r.* from ${from}`);
+    await warnOfPolicies(query, this.options.table ?? "the query", from, this.context.status);
     const { fields } = await readFields(query, described);
     const oids = described.map(({ type }) => type);
     const names = await query<{ readonly name: string }>(PLAIN_TYPES, [`{${oids.join()}}`]);

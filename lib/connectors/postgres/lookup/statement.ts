@@ -3,6 +3,7 @@ import type { Field } from "../../../model/record/mod.ts";
 import { parseInteger } from "../../../model/values/mod.ts";
 import { ANSWER_BYTES } from "../../../transforms/lookup_systems/system.ts";
 import { type TableKey, textOfKey } from "../../../transforms/lookup_systems/table_finder.ts";
+import { SERVER_ZONE } from "../connection/server_zone.ts";
 import { columnOf } from "../read/relation.ts";
 
 /** `sqlType` has no length or precision, since a cast to those would cut or round a key. */
@@ -20,6 +21,10 @@ export type FoundRow = {
 
 const ISO_DATE = /^(\d{4,}-\d\d-\d\d[ -~]*|-?infinity)$/;
 const UUID = /^\{?([\da-f]{4}-?){8}\}?$/i;
+/** An SQL pattern for a time with an offset or a zone. */
+const HAS_ZONE = "':[0-9.]+ *([+-][0-9]|z|utc)'";
+/** The zone in which a sink stores times: that of the URL, or else UTC. */
+const STORED_ZONE = `(case ${SERVER_ZONE} when '' then current_setting('TimeZone') else 'UTC' end)`;
 
 /** A key's rows are counted on the server, so any number of them gives one row. */
 export function selectRows(from: string, columns: readonly KeyColumn[]): string {
@@ -38,7 +43,7 @@ export function selectRows(from: string, columns: readonly KeyColumn[]): string 
 
 /** Returns a statement that only parses the keys. */
 export function parseKeys(columns: readonly KeyColumn[]): string {
-  return `select ${arraysOf(columns)} limit 0`;
+  return `select ${arraysOf(columns)}`;
 }
 
 /** Returns an array literal for each column. */
@@ -67,5 +72,14 @@ function toInput(text: string, { type }: KeyColumn): string | undefined {
 }
 
 function arraysOf(columns: readonly KeyColumn[]): string {
-  return columns.map(({ sqlType }, i) => `$${i + 1}::${sqlType}[]`).join(", ");
+  return columns.map(({ sqlType }, i) => arrayOf(`$${i + 1}`, sqlType)).join(", ");
+}
+
+/** A type without a zone ignores an offset in its input, whereas a sink converts the value. */
+function arrayOf(parameter: string, sqlType: string): string {
+  if (!sqlType.endsWith(" without time zone")) return `${parameter}::${sqlType}[]`;
+  const converted = `(it::${sqlType.replace("without", "with")} at time zone ${STORED_ZONE})`;
+  return `array(
+    select case when it ~* ${HAS_ZONE} then ${converted}::${sqlType} else it::${sqlType} end
+    from unnest(${parameter}::text[]) with ordinality listed (it, position) order by position)`;
 }
