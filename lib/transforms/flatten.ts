@@ -6,6 +6,7 @@ import {
   type Field,
   type FieldType,
   mapFields,
+  NULL_ROWS,
   quoteString,
   RecordError,
   type Shape,
@@ -52,8 +53,10 @@ function withNullRows(fields: readonly Entry[], shape: Shape | undefined): reado
     const { key, text, valueAt } = field;
     if (text[valueAt] !== "n") return field;
     const { type, isFoundRow } = shape.fields.find(({ name }) => name === key) ?? {};
-    if (!isFoundRow || type?.kind !== "object") return field;
-    return { ...field, text: text.slice(0, valueAt) + nullsOf(type) };
+    const nulls = isFoundRow && type?.kind === "object"
+      ? nullsOf(type)
+      : shape[NULL_ROWS]?.get(key);
+    return nulls === undefined ? field : { ...field, text: text.slice(0, valueAt) + nulls };
   });
 }
 

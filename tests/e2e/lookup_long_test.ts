@@ -129,3 +129,23 @@ Deno.test("a miss clears the flattened columns of a row, and long decimals are d
   assert.deepEqual(names.map((it) => it.payer_name), [null, "Cy", "Di"]);
   assert.deepEqual(names.map((it) => it.buyer_name), [null, "Cy", "Di"]);
 });
+
+Deno.test("a miss in a file clears the flattened columns of a row", async () => {
+  await using folder = await jobFolder({
+    "in.jsonl": '{"id":1,"customer":1}\n{"id":1,"customer":9}\n{"id":2,"customer":1}\n',
+    "customers.csv": "id,name\n1,Ann\n",
+  });
+  const lookup = { file: "customers.csv", ...MATCH, missing: null };
+  await writeManifest(
+    folder.path,
+    `source: { file: in.jsonl }, steps: [${
+      JSON.stringify({ lookup })
+    }, { set: { n: "1" } }, { flatten: {} }],
+    sink: { sqlite: { path: shop.db, table: orders, key: [id], create: true } }`,
+  );
+  const { code, err } = await once(folder.path);
+  assert.equal(code, 0, err);
+  using database = new DatabaseSync(join(folder.path, "shop.db"));
+  const rows = database.prepare("select buyer_name from orders order by id").all();
+  assert.deepEqual(rows.map((it) => it.buyer_name), [null, "Ann"]);
+});

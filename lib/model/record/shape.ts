@@ -67,7 +67,12 @@ export type Shape = {
   readonly table?: SourceTable | undefined;
   /** The payload lacks values that the row has, so it can only update that row. */
   readonly isPartial?: boolean | undefined;
+  /** A row of nulls in JSON, by the field that a lookup in a file fills. Such a row has known columns, but no types. */
+  readonly [NULL_ROWS]?: ReadonlyMap<string, string>;
 };
+
+/** A symbol keeps its field out of a stored shape. */
+export const NULL_ROWS: unique symbol = Symbol("null rows");
 
 /** The table that a change belongs to. */
 export type SourceTable = {

@@ -35,7 +35,7 @@ writes, also through a function, blocks the stage.
 
 Values keep their digits, and their [types](../types.md) for a sink, also through \`set\` and \`flatten\`. If \`into\` is a path with a dot, they
 keep only their digits. In SQLite, a value has the declared type of its column if it fits that.
-For a miss, \`flatten\` gives null for each column of a database. The fields of an API are not known, so a sink with a \`key\` keeps
+For a miss, \`flatten\` gives null for each column of a database, or of a file's first row. The fields of an API are not known, so a sink with a \`key\` keeps
 their earlier values, with a warning: name them with \`set\`, as in \`item_name: record.json.item.?name.orValue(null)\`.
 
 The database compares a key with its column, by the column's type and collation:

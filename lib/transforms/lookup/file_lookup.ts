@@ -3,7 +3,14 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { RecordError, type Reshape, withoutFields } from "../../model/record/mod.ts";
+import {
+  cachedByShape,
+  NO_SHAPE,
+  NULL_ROWS,
+  RecordError,
+  type Shape,
+  withoutFields,
+} from "../../model/record/mod.ts";
 import { type FileState, isSameState, OpenFile, readState } from "../../formats/files/open_file.ts";
 import { isLasting } from "../../formats/files/real_path.ts";
 import { FileError } from "../../formats/file_text.ts";
@@ -18,7 +25,7 @@ import {
   StepUnavailableError,
   type TransformContext,
 } from "../../steps/step.ts";
-import { reshapeEach } from "../transform_each.ts";
+import { transformEach } from "../transform_each.ts";
 import { toKey } from "./lookup_key.ts";
 import { LookupTable } from "./lookup_table.ts";
 import type { Options } from "./options.ts";
@@ -37,8 +44,8 @@ export function lookUpInFile(
   const { file, column: columns, missing } = options;
   const table = new CurrentTable(options, context);
   const into = fieldPath(options.into);
-  const reshape: Reshape = (shape) => withoutFields(shape, [into]);
-  const step = reshapeEach(context, reshape, (record, _, values) => {
+  let shapes = shapesFor(into, undefined);
+  const step = transformEach(context, (record, _, values) => {
     const parts = evaluateParts(options.key, columns.length, values);
     const key = toKey(parts);
     const row = key && table.current?.find(key);
@@ -50,13 +57,33 @@ export function lookUpInFile(
         `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
       );
     }
-    return [withRow(record, into, row ?? "null")];
+    const nullRow = missing === "dead_letter" ? undefined : table.current?.nullRow;
+    if (nullRow !== shapes.nullRow) shapes = shapesFor(into, nullRow);
+    const output = withRow(record, into, row ?? "null");
+    output.adoptShape(shapes.after(record.shape));
+    return [output];
   }, (_, signal, pass) => table.use(signal, pass));
   return {
     ...step,
     probe: (signal) => table.use(signal, () => Promise.resolve()),
     close: () => table.close(),
   };
+}
+
+type OutputShapes = {
+  readonly nullRow: string | undefined;
+  readonly after: (shape: Shape | undefined) => Shape | undefined;
+};
+
+/** With `nullRow`, a later `flatten` gives null for each column after a miss. */
+function shapesFor(into: string, nullRow: string | undefined): OutputShapes {
+  const untyped = cachedByShape((shape) => withoutFields(shape, [into]));
+  if (nullRow === undefined) return { nullRow, after: (shape) => shape && untyped(shape) };
+  const withNullRow = cachedByShape((shape): Shape => ({
+    ...untyped(shape),
+    [NULL_ROWS]: new Map(shape[NULL_ROWS]).set(into, nullRow),
+  }));
+  return { nullRow, after: (shape) => withNullRow(shape ?? NO_SHAPE) };
 }
 
 /** Calls take turns, so that the old table can be freed before the new one is read. */

@@ -25,6 +25,8 @@ export class LookupTable {
   /** Says which key is in several rows, of which the last counts. */
   warning: string | undefined;
   takenBytes = 0;
+  /** The first row in JSON, with null for each value. */
+  nullRow: string | undefined;
   readonly #rows: PackedRows;
 
   private constructor(private readonly options: TableOptions, fileBytes: number) {
@@ -71,6 +73,7 @@ export class LookupTable {
         if (row === undefined) throw new ContentError(`line ${line}: ${error ?? NO_OBJECT}`);
         checkSize(count, bytes += payload.length);
         names ??= row.names;
+        this.nullRow ??= withNulls(row);
         const values = this.#keyValuesOf(row);
         if (unseen.size > 0) keyColumns.forEach((name, i) => values[i] && unseen.delete(name));
         const key = toKey(values);
@@ -108,6 +111,14 @@ export class LookupTable {
 }
 
 const NO_OBJECT = "is not a JSON object; for lines of text, set format: text and column: line";
+
+function withNulls({ fields }: JsonObject): string {
+  const nulls = fields.map(({ text, valueAt }) => {
+    const inner = text[valueAt] === "{" ? JsonObject.parse(text.slice(valueAt)) : undefined;
+    return text.slice(0, valueAt) + (inner?.fields.length ? withNulls(inner) : "null");
+  });
+  return `{${nulls.join()}}`;
+}
 
 /** `path` is the name of a field, or else names with dots. */
 function valueAt(object: JsonObject | undefined, path: string): string | undefined {
