@@ -47,6 +47,7 @@ Deno.test("a binary of deno compile has the templates, the page and the protobuf
     await using node = NodeProcess.start({ dataDir: "data", program });
     const { http } = await node.event("serving");
     assert.match(await (await fetch(`http://${http}/`)).text(), /app\.js/);
+    assert.match(await (await fetch(`http://${http}/manual/web`)).text(), /<h1 id="web-page">/);
     // The stand-in runtime cannot serve gRPC; a node loads the protobuf files when it starts.
     if (binary !== BINARY) return;
     using client = new GrpcClient(await node.address());

@@ -44,7 +44,13 @@ export async function checkUsage({ command, name, cwd, env }: Installation): Pro
   await using node = start("quickstart");
   const { grpc, http } = await node.event("serving");
   await until("quickstart prints a record", () => node.describe().includes('"gross"') || undefined);
-  for (const [path, type] of [["", /html/], ["app.js", /javascript/]] as const) {
+  const files = [
+    ["", /html/],
+    ["app.js", /javascript/],
+    ["manual/web", /html/],
+    ["manual/docs/images/apply.png", /png/],
+  ] as const;
+  for (const [path, type] of files) {
     const response = await fetch(`http://${http}/${path}`);
     assert.ok(response.ok && (await response.text()).length > 100, path);
     assert.match(response.headers.get("content-type") ?? "", type);

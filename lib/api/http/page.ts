@@ -12,6 +12,12 @@ export type PageFile = {
 export interface PageSource {
   /** Undefined if the page has no such path. */
   find(path: string): PageFile | undefined;
+  /** The same for a path of the manual. */
+  findInManual(path: string, parameters: URLSearchParams): Promise<PageFile | undefined>;
+}
+
+export function isManualPath(path: string): boolean {
+  return path === "/manual" || path.startsWith("/manual/");
 }
 
 type PageResponse = {

@@ -20,7 +20,7 @@ import { Senders } from "./senders.ts";
 import { type PostOptions, refuseUnknownHost, servePost } from "./serve_post.ts";
 import type { HttpApi } from "./api/http_api.ts";
 import type { Readiness } from "./readiness.ts";
-import { isDocument, type PageSource, serveDocument, serveFile } from "./page.ts";
+import { isDocument, isManualPath, type PageSource, serveDocument, serveFile } from "./page.ts";
 import { HTTP_PERMISSIONS, type HttpPath } from "../table/mod.ts";
 
 export type HttpServerOptions = PostOptions & {
@@ -181,6 +181,13 @@ async function route(
     const result = await options.api.handle(request, response);
     return result && { ...json(result.status, result.body), headers: result.headers ?? {} };
   }
+  if (isManualPath(path) && isRead(request)) {
+    const refusal = refuseUnknownHost(request, options);
+    if (refusal !== undefined) return refusal;
+    const parameters = new URLSearchParams(request.url?.slice(path.length));
+    const file = await options.page?.findInManual(path, parameters);
+    if (file !== undefined) return serveFile(file, request.headers);
+  }
   const page = options.page?.find(path);
   if (page !== undefined && isRead(request)) {
     const refusal = refuseUnknownHost(request, options);
@@ -214,6 +221,7 @@ function isPost({ method, url = "" }: IncomingMessage): boolean {
 }
 
 function notFound(path: string): string {
+  if (isManualPath(path)) return "not found: /manual lists the pages of the manual\n";
   return path.startsWith("/push/")
     ? `no source on this node takes records at ${path}\n`
     : "not found: use /livez, /readyz, /metrics or /api/openapi.json\n";

@@ -4,6 +4,8 @@
  * In:  paths of requests.
  * Out: files with their content type, compressed and not.
  * Owns: the page: its sources in `page/`, and `files/`, which `task fix` builds from them.
+ *       `manual/` renders the manual as HTML.
  * Never: handles requests, or imports what runs in the browser.
  */
-export { type PageFile, PageFiles } from "./page_files.ts";
+export type { PageFile } from "./page_file.ts";
+export { PageFiles } from "./page_files.ts";

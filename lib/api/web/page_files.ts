@@ -1,7 +1,7 @@
-import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { gzipSync } from "node:zlib";
 import { PACKAGE_DIR } from "../../base/mod.ts";
+import type { ManualFiles } from "./manual/manual_files.ts";
+import { HTML, type PageFile, toPageFile } from "./page_file.ts";
 
 /** Where the files are, in the source tree and in a compiled binary. */
 const FOLDER = `${PACKAGE_DIR}/lib/api/web/files`;
@@ -11,7 +11,7 @@ const DOCUMENT = "index.html";
 const EDITOR = "editor.js";
 
 const CONTENT_TYPES = {
-  [DOCUMENT]: "text/html; charset=utf-8",
+  [DOCUMENT]: HTML,
   "app.js": "text/javascript; charset=utf-8",
   [EDITOR]: "text/javascript; charset=utf-8",
   "app.css": "text/css; charset=utf-8",
@@ -23,17 +23,10 @@ type FileName = keyof typeof CONTENT_TYPES;
 /** Addresses of the page. Its script shows what the rest of the path names. */
 const PAGE_PATH = /^\/(?:(?:pipelines|dead-letters|services|cluster|apply)(?:\/.*)?)?$/;
 
-export type PageFile = {
-  readonly type: string;
-  readonly bytes: Uint8Array;
-  readonly gzip: Uint8Array;
-  /** Changes with the content. */
-  readonly etag: string;
-};
-
 /** Reads each file when it is first requested: most nodes never serve the page. */
 export class PageFiles {
   readonly #files = new Map<FileName, PageFile>();
+  #manual: ManualFiles | undefined;
 
   /** Undefined if the page has no such path. */
   find(path: string): PageFile | undefined {
@@ -43,25 +36,28 @@ export class PageFiles {
     return Object.hasOwn(CONTENT_TYPES, name) ? this.#read(name as FileName) : undefined;
   }
 
+  /** The first request loads the manual's code and its Markdown library. */
+  async findInManual(path: string, parameters: URLSearchParams): Promise<PageFile | undefined> {
+    const { ManualFiles } = await import("./manual/manual_files.ts");
+    this.#manual ??= new ManualFiles();
+    return await this.#manual.find(path, parameters);
+  }
+
   /** Its links are relative, so that the page also works below a path of a reverse proxy. */
   #readDocument(depth: number): PageFile {
     const document = this.#read(DOCUMENT);
     if (depth === 0) return document;
     const html = new TextDecoder().decode(document.bytes);
-    return toFile(
-      DOCUMENT,
+    return toPageFile(
+      HTML,
       new TextEncoder().encode(html.replaceAll('="./', `="${"../".repeat(depth)}`)),
     );
   }
 
   #read(name: FileName): PageFile {
-    const file = this.#files.get(name) ?? toFile(name, readFileSync(`${FOLDER}/${name}`));
+    const file = this.#files.get(name) ??
+      toPageFile(CONTENT_TYPES[name], readFileSync(`${FOLDER}/${name}`));
     this.#files.set(name, file);
     return file;
   }
-}
-
-function toFile(name: FileName, bytes: Uint8Array): PageFile {
-  const hash = createHash("sha256").update(bytes).digest("base64url").slice(0, 16);
-  return { type: CONTENT_TYPES[name], bytes, gzip: gzipSync(bytes), etag: `"${hash}"` };
 }

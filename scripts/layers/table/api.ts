@@ -114,12 +114,13 @@ export const API: Layers = {
   }),
   "api/web": impure({
     purpose: "The web page",
-    folders: ["base", "api/http"],
+    folders: ["base", "api/http", "api/manual"],
     packages: [
       "preact",
       "preact/hooks",
       "@preact/signals",
       "@dagrejs/dagre",
+      "marked",
       "uplot",
       "diff",
       "yaml",
@@ -134,6 +135,8 @@ export const API: Layers = {
     ],
     subfolders: {
       page: { purpose: "What runs in the browser", folders: [] },
+      manual: { purpose: "The manual as HTML", folders: [] },
     },
+    shared: ["page_file.ts"],
   }),
 };

@@ -74,6 +74,8 @@ function Frame(): JSX.Element {
               {id === "dead-letters" && <DeadLetterCount />}
             </a>
           ))}
+          {/* A new tab, since another document in this one would discard the drafts. */}
+          <a href={addressOf(["manual"])} target="_blank">Manual</a>
         </nav>
         <ClusterBadge />
         {session.value?.needs_token && (

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { call } from "../api/client.ts";
 import { messageOf } from "../api/errors.ts";
 import { Command, Notice } from "../components/basics.tsx";
+import { addressOf } from "../state/address.ts";
 import { isSignedOut } from "../state/session.ts";
 
 const CREATE_TOKEN = "conveyor-etl-router token create NAME --role operator";
@@ -41,6 +42,9 @@ export function SignInPage(): JSX.Element {
         <h3>An administrator creates tokens:</h3>
         <Command command={CREATE_TOKEN} />
       </div>
+      <a href={`${addressOf(["manual", "security"])}#tokens-and-roles`} target="_blank">
+        Roles in the manual
+      </a>
     </form>
   );
 }

@@ -13,6 +13,7 @@ import { canChange } from "../../state/session.ts";
 import { FIRST_MANIFEST } from "../pipelines/first.tsx";
 import { ChangesPanel } from "./changes.tsx";
 import { ManifestEditor } from "./manifest_editor.tsx";
+import { ManualLinks } from "./manual_links.tsx";
 import { TrialPanel } from "./trial.tsx";
 import { useValidation, type Validation } from "./use_validation.ts";
 
@@ -103,6 +104,7 @@ function Panels({ pipeline, current }: Props): JSX.Element {
               onInput={setText}
               onSubmit={() => void apply()}
             />
+            <ManualLinks />
           </div>
           {findings.length > 0 && (
             <footer id="errors">
