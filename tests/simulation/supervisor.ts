@@ -11,6 +11,7 @@ export class Supervisor implements Invariant {
   readonly #world: World;
   readonly #random: Random;
   #restartsImmediately = false;
+  #isSuspended = false;
 
   constructor(world: World) {
     this.#world = world;
@@ -35,6 +36,7 @@ export class Supervisor implements Invariant {
   /** Starts all nodes that can run, now and after later exits without a delay. */
   startImmediately(): void {
     this.#restartsImmediately = true;
+    this.#isSuspended = false;
     for (const machine of this.#world.machines) {
       if (machine.process?.fatalError === undefined || machine.diskLosses === 0) {
         this.#startAfter(machine, 0);
@@ -47,8 +49,14 @@ export class Supervisor implements Invariant {
     this.#restartsImmediately = false;
   }
 
+  /** Starts no node until `startImmediately`. */
+  suspendStarts(): void {
+    this.#isSuspended = true;
+  }
+
   #startAfter(machine: Machine, delay: Millis): void {
     this.#world.time.after(delay, () => {
+      if (this.#isSuspended) return;
       if (!machine.isRunning && !machine.isOff) startProcess(this.#world, machine);
     });
   }

@@ -21,6 +21,7 @@ import { SOURCE_CHECKS } from "./checks.ts";
 import { Editor } from "./editor.ts";
 import { Input } from "./input.ts";
 import { LetterOperator } from "./letter_operator.ts";
+import { stopWriterLast } from "./lone_stop.ts";
 import { findCommitted, Oracle } from "./oracle.ts";
 import { OwnerFaults } from "./owner_faults.ts";
 import { PIPELINE_ID } from "./pipeline.ts";
@@ -135,12 +136,14 @@ class Run {
     const faults = new FaultInjector(world);
     const ownerFaults = new OwnerFaults(world);
     world.invariants.push(ownerFaults);
-    const clients = [this.input, this.#operator, new Maintenance(world, plan, faults.operator)];
+    const clients = [this.#operator, new Maintenance(world, plan, faults.operator)];
     this.#supervisor.delayRestarts();
     this.#editor.isEditing = true;
     if (plan.settings.faults.size > 0) faults.start();
     if (plan.features.has("outages")) target.start();
-    for (const client of [...clients, this.#status, destroyer, this.#workers]) client?.start();
+    for (const client of [this.input, ...clients, this.#status, destroyer, this.#workers]) {
+      client?.start();
+    }
     for (const end = world.now + plan.stormMs; world.now < end;) {
       await sleep(world.time, target.random.between(500, 2_000));
       if (plan.features.has("disk faults")) this.#disks.injectFault();
@@ -149,6 +152,10 @@ class Run {
     for (const client of [...clients, faults, target, this.#workers]) client?.stop();
     this.#editor.isEditing = false;
     healAll(world, this.#supervisor);
+    if (plan.settings.isOrderly && plan.hasOwnerFaults) {
+      await stopWriterLast(world, this.#supervisor, this.input, target);
+    }
+    this.input.stop();
     await this.#waitOut(() => destroyer?.isDone === false && `${destroyer.waitsFor}`);
     if (destroyer?.absent !== undefined) await this.#waitForDestroyer(destroyer.replace());
     await this.#waitOut(() => clients.some(({ isBusy }) => isBusy) && "a call gets no response");

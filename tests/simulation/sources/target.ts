@@ -3,6 +3,7 @@ import type { Millis } from "../../../lib/base/mod.ts";
 import type { Shape } from "../../../lib/model/record/mod.ts";
 import type { StepContext } from "../../../lib/steps/step.ts";
 import { Client } from "../clients/client.ts";
+import type { NodeProcess } from "../machine.ts";
 import type { Item } from "../record_path/item.ts";
 import type { World } from "../world.ts";
 import { SOURCE_CHECKS } from "./checks.ts";
@@ -21,6 +22,7 @@ export class Target extends Client {
   mayRepeatParts = false;
   readonly #written = new Set<string>();
   readonly #downUntil = new Map<string, Millis>();
+  #onWrite: (process: NodeProcess) => void = () => {};
 
   constructor(world: World, readonly plan: Plan) {
     super(world, 0, "target");
@@ -37,6 +39,11 @@ export class Target extends Client {
     this.#downUntil.set(stageId, until);
     world.trace.note(`sink ${stageId} is down until ${until.toFixed(0)}`);
     return Promise.resolve();
+  }
+
+  /** Resolves with the process that writes next. Only one caller can wait. */
+  nextWriter(): Promise<NodeProcess> {
+    return new Promise((resolve) => this.#onWrite = resolve);
   }
 
   isDown(stageId: string): boolean {
@@ -58,6 +65,7 @@ export class Target extends Client {
   ): void {
     const { processes, repeats } = this.world;
     for (const process of processes.filter(({ clock }) => clock === timers)) {
+      this.#onWrite(process);
       for (const { n, part, heldSince } of items) {
         const copies = this.replayed.has(n) || (part > 0 && this.mayRepeatParts) ? Infinity : 1;
         repeats.onWritten(process, { sink, record: `${n}`, part, copies, heldSince });
