@@ -15,6 +15,7 @@ export { assertInvariant } from "./invariant.ts";
 export { toLeaseTtl } from "./lease_ttl.ts";
 export * from "./limits/mod.ts";
 export { HEALTH_PROBE_SETTINGS, HTTP2_PREFACE } from "./http2.ts";
+export { BoundedMap } from "./bounded_map.ts";
 export { OldestKeys } from "./oldest_keys.ts";
 export { NOTICES_FILE, PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
 export { Queue } from "./queue.ts";

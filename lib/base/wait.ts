@@ -18,6 +18,46 @@ export function sleep(timers: Timers, ms: Millis, signal?: AbortSignal): Promise
   });
 }
 
+export type PollOptions = {
+  readonly intervalMs?: Millis;
+  /** Only the pauses count towards it. */
+  readonly timeoutMs?: Millis;
+  readonly signal?: AbortSignal | undefined;
+};
+
+const POLL_MS: Millis = 50;
+
+/**
+ * Waits for a state of this process that raises no event. Also resolves at the timeout, and rejects as `sleep`
+ * does. Other tasks can run before the caller continues, so it is no lock.
+ */
+export async function pollUntil(
+  timers: Timers,
+  isDone: () => boolean,
+  { intervalMs = POLL_MS, timeoutMs = Infinity, signal }: PollOptions = {},
+): Promise<void> {
+  for (let waitedMs = 0; waitedMs < timeoutMs && !isDone(); waitedMs += intervalMs) {
+    await sleep(timers, intervalMs, signal);
+  }
+}
+
+/** Resolves with the result of `promise`, or with undefined when `signal` is aborted first. */
+export async function unlessAborted<T>(
+  promise: Promise<T>,
+  signal: AbortSignal,
+): Promise<T | undefined> {
+  const { promise: first, resolve, reject } = Promise.withResolvers<T | undefined>();
+  const onAbort = () => resolve(undefined);
+  signal.addEventListener("abort", onAbort);
+  if (signal.aborted) onAbort();
+  promise.then(resolve, reject);
+  try {
+    return await first;
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+  }
+}
+
 /**
  * Limits the wait for another system. After a pause of this process, a plain timer would fire before the
  * response is read, and the call would be repeated.

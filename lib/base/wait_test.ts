@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ConveyorError } from "./mod.ts";
 import { settled, VirtualTime } from "../../tests/support/virtual_time.ts";
 import { fails, Outcome } from "../cluster/node/fixtures_test.ts";
-import { sleep, type Waiter, waitFor } from "./wait.ts";
+import { pollUntil, sleep, type Waiter, waitFor } from "./wait.ts";
 
 const onTimeout = () => new ConveyorError("unavailable", "timed out");
 
@@ -68,4 +68,16 @@ Deno.test("sleep resolves after its time, or rejects when its signal is aborted"
   await settled();
   assert.deepEqual([aborted.code, time.next], ["cancelled", undefined]);
   await assert.rejects(sleep(time, 50, controller.signal), fails("cancelled"));
+});
+
+Deno.test("a poll ends with its condition, its timeout or its signal", async () => {
+  const time = new VirtualTime();
+  const ended: string[] = [];
+  void pollUntil(time, () => false, { timeoutMs: 200 }).then(() => ended.push("timeout"));
+  void pollUntil(time, () => ended.length > 0).then(() => ended.push("condition"));
+  await time.advance(199);
+  assert.equal(ended.length, 0);
+  await time.advance(51);
+  assert.deepEqual(ended, ["timeout", "condition"]);
+  await assert.rejects(pollUntil(time, () => false, { signal: AbortSignal.abort() }), /cancelled/);
 });

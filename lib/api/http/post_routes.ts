@@ -1,10 +1,9 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil } from "../../base/wait.ts";
 
 /** Time for the source of a pipeline that was just applied to start. */
 const START_MS = 800;
-const POLL_MS = 50;
 
 export type PostRequest = {
   /** Names are in lower case. */
@@ -75,9 +74,7 @@ export class PostRoutes {
     const cancel = timers.after(START_MS, () => late.abort());
     // An outdated source stores nothing: its push waits for the cluster too, and ends with the source.
     const isCurrent = await this.catchUp(late.signal).then(() => true, () => false).finally(cancel);
-    for (let ms = 0; ms < START_MS && !this.#routes.has(path); ms += POLL_MS) {
-      await sleep(timers, POLL_MS);
-    }
+    await pollUntil(timers, () => this.#routes.has(path), { timeoutMs: START_MS });
     return this.#isStopping ? STOPPING : this.get(path) ?? this.#explain(path, isCurrent);
   }
 

@@ -1,4 +1,4 @@
-import type { Clock, Millis } from "../mod.ts";
+import { BoundedMap, type Clock, type Millis } from "../mod.ts";
 import { type Logger, loggerFor } from "./logger.ts";
 
 export type RateLimit = {
@@ -18,7 +18,7 @@ export type RateLimit = {
  */
 export function rateLimited(logger: Logger, limit: RateLimit): Logger {
   const { clock, intervalMs, by = [], maxEvents = 1_000 } = limit;
-  const written = new Map<string, { at: Millis; suppressed: number }>();
+  const written = new BoundedMap<string, { at: Millis; suppressed: number }>(maxEvents);
   return loggerFor(
     ({ level, message, fields }) => {
       if (!logger.enabled(level)) return;
@@ -29,10 +29,7 @@ export function rateLimited(logger: Logger, limit: RateLimit): Logger {
         previous.suppressed++;
         return;
       }
-      // Delete first: the map must be in the order of the last write.
-      written.delete(key);
       written.set(key, { at: now, suppressed: 0 });
-      if (written.size > maxEvents) written.delete(written.keys().next().value ?? "");
       const suppressed = previous?.suppressed || undefined;
       logger[level](message, { ...fields, suppressed });
     },

@@ -1,5 +1,5 @@
 import type { Consumer } from "@platformatic/kafka";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil, sleep } from "../../base/wait.ts";
 import type { Progress, SourceContext } from "../../steps/step.ts";
 import { callBrokers } from "./client.ts";
 import { GroupInUseError, hasErrorId, unavailable } from "./errors.ts";
@@ -20,7 +20,6 @@ export type ReporterOptions = {
 const INTERVAL_MS = 2_000;
 /** Brokers delete the offsets of a group that has no members and commits nothing. */
 const REFRESH_MS = 60_000;
-const COMMIT_POLL_MS = 20;
 
 /** Reports the committed offset of a partition: as lag, and to a consumer group. */
 export class LagReporter {
@@ -64,7 +63,7 @@ export class LagReporter {
   async finish(signal: AbortSignal): Promise<void> {
     const { group, progress, context } = this.options;
     if (group === undefined || progress === undefined) return;
-    while (this.#finished < this.#next) await sleep(context.timers, COMMIT_POLL_MS, signal);
+    await pollUntil(context.timers, () => this.#finished >= this.#next, { signal });
     await this.#commit(signal);
   }
 

@@ -6,7 +6,7 @@
  */
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil, sleep } from "../../base/wait.ts";
 import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../../steps/capabilities/mirror_ports.ts";
 import { canSweep, sweep } from "../mirror/sweep.ts";
@@ -377,8 +377,8 @@ export class Rereads<T extends LoggedTable> {
   async #waitForStream(job: Job<T>): Promise<void> {
     const { database, batcher, run: { context, signal } } = this.ports;
     const lsn = await database.currentLsn();
-    while (batcher.position.lsn < lsn && !job.isCancelled) {
-      await sleep(context.timers, POLL_MS, signal);
-    }
+    await pollUntil(context.timers, () => batcher.position.lsn >= lsn || job.isCancelled, {
+      signal,
+    });
   }
 }

@@ -1,22 +1,19 @@
 /** The dead letters of a removed node are in no list until their holder has adopted them. */
 import type { Millis, NodeId, Timers } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil } from "../../base/wait.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
 import { isWorker, WORKERS_VERSION } from "../../cluster/state/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { MemberCalls } from "./member_calls.ts";
 
 const ADOPTION_MS: Millis = 2_000;
-const POLL_MS: Millis = 50;
 
 /** Returns the removed nodes whose dead letters this node has not adopted after a short wait. */
 export async function waitForAdoptions(
   { copies: { letters } }: RecordRouter,
   timers: Timers,
 ): Promise<readonly NodeId[]> {
-  for (let ms = 0; letters.isAdopting && ms < ADOPTION_MS; ms += POLL_MS) {
-    await sleep(timers, POLL_MS);
-  }
+  await pollUntil(timers, () => !letters.isAdopting, { timeoutMs: ADOPTION_MS });
   return letters.unadoptedOrigins;
 }
 

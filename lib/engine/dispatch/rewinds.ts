@@ -1,6 +1,6 @@
 /** Takes a built-in source back, for a sink whose database has lost its rows. */
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { pollUntil, sleep } from "../../base/wait.ts";
 import { type PartitionId, REWINDS_VERSION, type SourcePosition } from "../../cluster/state/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Numbering } from "../../model/record/mod.ts";
@@ -70,7 +70,7 @@ async function rewind(
   try {
     partition.stopSource?.();
     await records.copies.driver.sync([id]);
-    while (!partition.isEmpty || partition.hasEarlierOwners) await sleep(timers, POLL_MS, signal);
+    await pollUntil(timers, () => partition.isEmpty && !partition.hasEarlierOwners, { signal });
     if (partition.epoch === 0) throw new ConveyorError("unavailable", "the partition has moved");
     const current = records.positions.latest(partition);
     if (current === undefined || partition.committedOffset <= offset) return;

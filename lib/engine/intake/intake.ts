@@ -1,5 +1,5 @@
 import { type Clock, ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { sleep, unlessAborted } from "../../base/wait.ts";
 import type {
   Backpressure,
   CreditPriority,
@@ -17,7 +17,6 @@ import { type IdempotencyKeyLog, toBinaryString } from "../store/idempotency_key
 import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
-import { unlessAborted } from "../unless_aborted.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 import { type PushClient, PushProgress, type PushResult } from "./push.ts";
 import {

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ReplicatedState, Service } from "../../cluster/state/mod.ts";
 import type { ChannelPool } from "./channel_pool.ts";
@@ -13,7 +14,7 @@ type Warning = Pick<Service, "name" | "serviceId"> & { readonly text: string };
  */
 export class MisroutedRecords {
   /** By the id of the suspended registration. */
-  readonly #warnings = new Map<string, Warning>();
+  readonly #warnings = new BoundedMap<string, Warning>(MAX_WARNINGS);
 
   constructor(private readonly channels: ChannelPool, private readonly logger: Logger) {}
 
@@ -48,7 +49,5 @@ export class MisroutedRecords {
       "which has registered at its address since; they count as delivered, so check both services";
     this.logger.warn(text);
     this.#warnings.set(registrationId, { name, serviceId, text });
-    const [oldest = ""] = this.#warnings.keys();
-    if (this.#warnings.size > MAX_WARNINGS) this.#warnings.delete(oldest);
   }
 }

@@ -6,6 +6,7 @@ import {
   RECORD_LIMITS,
   type Revision,
 } from "../../base/mod.ts";
+import { unlessAborted } from "../../base/wait.ts";
 import { isAbsent } from "../../cluster/state/mod.ts";
 import {
   ENVELOPE_BYTES,
@@ -21,7 +22,6 @@ import type { NodeParts } from "../node_parts.ts";
 import type { SourcePositions } from "../progress/source_positions.ts";
 import type { Audiences } from "../store/audiences.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
-import { unlessAborted } from "../unless_aborted.ts";
 import type { LateWrites } from "./late_writes.ts";
 
 export type ReadIntakeOptions = NodeParts & {

@@ -1,11 +1,11 @@
 /** Ends the push of a client that waits for an answer, when its records cannot be stored. */
 import { ConveyorError, RECORD_LIMITS, type Timers } from "../../base/mod.ts";
+import { unlessAborted } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { PushClient, PushResult } from "../intake/push.ts";
 import { prepareCall } from "../peer_requests.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { unlessAborted } from "../unless_aborted.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
 
 export type StalledPushOptions = {

@@ -104,7 +104,7 @@ export const ENGINE: Layers = {
         ],
       },
     },
-    shared: ["node_parts.ts", "peer_requests.ts", "record_router.ts", "unless_aborted.ts"],
+    shared: ["node_parts.ts", "peer_requests.ts", "record_router.ts"],
   }),
   "engine/buffer": pure({
     purpose: "Queues of record references, credits, backpressure, retries",

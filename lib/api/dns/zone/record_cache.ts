@@ -1,4 +1,4 @@
-import { DNS_LIMITS, isDnsLabel } from "../../../base/mod.ts";
+import { BoundedMap, DNS_LIMITS, isDnsLabel } from "../../../base/mod.ts";
 import type { ReadonlyServiceTable, Service } from "../../../cluster/state/mod.ts";
 import type { HostAddresses } from "./hosts.ts";
 import { findSpellings } from "./names.ts";
@@ -14,7 +14,7 @@ type Entry = {
 /** Finds the records of a service, and encodes them again only after one of its instances has changed. */
 export class RecordCache {
   /** By label, in the order of their last comparison. */
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new BoundedMap<string, Entry>(DNS_LIMITS.cachedNames);
   #services: ReadonlyServiceTable | undefined;
 
   constructor(private readonly ttl: number, private readonly hosts: HostAddresses) {}
@@ -35,9 +35,6 @@ export class RecordCache {
       entry.instances.every((instance, i) => instance === instances[i]);
     const records = isSame ? entry.records : new ServiceRecords(instances, this.ttl, this.hosts);
     this.#entries.set(label, { changeCount, instances, records });
-    if (this.#entries.size > DNS_LIMITS.cachedNames) {
-      this.#entries.delete(this.#entries.keys().next().value ?? "");
-    }
     return records;
   }
 }

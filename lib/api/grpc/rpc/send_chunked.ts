@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { Metadata } from "@grpc/grpc-js";
 import { GRPC_LIMITS, type Timers } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
+import { pollUntil, sleep } from "../../../base/wait.ts";
 import type { ChunkedResponse } from "./chunked_response.ts";
 import { http2StreamOf, readProperty } from "./raw_call.ts";
 
@@ -35,7 +35,9 @@ export async function sendChunked(
   for (const chunk of chunks) {
     stream.write(chunk);
     await sleep(timers, 0);
-    while (!hasEnded() && isClientBehind(stream)) await sleep(timers, GRPC_LIMITS.unsentPollMs);
+    await pollUntil(timers, () => hasEnded() || !isClientBehind(stream), {
+      intervalMs: GRPC_LIMITS.unsentPollMs,
+    });
     if (hasEnded()) break;
   }
   return true;

@@ -1,4 +1,4 @@
-import { GRPC_LIMITS } from "../../../base/mod.ts";
+import { BoundedMap, GRPC_LIMITS } from "../../../base/mod.ts";
 import { NO_ADDRESS } from "../../../cluster/state/mod.ts";
 
 /**
@@ -11,13 +11,10 @@ export class Siblings {
 
   add(connection: object | undefined, serviceId: string, addressHash: number): void {
     if (connection === undefined || addressHash === NO_ADDRESS) return;
-    const services = this.#byConnection.get(connection) ?? new Map<string, number>();
+    const services = this.#byConnection.get(connection) ??
+      new BoundedMap<string, number>(GRPC_LIMITS.siblingServices);
     if (services.size === 0) this.#byConnection.set(connection, services);
-    services.delete(serviceId);
     services.set(serviceId, addressHash);
-    if (services.size <= GRPC_LIMITS.siblingServices) return;
-    const [oldest = ""] = services.keys();
-    services.delete(oldest);
   }
 
   /** Returns the ids of the connection's other services at the address. */

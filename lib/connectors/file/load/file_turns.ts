@@ -1,6 +1,6 @@
 /** Gives the files of a job an order, although each is a partition with a position of its own. */
 import { ConveyorError, type Millis } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
+import { sleep, unlessAborted } from "../../../base/wait.ts";
 import { readState } from "../../../formats/files/open_file.ts";
 import {
   type PartitionRead,
@@ -41,7 +41,8 @@ export class FileTurns {
     readFile: (read: PartitionRead) => Promise<void>,
   ): Promise<void> {
     const { before, end } = this.#turns.get(name) ?? {};
-    const failed = before && await untilAborted(before.promise, read.signal);
+    const failed = before && await unlessAborted(before.promise, read.signal);
+    if (before !== undefined) read.signal.throwIfAborted();
     if (failed !== undefined) {
       end?.resolve(failed);
       throw new PermanentError(
@@ -79,17 +80,5 @@ export class FileTurns {
       progress.flush?.();
       await sleep(timers, COMMIT_POLL_MS, signal);
     }
-  }
-}
-
-async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  signal.throwIfAborted();
-  const aborted = Promise.withResolvers<never>();
-  const onAbort = (): void => aborted.reject(signal.reason);
-  signal.addEventListener("abort", onAbort);
-  try {
-    return await Promise.race([promise, aborted.promise]);
-  } finally {
-    signal.removeEventListener("abort", onAbort);
   }
 }

@@ -1,5 +1,6 @@
 /** The table maps of one dump: what the rows that follow each are. */
 import { Buffer } from "node:buffer";
+import { BoundedMap } from "../../../base/mod.ts";
 import { Undecodable } from "./bytes.ts";
 import type { Table } from "./catalog.ts";
 import type { LoggedRelation, LoggedTables } from "./logged_tables.ts";
@@ -24,7 +25,7 @@ const KNOWN_MAPS = 16_384;
 
 export class TableMaps {
   /** The oldest come first. */
-  readonly #known = new Map<number, Known>();
+  readonly #known = new BoundedMap<number, Known>(KNOWN_MAPS);
 
   constructor(private readonly tables: LoggedTables) {}
 
@@ -36,10 +37,7 @@ export class TableMaps {
       return undefined;
     }
     return this.#read(body, writer).then((mapped) => {
-      this.#known.delete(tableId);
       this.#known.set(tableId, { body: Buffer.from(body), catalog, writer, mapped });
-      if (this.#known.size <= KNOWN_MAPS) return;
-      this.#known.delete(this.#known.keys().next().value as number);
     });
   }
 

@@ -1,5 +1,6 @@
 /** What a sink knows of its committed writes without its database. A head with fewer writes has gone back. */
 import * as z from "zod";
+import { BoundedMap } from "../../../base/mod.ts";
 import type { ClusterMemory } from "../../../steps/step.ts";
 
 /** The last write of a partition. */
@@ -26,7 +27,7 @@ const MAX_WITNESSES = 10_000;
 /** Nodes share one text, so each adds what the others have saved. */
 export class Witnesses {
   /** By list, the most recent last. */
-  readonly #all = new Map<string, Witness>();
+  readonly #all = new BoundedMap<string, Witness>(MAX_WITNESSES);
   #last: Witness | undefined;
   /** The text that was merged last, and whether it lacks something that this node knows. */
   #saved: { readonly text: string | undefined; readonly isBehind: boolean } | undefined;
@@ -56,9 +57,7 @@ export class Witnesses {
 
   #keep(witness: Witness): void {
     if (!isNewer(witness, this.#all.get(witness.list))) return;
-    this.#all.delete(witness.list);
     this.#all.set(witness.list, this.#last = witness);
-    if (this.#all.size > MAX_WITNESSES) this.#all.delete(this.#all.keys().next().value as string);
   }
 
   #merge(): void {

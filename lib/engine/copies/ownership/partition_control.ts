@@ -1,5 +1,5 @@
 import { ConveyorError, type Millis, type NodeId } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
+import { pollUntil } from "../../../base/wait.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import type { CallOptions } from "../../../cluster/node/api.ts";
 import {
@@ -177,9 +177,8 @@ export class PartitionControl {
   async #waitForCommits(ids: readonly PartitionId[]): Promise<void> {
     const { buffer, timers } = this.options;
     const partitions = ids.flatMap((id) => buffer.findPartition(id.sourceId, id.partition) ?? []);
-    for (let ms = 0; ms < COMMIT_WAIT_MS && partitions.some(awaitsCommit); ms += POLL_MS) {
-      await sleep(timers, POLL_MS);
-    }
+    const limit = { intervalMs: POLL_MS, timeoutMs: COMMIT_WAIT_MS };
+    await pollUntil(timers, () => !partitions.some(awaitsCommit), limit);
   }
 
   /** The epoch of an own partition without records. */

@@ -9,7 +9,7 @@ import {
   STATE_SIZES,
   type Timers,
 } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
+import { sleep, unlessAborted } from "../../../base/wait.ts";
 import { type Backpressure, type CreditPriority } from "../../buffer/mod.ts";
 import type { ControlPlane } from "../../../cluster/node/api.ts";
 import {
@@ -22,7 +22,6 @@ import {
 import type { CreditGrant, Intake } from "../../intake/intake.ts";
 import type { PushClient, PushResult, ResultRange, ResumedOffsets } from "../../intake/push.ts";
 import type { Placement } from "../../intake/push_admitter.ts";
-import { unlessAborted } from "../../unless_aborted.ts";
 import { distanceIn } from "../../wire/batch_records.ts";
 import { decodeBatch, type RecordBatch } from "../../wire/record_batch.ts";
 import { type BatchPart, BatchResults, encodePart } from "./batch_split.ts";
