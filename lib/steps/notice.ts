@@ -36,6 +36,8 @@ export type Notice =
    * notice stays until the user dismisses it, so a restart must find the same key for the same loss.
    */
   | Message & { readonly kind: "vanished"; readonly key: string }
+  /** A write of a sink got no answer, so the target may have stored it. The engine warns of the repeat. */
+  | Omit<Message, "text"> & { readonly kind: "unanswered"; readonly text?: undefined }
   /** A result that is no warning, such as detected types. A job prints it, and a node logs it. */
   | Message & { readonly kind: "note" }
   /** The code and options of an error. The error itself travels as text, in a dead letter or a status. */

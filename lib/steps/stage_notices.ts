@@ -53,6 +53,8 @@ export class StageNotices implements StepStatus {
   readonly #finished = new Set<number>();
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
+  /** The writes of a sink whose outcome is unknown. */
+  unansweredCount = 0;
   retainedBytes: number | undefined;
   logLag: LogDistance | undefined;
   cacheUse: CacheUse | undefined;
@@ -74,6 +76,8 @@ export class StageNotices implements StepStatus {
         return this.#addCount(notice);
       case "vanished":
         return this.#store(notice.key, notice.text);
+      case "unanswered":
+        return void this.unansweredCount++;
       case "note":
       case "error":
         return;

@@ -18,6 +18,17 @@ export type TimeLimit = {
   readonly slowMs?: Millis;
 };
 
+/** Awaits a write that `signal` cannot withdraw, and reports it if its caller gives up first. */
+export function watchWrite<T>(
+  status: Reporter,
+  signal: AbortSignal,
+  write: Promise<T>,
+): Promise<T> {
+  const report = (): void => void status.report({ kind: "unanswered" });
+  signal.addEventListener("abort", report);
+  return write.finally(() => signal.removeEventListener("abort", report));
+}
+
 /**
  * Runs a call to an outside system. While the call is slow, the stage says what it waits for. At the
  * limit, or when `signal` is aborted, the signal of `call` is aborted and this function throws, whether

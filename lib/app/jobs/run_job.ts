@@ -3,7 +3,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import type { JobContext, KeptText, Mode } from "../../steps/mod.ts";
+import { type JobContext, type KeptText, type Mode, StageNotices } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -89,10 +89,8 @@ const NOTICE_MS: Millis = 2_000;
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(options: JobOptions): Promise<JobResult> {
   const { input, listener, guard } = options;
-  const notices = new Set<string>();
-  const notify = (text: string) => {
-    if (notices.size < notices.add(text).size) listener.onNotice(text);
-  };
+  const notices = new StageNotices(options.clock, { onWarning: (text) => listener.onNotice(text) });
+  const notify = (text: string): void => void notices.report({ kind: "warning", key: text, text });
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
     const { dataDir } = node;
     await guard?.onOpened();

@@ -29,7 +29,7 @@ import {
 import { fileRules } from "../../steps/options/job_target.ts";
 import { shapeOfPlan } from "../../steps/plan/plan.ts";
 import { planFiles } from "../../steps/plan/plan_files.ts";
-import { withTimeLimit } from "../../steps/time_limit.ts";
+import { watchWrite, withTimeLimit } from "../../steps/time_limit.ts";
 import { toLine, toLines } from "../../steps/lines.ts";
 
 const OPTIONS = z.strictObject({
@@ -139,7 +139,7 @@ class Printer implements Step {
     await withTimeLimit(
       this.context,
       limit,
-      (it) => writeStandardOutput(bytes, it).catch(explain),
+      (it) => watchWrite(this.context.status, it, writeStandardOutput(bytes, it)).catch(explain),
     );
   }
 

@@ -1,4 +1,5 @@
 /** What the error of a request that writes to several partitions says about each. */
+import { TimeLimitError } from "../../steps/time_limit.ts";
 import type { ErrorCause } from "../../steps/write_records.ts";
 import { type BrokerError, errorsIn, isBrokerError, rootErrors, withoutStop } from "./errors.ts";
 
@@ -17,6 +18,21 @@ const RECORD_ERRORS: ReadonlySet<string> = new Set([
   "INVALID_RECORD",
   "INVALID_TIMESTAMP",
 ]);
+
+/** The leader has appended the messages, but cannot confirm their copies. */
+const AFTER_APPEND: ReadonlySet<string> = new Set([
+  "REQUEST_TIMED_OUT",
+  "NOT_ENOUGH_REPLICAS_AFTER_APPEND",
+]);
+const LOST_CONNECTION = /^Connection closed|ECONNRESET|EPIPE/;
+
+/** Whether a partition may have stored messages without confirming them. */
+export function isUnanswered(error: unknown): boolean {
+  return error instanceof TimeLimitError ||
+    rootErrors(error).some((it) =>
+      isBrokerError(it) ? AFTER_APPEND.has(it.apiId) : LOST_CONNECTION.test(it.message)
+    );
+}
 
 /** The partitions that have stored their messages. */
 export function writtenPartitions(error: unknown): Set<number> {

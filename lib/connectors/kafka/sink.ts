@@ -10,7 +10,7 @@ import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from ".
 import { topicError } from "./errors.ts";
 import { toMessageParts } from "./message_parts.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
-import { refusalOf, writtenPartitions } from "./produce_errors.ts";
+import { isUnanswered, refusalOf, writtenPartitions } from "./produce_errors.ts";
 import { type BatchMessage, encodeBatch, EncodedMessages } from "./record_batch.ts";
 import { checkExpression } from "../../steps/options/check_expression.ts";
 import { jsonExpression } from "../../steps/options/schema.ts";
@@ -235,6 +235,7 @@ class KafkaSink implements Step {
       const written = [...writtenPartitions(error)].flatMap((it) => byPartition.get(it) ?? []);
       const refusal = refusalOf(error);
       if (refusal) throw new WriteError(refusal.message, refusal.cause, new Set(written));
+      if (signal.aborted || isUnanswered(error)) context.status.report({ kind: "unanswered" });
       for (const position of written) results[position] = DONE;
       throw topicError(error, { ...options, topic });
     }

@@ -54,6 +54,21 @@ Deno.test("the postgres sink on a server", async (test) => {
     assert.deepEqual(await rows(), [`(${id},2,a)`]);
   });
 
+  await test.step("only a lost commit of rows without a key is reported as unanswered", async () => {
+    const atInsert = trigger("perform pg_terminate_backend(pg_backend_pid()), pg_sleep(5)");
+    const atCommit = atInsert.replace(
+      "trigger f before insert on t",
+      "constraint trigger f after insert on t initially deferred",
+    );
+    const notices = context.status as StageNotices;
+    const cases = [[atInsert, [], 0], [atCommit, ["id"], 0], [atCommit, [], 1]] as const;
+    for (const [more, key, count] of cases) {
+      await reset("id int primary key", more);
+      await write([{ id: 1 }], { key }).catch(() => {});
+      assert.equal(notices.unansweredCount, count);
+    }
+  });
+
   await test.step("a warning counts skipped rows, but not those that need no change", async () => {
     const skipTwo = trigger("if new.id = 2 then return null; end if");
     const skipUpdates = trigger("return null").replace("before insert", "before update");

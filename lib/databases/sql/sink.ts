@@ -208,7 +208,7 @@ export class SqlSink<C extends Column> implements Step {
       writeRecords(rows.map(() => undefined), {
         write: (part) => this.#write(part.map((i) => rows[i] as Row), signal, session),
       });
-    const results = await this.#target.writer.transaction(signal, search).catch(
+    const results = await this.#target.commit(rows.length, signal, search).catch(
       (thrown: unknown) => {
         // What it has learned was not committed.
         this.#target.tables.known.clear();

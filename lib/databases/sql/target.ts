@@ -1,5 +1,5 @@
 /** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
-import { PermanentError, type SinkContext } from "../../steps/step.ts";
+import { PermanentError, type SinkContext, StepUnavailableError } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { CheckedCells } from "./write/cells.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
@@ -45,6 +45,38 @@ export class SqlTarget<C extends Column> {
     // A replica only reads.
     if (!options.exactlyOnce || memory === undefined) return;
     this.progress = keep("progress", () => new Progress(dialect, options, context, memory));
+  }
+
+  /** Runs a transaction that writes `count` rows, and reports a commit with an unknown outcome. */
+  async commit<T>(
+    count: number,
+    signal: AbortSignal,
+    body: (session: Session<C>) => Promise<T>,
+  ): Promise<T> {
+    let isSent = false;
+    try {
+      return await this.writer.transaction(signal, async (session) => {
+        const result = await body(session);
+        isSent = true;
+        return result;
+      });
+    } catch (error) {
+      const known = isSent ? this.dialect.toWriteError(error) : undefined;
+      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
+        this.#reportUnanswered(count);
+      }
+      throw error;
+    }
+  }
+
+  #reportUnanswered(count: number): void {
+    const { options: { key, deletes, exactlyOnce }, context: { status } } = this;
+    // With these options, a repeat adds no row.
+    if (key.length > 0 || deletes || exactlyOnce) return;
+    if (this.job === undefined) return void status.report({ kind: "unanswered" });
+    const text = `a commit got no answer, so ${count} rows can be written twice; ` +
+      "to rule that out, run the job again with replace or key";
+    status.report({ kind: "warning", key: Symbol(), text });
   }
 
   /** The table as of the last commit. */

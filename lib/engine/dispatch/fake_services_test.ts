@@ -1,5 +1,4 @@
 import { status as Code } from "@grpc/grpc-js";
-import { ConditionWarnings } from "../routing/condition_warnings.ts";
 import { DELIVERY_LIMITS, type DeliveryLimits, type Millis, seededRng } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Deferral, StageResult } from "./core/mod.ts";
@@ -222,7 +221,7 @@ export class TestDriver {
       router: new BatchRouter(routes, this.sentCounts, {
         budget,
         taps,
-        warnings: new ConditionWarnings(),
+        warnings: { add: () => {} },
       }),
     };
   }

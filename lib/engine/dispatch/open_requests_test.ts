@@ -121,3 +121,32 @@ Deno.test("a start warns of the rest of a batch that was halved after status 500
     await finish(pipeline, service, 4);
     assert.match(pipeline.node.stage("sink").warnings.join(), /3 records can arrive a second/);
   }));
+
+Deno.test("the timeout of a built-in sink gets a warning, and its outage none", async () => {
+  for (const status of [undefined, 503]) {
+    await withService(status, async (pipeline, service) => {
+      await push(pipeline, 0, 1, 2);
+      await eventually("it is repeated", () => service.requestCount > 1);
+      await finish(pipeline, service, 2);
+      const expected = status === undefined ? /second time: the target has not confirmed/ : /^$/;
+      assert.match(pipeline.node.stage("sink").warnings.join(), expected);
+    }, status === undefined ? { timeoutMs: "100" } : {});
+  }
+});
+
+Deno.test("the next start warns of a call that a stop has cancelled", async () => {
+  const cases = [["none", /a stop cancelled its call/], ["json", /has not confirmed/]] as const;
+  for (const [batch, warning] of cases) {
+    await withService(undefined, async (pipeline, service) => {
+      await push(pipeline, 0, 1, 2);
+      await eventually("it is sent", () => service.requestCount > 0);
+      service.status = 200;
+      await restart(pipeline);
+      assert.deepEqual((await finish(pipeline, service, 2)).flatMap((it) => JSON.parse(it)), [
+        1,
+        2,
+      ]);
+      assert.match(pipeline.node.stage("sink").warnings.join(), warning);
+    }, { batch });
+  }
+});

@@ -1,4 +1,3 @@
-import { ConditionWarnings } from "../routing/condition_warnings.ts";
 import type { Millis, NodeId } from "../../base/mod.ts";
 import type { Partition, PipelineBacklog } from "../buffer/mod.ts";
 import {
@@ -11,7 +10,6 @@ import {
   type TakeRequest,
 } from "./core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
-import { isExactlyOnce } from "../../model/pipeline/mod.ts";
 import { isInternalSource } from "../../cluster/state/mod.ts";
 import { type Backlog, Slices, type StageNotices } from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
@@ -23,17 +21,12 @@ import { callStage, type StageCallOptions } from "../services/stage_call.ts";
 import type { StageTaps } from "../taps/stage_taps.ts";
 import { Deliveries } from "./deliveries.ts";
 import {
-  type Doubt,
-  DOUBT_WARNINGS,
-  findRepeatWarnings,
-  type RepeatWarning,
-} from "./repeat_warnings.ts";
-import {
   PipelineDriver,
   type PipelinePorts,
   type PipelineVersion,
   type TakenBatch,
 } from "./pipeline_driver.ts";
+import { PipelineWarnings } from "./pipeline_warnings.ts";
 import { calledStages, planOf } from "./plan.ts";
 import { passesOf, type TransformPass } from "./transform_pass.ts";
 import { StoredBatch, type StoredBatchOptions } from "./stored_batch.ts";
@@ -73,9 +66,7 @@ const LONGEST_WAIT_MS: Millis = 10_000;
 export class PipelineRunner implements PipelinePorts {
   readonly driver: PipelineDriver;
   readonly sentCounts: SentCounts = new Map();
-  readonly conditionWarnings: ConditionWarnings = new ConditionWarnings((stage, text) =>
-    this.options.logger.warn(text, { pipeline: this.routes.spec.id, stage })
-  );
+  readonly warnings: PipelineWarnings;
   #pools = new Map<string, ServicePool>();
   #passes: ReadonlyMap<string, TransformPass> = new Map();
   /** Reasons of pauses that the replicated state does not have yet, by stage. */
@@ -89,8 +80,6 @@ export class PipelineRunner implements PipelinePorts {
   readonly #sinkCalls: SinkCalls;
   /** Partitions whose records were left for the node of the pipeline. */
   readonly #skipped = new Set<Partition>();
-  readonly #loggedWarnings = new Set<string>();
-  readonly #doubts = new WeakMap<ServicePool, Set<Doubt>>();
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
   readonly #firstBacklog: PipelineBacklog;
@@ -101,6 +90,7 @@ export class PipelineRunner implements PipelinePorts {
   ) {
     const pipelineId = routes.spec.id;
     this.#firstBacklog = this.backlog;
+    this.warnings = new PipelineWarnings(pipelineId, options);
     this.#slices = new Slices(options);
     this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
@@ -204,7 +194,7 @@ export class PipelineRunner implements PipelinePorts {
     this.routes = records.pipelines.get(this.backlog.pipelineId) ?? before;
     // The waiting records are sent again, along other edges.
     if (graphOf(before) !== graphOf(this.routes)) this.sentCounts.clear();
-    if (before.spec !== this.routes.spec) this.conditionWarnings.clear();
+    if (before.spec !== this.routes.spec) this.warnings.conditions.clear();
     return this.#makeVersion();
   }
 
@@ -258,30 +248,23 @@ export class PipelineRunner implements PipelinePorts {
       events.onDeferred(this, started);
       return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
     }
-    this.#logRepeatWarnings(stageId);
+    this.reportRepeats(stageId);
     const hadFailed = pool?.hasFailed === true;
-    const { suspensionCount, callSignal } = records;
+    const callsOut = pool !== undefined && batch.length > 0 && !this.#passes.has(stageId);
+    const findDoubt = callsOut ? this.warnings.watchCall(stageId, pool, batch.length) : undefined;
     const ended = started.then((outcome) => {
-      const isLate = records.suspensionCount > suspensionCount && batch.length > 0;
-      if (isLate && !this.#passes.has(stageId)) {
-        const fields = { pipeline: this.backlog.pipelineId, stage: stageId, records: batch.length };
-        this.options.logger.warn(DOUBT_WARNINGS.suspended, fields);
-      }
       const { failure, verdicts, unanswered } = outcome;
-      if (isLate) this.#addDoubt(pool, "suspended");
-      else if (failure !== undefined && batch.length > 0 && !signal.aborted) {
-        if (callSignal.aborted) this.#addDoubt(pool, "cancelled");
-        else if (failure.isTimeout) this.#addDoubt(pool, "timeout");
-      }
+      const doubt = findDoubt?.(failure);
       // After the core has the outcome.
       queueMicrotask(() => events.onCallEnded(hadFailed && failure === undefined));
       const isHalted = this.#halt !== "no" && failure?.kind === "unreachable" && batch.length > 0;
       if (isHalted) this.#halt = "done";
       // A call that the stop has ended is no error of the stage.
-      return isHalted ? { verdicts, unanswered } : outcome;
+      return isHalted ? { verdicts, unanswered, doubt } : { ...outcome, doubt };
     });
     const reported: Promise<void> = ended.then(() => {}).then(() => {
       this.#calls.delete(reported);
+      this.reportRepeats(stageId);
       // The call can have blocked its stage after the source began to wait.
       if (this.#overflowsMemory) this.driver.send({ type: "full" });
       events.onIdle();
@@ -369,29 +352,10 @@ export class PipelineRunner implements PipelinePorts {
     events.onIdle();
   }
 
-  /** Empty unless the stage is a sink. */
-  repeatWarningsOf(stageId: string): readonly RepeatWarning[] {
-    const pool = this.#pools.get(stageId);
-    if (pool?.stage.stageType !== "sink") return [];
-    return [
-      ...findRepeatWarnings(this.driver.core.healthOf(stageId)),
-      ...Array.from(this.#doubts.get(pool) ?? [], (kind) => ({ kind, text: DOUBT_WARNINGS[kind] })),
-    ];
-  }
-
-  #addDoubt(pool: ServicePool | undefined, doubt: Doubt): void {
-    if (pool === undefined || isExactlyOnce(pool.stage)) return;
-    this.#doubts.set(pool, (this.#doubts.get(pool) ?? new Set<Doubt>()).add(doubt));
-  }
-
-  /** Logs the first warning of each kind. The status has the current count. */
-  #logRepeatWarnings(stageId: string): void {
-    for (const { kind, text } of this.repeatWarningsOf(stageId)) {
-      const key = `${kind} ${stageId}`;
-      if (this.#loggedWarnings.has(key)) continue;
-      this.#loggedWarnings.add(key);
-      this.options.logger.warn(text, { pipeline: this.backlog.pipelineId, stage: stageId });
-    }
+  /** See `PipelineWarnings.reportRepeats`. Empty unless the stage is a sink. */
+  reportRepeats(stageId: string): readonly string[] {
+    if (this.#pools.get(stageId)?.stage.stageType !== "sink") return [];
+    return this.warnings.reportRepeats(stageId, this.driver.core.healthOf(stageId));
   }
 
   /** Then its records wait for their hand-over. Replayed ones have none. */
@@ -424,7 +388,7 @@ export class PipelineRunner implements PipelinePorts {
         (stored?.pauses.get("") ?? stored?.pauses.get(id))?.reason;
       return reason === undefined ? undefined : reason === "" ? "paused" : `paused: ${reason}`;
     });
-    const routing = { ...options, warnings: this.conditionWarnings };
+    const routing = { ...options, warnings: this.warnings.conditions };
     return { plan, router: new BatchRouter(routes, this.sentCounts, routing) };
   }
 

@@ -259,11 +259,10 @@ function heldBackWarning(stats: StageStats, runner: PipelineRunner): Partial<Sta
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
   const status = runner?.driver.core.statusOf(stageId);
   const notices = runner?.noticesOf(stageId);
-  const repeatWarnings = runner?.repeatWarningsOf(stageId) ?? [];
+  const ofEngine = runner?.reportRepeats(stageId) ?? [];
   const { health, blockage = notices?.wait } = status ?? {};
   const ofDeadLetters = health?.deadLetterCount ? runner?.noticesOf(DEAD_LETTER_STAGE) : undefined;
   const ofDlq = (texts: readonly string[] = []) => texts.map((it) => `${it} (dlq)`);
-  const ofEngine = repeatWarnings.map(({ text }) => text);
   return {
     stageId,
     processed: health?.processedCount ?? 0,
@@ -280,13 +279,11 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
     warnings: (notices?.warnings ?? []).concat(
-      health?.warning ?? [],
       ofDlq(ofDeadLetters?.warnings),
       ofEngine,
-      runner?.conditionWarnings.of(stageId) ?? [],
+      runner?.warnings.conditions.of(stageId) ?? [],
     ),
     totals: (notices?.totals ?? []).concat(
-      health?.warning ?? [],
       ofDlq(ofDeadLetters?.totals),
       ofEngine,
     ),

@@ -5,8 +5,8 @@ export type SinkCall = { readonly signal: AbortSignal; readonly end: () => void 
 type OpenCall = { readonly target: string; readonly abort: AbortController; cancelTimer?: Cancel };
 
 /**
- * The open calls to the sinks of a pipeline. After an edit, their records wait for them. So a call to a target
- * that the pipeline no longer has gets `graceMs`, whatever its own time limit.
+ * The open calls to the sinks of a pipeline. After an edit, a record waits until its open call ends. So a call to a
+ * target that the pipeline no longer has gets `graceMs`, whatever its own time limit.
  */
 export class SinkCalls {
   readonly #open = new Set<OpenCall>();

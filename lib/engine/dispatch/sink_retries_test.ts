@@ -44,7 +44,7 @@ async function deliver(sizes: readonly number[], fails: Fails, cause: ErrorCause
   }
   while (openCount > 0 && time.monotonic() < 3_600_000) await time.advance(1_000);
   assert.equal(openCount, 0, "the delivery doesn't end");
-  const isLate = test.driver.core.statusOf("db").health.warning !== undefined;
+  const isLate = test.driver.core.statusOf("db").health.repeats.has("overtaken");
   return { stored, dead, requests, isLate, elapsedMs: time.monotonic() };
 }
 

@@ -1,4 +1,3 @@
-import type { ConditionWarnings } from "./condition_warnings.ts";
 import { messageOf, TAP_LIMITS } from "../../base/mod.ts";
 import type { DeadLetter, Routed, StageResult } from "../dispatch/core/mod.ts";
 import {
@@ -13,6 +12,7 @@ import type { TappedCall } from "../taps/tap.ts";
 import type { TappedResult } from "../taps/tap_event.ts";
 import type { EvaluationBudget } from "./evaluation_budget.ts";
 import type { PipelineRoutes } from "./pipeline_routes.ts";
+import type { StageWarnings } from "./stage_warnings.ts";
 
 /** Records that enter behind a source stage, or are replayed into another. With `error` they cannot. */
 export type Entry = {
@@ -30,7 +30,7 @@ export type SentCounts = Map<string, Map<string, number>>;
 
 export type BatchRouterOptions = {
   readonly budget: EvaluationBudget;
-  readonly warnings: ConditionWarnings;
+  readonly warnings: Pick<StageWarnings, "add">;
   /** `batch` identifies the batch of the records in all stages. */
   readonly taps: { readonly isOpen: boolean; add(batch: object, call: TappedCall): void };
 };

@@ -1,4 +1,4 @@
-import { ConditionWarnings } from "../routing/condition_warnings.ts";
+import { StageWarnings } from "../routing/stage_warnings.ts";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { CallOutcome } from "../dispatch/core/mod.ts";
@@ -81,7 +81,7 @@ export class PipelineTrial {
   readonly #targets: ReadonlyMap<string, ReturnType<typeof targetFinder>>;
   readonly #context: typeof CONTEXT;
   /** The warnings of conditions, and of the expressions of sinks. */
-  readonly #warnings = new ConditionWarnings();
+  readonly #warnings = new StageWarnings(systemClock);
 
   constructor(private readonly spec: PipelineSpec, private readonly options: TrialOptions = {}) {
     const { nowMs, answers } = options;

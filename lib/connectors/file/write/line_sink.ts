@@ -29,7 +29,7 @@ import {
   type StepResult,
   StepUnavailableError,
 } from "../../../steps/step.ts";
-import { withTimeLimit } from "../../../steps/time_limit.ts";
+import { watchWrite, withTimeLimit } from "../../../steps/time_limit.ts";
 import { WriteError, writeRecords } from "../../../steps/write_records.ts";
 import { checkNotUtf16 } from "./csv_dialect.ts";
 import { CsvFile, type Lines } from "./csv_file.ts";
@@ -153,7 +153,8 @@ export class LineSink implements Step {
     return await target.writers.turn.run(() => {
       // A write that has waited too long is repeated by a later call.
       signal.throwIfAborted();
-      return explained(name, () => this.#append(path, records, target, true));
+      const appended = explained(name, () => this.#append(path, records, target, true));
+      return watchWrite(this.context.status, signal, appended);
     });
   }
 

@@ -193,6 +193,7 @@ export class HttpSink implements Step {
     };
     const onUnanswered = (isSilent: boolean): void => {
       unanswered.add(records, isSilent, key);
+      context.status.report({ kind: "unanswered" });
       keepOpen();
     };
     countRecords(this.context.status, "rekeyed", unanswered.countRekeyed(records, key));

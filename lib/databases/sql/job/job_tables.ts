@@ -16,7 +16,6 @@ import {
   PermanentError,
   type SinkContext,
   type StepStatus,
-  StepUnavailableError,
   type TablePlan,
 } from "../../../steps/step.ts";
 import type { Bulk } from "../write/bulk.ts";
@@ -162,36 +161,6 @@ export class JobTables<C extends Column> implements JobOutput {
   async admit(names: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#claim(names, signal);
     for (const name of names) this.#written.add(name);
-  }
-
-  /** Warns if `count` rows without a key are written again, after a commit with an unknown outcome. */
-  async watchCommit<T>(
-    count: number,
-    transact: (body: (session: Session<C>) => Promise<T>) => Promise<T>,
-    body: (session: Session<C>) => Promise<T>,
-  ): Promise<T> {
-    const { key, deletes, exactlyOnce } = this.options;
-    let isSent = false;
-    try {
-      return await transact(async (session) => {
-        const result = await body(session);
-        isSent = true;
-        return result;
-      });
-    } catch (error) {
-      const canRepeat = isSent && key.length === 0 && !deletes && !exactlyOnce;
-      const known = canRepeat ? this.dialect.toWriteError(error) : undefined;
-      if (known instanceof StepUnavailableError && !(known instanceof PermanentError)) {
-        this.status.report({
-          kind: "warning",
-          key: Symbol(),
-          text:
-            `a commit got no answer, so ${count} rows can be written twice; to rule that out, run ` +
-            "the job again with replace or key",
-        });
-      }
-      throw error;
-    }
   }
 
   async prepare(): Promise<void> {

@@ -182,10 +182,9 @@ export class Write<C extends Column> {
   }
 
   #transact<T>(body: (session: Session<C>) => Promise<T>): Promise<T> {
-    const { input, signal, target: { writer, job } } = this;
+    const { input, signal, target } = this;
     if (input.kind === "rows" && input.within !== undefined) return input.within.attempt(body);
-    const commit = (task: typeof body): Promise<T> => writer.transaction(signal, task);
-    return job?.watchCommit(this.#bulk?.count ?? this.#rows.length, commit, body) ?? commit(body);
+    return target.commit(this.#bulk?.count ?? this.#rows.length, signal, body);
   }
 
   /** Throws the error of an attempt, unless another one can follow. */

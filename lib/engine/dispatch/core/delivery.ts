@@ -7,6 +7,7 @@ import {
 } from "../../../base/mod.ts";
 import { FaultSearch, type RecordList, type Result } from "../../../model/record/mod.ts";
 import { countForCall, type OpenRequests } from "./open_requests.ts";
+import { OutageDetector } from "./outage_detector.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
 import type { StageHealth } from "./stage_health.ts";
 
@@ -43,6 +44,7 @@ export type DeliveryState =
  */
 export class Delivery<R extends Item> {
   readonly results: StageResult<R>[];
+  readonly detector: OutageDetector;
   /** Its calls are not merged with others, since one of them broke. */
   isAlone = false;
   /** Set if its next call repeats a request. It is merged only with deliveries that have the same value. */
@@ -59,16 +61,11 @@ export class Delivery<R extends Item> {
   readonly #attempts = new Map<number, number>();
   /** Records that have broken the service alone, while it seemed to work otherwise. */
   readonly #suspects = new Set<number>();
-  /** Records that have broken the service for the first time since its last verdict. */
-  #streak: { verdictCount: number; since: Millis; indexes: Set<number> } | undefined;
   #verdictsAtFirstBreak: number | undefined;
   /** Whether a failure of this pass has counted as an outage. */
   #isOutage = false;
   /** Errors of the records that have used up their retries. They are dead unless later records show an outage. */
   readonly #exhausted = new Map<number, string>();
-  /** The records before it have been sent, or tried while looking ahead. */
-  #triedEnd = 0;
-  #triedAt: Millis = -Infinity;
   /** The sink has answered about a record behind those before it. */
   #overtakenEnd = 0;
   /** Records per call while looking ahead: as many as the sink has failed in one call. */
@@ -82,6 +79,7 @@ export class Delivery<R extends Item> {
     readonly requests: OpenRequests = new Map(),
   ) {
     this.results = new Array(records.length);
+    this.detector = new OutageDetector(stage.health, stage.limits, isReplay);
     // No record waits behind it, so its first failure can count.
     if (records.length === 1) this.#suspects.add(0);
     this.#round = records.indexes.map((_, i) => i);
@@ -154,19 +152,10 @@ export class Delivery<R extends Item> {
 
   /** The next records for a call that looks ahead; none if all have been tried. */
   findUntried(count: number): number[] {
-    const untried = this.#search.open.filter((i) => i >= this.#triedEnd);
+    const untried = this.#search.open.filter((i) => !this.detector.isTried(i));
     const indexes = this.#limitBytes(untried.slice(0, Math.min(count, this.stage.callRecords)));
     if (indexes.length > 0) this.#addRestOfTransaction(indexes, untried);
     return indexes;
-  }
-
-  /** Whether the records that have failed while looking ahead are due for another try. */
-  mayTryAgain(now: Instant): boolean {
-    return now.monotonic - this.#triedAt >= this.stage.limits.lookAheadAgainMs;
-  }
-
-  forgetTrials(): void {
-    this.#triedEnd = 0;
   }
 
   /** After a call with the records of `findUntried`. Returns whether the sink has taken or refused one. */
@@ -181,7 +170,7 @@ export class Delivery<R extends Item> {
     for (const [i, index] of indexes.entries()) {
       const verdict = verdicts[i];
       if (verdict?.kind === "failed" && verdict.isUnsent) break;
-      this.#triedEnd = index + 1;
+      this.detector.markTried(index);
       if (verdict === undefined) continue;
       if (verdict.kind !== "failed" || !verdict.isRetryable) {
         this.#judge(index, verdict, now);
@@ -189,7 +178,9 @@ export class Delivery<R extends Item> {
       }
       // It is not its turn, so no attempt is counted.
       health.onError(verdict.error, now.wall);
-      if (this.#addToStreak(index, now.monotonic)) this.#onOutage(verdict.error, now);
+      if (this.detector.addFailure(index, !this.#attempts.has(index), now.monotonic)) {
+        this.#onOutage(verdict.error, now);
+      }
       this.#attempts.set(index, this.#attempts.get(index) ?? 0);
     }
     if (health.verdictCount === verdictCount) return false;
@@ -207,7 +198,7 @@ export class Delivery<R extends Item> {
   onTrialEnded(outcome: "answered" | "failed" | "unknown" | "exhausted", now: Instant): void {
     const state = this.#state;
     if (state.kind !== "looking_ahead") return;
-    if (outcome !== "exhausted") this.#triedAt = now.monotonic;
+    if (outcome !== "exhausted") this.detector.onTrialEnded(now.monotonic);
     if (outcome === "unknown") this.#exhausted.clear();
     if (outcome === "failed") this.#lookAhead(state.callsLeft - 1, now);
     else this.#endLookAhead(now);
@@ -348,7 +339,7 @@ export class Delivery<R extends Item> {
     if (this.#failed.length > 0) return this.#backOff(now);
     this.#round = this.#overtakers();
     this.#lateSuccess = Infinity;
-    this.stage.health.repeatedCount += this.#round.length;
+    this.stage.health.countRepeats("repeated", this.#round.length);
     if (this.#round.length > 0) this.#startPass(this.#round);
     else this.#state = { kind: "done" };
   }
@@ -412,14 +403,15 @@ export class Delivery<R extends Item> {
     const { error, isRetryable, isInconclusive } = verdict;
     health.onError(error, now.wall);
     if (!isInconclusive) health.onVerdict();
-    const isOutage = isInconclusive && this.#addToStreak(index, now.monotonic);
+    const isOutage = isInconclusive &&
+      this.detector.addFailure(index, !this.#attempts.has(index), now.monotonic);
     const attempts = (this.#attempts.get(index) ?? 0) + (isOutage ? 0 : 1);
     this.#attempts.set(index, attempts);
     if (isOutage) this.#onOutage(error, now);
     const hasRetries = isOutage || (isRetryable && attempts <= retry.maxRetries);
     const mayBeOutage = isInconclusive && this.#waitsForRetries && !this.isReplay &&
       index >= this.#overtakenEnd;
-    if (index >= this.#triedEnd) this.#triedEnd = index + 1;
+    this.detector.markTried(index);
     if (!hasRetries && !mayBeOutage) return this.#giveUpRecord(index, error);
     this.#failed.push(index);
     if (!hasRetries && !this.#isOutage) this.#exhausted.set(index, error);
@@ -437,22 +429,6 @@ export class Delivery<R extends Item> {
     this.requests.delete(index);
     health.deadLetterCount++;
     if (!this.isReplay) health.deadLettersInARow++;
-  }
-
-  /** Adds a record that broke the service. Returns whether so many in a row have that it is an outage. */
-  #addToStreak(index: number, now: Millis): boolean {
-    const { health: { verdictCount }, limits } = this.stage;
-    // Dead letters are expected to fail again.
-    if (this.isReplay) return false;
-    if (this.#streak?.verdictCount !== verdictCount) {
-      this.#streak = { verdictCount, since: now, indexes: new Set() };
-    }
-    const { indexes, since } = this.#streak;
-    if (!this.#attempts.has(index)) indexes.add(index);
-    // A few bad records at the end of a batch look the same, and must not block their partition for good.
-    const isOverdue = now - since >= limits.suspectedOutageMs;
-    const limit = isOverdue ? limits.brokenRecordsOfLongOutage : limits.brokenRecordsInARow;
-    return indexes.has(index) && indexes.size >= limit;
   }
 }
 

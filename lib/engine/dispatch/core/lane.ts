@@ -134,11 +134,13 @@ export class Lane<R extends Item> {
     if (visit.records.length === 0) return batch.pass(visit);
     // A batch that is going back makes no call.
     if (stage.plan.isSink && !this.#isGoingBack) {
-      stage.health.reshapedCount += batch.written.countUnmatched(sorted);
+      stage.health.countRepeats("reshaped", batch.written.countUnmatched(sorted));
       if (stage.isOrdered) this.#countDisorder(batch, visit);
     }
     const resumed = batch.written.takeRequests(sorted);
-    stage.health.rekeyedCount += resumed?.rekeyedCount ?? 0;
+    for (const { reason, count } of resumed?.repeats ?? []) {
+      stage.health.countRepeats(reason, count);
+    }
     const delivery = new Delivery(stage, visit.records, batch.isReplay, resumed?.requests);
     batch.startDelivery(visit, sorted, delivery);
     const isCancelled = () => this.#isGoingBack || hasPassed(visit);
@@ -154,8 +156,13 @@ export class Lane<R extends Item> {
     const later = this.batches.slice(this.batches.indexOf(batch) + 1);
     const isOvertaken = later.some(({ written }) => written.lastBeforeEdit(plan) >= 0);
     const last = isOvertaken ? Infinity : batch.written.lastBeforeEdit(plan);
-    if (last > 0) health.reroutedCount += records.indexes.filter((index) => index < last).length;
-    health.repeatedCount += batch.written.countEarly(plan, records);
+    if (last > 0) {
+      health.countRepeats(
+        "rerouted",
+        records.indexes.filter((index) => index < last).length,
+      );
+    }
+    health.countRepeats("repeated", batch.written.countEarly(plan, records));
   }
 
   #onDelivered(

@@ -27,7 +27,9 @@ export function findTrial<R extends Item>(
     if (indexes.length > 0) return { head, passed: all.slice(0, i), owner, indexes };
   }
   // A good record can have failed in an outage that has ended since.
-  for (const delivery of head.mayTryAgain(now) ? all : []) delivery.forgetTrials();
+  if (head.detector.mayTryAgain(now.monotonic)) {
+    for (const { detector } of all) detector.forgetTrials();
+  }
   return undefined;
 }
 

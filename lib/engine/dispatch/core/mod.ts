@@ -6,6 +6,8 @@
  * Owns: the batches in progress, their order, retries, and the state of each stage.
  * Never: reads a record, waits, or finishes a record without a result from every stage that it entered.
  */
-export { PipelineCore, type StageStatus } from "./pipeline_core.ts";
+export { PipelineCore } from "./pipeline_core.ts";
 export * from "./protocol.ts";
+export { describeRepeat, type Doubt } from "./repeat_reasons.ts";
 export type { Blockage } from "./stage_health.ts";
+export type { StageStatus } from "./stage_status.ts";

@@ -8,6 +8,9 @@ import type { OpenRequest } from "../../buffer/mod.ts";
 /** By the position of each record. */
 export type OpenRequests = Map<number, OpenRequest>;
 
+/** In place of the key of a call that a stop has cancelled. The next start only warns of it. */
+export const NO_KEY = "";
+
 /** A delivery in a call. */
 type Caller = {
   readonly state: { readonly kind: string; readonly indexes?: readonly number[] };
@@ -30,6 +33,14 @@ export function keepTogether(
       const place = places[position];
       place?.delivery.requests.set(place.index, request);
     }
+  }
+}
+
+/** Notes the records of a call that a stop has cancelled. Call before they get their verdicts. */
+export function markStopped(deliveries: readonly Caller[]): void {
+  const request: OpenRequest = { key: NO_KEY, size: 0 };
+  for (const { state, requests } of deliveries) {
+    for (const index of state.indexes ?? []) if (!requests.has(index)) requests.set(index, request);
   }
 }
 

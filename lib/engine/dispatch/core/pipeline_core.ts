@@ -25,7 +25,8 @@ import {
   type Plan,
 } from "./protocol.ts";
 import { type Call, Stage } from "./stage.ts";
-import { type Blockage, StageHealth } from "./stage_health.ts";
+import { StageHealth } from "./stage_health.ts";
+import { findBottleneck, findStatus, type StageStatus } from "./stage_status.ts";
 import { Written } from "./written.ts";
 
 export type PipelineCoreOptions<R> = {
@@ -36,29 +37,6 @@ export type PipelineCoreOptions<R> = {
   readonly describePart: (record: R) => Part;
   /** Returns the record for its place in a merged batch. */
   readonly withIndex: (record: R, index: number) => R;
-};
-
-/** A source stage has only errors. */
-export type StageStatus = {
-  readonly health: Readonly<
-    Pick<
-      StageHealth,
-      | "processedCount"
-      | "errorCount"
-      | "deadLetterCount"
-      | "lastError"
-      | "warning"
-      | "repeatedCount"
-      | "reroutedCount"
-      | "reshapedCount"
-      | "rekeyedCount"
-    >
-  >;
-  readonly blockage: Blockage & { readonly kind?: string } | undefined;
-  readonly recordCount: number;
-  readonly bytes: number;
-  readonly recordsInFlight: number;
-  readonly averageLatency: Millis;
 };
 
 type Placed<R extends Item> = { readonly lane: Lane<R>; batch: Batch<R> };
@@ -115,15 +93,8 @@ export class PipelineCore<R extends Item> {
     return this.#stages.values().some((it) => it.recordsInFlight > 0);
   }
 
-  /** A blocked stage, or the one with the most records; "" if there is none. */
   get bottleneck(): string {
-    let most: Stage<R> | undefined;
-    for (const [id, stage] of this.#stages) {
-      if (id === DEAD_LETTER_STAGE) continue;
-      if (stage.blockage !== undefined) return stage.holderId;
-      if (stage.recordCount > (most?.recordCount ?? -1)) most = stage;
-    }
-    return most?.plan.id ?? "";
+    return findBottleneck(this.#stages);
   }
 
   batchesOf(lane: LaneKey): readonly number[] {
@@ -146,20 +117,12 @@ export class PipelineCore<R extends Item> {
   }
 
   statusOf(stageId: string): StageStatus {
-    const caller = this.#stages.get(stageId) ?? this.#heads.get(stageId);
-    const holder = caller?.holderId === stageId ? caller : undefined;
-    const health = this.#healths.get(stageId) ?? new StageHealth();
-    const { state } = health;
-    const pause = this.#heads.has(stageId) && state.kind === "paused" ? state : undefined;
-    const letters = this.#waitingLetters(stageId);
-    return {
-      health,
-      blockage: holder?.blockage ?? pause ?? letters.blockage,
-      recordCount: (holder?.recordCount ?? 0) + letters.count,
-      bytes: holder?.bytes ?? 0,
-      recordsInFlight: holder?.recordsInFlight ?? 0,
-      averageLatency: caller?.averageLatency ?? 0,
-    };
+    return findStatus(stageId, this.#healths.get(stageId) ?? new StageHealth(), {
+      stages: this.#stages,
+      heads: this.#heads,
+      batches: this.#batches.values(),
+      lackingSpace: this.#lackingSpace,
+    });
   }
 
   step(now: Instant, input: Input<R>): Effect<R>[] {
@@ -448,26 +411,6 @@ export class PipelineCore<R extends Item> {
       if (job !== undefined) return this.#advance(this.#find(job.batch).lane);
     }
     if (!hasLead) this.#effects.push({ type: "discard", lanes: [...this.#lanes.keys()], error });
-  }
-
-  /** Dead letters of a stage that wait for their sink or for space. */
-  #waitingLetters(stageId: string): { count: number; blockage: Blockage | undefined } {
-    const sink = this.#stages.get(DEAD_LETTER_STAGE);
-    const ofSink = sink?.blockage;
-    let [count, blockage]: [number, Blockage | undefined] = [0, undefined];
-    for (const { batch } of sink === undefined ? this.#lackingSpace : this.#batches.values()) {
-      const { state, deadLetters, visits } = batch;
-      const isSent = visits.get(DEAD_LETTER_STAGE)?.records.length;
-      if (state.kind !== "needs_space" && !isSent) continue;
-      const own = deadLetters.filter((letter) => letter.stageId === stageId).length;
-      // Unreadable records belong to no stage.
-      if (own === 0 && (deadLetters.length > 0 || stageId !== this.#plan.stages[0]?.id)) continue;
-      count += own;
-      blockage ??= state.kind === "needs_space"
-        ? state
-        : ofSink && { reason: `cannot send dead letters: ${ofSink.reason}`, since: ofSink.since };
-    }
-    return { count, blockage };
   }
 
   #find(batch: number): Placed<R> {

@@ -2,6 +2,7 @@
 import type { Backoff, Millis } from "../../../base/mod.ts";
 import type { Outcome, Receipt, Status } from "../../buffer/mod.ts";
 import type { Listed, RecordList, Result, UnansweredRequest } from "../../../model/record/mod.ts";
+import type { Doubt } from "./repeat_reasons.ts";
 
 /** What the core knows of a record. */
 export type Item = Listed & {
@@ -108,6 +109,7 @@ export type CallOutcome<R> = {
   readonly verdicts: readonly (Result<R> | undefined)[];
   readonly failure?: CallFailure;
   readonly unanswered?: readonly UnansweredRequest[] | undefined;
+  readonly doubt?: Doubt | undefined;
   /** A fault of the service that concerns no record of the call. */
   readonly warning?: string;
   /** Of the stage and its tail. `lastFailures`: after the last record that it has processed. */

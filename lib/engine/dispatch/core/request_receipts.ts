@@ -1,13 +1,16 @@
 /** Carries the open requests of a delivery to the next attempt at its batch. */
 import type { Receipt } from "../../buffer/mod.ts";
-import type { OpenRequests } from "./open_requests.ts";
+import { NO_KEY, type OpenRequests } from "./open_requests.ts";
 import type { Item } from "./protocol.ts";
 import { type Answer, type Arrivals, findReceipts, makeReceipts } from "./receipt_rules.ts";
+import type { RepeatReason } from "./repeat_reasons.ts";
+
+type Repeat = { readonly reason: RepeatReason; readonly count: number };
 
 export type Resumed = {
   readonly requests: OpenRequests;
-  /** Records of requests that cannot be made again. */
-  readonly rekeyedCount: number;
+  /** One for each request: its target may have the records already. */
+  readonly repeats: readonly Repeat[];
 };
 
 /** `positions`: where the records of the delivery are in the arrivals; undefined if it has all. */
@@ -36,14 +39,19 @@ export function resumeRequests<R extends Item>(
   const found = positions?.map((position) => all[position]) ?? all;
   const matched = Map.groupBy(found.keys(), (i) => found[i]?.request?.key);
   const requests: OpenRequests = new Map();
-  let rekeyedCount = 0;
+  const repeats: Repeat[] = [];
   for (const [key, own] of Map.groupBy(notes, ({ request }) => request?.key)) {
+    const count = new Set(own.flatMap(({ indexes }) => indexes)).size;
+    if (key === NO_KEY) {
+      repeats.push({ reason: "stopped", count });
+      continue;
+    }
     const { request, input } = own[0] as Receipt;
     const indexes = matched.get(key) ?? [];
     const isWhole = request?.size === indexes.length;
     if (isWhole) { for (const index of indexes) requests.set(index, request); }
-    if (isWhole && input === arrivals.plan.input) continue;
-    rekeyedCount += new Set(own.flatMap(({ indexes }) => indexes)).size;
+    const keepsKey = isWhole && input === arrivals.plan.input;
+    repeats.push({ reason: keepsKey ? "unanswered" : "rekeyed", count });
   }
-  return { requests, rekeyedCount };
+  return { requests, repeats };
 }

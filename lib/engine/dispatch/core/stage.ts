@@ -2,7 +2,7 @@ import { type DeliveryLimits, type Millis, Queue, type Rng } from "../../../base
 import { isSuccess, RecordList } from "../../../model/record/mod.ts";
 import type { Delivery, DeliveryStage } from "./delivery.ts";
 import { findTrial, onTrialEnded, type Trial } from "./look_ahead.ts";
-import { keepTogether } from "./open_requests.ts";
+import { keepTogether, markStopped } from "./open_requests.ts";
 import type {
   CallKind,
   CallOutcome,
@@ -201,13 +201,14 @@ export class Stage<R extends Item> implements DeliveryStage {
   }
 
   onEnded(call: Call<R>, outcome: CallOutcome<R>, now: Instant): void {
-    const { failure, warning } = outcome;
+    const { failure, warning, doubt } = outcome;
     const { health } = this;
     const { jobs, records: { length } } = call;
     this.#openCalls--;
     this.recordsInFlight -= length;
     // The call may have held the last free place of its service.
     this.wake();
+    if (doubt !== undefined) health.countRepeats(doubt, length);
     const message = failure?.error ?? warning;
     if (message !== undefined) health.lastError = { message, at: now.wall };
     if (failure === undefined) this.#onAnswered(call, now.monotonic);
@@ -238,12 +239,13 @@ export class Stage<R extends Item> implements DeliveryStage {
 
   #onVerdicts(
     jobs: readonly Job<R>[],
-    { verdicts, failure, unanswered = [] }: CallOutcome<R>,
+    { verdicts, failure, doubt, unanswered = [] }: CallOutcome<R>,
     isUnreachable: boolean,
     now: Instant,
   ): void {
     this.#targetFailures = failure?.isOfTargets ? this.#targetFailures + 1 : 0;
     if (unanswered.length > 0) keepTogether(jobs.map(({ delivery }) => delivery), unanswered);
+    if (doubt === "stopped") markStopped(jobs.map(({ delivery }) => delivery));
     let at = 0;
     for (const { delivery } of jobs) {
       const { state } = delivery;

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../base/mod.ts";
+import { describeRepeat, type RepeatReason } from "./repeat_reasons.ts";
 
 /** Why the records of a stage wait. `since` is on the wall clock. */
 export type Blockage = { readonly reason: string; readonly since: Millis };
@@ -24,7 +25,7 @@ const FLOWING: StageState = { kind: "flowing" };
 /** The state of a stage, and what it has done since the start of the node. */
 export class StageHealth {
   #state = FLOWING;
-  #lateCount = 0;
+  readonly #repeats = new Map<RepeatReason, number>();
   /** Records that the services have accepted or refused. */
   verdictCount = 0;
   processedCount = 0;
@@ -33,19 +34,19 @@ export class StageHealth {
   deadLetterCount = 0;
   /** Without a success in between, and without replayed ones. */
   deadLettersInARow = 0;
-  /** Records that were sent again because they had overtaken a retried one. */
-  repeatedCount = 0;
-  /** Records that an edit has led to the stage after later ones. */
-  reroutedCount = 0;
-  /** Records that were sent again because their parts have changed between two attempts. */
-  reshapedCount = 0;
-  /** Records of an unanswered request that a new attempt could not make again. */
-  rekeyedCount = 0;
   lastError: StageError | undefined;
-  warning: string | undefined;
 
   get state(): StageState {
     return this.#state;
+  }
+
+  /** The records that were, or may have been, repeated or out of order. */
+  get repeats(): ReadonlyMap<RepeatReason, number> {
+    return this.#repeats;
+  }
+
+  countRepeats(reason: RepeatReason, count: number): void {
+    if (count > 0) this.#repeats.set(reason, (this.#repeats.get(reason) ?? 0) + count);
   }
 
   /** Only `resume` ends a pause. */
@@ -85,10 +86,9 @@ export class StageHealth {
 
   /** A record of an ordered stage has succeeded after a later one. */
   onLateSuccess(wallMs: Millis): void {
-    const count = ++this.#lateCount;
-    this.warning = `${count} ${count === 1 ? "record was" : "records were"} delivered out of ` +
-      "order: the sink failed on them, and took a later record that was sent to test for an outage";
-    this.lastError = { message: this.warning, at: wallMs };
+    this.countRepeats("overtaken", 1);
+    const message = describeRepeat("overtaken", this.#repeats.get("overtaken") ?? 0);
+    this.lastError = { message, at: wallMs };
   }
 
   onOutage(error: string, wallMs: Millis): void {

@@ -37,7 +37,7 @@ Deno.test("after an edit of its input, a sink gets only the refused record again
   run.answer("one b");
   run.answer("two abc");
   assert.deepEqual(run.settled, ["a:delivered b:delivered c:delivered"]);
-  assert.equal(run.core.healthOf("one").reroutedCount, 1);
+  assert.equal(run.core.healthOf("one").repeats.get("rerouted"), 1);
 });
 
 Deno.test("a restart during a retry repeats the records behind it only at an ordered service", () => {
@@ -52,7 +52,10 @@ Deno.test("a restart during a retry repeats the records behind it only at an ord
     first.push("abc");
     first.answer("out abc", { busy: "b" });
     const run = first.restart();
-    assert.deepEqual([run.calls, run.core.healthOf("out").repeatedCount], [[call], repeatedCount]);
+    assert.deepEqual([run.calls, run.core.healthOf("out").repeats.get("repeated") ?? 0], [
+      [call],
+      repeatedCount,
+    ]);
   }
 });
 

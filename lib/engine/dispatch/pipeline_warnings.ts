@@ -1,0 +1,68 @@
+import type { Clock } from "../../base/mod.ts";
+import type { Logger } from "../../base/telemetry/mod.ts";
+import { isExactlyOnce } from "../../model/pipeline/mod.ts";
+import type { RecordRouter } from "../record_router.ts";
+import { StageWarnings } from "../routing/stage_warnings.ts";
+import type { ServicePool } from "../services/service_pool.ts";
+import { type CallFailure, describeRepeat, type Doubt, type StageStatus } from "./core/mod.ts";
+
+export type PipelineWarningsOptions = {
+  readonly records: Pick<RecordRouter, "suspensionCount" | "callSignal">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborted when the node stops. */
+  readonly signal: AbortSignal;
+};
+
+/** Call at the end of a call. */
+export type FindDoubt = (failure: CallFailure | undefined) => Doubt | undefined;
+
+/** The warnings of a running pipeline that no step raises: those of conditions, and of repeats. */
+export class PipelineWarnings {
+  /** An edit clears them. */
+  readonly conditions: StageWarnings;
+  readonly #repeats: StageWarnings;
+
+  constructor(
+    private readonly pipelineId: string,
+    private readonly options: PipelineWarningsOptions,
+  ) {
+    const log = (stage: string, text: string): void =>
+      options.logger.warn(text, { pipeline: pipelineId, stage });
+    this.conditions = new StageWarnings(options.clock, log);
+    this.#repeats = new StageWarnings(options.clock, log);
+  }
+
+  /** Returns the warnings of a sink with their current counts, and logs the first of each reason. */
+  reportRepeats(stageId: string, { repeats }: StageStatus["health"]): readonly string[] {
+    return Array.from(repeats, ([reason, count]) => {
+      const text = describeRepeat(reason, count);
+      this.#repeats.add(stageId, text, reason);
+      return text;
+    });
+  }
+
+  /** Call at the start of a call that sends `count` records to another system. */
+  watchCall(stageId: string, { stage, notices }: ServicePool, count: number): FindDoubt {
+    const { records, logger, signal } = this.options;
+    const { suspensionCount, callSignal } = records;
+    const unansweredCount = notices?.unansweredCount;
+    return (failure) => {
+      const wasSuspended = records.suspensionCount > suspensionCount;
+      if (wasSuspended) {
+        const fields = { pipeline: this.pipelineId, stage: stageId, records: count };
+        logger.warn(describeRepeat("suspended", count), fields);
+      }
+      if (stage.stageType !== "sink" || isExactlyOnce(stage)) return undefined;
+      if (wasSuspended) return "suspended";
+      // A built-in sink knows whether a write was open. It can also have repeated it within the call.
+      const isUnanswered = notices?.unansweredCount !== unansweredCount;
+      if (failure !== undefined) {
+        if (signal.aborted) return isUnanswered || stage.builtin === "" ? "stopped" : undefined;
+        if (callSignal.aborted) return "cancelled";
+        if (failure.isTimeout) return "timeout";
+      }
+      return isUnanswered ? "unanswered" : undefined;
+    };
+  }
+}
