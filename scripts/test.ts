@@ -1,5 +1,6 @@
 /** Runs a tier of tests. tests/README.md explains the tiers, and `deno task test --help` the flags. */
 import allowedSkips from "../tests/allowed_skips.json" with { type: "json" };
+import { freshSeed } from "../tests/support/fresh_seeds.ts";
 import { startSharedServers } from "../tests/support/shared_servers.ts";
 import { formatHelp, parseCommandLine, type TestOptions } from "./test/command_line.ts";
 import { limitSecondsOf, readDurations, recordDurations } from "./test/durations.ts";
@@ -21,6 +22,8 @@ import { runProgram, UsageError } from "./usage_error.ts";
 type Run = TestOptions & {
   /** Names the shared servers. */
   readonly env: Readonly<Record<string, string>>;
+  /** The first seed of the sweeps. Only the release tier has one. */
+  readonly seed: number | undefined;
 };
 
 const DURATIONS = readDurations();
@@ -45,7 +48,7 @@ async function runJob({ suite, files }: Job, run: Run): Promise<Verdict[]> {
     limitSecondsOf: ({ file }) => limitSecondsOf(DURATIONS, file),
   });
   if (run.isRecording) recordDurations(results);
-  const verdicts = judge(results, run.tier, suite.name, ALLOWED_SKIPS);
+  const verdicts = judge(results, run.tier, suite.name, ALLOWED_SKIPS, run.seed);
   const more = files.length > 1 ? ` and ${files.length - 1} more` : "";
   console.log(
     `${`${elapsedSeconds()}`.padStart(4)} s  ${files[0]}${more}: ${formatCounts(verdicts)}`,
@@ -101,7 +104,8 @@ async function main(args: readonly string[]): Promise<number> {
   const alone = options.suites.filter(({ runsAlone }) => runsAlone);
   const verdicts: Verdict[] = [];
   try {
-    const run = { ...options, env: sharesServers ? await startSharedServers(servers) : {} };
+    const seed = options.tier === "test:release" ? freshSeed() : undefined;
+    const run = { ...options, seed, env: sharesServers ? await startSharedServers(servers) : {} };
     for (let round = 0; round < options.repeatCount; round++) {
       verdicts.push(...await runSuites(together, PARALLEL_JOBS, run));
       verdicts.push(...await runSuites(alone, clusterJobsOf(options), run));

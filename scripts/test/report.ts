@@ -23,7 +23,9 @@ export function judge(
   tier: Tier,
   suite: string,
   allowed: AllowedSkips,
+  seed?: number,
 ): Verdict[] {
+  const env = seed === undefined ? "" : `SEED=${seed} `;
   return results.filter(({ name, errors }) => name !== undefined || errors.length > 0)
     .map((result) => {
       const { file, name } = result;
@@ -31,7 +33,7 @@ export function judge(
       return {
         ...outcomeOf(result, allowed),
         title: name === undefined ? file : `${file}: ${name}`,
-        command: `${TASK} ${tier} ${suite} ${file}${only}`,
+        command: `${env}${TASK} ${tier} ${suite} ${file}${only}`,
       };
     });
 }

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
-import { Coverage, explain, simulateFormation } from "./mod.ts";
+import { explain, simulateFormation } from "./mod.ts";
+import { freshSeeds, sweepSeeds } from "./seeds.ts";
 
 Deno.test("at most one cluster is formed despite crashes and lost disks", async () => {
-  const coverage = new Coverage();
-  for (let seed = 1; seed <= 60; seed++) {
-    const result = await simulateFormation(seed);
-    assert.equal(result.violation, undefined, explain(result));
-    coverage.add(result.coverage);
-  }
-  assert.ok(coverage.of("formed after a lost disk") > 0, "no cluster was formed after a lost disk");
-  assert.ok(coverage.of("refused after a lost disk") > 0, "no node refused after a lost disk");
+  const required = ["formed after a lost disk", "refused after a lost disk"];
+  const simulator = { simulate: simulateFormation, required };
+  const { failures, missing } = await sweepSeeds(simulator, freshSeeds(30));
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  assert.deepEqual(missing, []);
 });

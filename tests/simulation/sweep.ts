@@ -1,17 +1,7 @@
-import { Coverage } from "./coverage.ts";
 import { FAULT_KINDS } from "./faults/kinds.ts";
+import { type Seeds, type Simulator, type SweepResult, sweepSeeds } from "./seeds.ts";
 import { drawSettings, type Overrides } from "./settings.ts";
 import { type RunResult, simulate } from "./simulation.ts";
-
-export type SweepResult = {
-  readonly runs: number;
-  readonly events: number;
-  readonly coverage: Coverage;
-  /** Failed runs by seed. */
-  readonly failures: readonly RunResult[];
-  /** Required events that occurred in none of the runs. */
-  readonly missing: readonly string[];
-};
 
 /** Events that a sweep of many seeds must cover, in addition to every kind of fault. */
 const REQUIRED = [
@@ -42,32 +32,18 @@ const REQUIRED = [
   "old registrations fenced",
 ];
 
-/** A coverage requirement for fewer runs would depend on chance. */
-const RUNS_FOR_FULL_COVERAGE = 50;
-
-/** Runs the seeds `from` to `to`; stops after three failures. */
-export async function sweep(
-  seeds: { readonly from: number; readonly to: number },
+export function sweep(
+  seeds: Seeds,
   steps: number,
   overrides: Overrides = {},
   onRun: (result: RunResult) => void = () => {},
 ): Promise<SweepResult> {
-  const coverage = new Coverage();
-  const failures: RunResult[] = [];
-  let [runs, events] = [0, 0];
-  for (let seed = seeds.from; seed <= seeds.to && failures.length < 3; seed++) {
-    const result = await simulate(drawSettings(seed, steps, overrides));
-    runs++;
-    events += result.events;
-    coverage.add(result.coverage);
-    if (result.violation !== undefined) failures.push(result);
-    onRun(result);
-  }
-  const required = [...REQUIRED, ...FAULT_KINDS.map((kind) => `fault ${kind}`)];
-  const missing = runs < RUNS_FOR_FULL_COVERAGE
-    ? []
-    : required.filter((name) => coverage.of(name) === 0);
-  return { runs, events, coverage, failures, missing };
+  const simulator: Simulator = {
+    simulate: (seed) => simulate(drawSettings(seed, steps, overrides)),
+    required: [...REQUIRED, ...FAULT_KINDS.map((kind) => `fault ${kind}`)],
+    runsForCoverage: 50,
+  };
+  return sweepSeeds(simulator, seeds, onRun);
 }
 
 /** The end of the trace, the violation and the command that repeats the run. */

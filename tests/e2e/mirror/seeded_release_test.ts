@@ -1,8 +1,9 @@
 // Changes, migrations and faults at random. Afterwards plain SQL must find each table equal, in a mirror
-// and in a lake, at the latest after the command that the status names. SEED=N and STEPS=N choose another run.
+// and in a lake, at the latest after the command that the status names. STEPS=N sets the length of a run.
 
 import assert from "node:assert/strict";
 import { seededRng } from "../../../lib/base/mod.ts";
+import { freshSeed } from "../../support/fresh_seeds.ts";
 import { testMirrors } from "../../support/postgres/mirror.ts";
 import { sleep } from "../../support/until.ts";
 import { RequiredFaults } from "../../support/required_faults.ts";
@@ -12,8 +13,8 @@ import { Workload } from "./workload.ts";
 const STEPS = Number(Deno.env.get("STEPS") ?? 240);
 const CHECK_STEPS = 80;
 
-for (const [version, defaultSeed] of [["installed", 1], ["18", 2]] as const) {
-  const seed = Number(Deno.env.get("SEED") ?? defaultSeed);
+for (const [version, offset] of [["installed", 0], ["18", 1]] as const) {
+  const seed = freshSeed() + offset;
   testMirrors(`a mirror follows the migrations of seed ${seed}`, version, async (_, mirrors) => {
     const rng = seededRng(seed);
     const workload = new Workload(rng);

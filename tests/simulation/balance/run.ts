@@ -1,12 +1,11 @@
 import type { Millis, NodeId } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
-import { sweepEdits } from "../edits/sweep.ts";
 import { pauseProcess } from "../faults/process_faults.ts";
 import { startProcess, stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import { Random } from "../random.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
-import type { SweepResult } from "../sweep.ts";
 import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import { BalanceCluster, OWNER_TIMEOUT_MS } from "./cluster.ts";
 import { BALANCE_CHECKS } from "./oracle.ts";
@@ -43,10 +42,10 @@ export function simulateBalance(seed: number, tailLines = 60): Promise<RunResult
 }
 
 export function sweepBalance(
-  seeds: { readonly from: number; readonly to: number },
+  seeds: Seeds,
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  return sweepEdits(seeds, onRun, { simulate: simulateBalance, required: REQUIRED });
+  return sweepSeeds({ simulate: simulateBalance, required: REQUIRED }, seeds, onRun);
 }
 
 class Script {

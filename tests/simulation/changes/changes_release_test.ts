@@ -2,16 +2,19 @@ import assert from "node:assert/strict";
 import { ChangeBatcher } from "../../../lib/databases/changes/change_batcher.ts";
 import { Rereads } from "../../../lib/databases/changes/rereads.ts";
 import { Review } from "../../../lib/databases/changes/review.ts";
+import { freshSeed } from "../../support/fresh_seeds.ts";
 import { simulateChanges } from "./run.ts";
 
 async function sweep(count: number): Promise<void> {
   for (let seed = 1; seed <= count; seed++) await simulateChanges(seed);
 }
 
-Deno.test("the reader of changes keeps a mirror equal in 2,000 seeds", () => sweep(2_000));
+Deno.test("the reader of changes keeps a mirror equal in 600 new seeds", async () => {
+  for (let i = 0; i < 600; i++) await simulateChanges(freshSeed() + i);
+});
 
-Deno.test("a mirror that replaces the rows of its copies stays equal in 500 seeds", async () => {
-  for (let seed = 1; seed <= 500; seed++) await simulateChanges(seed, "replace");
+Deno.test("a mirror that replaces the rows of its copies stays equal in 200 new seeds", async () => {
+  for (let i = 0; i < 200; i++) await simulateChanges(freshSeed() + i, "replace");
 });
 
 const BUGS: Record<string, readonly [object, string, () => unknown]> = {

@@ -1,6 +1,5 @@
-import { Coverage } from "../coverage.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
-import type { SweepResult } from "../sweep.ts";
 import { simulateEdits } from "./run.ts";
 
 const REQUIRED = [
@@ -11,31 +10,9 @@ const REQUIRED = [
   "replays refused",
 ];
 
-type Simulator = {
-  readonly simulate: (seed: number) => Promise<RunResult>;
-  readonly required: readonly string[];
-};
-
-/** Runs the seeds `from` to `to`; stops after three failures. */
-export async function sweepEdits(
-  seeds: { readonly from: number; readonly to: number },
-  onRun: (result: RunResult) => void = () => {},
-  { simulate, required }: Simulator = { simulate: simulateEdits, required: REQUIRED },
+export function sweepEdits(
+  seeds: Seeds,
+  onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  const results: RunResult[] = [];
-  const failures = () => results.filter(({ violation }) => violation !== undefined);
-  const coverage = new Coverage();
-  for (let seed = seeds.from; seed <= seeds.to && failures().length < 3; seed++) {
-    const result = await simulate(seed);
-    results.push(result);
-    coverage.add(result.coverage);
-    onRun(result);
-  }
-  return {
-    runs: results.length,
-    events: results.reduce((sum, { events }) => sum + events, 0),
-    coverage,
-    failures: failures(),
-    missing: required.filter((name) => coverage.of(name) === 0),
-  };
+  return sweepSeeds({ simulate: simulateEdits, required: REQUIRED }, seeds, onRun);
 }

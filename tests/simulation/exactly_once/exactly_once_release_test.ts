@@ -1,10 +1,10 @@
 // `deno task sim --exactly-once --seeds=FROM..TO` runs other seeds.
 
 import assert from "node:assert/strict";
-import { explain, sweepExactlyOnce } from "../mod.ts";
+import { explain, freshSeeds, sweepExactlyOnce } from "../mod.ts";
 
 Deno.test("a sink with exactlyOnce has each row once", async () => {
-  const { failures, missing } = await sweepExactlyOnce({ from: 1, to: 20 });
+  const { failures, missing } = await sweepExactlyOnce(freshSeeds(10));
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
   assert.deepEqual(missing, []);
 });

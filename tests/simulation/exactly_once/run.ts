@@ -1,7 +1,6 @@
 import { simulateEdits } from "../edits/run.ts";
-import { sweepEdits } from "../edits/sweep.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
-import type { SweepResult } from "../sweep.ts";
 import { exactlyOnce } from "./table_check.ts";
 
 const REQUIRED = [
@@ -16,7 +15,8 @@ export function simulateExactlyOnce(seed: number, tailLines = 60): Promise<RunRe
 }
 
 export function sweepExactlyOnce(
-  ...[seeds, onRun]: Parameters<typeof sweepEdits>
+  seeds: Seeds,
+  onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  return sweepEdits(seeds, onRun, { simulate: simulateExactlyOnce, required: REQUIRED });
+  return sweepSeeds({ simulate: simulateExactlyOnce, required: REQUIRED }, seeds, onRun);
 }

@@ -1,11 +1,11 @@
 import { simulateEdits } from "../edits/run.ts";
-import { sweepEdits } from "../edits/sweep.ts";
 import { exactlyOnce } from "../exactly_once/table_check.ts";
 import { simulateRecords } from "../record_path/run.ts";
 import { drawScenario } from "../record_path/scenario.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
+import { LONE_STOPS } from "../sources/lone_stop.ts";
 import { simulateSources } from "../sources/run.ts";
-import type { SweepResult } from "../sweep.ts";
 import { WRITES } from "./repeats.ts";
 import { makeOrderly } from "./scenario.ts";
 
@@ -25,14 +25,14 @@ const REQUIRED = ["orderly stops", "stops of all nodes", WRITES.checked];
 /** A sweep that excuses more of its writes proves too little. */
 const MAX_EXCUSED_SHARE = 0.5;
 
-/** Runs the seeds `from` to `to`; stops after three failures. */
 export async function sweepOrderly(
   simulator: keyof typeof ORDERLY_RUNS,
-  seeds: { readonly from: number; readonly to: number },
+  seeds: Seeds,
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
   const simulate = ORDERLY_RUNS[simulator];
-  const result = await sweepEdits(seeds, onRun, { simulate, required: REQUIRED });
+  const required = simulator === "sources" ? [...REQUIRED, LONE_STOPS] : REQUIRED;
+  const result = await sweepSeeds({ simulate, required }, seeds, onRun);
   const { coverage, missing } = result;
   const excused = coverage.of(WRITES.unlimited) + coverage.of(WRITES.behindRetry);
   const total = excused + coverage.of(WRITES.checked);

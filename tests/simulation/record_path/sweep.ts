@@ -1,6 +1,5 @@
-import { Coverage } from "../coverage.ts";
+import { type Seeds, type Simulator, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
-import type { SweepResult } from "../sweep.ts";
 import { simulateRecords } from "./run.ts";
 import { drawScenario } from "./scenario.ts";
 
@@ -42,35 +41,21 @@ const REQUIRED = [
   "workers that have left",
 ];
 
-const RUNS_FOR_FULL_COVERAGE = 50;
+const SIMULATOR: Simulator = {
+  simulate: (seed) => simulateRecords(drawScenario(seed)),
+  required: REQUIRED,
+  runsForCoverage: 50,
+};
 
-/** Runs the seeds `from` to `to`; stops after three failures. */
-export async function sweepRecords(
-  seeds: {
-    readonly from: number;
-    readonly to: number;
-    readonly includes?: (seed: number) => boolean;
-  },
-  onRun: (result: RunResult) => void = () => {},
+export function sweepRecords(
+  seeds: Seeds,
+  onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  const coverage = new Coverage();
-  const failures: RunResult[] = [];
-  let [runs, events] = [0, 0];
-  for (let seed = seeds.from; seed <= seeds.to && failures.length < 3; seed++) {
-    if (seeds.includes?.(seed) === false) continue;
-    const result = await simulateRecords(drawScenario(seed));
-    runs++;
-    events += result.events;
-    coverage.add(result.coverage);
-    if (result.violation !== undefined) failures.push(result);
-    onRun(result);
-  }
-  const missing = REQUIRED.filter((name) => coverage.of(name) === 0);
-  return {
-    runs,
-    events,
-    coverage,
-    failures,
-    missing: runs < RUNS_FOR_FULL_COVERAGE ? [] : missing,
-  };
+  return sweepSeeds(SIMULATOR, { ...seeds, mayCover }, onRun);
+}
+
+/** Few seeds have bad disks. */
+function mayCover(seed: number, missing: readonly string[]): boolean {
+  return drawScenario(seed).features.has("bad disks") ||
+    missing.some((name) => !name.startsWith("record stores that are"));
 }

@@ -1,6 +1,5 @@
 import type { Millis } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
-import { sweepEdits } from "../edits/sweep.ts";
 import { EventLoop } from "../event_loop.ts";
 import { FaultInjector } from "../faults/fault_injector.ts";
 import type { FaultKind } from "../faults/kinds.ts";
@@ -8,9 +7,9 @@ import { Random } from "../random.ts";
 import { RecordDisks } from "../record_path/record_disks.ts";
 import { drawScenario } from "../record_path/scenario.ts";
 import { healAll } from "../recovery/recovery_check.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
 import { Supervisor } from "../supervisor.ts";
-import type { SweepResult } from "../sweep.ts";
 import { World } from "../world.ts";
 import { ChangingSource } from "./changing_source.ts";
 import { ROUTING_CHECKS, RoutingOracle } from "./oracle.ts";
@@ -97,8 +96,8 @@ export async function simulateRouting(seed: number, tailLines = 60): Promise<Run
 }
 
 export function sweepRouting(
-  seeds: { readonly from: number; readonly to: number },
+  seeds: Seeds,
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  return sweepEdits(seeds, onRun, { simulate: simulateRouting, required: REQUIRED });
+  return sweepSeeds({ simulate: simulateRouting, required: REQUIRED }, seeds, onRun);
 }

@@ -1,6 +1,5 @@
-import { sweepEdits } from "../edits/sweep.ts";
+import { type Seeds, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
-import type { SweepResult } from "../sweep.ts";
 import { simulateSources } from "./run.ts";
 
 const REQUIRED = [
@@ -28,10 +27,9 @@ const REQUIRED = [
   "shapes replayed",
 ];
 
-/** Runs the seeds `from` to `to`; stops after three failures. */
 export function sweepSources(
-  seeds: { readonly from: number; readonly to: number },
+  seeds: Seeds,
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
-  return sweepEdits(seeds, onRun, { simulate: simulateSources, required: REQUIRED });
+  return sweepSeeds({ simulate: simulateSources, required: REQUIRED }, seeds, onRun);
 }
