@@ -56,8 +56,8 @@ export interface Invariant {
   onRefused?(command: Command): void;
   /** A linearizable read returned the state at `revision`; it started after `floor` was visible. */
   onRead?(revision: Revision, floor: LogIndex): void;
-  /** A process has logged a line with these fields. */
-  onLog?(message: string, fields: Readonly<Record<string, unknown>>): void;
+  /** A process has logged a line. A check may demand or refute it, but takes no excuse from it. */
+  onLog?(process: NodeProcess, message: string, fields: Readonly<Record<string, unknown>>): void;
   /** An event and everything it triggered are finished. */
   onEventDone?(): void;
   /** The run is over, and the cluster has recovered. */

@@ -21,7 +21,7 @@ export function startProcess(world: World, machine: Machine): NodeProcess {
   const clock = process.clock = new SkewedClock(time, machine.skew, random.between(0, 1e6), run);
   const log = (level: string) => (message: string, fields = {}) => {
     trace.note(`${process.name} ${level}: ${message} ${JSON.stringify(fields)}`);
-    world.onLog(message, fields);
+    world.onLog(process, message, fields);
   };
   const logger = createLogger(log);
   const { address, nodeId, incarnation } = machine;

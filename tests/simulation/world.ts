@@ -285,8 +285,8 @@ export class World implements SimulationView {
     this.#notify((invariant) => invariant.onRead?.(revision, floor));
   }
 
-  onLog(message: string, fields: Readonly<Record<string, unknown>>): void {
-    this.#notify((invariant) => invariant.onLog?.(message, fields));
+  onLog(process: NodeProcess, message: string, fields: Readonly<Record<string, unknown>>): void {
+    this.#notify((invariant) => invariant.onLog?.(process, message, fields));
   }
 
   onEventDone(): void {

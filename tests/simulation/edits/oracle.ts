@@ -44,6 +44,10 @@ export class EditOracle implements Invariant {
     return this.versions.at(-1)?.layout;
   }
 
+  get refusedCount(): number {
+    return this.#refusals.size;
+  }
+
   onCommit(): void {
     const { now, ledger: { reference } } = this.world;
     const layout = this.layouts.get(reference.pipelines.get(PIPELINE_ID)?.spec.description ?? "");
@@ -73,13 +77,21 @@ export class EditOracle implements Invariant {
     this.#written.add(`${sink} ${key}`);
   }
 
-  /** `dead`: keys of the records whose replay was refused. Only a step can have no place any more. */
-  checkSinks(dead: ReadonlySet<string>): void {
+  /** The keys among `dead` that may stay dead letters: a step has refused them, and the steps were edited since. */
+  findStuck(dead: ReadonlySet<string>): Set<string> {
+    const stuck = [...this.streams.values()].flat().filter((record) => {
+      const trails = new Set(this.#layoutsSince(record.sentAt).map(({ steps }) => steps.join("")));
+      const stages = this.#refusals.get(recordKey(record));
+      return trails.size > 1 && stages?.values().some((stage) => stage.length === 1);
+    });
+    return new Set(stuck.map(recordKey)).intersection(dead);
+  }
+
+  /** For `stuck`, see `findStuck`. */
+  checkSinks(stuck: ReadonlySet<string>): void {
     for (const record of [...this.streams.values()].flat()) {
       const key = recordKey(record);
-      const isStuck = dead.has(key) &&
-        this.#refusals.get(key)?.values().some((stage) => stage.length === 1);
-      if (record.ackedAt === undefined || isStuck) continue;
+      if (record.ackedAt === undefined || stuck.has(key)) continue;
       for (const sink of this.current?.sinks ?? []) {
         if (!this.#stays(sink, record.sentAt)) continue;
         this.world.coverage.count("records owed to a sink");

@@ -26,8 +26,8 @@ export type Extension = Disposable & {
   readonly setFlaky: (isFlaky: boolean) => void;
   /** From now on its stages refuse no record. */
   readonly mend: () => void;
-  /** `dead`: keys of the records whose replay was refused. */
-  readonly check: (records: readonly SentRecord[], dead: ReadonlySet<string>) => void;
+  /** For `stuck`, see `EditOracle.findStuck`. */
+  readonly check: (records: readonly SentRecord[], stuck: ReadonlySet<string>) => void;
 };
 
 /** Simulates edits of a manifest without ids, while records wait, fail and are replayed. */
@@ -115,9 +115,12 @@ export async function simulateEdits(
     }
     extension?.setFlaky(false);
     const dead = new Set((await drain()).map(({ item }) => recordKey(item)));
-    if (extension === undefined) oracle.checkSinks(dead);
-    else extension.check([...history.streams.values()].flat(), dead);
-    world.repeats.finish();
+    const stuck = oracle.findStuck(dead);
+    const records = [...history.streams.values()].flat();
+    if (extension === undefined) oracle.checkSinks(stuck);
+    else extension.check(records, stuck);
+    // The sink of an extension does not report its writes.
+    world.repeats.finish(() => extension === undefined ? oracle.refusedCount : records.length);
     world.onEnd();
   });
   return { ...resultOf(world, loop, tailLines), flag: extension?.flag ?? "--edits" };

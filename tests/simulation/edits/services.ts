@@ -11,6 +11,7 @@ import {
   type Verdict,
 } from "../record_path/wire.ts";
 import type { World } from "../world.ts";
+import { PIPELINE_ID } from "./layout.ts";
 import type { EditOracle } from "./oracle.ts";
 
 /** The steps and sinks that are services. Their host says what they do; that of a step is one letter. */
@@ -62,7 +63,8 @@ export class TrailServices {
       if (!isRefused && !isStep) {
         const record = recordKey(item);
         const copies = this.oracle.replayed.has(record) ? Infinity : 1;
-        this.world.repeats.onWritten(process, { sink: host, record, part: item.part, copies });
+        const write = { sink: host, pipelineId: PIPELINE_ID, record, part: item.part, copies };
+        this.world.repeats.onWritten(process, write);
       }
       const output = { ...item, trail: trail + host.toUpperCase() };
       return isRefused

@@ -30,11 +30,11 @@ export function exactlyOnce(world: World): Extension {
     }),
     setFlaky: (isFlaky) => database.isFlaky = isFlaky,
     mend: () => database.acceptAll(),
-    check(records, dead) {
+    check(records, stuck) {
       const counts = database.counts();
       const [repeated] = [...counts].find(([, count]) => count > 1) ?? [];
       if (repeated !== undefined) return world.fail(TABLE_CHECKS.once, `${repeated} is repeated`);
-      const owed = records.filter((it) => it.ackedAt !== undefined && !dead.has(recordKey(it)))
+      const owed = records.filter((it) => it.ackedAt !== undefined && !stuck.has(recordKey(it)))
         .flatMap((it) =>
           parts.flatMap((part) => branches.map((to) => `${recordKey(it)}.${part} ${to}`))
         );

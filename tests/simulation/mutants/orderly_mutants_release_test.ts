@@ -23,6 +23,18 @@ const BUGS = [{
   name: "the repeats of a move are not counted",
   run: ORDERLY_RUNS.edits,
   apply: () => patch(RecordBuffer.prototype, "addRepeats", () => () => {}),
+}, {
+  name: "a move counts ten times its repeats",
+  run: ORDERLY_RUNS.edits,
+  apply: () =>
+    patch(
+      RecordBuffer.prototype,
+      "addRepeats",
+      (original) =>
+        function (this: RecordBuffer, pipelineId, count) {
+          original.call(this, pipelineId, 10 * count);
+        },
+    ),
 }];
 
 for (const { name, run, apply } of BUGS) {

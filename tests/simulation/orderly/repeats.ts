@@ -7,6 +7,7 @@ import type { NodeProcess } from "../machine.ts";
 export const REPEAT_CHECKS = {
   once: "without a crash, no sink gets a confirmed record again",
   counted: "the repeats of a move are counted",
+  real: "a node counts only records that it can have repeated",
 } as const;
 
 /** Names in the coverage. */
@@ -22,8 +23,7 @@ const PATIENCE_MS: Millis = 250;
 /** A record, or a part of it, that a sink has written. */
 export type Write = {
   readonly sink: string;
-  /** Undefined in a run with one pipeline. */
-  readonly pipelineId?: string;
+  readonly pipelineId: string;
   /** Names the pipeline and the source record. */
   readonly record: string;
   readonly part: number;
@@ -35,7 +35,25 @@ export type Write = {
   readonly heldSince?: Millis | undefined;
 };
 
-type Written = { total: number; sinceMove: number; nodeId: NodeId; at: Millis };
+type Written = {
+  readonly total: number;
+  readonly sinceMove: number;
+  readonly nodeId: NodeId;
+  /** The node that had written it before the last move, and so has to count the repeat. */
+  readonly earlierId: NodeId;
+  readonly at: Millis;
+};
+
+/** What one node has done for one pipeline. */
+type Account = {
+  readonly pipelineId: string;
+  readonly nodeId: NodeId;
+  readonly written: Set<string>;
+  /** The records that were written again after a move. */
+  readonly repeated: Set<string>;
+  /** The counts of repeats that it has reported. */
+  readonly counts: number[];
+};
 
 /** Judges by what the sinks have written. Only a partition that has moved may be repeated. */
 export class Repeats implements Invariant {
@@ -48,10 +66,9 @@ export class Repeats implements Invariant {
   readonly #owners = new Map<string, NodeId>();
   /** When each node has last lost a partition. */
   readonly #lostAt = new Map<NodeId, Millis>();
-  /** With the pipeline of each. */
-  readonly #repeatedRecords = new Map<string, string | undefined>();
-  /** What the nodes have reported. */
-  readonly #counts: { readonly pipelineId: unknown; readonly count: number }[] = [];
+  readonly #accounts = new Map<string, Account>();
+  /** The last exit, election or change of members. */
+  #disturbedAt: Millis = 0;
 
   constructor(private readonly world: SimulationView) {
     this.isActive = world.settings.isOrderly;
@@ -59,12 +76,13 @@ export class Repeats implements Invariant {
 
   /** Whether a write counts although its call is cancelled now. */
   isCutShort(process: NodeProcess, startedAt: Millis): boolean {
-    const hasMajority = process.records?.router.mayCall === true;
+    // A node's own word only adds to its duty: it is excused only if the cluster was disturbed.
+    const hasMajority = process.records?.router.mayCall === true || this.#isCalmAround(process);
     return process.isStopping && hasMajority && this.world.now - startedAt < PATIENCE_MS;
   }
 
   onWritten({ nodeId }: NodeProcess, write: Write): void {
-    const { sink, record, part, copies, retriedAt = -1, heldSince } = write;
+    const { sink, pipelineId, record, part, copies, retriedAt = -1, heldSince } = write;
     if (!this.isActive) return;
     const { world } = this;
     const name = `${record}.${part} at ${sink}`;
@@ -73,16 +91,26 @@ export class Repeats implements Invariant {
     const hasMoved = last?.nodeId !== nodeId || last.at <= (this.#lostAt.get(nodeId) ?? -1);
     const total = (last?.total ?? 0) + 1;
     const sinceMove = hasMoved ? 1 : last.sinceMove + 1;
-    this.#written.set(name, { total, sinceMove, nodeId, at: heldSince ?? world.now });
+    const at = heldSince ?? world.now;
+    // The earlier owner can finish an object after the next owner's write.
+    const firstId = last === undefined || at < last.at ? nodeId : last.nodeId;
+    const earlierId = hasMoved ? firstId : last.earlierId;
+    this.#written.set(name, { total, sinceMove, nodeId, earlierId, at });
+    this.#accountOf(pipelineId, nodeId).written.add(record);
     if (copies === Infinity) world.coverage.count(WRITES.unlimited);
     else if (last !== before) world.coverage.count(WRITES.behindRetry);
     else world.coverage.count(WRITES.checked);
     if (sinceMove > copies) world.fail(REPEAT_CHECKS.once, `${name} is written ${total} times`);
-    else if (total > copies) this.#repeatedRecords.set(record, write.pipelineId);
+    else if (total > copies) this.#accountOf(pipelineId, earlierId).repeated.add(record);
+  }
+
+  onExit(): void {
+    this.#disturbedAt = this.world.now;
   }
 
   onCommit({ command }: CommittedEntry): void {
     if (!this.isActive) return;
+    if (command === undefined) this.#disturbedAt = this.world.now;
     if (command?.type !== "claim_partitions" && command?.type !== "release_partitions") return;
     const { world } = this;
     for (const { sourceId, partition } of command.partitions) {
@@ -102,27 +130,53 @@ export class Repeats implements Invariant {
     }
   }
 
-  onLog(_message: string, fields: Readonly<Record<string, unknown>>): void {
+  onLog(
+    { nodeId }: NodeProcess,
+    _message: string,
+    fields: Readonly<Record<string, unknown>>,
+  ): void {
     const count = Number(fields["repeated"] ?? 0);
-    if (count > 0) this.#counts.push({ pipelineId: fields["pipeline"], count });
+    if (count > 0) this.#accountOf(`${fields["pipeline"]}`, nodeId).counts.push(count);
   }
 
-  /** Call when nothing waits. */
-  finish(): void {
+  /**
+   * Call when nothing waits. The status says "up to", since it also counts dead letters and records that a sink
+   * holds. `countUnwritten` returns how many of these a pipeline can have had.
+   */
+  finish(countUnwritten: (pipelineId: string) => number): void {
     if (!this.isActive) return;
     this.isActive = false;
-    const { size } = this.#repeatedRecords;
-    if (size > 0) this.world.coverage.count("records repeated by a move", size);
-    if (this.#counts.length > 0 && this.#lostAt.size === 0) {
-      this.world.fail(REPEAT_CHECKS.counted, "repeats are counted, but no partition has moved");
+    const { world } = this;
+    for (const { pipelineId, nodeId, written, repeated, counts } of this.#accounts.values()) {
+      const sum = counts.reduce((sum, count) => sum + count, 0);
+      const claim = `n${nodeId} has counted ${counts.join(" + ") || 0} repeats of ${pipelineId}`;
+      if (repeated.size > 0) world.coverage.count("records repeated by a move", repeated.size);
+      if (sum < repeated.size) world.fail(REPEAT_CHECKS.counted, `${claim}: ${[...repeated]}`);
+      if (sum === 0) continue;
+      if (!this.#mayCount(nodeId)) world.fail(REPEAT_CHECKS.real, `${claim} without a move`);
+      // Each stop during a hand-over counts the same records again.
+      const limit = written.size + countUnwritten(pipelineId);
+      if (Math.max(...counts) > limit) world.fail(REPEAT_CHECKS.real, `${claim}, but had ${limit}`);
     }
-    for (const [id, repeated] of Map.groupBy(this.#repeatedRecords, ([, id]) => id)) {
-      // The status says "up to": a count includes records that the next owner need not send.
-      const counted = this.#counts.filter(({ pipelineId }) => id === undefined || id === pipelineId)
-        .reduce((sum, { count }) => sum + count, 0);
-      if (repeated.length <= counted) continue;
-      const problem = `${counted} are counted of ${repeated.map(([record]) => record)}`;
-      this.world.fail(REPEAT_CHECKS.counted, problem);
-    }
+  }
+
+  /** A node that leaves the cluster counts before its partitions move. */
+  #mayCount(nodeId: NodeId): boolean {
+    const isLeaving = this.removedNodes.has(nodeId) || this.world.machineOf(nodeId)!.isWorker;
+    return this.#lostAt.has(nodeId) || (isLeaving && this.#lostAt.size > 0);
+  }
+
+  #isCalmAround({ machine }: NodeProcess): boolean {
+    const { now, machines, settings } = this.world;
+    return now - this.#disturbedAt > settings.ownerTimeout &&
+      machines.every((it) => it === machine || it.isOff || it.process?.isServing);
+  }
+
+  #accountOf(pipelineId: string, nodeId: NodeId): Account {
+    const key = `${pipelineId} ${nodeId}`;
+    const account: Account = this.#accounts.get(key) ??
+      { pipelineId, nodeId, written: new Set(), repeated: new Set(), counts: [] };
+    this.#accounts.set(key, account);
+    return account;
   }
 }

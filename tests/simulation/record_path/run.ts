@@ -235,7 +235,13 @@ class Run {
 
   /** What the nodes have reported is on their disks. */
   async #restartAll(): Promise<void> {
-    this.world.repeats.finish();
+    const { history } = this.#surroundings;
+    this.world.repeats.finish((id) => {
+      const promises = new Promises(history, history.pipeline(id));
+      return promises.streams().flat().filter((it) =>
+        promises.mayHaveFailed(it) || promises.wasDeleted(it)
+      ).length;
+    });
     for (const process of this.world.processes) crashProcess(this.world, process, "last crash");
     await this.#audit();
   }
@@ -276,6 +282,7 @@ class Run {
         [CHECKS.deadLetters, audit.findGroundlessLetter()],
         [CHECKS.ledger, audit.findRepeatedLetter()],
         [CHECKS.ledger, audit.findMiscount(report.ledger)],
+        [CHECKS.ledger, audit.findSilentMiscount(report.ledger)],
         [CHECKS.status, await this.#await(contradiction)],
       ] as const;
       for (const [check, problem] of problems) {

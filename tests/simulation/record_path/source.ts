@@ -12,6 +12,7 @@ import { ClusterClient } from "./cluster_client.ts";
 import { payloadOf, recordKey } from "./item.ts";
 import type { History, SentRecord } from "./oracle/history.ts";
 import { SOURCE_IDS } from "./random_graph.ts";
+import { Promises } from "./oracle/promises.ts";
 import type { Scenario } from "./scenario.ts";
 
 type Entry = { readonly partition: number; readonly sequence: bigint; readonly record: SentRecord };
@@ -178,12 +179,22 @@ export class Source extends ClusterClient {
       world.coverage.count(`records ${result.status}`, count);
       if (result.status !== "rejected") {
         for (const { record } of answered) record.ackedAt ??= world.now;
-      } else if (result.reason.includes("no enabled pipeline")) {
+      } else if (result.reason.includes("no enabled pipeline") && this.#mayLackPipeline(answered)) {
         this.#log = this.#log.filter((entry) => !answered.includes(entry));
       } else world.fail("valid records are not rejected", result.reason);
     }
     this.#queue.splice(0, at);
     this.history.onAcked();
+  }
+
+  #mayLackPipeline(entries: readonly Entry[]): boolean {
+    const { history } = this;
+    // A run with edits has no history of its pipeline, which is always enabled.
+    return history.pipelines.length > 0 &&
+      history.pipelines.every((pipeline) => {
+        const promises = new Promises(history, pipeline);
+        return !entries.some(({ record }) => promises.mustAccept(record));
+      });
   }
 
   #batchOf(entries: readonly Entry[]): RecordBatch {

@@ -110,7 +110,9 @@ class Run {
     await this.#start();
     await this.#storm();
     const letters = await this.#audit();
-    world.repeats.finish();
+    world.repeats.finish(() =>
+      (this.plan.hasHolds ? this.readings.entries : this.target.refused).size
+    );
     this.target.isMended = true;
     if (letters.length > 0) await this.#operator.replay(letters);
     await sleep(world.time, this.target.random.exponential(100));

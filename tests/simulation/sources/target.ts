@@ -61,14 +61,14 @@ export class Target extends Client {
 
   add(
     items: readonly (Item & { readonly heldSince?: Millis })[],
-    { stageId: sink, timers }: StepContext,
+    { pipelineId, stageId: sink, timers }: StepContext,
   ): void {
     const { processes, repeats } = this.world;
     for (const process of processes.filter(({ clock }) => clock === timers)) {
       this.#onWrite(process);
       for (const { n, part, heldSince } of items) {
         const copies = this.replayed.has(n) || (part > 0 && this.mayRepeatParts) ? Infinity : 1;
-        repeats.onWritten(process, { sink, record: `${n}`, part, copies, heldSince });
+        repeats.onWritten(process, { sink, pipelineId, record: `${n}`, part, copies, heldSince });
       }
     }
     const names = items.map(({ n, part }) => `${n}.${part}`);

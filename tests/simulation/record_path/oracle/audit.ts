@@ -1,5 +1,5 @@
 import type { PipelineReport } from "../../../../lib/engine/mod.ts";
-import { chainBefore, isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
+import { isService, kindOf, nextOf, outputsOf, sourceOf, walk } from "../graph.ts";
 import { type Item, itemKey, PARTS, recordKey } from "../item.ts";
 import type { Letter, PipelineHistory, SentRecord } from "./history.ts";
 import type { Promises } from "./promises.ts";
@@ -42,37 +42,33 @@ export class Audit {
     return undefined;
   }
 
-  /** A replay starts at the steps that an edit has added before its stage, and these can drop it. */
-  #isFilteredInReplay(record: SentRecord, stageId: string, item: Item): boolean {
-    const pipeline = this.#pipeline;
-    if (!pipeline.hasFailedAt(stageId, item) || !this.promises.mayBeReplayed(record)) return false;
-    return this.promises.graphsOf(record).flatMap(({ edges }) => edges).some(({ from, to }) =>
-      to === stageId && isService(from) && pipeline.wasProcessed(from, item) &&
-      outputsOf(from, item)?.length === 0
-    );
-  }
-
-  /** An added step can also split a replay. Its parts go to the stage of the dead letter, and to no other branch. */
-  #isSplitInReplay(
+  /**
+   * A replay starts at the steps that an edit has added before its stage, and enters no other branch. These
+   * steps can drop, split or refuse it. `isDone` judges a part that reaches the stage.
+   */
+  #isDoneInReplay(
     record: SentRecord,
     stageId: string,
     item: Item,
-    path: readonly string[],
+    isDone: (part: Item) => boolean,
+    replayedAt: readonly string[] = [],
   ): boolean {
-    const pipeline = this.#pipeline;
-    if (item.part > 0 || !pipeline.hasFailedAt(stageId, item)) return false;
-    if (!this.promises.mayBeReplayed(record)) return false;
-    const isFinished = ([id, ...rest]: readonly string[], part: Item): boolean => {
-      if (id === undefined) return this.#findGap(record, stageId, part, path) === undefined;
-      if (this.#isDeadAt(id, part)) return true;
-      if (isService(id) && !pipeline.wasProcessed(id, part)) return false;
-      return outputsOf(id, part)?.every((output) => isFinished(rest, output)) === true;
+    const place = `${stageId} ${item.part}`;
+    if (replayedAt.includes(place)) return false;
+    const follow = (ids: readonly string[], part: Item): boolean => {
+      const [id = stageId, ...rest] = ids;
+      const passes = (part: Item): boolean => {
+        if (ids.length === 0) return isDone(part);
+        if (this.#isDeadAt(id, part)) return true;
+        if (isService(id) && !this.#pipeline.wasProcessed(id, part)) return false;
+        return outputsOf(id, part)?.every((output) => follow(rest, output)) === true;
+      };
+      if (passes(part)) return true;
+      // The part can have failed on its way, and been replayed after another edit.
+      return this.#pipeline.hasFailedAt(id, part) &&
+        this.#isDoneInReplay(record, id, part, passes, [...replayedAt, place]);
     };
-    return this.promises.graphsOf(record).some((graph) =>
-      chainBefore(graph, stageId).some((id, i, chain) =>
-        (outputsOf(id, item)?.length ?? 0) > 1 && isFinished(chain.slice(i), item)
-      )
-    );
+    return this.promises.replayPathsTo(record, stageId, item).some((ids) => follow(ids, item));
   }
 
   #isDeadAt(stageId: string, item: Item): boolean {
@@ -88,12 +84,23 @@ export class Audit {
     item: Item,
     path: readonly string[] = [],
   ): string | undefined {
-    const isDead = this.#isDeadAt(stageId, item);
-    if (isDead || this.#isFilteredInReplay(record, stageId, item)) return undefined;
+    const gap = this.#findDirectGap(record, stageId, item, path);
+    if (gap === undefined) return undefined;
+    const isDone = (part: Item): boolean =>
+      part.part !== item.part && this.#findDirectGap(record, stageId, part, path) === undefined;
+    return this.#isDoneInReplay(record, stageId, item, isDone) ? undefined : gap;
+  }
+
+  /** As `#findGap`, for an item that passes no added step before the stage. */
+  #findDirectGap(
+    record: SentRecord,
+    stageId: string,
+    item: Item,
+    path: readonly string[],
+  ): string | undefined {
+    if (this.#isDeadAt(stageId, item)) return undefined;
     const missing = `${itemKey(item)} has neither passed ${stageId} nor is it a dead letter there`;
-    if (isService(stageId) && !this.#pipeline.wasProcessed(stageId, item)) {
-      return this.#isSplitInReplay(record, stageId, item, path) ? undefined : missing;
-    }
+    if (isService(stageId) && !this.#pipeline.wasProcessed(stageId, item)) return missing;
     if (kindOf(stageId) === "sink") return undefined;
     const outputs = outputsOf(stageId, item);
     // Two versions can have the same stages in opposite order.
@@ -174,6 +181,7 @@ export class Audit {
     return undefined;
   }
 
+  /** The error only selects the cause that the history has to prove. */
   #hasCause(record: SentRecord, { stageId, item, error }: Letter): boolean {
     const { promises } = this;
     const graphs = promises.graphsOf(record);
@@ -187,14 +195,21 @@ export class Audit {
     }
     if (error.includes("was deleted")) return promises.wasDeleted(record);
     if (error.includes("pipeline is full")) return graphs.some(({ overflows }) => overflows);
-    if (error.includes("stage was removed")) return promises.mayBeReplayed(record);
+    if (error.includes("stage was removed")) return promises.mayHaveLostItsStage(record, stageId);
     if (error.includes("both edited")) return promises.mayHaveLostItsPlace(record, stageId);
     return this.#pipeline.hasFailedAt(stageId, item) || outputsOf(stageId, item) === undefined ||
       graphs.some((graph) => nextOf(graph, stageId, item) === undefined);
   }
 
+  /** A replay that does count twice needs a warning. */
+  findSilentMiscount(ledger: PipelineReport["ledger"]): string | undefined {
+    if (this.promises.history.hasReplayWarning) return undefined;
+    const problem = this.findMiscount(ledger, false);
+    return problem && `no node has warned of an early replay, but ${problem}`;
+  }
+
   /** Each count lies between the records that must have this outcome and those that can have it. */
-  findMiscount(ledger: PipelineReport["ledger"]): string | undefined {
+  findMiscount(ledger: PipelineReport["ledger"], allowsEarlyReplays = true): string | undefined {
     const { accepted, delivered, filtered, dead, waiting } = ledger;
     const shown = JSON.stringify({ accepted, delivered, filtered, dead, waiting });
     if (accepted !== delivered + filtered + dead + waiting) return `${shown} does not add up`;
@@ -203,7 +218,7 @@ export class Audit {
       outcomes: this.#outcomesOf(record, stored.has(recordKey(record))),
       least: this.promises.minCount(record),
       most: this.promises.maxCount(record),
-      extra: Number(this.promises.mayBeReplayedTwice(record)),
+      extra: Number(allowsEarlyReplays && this.promises.mayBeReplayedTwice(record)),
     }));
     for (const name of ["accepted", "delivered", "filtered", "dead"] as const) {
       let [least, most] = [0, 0];

@@ -20,13 +20,18 @@ function graphOf(...edges: (readonly [from: string, to: string])[]): Graph {
   };
 }
 
-/** A sink refuses a record. An edit then adds a split and a branch, and the sink gets `parts`. */
-function findLoss(parts: readonly number[], isReplayed: boolean): string | undefined {
+/** A sink refuses a record. An edit then adds `step`, a `set` and a branch, and the sink gets `parts`. */
+function findLoss(
+  parts: readonly number[],
+  isReplayed: boolean,
+  step = "split-1",
+  n = 1,
+): string | undefined {
   const history = new History(new World(drawScenario(1).settings), ["p"]);
   const pipeline = history.pipeline("p");
-  const item = { stream: "a/0", n: 1, part: 0 };
+  const item = { stream: "a/0", n, part: 0 };
   history.streams.set("a/0", [{ ...item, isNumbered: true, sentAt: 0, ackedAt: 0, pushCount: 1 }]);
-  const edited = graphOf(["a", "split-1"], ["split-1", "sink-1"], ["a", "sink-2"]);
+  const edited = graphOf(["a", step], [step, "set-1"], ["set-1", "sink-1"], ["a", "sink-2"]);
   pipeline.versions.splice(0, 1, {
     graph: graphOf(["a", "sink-1"]),
     isEnabled: true,
@@ -44,4 +49,10 @@ Deno.test("a replay that an added step splits owes all parts to its stage, and n
   assert.ok(findLoss([1], true), "a part is lost");
   assert.ok(findLoss([], true), "the replay is lost");
   assert.ok(findLoss([1, 2], false), "only a replay skips the branch");
+});
+
+Deno.test("a replay that an added step drops is owed to no stage", () => {
+  assert.equal(findLoss([], true, "filter-1", 5), undefined);
+  assert.ok(findLoss([], true, "filter-1", 1), "the filter passes this record");
+  assert.ok(findLoss([], false, "filter-1", 5), "only a replay skips the branch");
 });

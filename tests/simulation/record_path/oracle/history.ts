@@ -1,6 +1,7 @@
 /** What sources, services and operators have seen. It contains nothing from the inside of a node. */
 import type { Millis } from "../../../../lib/base/mod.ts";
 import type { Invariant, SimulationView } from "../../invariant.ts";
+import type { NodeProcess } from "../../machine.ts";
 import type { Graph } from "../graph.ts";
 import { type Item, itemKey, recordKey } from "../item.ts";
 
@@ -93,8 +94,8 @@ export class History implements Invariant {
   readonly movedAt = new Map<string, Millis>();
   /** Whether a node has lost its record store, or the latest writes to it. */
   hasLostWrites = false;
-  /** Whether a node has warned of a replay before the commit of its record. That alone excuses nothing. */
-  hasUncommittedReplays = false;
+  /** Whether a node has warned of a replay before the commit of its record. See `findSilentMiscount`. */
+  hasReplayWarning = false;
   /** Called when a source has got acks. */
   onAcked = (): void => {};
   readonly #owners = new Map<string, number | undefined>();
@@ -119,8 +120,8 @@ export class History implements Invariant {
     for (const key of keys) if (!offsetsAtReplay.has(key)) offsetsAtReplay.set(key, committed);
   }
 
-  onLog(message: string): void {
-    this.hasUncommittedReplays ||= message.includes("their replay counts twice");
+  onLog(_process: NodeProcess, message: string): void {
+    this.hasReplayWarning ||= message.includes("their replay counts twice");
   }
 
   onCommit(): void {

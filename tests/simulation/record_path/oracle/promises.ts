@@ -1,9 +1,11 @@
 import type { Millis } from "../../../../lib/base/mod.ts";
 import {
+  chainBefore,
   DEAD_LETTER_SINK,
   GENERATE,
   GENERATED_COUNT,
   type Graph,
+  isService,
   kindOf,
   sourceOf,
   walk,
@@ -73,7 +75,7 @@ export class Promises {
 
   /** Whether its replay can count as delivered on two nodes, which lowers the count of dead letters. */
   mayBeReplayedTwice(record: SentRecord): boolean {
-    return this.history.hasUncommittedReplays && this.mayBeReplayed(record) &&
+    return this.mayBeReplayed(record) &&
       this.#mayBeReplayedEarly(record) && this.#hasMoved(record);
   }
 
@@ -81,6 +83,36 @@ export class Promises {
   mayHaveLostItsPlace(record: SentRecord, stageId: string): boolean {
     return this.mayBeReplayed(record) && this.#isEditedBefore(record, stageId) &&
       this.#isEditedAfter(record, stageId);
+  }
+
+  /** The chains of steps that a replay of the item can pass before the stage at which it was a dead letter. */
+  replayPathsTo(record: SentRecord, stageId: string, item: Item): string[][] {
+    const { pipeline } = this;
+    if (!this.mayBeReplayed(record) || !this.#isEditedBefore(record, stageId)) return [];
+    const graphs = this.graphsOf(record);
+    const mayHaveOverflowed = isService(stageId) && !pipeline.wasProcessed(stageId, item) &&
+      graphs.some(({ overflows }) => overflows);
+    if (!pipeline.hasFailedAt(stageId, item) && !mayHaveOverflowed) return [];
+    const paths = graphs.flatMap((graph) => {
+      const chain = chainBefore(graph, stageId).filter((id) => !graph.sources.includes(id));
+      return chain.map((_, i) => chain.slice(i));
+    });
+    return [...new Map(paths.map((path) => [path.join(), path])).values()];
+  }
+
+  /** Whether its replay can find the stage removed. */
+  mayHaveLostItsStage(record: SentRecord, stageId: string): boolean {
+    const isRemoved = this.wasDeleted(record) ||
+      this.graphsOf(record).some(({ sources, stages }) =>
+        !sources.includes(stageId) && stages.every(({ id }) => id !== stageId)
+      );
+    return isRemoved && this.mayBeReplayed(record);
+  }
+
+  /** Whether the pipeline has taken the record's source ever since the record was sent. */
+  mustAccept(record: SentRecord): boolean {
+    return this.#versions(record.sentAt, Infinity)
+      .every(({ isEnabled, graph }) => isEnabled && graph?.sources.includes(sourceOf(record)));
   }
 
   /** The list has the last dead letters of an absent node, although the next owner has their records. */
@@ -137,8 +169,13 @@ export class Promises {
   mayBeReplayed(record: SentRecord): boolean {
     const { pipeline } = this;
     if (pipeline.replayed.has(recordKey(record))) return true;
-    return pipeline.hasReplayedAll && (pipeline.hasFailed(record) ||
-      this.graphsOf(record).some((it) => it.overflows || walk(it, record).failed.size > 0));
+    return pipeline.hasReplayedAll && this.mayHaveFailed(record);
+  }
+
+  /** Whether a service, an expression or an overflow can have made it a dead letter. */
+  mayHaveFailed(record: SentRecord): boolean {
+    return this.pipeline.hasFailed(record) ||
+      this.graphsOf(record).some((it) => it.overflows || walk(it, record).failed.size > 0);
   }
 
   /** Whether the pipeline was deleted after the record was sent. */
