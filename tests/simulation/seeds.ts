@@ -5,8 +5,8 @@ import type { RunResult } from "./simulation.ts";
 export type Seeds = {
   readonly from: number;
   readonly to: number;
-  /** While a required event is missing, the sweep continues after `to`, up to this seed. */
-  readonly limit?: number;
+  /** While a required event is missing, the sweep continues after `to`, up to so many runs in all. */
+  readonly maxRuns?: number;
   /** Skips the seeds that cannot have one of the missing events, after `to`. */
   readonly mayCover?: (seed: number, missing: readonly string[]) => boolean;
 };
@@ -29,19 +29,19 @@ export type Simulator = {
 };
 
 const MAX_FAILURES = 3;
-/** So many more seeds do not all miss an event by chance. */
-const EXTRA_SEEDS = 400;
+/** So many more runs do not all miss an event by chance. */
+const EXTRA_RUNS = 200;
 
 /** `count` seeds that differ in each run, and as many more as the required events need. */
 export function freshSeeds(count: number): Seeds {
   const from = freshSeed();
   const to = from + count - 1;
-  return { from, to, limit: to + EXTRA_SEEDS };
+  return { from, to, maxRuns: count + EXTRA_RUNS };
 }
 
 export async function sweepSeeds(
   { simulate, required, runsForCoverage = 0 }: Simulator,
-  { from, to, limit, mayCover }: Seeds,
+  { from, to, maxRuns = 0, mayCover }: Seeds,
   onRun?: (result: RunResult) => void,
 ): Promise<SweepResult> {
   const coverage = new Coverage();
@@ -49,8 +49,8 @@ export async function sweepSeeds(
   let missing = required;
   let runs = 0;
   let events = 0;
-  for (let seed = from; seed <= (limit ?? to) && failures.length < MAX_FAILURES; seed++) {
-    if (seed > to && missing.length === 0) break;
+  for (let seed = from; failures.length < MAX_FAILURES; seed++) {
+    if (seed > to && (missing.length === 0 || runs >= maxRuns)) break;
     if (seed > to && mayCover?.(seed, missing) === false) continue;
     const result = await simulate(seed);
     runs++;
@@ -60,6 +60,6 @@ export async function sweepSeeds(
     if (result.violation !== undefined) failures.push(result);
     onRun?.(result);
   }
-  const isShort = limit === undefined && runs < runsForCoverage;
+  const isShort = maxRuns === 0 && runs < runsForCoverage;
   return { runs, events, coverage, failures, missing: isShort ? [] : missing };
 }

@@ -67,6 +67,8 @@ export class Repeats implements Invariant {
   /** When each node has last lost a partition. */
   readonly #lostAt = new Map<NodeId, Millis>();
   readonly #accounts = new Map<string, Account>();
+  /** These nodes were removed while they were stopped, so they could count no repeat. */
+  readonly #removedWhileDown = new Set<NodeId>();
   /** The last exit, election or change of members. */
   #disturbedAt: Millis = 0;
 
@@ -111,6 +113,7 @@ export class Repeats implements Invariant {
   onCommit({ command }: CommittedEntry): void {
     if (!this.isActive) return;
     if (command === undefined) this.#disturbedAt = this.world.now;
+    if (command?.type === "forget_node") this.#onForgotten(command.nodeId);
     if (command?.type !== "claim_partitions" && command?.type !== "release_partitions") return;
     const { world } = this;
     for (const { sourceId, partition } of command.partitions) {
@@ -125,7 +128,7 @@ export class Repeats implements Invariant {
       if (before === undefined || before === owner) continue;
       // A stop is no reason to give up a partition whose records would be repeated.
       const isStopping = world.machineOf(before)?.process?.isStopping;
-      if (owner === undefined && isStopping && !this.removedNodes.has(before)) continue;
+      if (owner === undefined && isStopping && !this.#isLeaving(before)) continue;
       this.#lostAt.set(before, Math.max(world.now, this.#lostAt.get(before) ?? 0));
     }
   }
@@ -151,7 +154,9 @@ export class Repeats implements Invariant {
       const sum = counts.reduce((sum, count) => sum + count, 0);
       const claim = `n${nodeId} has counted ${counts.join(" + ") || 0} repeats of ${pipelineId}`;
       if (repeated.size > 0) world.coverage.count("records repeated by a move", repeated.size);
-      if (sum < repeated.size) world.fail(REPEAT_CHECKS.counted, `${claim}: ${[...repeated]}`);
+      if (sum < repeated.size && !this.#removedWhileDown.has(nodeId)) {
+        world.fail(REPEAT_CHECKS.counted, `${claim}: ${[...repeated]}`);
+      }
       if (sum === 0) continue;
       if (!this.#mayCount(nodeId)) world.fail(REPEAT_CHECKS.real, `${claim} without a move`);
       // Each stop during a hand-over counts the same records again.
@@ -162,8 +167,17 @@ export class Repeats implements Invariant {
 
   /** A node that leaves the cluster counts before its partitions move. */
   #mayCount(nodeId: NodeId): boolean {
-    const isLeaving = this.removedNodes.has(nodeId) || this.world.machineOf(nodeId)!.isWorker;
-    return this.#lostAt.has(nodeId) || (isLeaving && this.#lostAt.size > 0);
+    return this.#lostAt.has(nodeId) || (this.#isLeaving(nodeId) && this.#lostAt.size > 0);
+  }
+
+  /** A worker leaves the cluster with each stop. */
+  #isLeaving(nodeId: NodeId): boolean {
+    return this.removedNodes.has(nodeId) || this.world.machineOf(nodeId)?.isWorker === true;
+  }
+
+  #onForgotten(nodeId: NodeId): void {
+    const isDown = this.world.machineOf(nodeId)?.isRunning === false;
+    if (isDown && this.removedNodes.has(nodeId)) this.#removedWhileDown.add(nodeId);
   }
 
   #isCalmAround({ machine }: NodeProcess): boolean {

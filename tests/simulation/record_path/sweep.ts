@@ -1,7 +1,7 @@
 import { type Seeds, type Simulator, type SweepResult, sweepSeeds } from "../seeds.ts";
 import type { RunResult } from "../simulation.ts";
 import { simulateRecords } from "./run.ts";
-import { drawScenario } from "./scenario.ts";
+import { drawScenario, type Feature } from "./scenario.ts";
 
 /** Events that a sweep of many seeds must cover. */
 const REQUIRED = [
@@ -41,6 +41,21 @@ const REQUIRED = [
   "workers that have left",
 ];
 
+/** The features that the rare events need. */
+const NEEDS: Readonly<Record<string, readonly Feature[]>> = {
+  "audits with an absent node": ["lost nodes"],
+  "nodes destroyed in a cluster of 3": ["lost nodes"],
+  "nodes destroyed in a cluster of 5": ["lost nodes"],
+  "nodes replaced before a loss": ["lost nodes", "members"],
+  "owning workers destroyed": ["workers"],
+  "pipelines moved from a lost node": ["lost nodes", "fixed nodes", "changes"],
+  "record stores that are empty": ["bad disks"],
+  "record stores that are flipped": ["bad disks"],
+  "record stores that are older": ["bad disks"],
+  "records restored": ["restores"],
+  "unstarted nodes removed after a loss": ["lost nodes", "members"],
+};
+
 const SIMULATOR: Simulator = {
   simulate: (seed) => simulateRecords(drawScenario(seed)),
   required: REQUIRED,
@@ -54,8 +69,7 @@ export function sweepRecords(
   return sweepSeeds(SIMULATOR, { ...seeds, mayCover }, onRun);
 }
 
-/** Few seeds have bad disks. */
 function mayCover(seed: number, missing: readonly string[]): boolean {
-  return drawScenario(seed).features.has("bad disks") ||
-    missing.some((name) => !name.startsWith("record stores that are"));
+  const { features } = drawScenario(seed);
+  return missing.some((name) => (NEEDS[name] ?? []).every((it) => features.has(it)));
 }
