@@ -60,7 +60,9 @@ export function* judge(history: History): Generator<Violation> {
     yield* judgeOrder(log, deliveries, scenario);
     yield* judgeLosses(log, byText, history);
   }
-  const problem = host.errors[0] ?? host.warnings.find(({ text }) => !isOfBackup(text))?.text;
+  const hasCopies = scenario.style === "copytruncate";
+  const problem = host.errors[0] ??
+    host.warnings.find(({ text }) => !(hasCopies && isOfBackup(text)))?.text;
   if (problem !== undefined) yield { check: LOG_CHECKS.healthy, detail: problem };
 }
 
