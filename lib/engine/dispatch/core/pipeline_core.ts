@@ -282,7 +282,7 @@ export class PipelineCore<R extends Item> {
   #findLaneLimit(): number {
     if (this.#lead.isActive) return Infinity;
     if (!this.isBlocked) {
-      // One batch in every stage, one that is loaded and one that is settled.
+      // The limit allows a batch for each call of a stage, one being loaded, and one being settled.
       return this.#plan.stages.reduce((sum, it) => sum + (it.isOrdered ? 1 : it.maxCalls), 1);
     }
     // A stage that looks ahead gets one more for each call, with all that has arrived since the last.
