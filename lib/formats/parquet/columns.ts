@@ -5,6 +5,7 @@ import {
   type Field,
   type FieldType,
   InvalidJsonError,
+  isJson,
   itemsOf,
   membersOf,
   NULL_CELL,
@@ -268,7 +269,7 @@ function firstColumnFor(json: string): Column {
 }
 
 function misfit(path: string, json: string, column: Column): never {
-  if (json[0] === '"' && !(JSON.parse(json) as string).isWellFormed()) {
+  if (json[0] === '"' && isJson(json) && !(JSON.parse(json) as string).isWellFormed()) {
     throw new RecordError(
       `${path} is ${shortValue(json)}, which has half a surrogate pair, and Parquet stores only ` +
         "valid UTF-8; correct the value, or give the field the type json in schema",
