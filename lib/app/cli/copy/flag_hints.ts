@@ -71,8 +71,9 @@ export class FlagHints {
     const { replace, requireEmpty } = this.steps.sink.options;
     if (replace) return "copy again";
     const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
-    return this.#readsDatabase || this.continues
-      ? replay
+    if (this.#readsDatabase) return replay;
+    return this.continues
+      ? `${replay}; for new --read, --type or --null, see "help nightly-loads dead-letters"`
       : `${replay}; --read, --type and --null apply only to a new copy`;
   }
 
