@@ -26,6 +26,7 @@ export type SearchIndex = readonly Entry[];
 
 /** Later words are ignored, which bounds the time that a search takes from a node. */
 const MAX_WORDS = 12;
+const QUESTION_WORD = /^(how|what|why|do|does|i|my)$/;
 const EXCERPT_LENGTH = 160;
 const EXCERPT_LEAD = 50;
 const POINTS = { heading: 4, title: 2, phrase: 4 } as const;
@@ -68,7 +69,7 @@ function passagesOf(block: MarkedToken): string[] {
 
 /** Returns the best match first. Letter case and the `s` of a plural are ignored. */
 export function search(index: SearchIndex, query: string): Match[] {
-  const words = query.toLowerCase().split(/\s+/).filter(Boolean).slice(0, MAX_WORDS);
+  const words = toWords(query);
   if (words.length === 0) return [];
   const stems = words.map((word) => word.replace(/(?<=\w{3}[^s])s$/, ""));
   return index
@@ -78,6 +79,13 @@ export function search(index: SearchIndex, query: string): Match[] {
     .map(({ entry: { topic, anchor, title, passages } }) => {
       return { topic, anchor, title, excerpt: excerptOf(passages, stems) };
     });
+}
+
+/** Leaves out quotes, and the words that only make a question, unless the query has no others. */
+function toWords(query: string): string[] {
+  const all = query.toLowerCase().split(/[\s"“”]+|\?$/).filter(Boolean);
+  const telling = all.filter((word) => !QUESTION_WORD.test(word));
+  return (telling.length > 0 ? telling : all).slice(0, MAX_WORDS);
 }
 
 /** The name of the page can supply some of the words, as in "kafka errors", but not all. */

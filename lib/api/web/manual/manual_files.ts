@@ -43,7 +43,8 @@ export class ManualFiles {
       return toPageFile("image/png", await readFile(`${PACKAGE_DIR}/${name}`));
     }
     if (this.#examples.includes(name)) return toHtmlFile(root, renderExample(root, name));
-    const topic = this.#topics.find((it) => it.name === name);
+    const names = [name, `steps/${name}`, `${name}-guide`];
+    const [topic] = names.flatMap((wanted) => this.#topics.filter((it) => it.name === wanted));
     return topic && toHtmlFile(root, renderPage(root, await readPage(topic)));
   }
 

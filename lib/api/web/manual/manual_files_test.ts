@@ -31,6 +31,11 @@ Deno.test("all links, anchors and pictures work, also below the path of a proxy"
   assert.ok(paths.size > listTopics().length);
 });
 
+Deno.test("a step and a guide are also found by their short names", async () => {
+  assert.match(await get("/manual/postgres") ?? "", /<title>postgres/);
+  assert.match(await get("/manual/copy") ?? "", /<title>A first job/);
+});
+
 Deno.test("no other file is served, and no content of a settings file", async () => {
   for (const name of ["../deno.json", "docs/images/../../deno.json", "constructor", "steps/"]) {
     assert.equal(await get(`/manual/${name}`), undefined, name);

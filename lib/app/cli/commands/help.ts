@@ -17,7 +17,7 @@ import { showMatches, unknownTopicError } from "../manual/search_text.ts";
 import { showPage, showSection } from "../manual/topic_text.ts";
 import { printDocument } from "../output/print_document.ts";
 
-const WIDTH = { min: 40, max: 120, default: 100 } as const;
+const WIDTH = { min: 40, max: 120, default: 80 } as const;
 
 export function createHandler(commands: readonly CliCommand[]): { run: CommandHandler } {
   const commandNames = ["run", "quickstart", ...commands.map(({ name }) => name)];

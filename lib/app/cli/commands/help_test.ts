@@ -69,6 +69,8 @@ Deno.test("an unknown topic or section suggests the nearest", async () => {
 
 Deno.test("a search lists the sections that have all words, the best first", async () => {
   assert.match(await help("--search", "Webhooks", "postgres"), /^help apis receive-webhooks\n/);
+  assert.equal(await help("--search", '"dead letters"'), await help("--search", "dead letters"));
+  assert.match(await help("--search", "How do I load a CSV?"), /^help copy-guide load-a-file$/m);
   const limited = await help("--search", "--replace", "--limit", "2");
   assert.equal(limited.match(/^help /gm)?.length, 2);
   assert.match(limited, /\n2 of (\d+) sections; --limit \1 shows all\.\n$/);
