@@ -68,10 +68,13 @@ steps:
 | Option                                  | Description                                                |
 | --------------------------------------- | ---------------------------------------------------------- |
 | \`url\`                                   | address with \`\${…}\` for the key, in its path or query      |
+| \`body\`                                  | expression for JSON, such as \`'{"sku": record.json.sku}'\`  |
+| \`method\`                                | \`GET\`, \`POST\` or \`PUT\`; \`POST\` with \`body\`, else \`GET\`     |
 | \`headers\`, \`oauth2\`, \`tls\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
 | \`concurrency\`                           | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
-The step sends one \`GET\` for each distinct URL of a batch that is not in the cache. Each value is percent-encoded, so it
+The step sends one request for each distinct URL and body of a batch that is not in the cache. It can repeat a request, so
+that must change nothing. Each value in the URL is percent-encoded, so it
 stays one segment. A null or empty value is a miss without a request, and one such as \`..\` is a dead letter.
 
 | Response                                        | Effect                                                                               |
@@ -83,7 +86,7 @@ stays one segment. A null or empty value is a miss without a request, and one su
 | 403 whose headers or body name a rate limit     | the stage waits, until its reset if a header has that                                |
 | 401, 403 and other 4xx; 2xx without JSON        | a dead letter if the service still answers another URL; else the stage waits         |
 | 500                                             | the record is retried if the service still answers another URL; else the stage waits |
-| 301, 302, 303, 307, 308                         | followed; another origin gets no headers, password or token                          |
+| 301, 302, 303, 307, 308                         | followed; another origin gets no headers, body, password or token                    |
 
 To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
 Until a request has succeeded, such a failure blocks the stage.

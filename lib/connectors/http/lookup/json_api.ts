@@ -14,6 +14,9 @@ import {
   type Reply,
   type ServiceOptions,
 } from "../send/paced_http_client.ts";
+import type { Question } from "./question.ts";
+
+export type ApiOptions = ServiceOptions & { readonly method?: string | undefined };
 
 /** The URL may be at fault, or the whole service. */
 export type Doubt = {
@@ -23,6 +26,8 @@ export type Doubt = {
 };
 
 const ACCEPT = { accept: "application/json" };
+const WITH_BODY = { ...ACCEPT, "content-type": "application/json" };
+const SEE_OTHER = 303;
 const MISSES: readonly number[] = [204, 404, 410];
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 /** Replaces a body that cannot be decoded. It is not JSON either. */
@@ -33,15 +38,16 @@ export class JsonApi {
   readonly #service: PacedHttpClient;
   readonly #errors: StatusErrors;
 
-  constructor(private readonly options: ServiceOptions, context: StepContext) {
+  constructor(private readonly options: ApiOptions, context: StepContext) {
     this.#service = new PacedHttpClient({ ...options, waitsForReset: true }, context, readAnswer);
     // A status such as 503 blocks the stage, and never makes a dead letter.
     this.#errors = new StatusErrors(context.clock, false);
   }
 
   /** Throws StepUnavailableError if the service is down, or asks for a pause. */
-  async get(url: string, signal: AbortSignal): Promise<Answer | Doubt> {
-    const { status, message, text } = await this.#follow(url, signal);
+  async get(question: Question, signal: AbortSignal): Promise<Answer | Doubt> {
+    const { url } = question;
+    const { status, message, text } = await this.#follow(question, signal);
     if (MISSES.includes(status)) return MISSING;
     if (isSuccess(status)) return toAnswer(url, message, await text);
     if (status === 403 && RATE_LIMITED.test(await text ?? "")) {
@@ -55,16 +61,21 @@ export class JsonApi {
     return { kind: "doubt", error: new StepUnavailableError(message), isRetryable };
   }
 
-  /** Only the origin of `url` gets the headers, the login of the URL, and the token. */
-  async #follow(url: string, signal: AbortSignal): Promise<Reply> {
-    const first = new URL(url);
+  /** Only the origin of `url` gets the headers, the body, the login of the URL, and the token. */
+  async #follow(question: Question, signal: AbortSignal): Promise<Reply> {
+    const first = new URL(question.url);
+    let body = question.body || null;
+    let method = this.options.method ?? (body === null ? "GET" : "POST");
     let target = first;
     for (let count = 0;; count++) {
       const isOwn = target.origin === first.origin;
-      const headers = mergeHeaders(ACCEPT, isOwn ? this.options.headers : {});
+      const headers = mergeHeaders(
+        body === null ? ACCEPT : WITH_BODY,
+        isOwn ? this.options.headers : {},
+      );
       const reply = await this.#service.request(
         target.href,
-        { headers, isForeign: !isOwn },
+        { method, headers, body, isForeign: !isOwn },
         signal,
       );
       const isRedirect = REDIRECTS.includes(reply.status) && reply.location !== undefined;
@@ -72,6 +83,17 @@ export class JsonApi {
       if (next === null || !/^https?:$/.test(next.protocol)) return reply;
       if (count === HTTP_STEP_LIMITS.pollRedirects) {
         return { ...reply, message: `${first.host} redirects more than ${count} times; check url` };
+      }
+      // After 301 and 302, a browser drops the body too. All keys would then get the same answer.
+      if (reply.status === SEE_OTHER) {
+        method = "GET";
+        body = null;
+      }
+      if (body !== null && next.origin !== first.origin) {
+        return {
+          ...reply,
+          message: `${first.host} redirects the body to ${next.origin}; check url`,
+        };
       }
       next.username = next.origin === first.origin ? first.username : "";
       next.password = next.origin === first.origin ? first.password : "";

@@ -228,3 +228,28 @@ Deno.test("the answer null is a miss", async () => {
   await using lookup = open(api, { missing: "dead_letter" });
   assert.match(`${await lookup.ask("1")}`, /was not found/);
 });
+
+Deno.test("each distinct body gets one request, and its own answer from the cache", async () => {
+  await using api = serve(async (_, request) => {
+    const { method, headers } = request;
+    return new Response(`["${method} ${headers.get("content-type")}",${await request.text()}]`);
+  });
+  await using lookup = open(api, { http: { url: api.origin, body: '{"id": record.json.k}' } });
+  const keys = ["9007199254740993", "9007199254740992", '"a\\n\\"}"', "9007199254740993"];
+  const expected = keys.map((key) => `["POST application/json",{"id":${key}}]`);
+  for (const _ of [1, 2]) assert.deepEqual(await lookup.ask(...keys), expected);
+  assert.equal(api.paths.length, 3);
+});
+
+Deno.test("a redirect keeps the body within its origin, except for 303", async () => {
+  await using other = serve(() => Response.json(1));
+  await using api = serve(async (path, request) => {
+    if (path === "end") return Response.json(`${request.method} ${await request.text()}`);
+    const location = path === "308" ? other.origin : "/end";
+    return new Response(null, { status: Number(path), headers: { location } });
+  });
+  await using lookup = open(api, { http: { method: "PUT", body: "record.json.k" } });
+  assert.deepEqual(await lookup.ask("302", "303", "307"), ['"PUT 302"', '"GET "', '"PUT 307"']);
+  assert.match(`${await lookup.ask("308").catch(String)}`, /redirects the body to/);
+  assert.deepEqual(other.paths, []);
+});

@@ -1,7 +1,9 @@
 import * as z from "zod";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
-import { integer } from "../../../steps/options/schema.ts";
+import { checkExpression, checkLiteral } from "../../../steps/options/check_expression.ts";
+import { readText } from "../../../steps/options/read_text.ts";
+import { integer, jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
@@ -12,10 +14,21 @@ const OPTIONS = z.strictObject({
   url: urlTemplate().meta({
     description: "Address of the answer, with `${…}` for the key in its path or query",
   }),
+  method: z.enum(["GET", "POST", "PUT"]).optional().meta({
+    since: 7,
+    description: "HTTP method; `POST` with `body`, otherwise `GET`",
+  }),
+  body: jsonExpression(readText).optional().meta({
+    since: 7,
+    description: "Expression for the JSON that is sent",
+  }),
   ...REQUEST_OPTIONS,
   concurrency: integer(1, STEP_LIMITS.lookupRequestsMax).default(STEP_LIMITS.lookupRequests).meta({
     description: "Requests that a node sends at the same time",
   }),
+}).refine(({ method, body }) => method !== "GET" || body === undefined, {
+  path: ["method"],
+  error: "cannot be GET with a body; use POST",
 }).meta({ description: "`url` and further options of [an API](#an-api)" });
 
 export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
@@ -24,6 +37,8 @@ export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
   secrets: REQUEST_SECRETS,
   check: (written) => [
     ...checkTemplate("url", written.url),
+    ...checkExpression("body", written.body),
+    ...checkLiteral("body", written.body),
     ...checkHeaders(written),
     ...checkRequestTls(written),
     ...checkOAuth2(written),
