@@ -10,6 +10,7 @@ const WITHOUT_TEXT: Readonly<Record<string, string>> = {
   "@aws-sdk/credential-provider-http": "A part of the AWS SDK for JavaScript.",
   "@aws-sdk/credential-provider-login": "A part of the AWS SDK for JavaScript.",
   "@aws-sdk/nested-clients": "A part of the AWS SDK for JavaScript.",
+  "@redis/client": "A part of node-redis.",
   "deno-std":
     "A repackaging for npm of the Deno standard library (@std/cli, @std/path, @std/yaml).",
   "xz-decompress": "A decoder of the xz format.",

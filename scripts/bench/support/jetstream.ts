@@ -1,6 +1,7 @@
 /** NATS JetStream, for comparison: durable messages with an ack for each. */
 import { join } from "@std/path";
-import { connect, type NatsConnection } from "nats";
+import { jetstream, jetstreamManager } from "@nats-io/jetstream";
+import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { until } from "../../../tests/support/until.ts";
 import { freeAddress } from "../../ports.ts";
 import type { RecordLoad } from "./record_source.ts";
@@ -46,7 +47,7 @@ export class JetStream {
       () => connect({ servers }).catch(() => undefined),
     );
     await until("NATS creates the stream", () =>
-      connection.jetstreamManager()
+      jetstreamManager(connection)
         .then(({ streams }) =>
           streams.add({ name: SUBJECT, subjects: [SUBJECT], num_replicas: replicas })
         )
@@ -56,7 +57,7 @@ export class JetStream {
 
   /** Publishes batches of messages; each publisher waits for the acks of its batch. */
   async publish({ recordCount, payloadBytes, batchSize }: RecordLoad): Promise<void> {
-    const client = this.connection.jetstream({ timeout: ACK_TIMEOUT_MS });
+    const client = jetstream(this.connection, { timeout: ACK_TIMEOUT_MS });
     const payload = new Uint8Array(payloadBytes);
     const publishers = Math.ceil(WINDOW / batchSize);
     let left = recordCount;

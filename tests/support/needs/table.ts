@@ -122,6 +122,33 @@ mv ./*-runner.jar runner.jar`,
     description: "MinIO, and Python with pyarrow, DuckDB and fastavro",
     ...downloaded("lake", fromCondaForge("minio-server pyarrow python-duckdb fastavro")),
   },
+  queues: {
+    description: "NATS and Redis",
+    // The package of NATS is only unpacked, which starts no service. Redis is one program with several names.
+    debian: ["redis-tools"],
+    ...downloaded(
+      "queues",
+      `apt-get download nats-server
+dpkg -x nats-server_*.deb .
+ln -s usr/sbin/nats-server nats-server
+ln -s /usr/bin/redis-check-rdb redis-server`,
+    ),
+  },
+  mongodb: {
+    description: "MongoDB",
+    ...downloaded("mongodb", fromCondaForge("mongodb")),
+  },
+  syslog: {
+    description: "rsyslog and logger",
+    isForRelease: true,
+    // The package is only unpacked, which starts no service.
+    debian: ["bsdutils", "libestr0", "libfastjson4"],
+    ...downloaded(
+      "syslog",
+      `apt-get download rsyslog
+dpkg -x rsyslog_*.deb .`,
+    ),
+  },
   opensearch: {
     description: "OpenSearch",
     isForRelease: true,
