@@ -52,8 +52,20 @@ export const STEPS: Layers = {
       },
       options: { purpose: "Validation of options, references to secrets", folders: ["plan"] },
       plan: { purpose: "What a job will do, decided before its first row", folders: [] },
+      servers: {
+        purpose: "Logins, connections, answers per record, streams",
+        folders: ["options"],
+      },
       places: { purpose: "The steps for the paths and URLs of `copy`", folders: ["options"] },
     },
-    shared: ["in_slices.ts", "names.ts", "source_run.ts", "step.ts"],
+    shared: [
+      "in_slices.ts",
+      "job.ts",
+      "names.ts",
+      "source_run.ts",
+      "step.ts",
+      "time_limit.ts",
+      "tls_option.ts",
+    ],
   }),
 };
