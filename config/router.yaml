@@ -261,6 +261,11 @@ steps:
   # Allowed: a list of at most 100 folders
   paths: []
 
+  # Addresses on which socket sources may listen. They take messages from every sender that reaches
+  # them.
+  # Allowed: a list of at most 100 host:port, such as 0.0.0.0:5140
+  listen: []
+
 # Overload protection. Above a limit, requests fail with RESOURCE_EXHAUSTED. Heartbeats, reads and
 # deletions always work.
 limits:

@@ -168,6 +168,7 @@ export async function start(
   const lent = {
     files: allowedFiles(config, logger),
     http: posts,
+    listenAddresses: config.steps.listen,
     mode: ON_NODE,
     spoolDir: config.node.dataDir,
     env: (name: string) => Deno.env.get(name),

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { DNS_LIMITS, type Timers } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
-import { readInTurns } from "./patch_udp_turns.ts";
+import { readInTurns } from "../../base/udp/mod.ts";
 import type { Responder } from "./responder.ts";
 
 export type UdpOptions = {
@@ -37,7 +37,7 @@ export async function listenUdp(
     const isAdmitted = responder.admit(client.address, "udp");
     responder.handle(packet, { transport: "udp", isAdmitted, send });
   });
-  readInTurns(socket, timers);
+  readInTurns(socket, timers, DNS_LIMITS.packetsPerTurn);
   const listening = once(socket, "listening");
   socket.bind(port, address);
   try {

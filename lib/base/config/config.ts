@@ -93,7 +93,7 @@ export type Config = {
     readonly heartbeatIntervalSecs: number;
   };
   /** Folders of files that built-in steps may use, besides the working directory. */
-  readonly steps: { readonly paths: readonly string[] };
+  readonly steps: { readonly paths: readonly string[]; readonly listen: readonly string[] };
   readonly limits: {
     readonly maxStateBytes: number;
     readonly memoryThreshold: number;
@@ -187,7 +187,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
       openAddresses: findOpenAddresses(settings).map(({ address }) => address.hostPort),
     },
     sidecars: { heartbeatIntervalSecs: sidecars.heartbeat_interval_secs },
-    steps: { paths: steps.paths },
+    steps: { paths: steps.paths, listen: steps.listen.map(({ hostPort }) => hostPort) },
     limits: {
       maxStateBytes: limits.max_state_bytes,
       memoryThreshold: limits.memory_threshold,

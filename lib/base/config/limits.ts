@@ -28,6 +28,7 @@ export const CONFIG_LIMITS = {
   dataDirBytes: 4_096,
   peers: 30,
   stepPaths: 100,
+  stepAddresses: 100,
   hostnames: 100,
   dnsNetworks: 100,
   clusterSecretLength: { min: 32, max: 1_024 },

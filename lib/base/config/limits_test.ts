@@ -83,6 +83,13 @@ Deno.test("steps.paths: up to 100 folders", () => {
   assert.ok(!ok(Array(101).fill("/data")) && !ok([""]));
 });
 
+Deno.test("steps.listen: up to 100 addresses with a port", () => {
+  const ok = (addresses: readonly string[]) =>
+    accepts("steps", "listen", JSON.stringify(addresses));
+  assert.ok(ok([]) && ok(Array(100).fill("[::]:514")));
+  assert.ok(!ok(Array(101).fill("[::]:514")) && !ok(["127.0.0.1"]) && !ok(["127.0.0.1:0"]));
+});
+
 Deno.test("http.hostnames: up to 100 names", () => {
   const ok = (names: readonly string[]) => accepts("http", "hostnames", JSON.stringify(names));
   assert.ok(ok([]) && ok(Array(100).fill("etl.example.com")));

@@ -60,7 +60,7 @@ Deno.test("only the node id is required", () => {
       publicHost: "127.0.0.1",
       hostnames: [],
     },
-    steps: { paths: [] },
+    steps: { paths: [], listen: [] },
     dns: undefined,
     tls: { grpc: undefined, raft: undefined, http: undefined },
     security: { adminTokenFile: undefined, settingsFile: "config/router.yaml", openAddresses: [] },

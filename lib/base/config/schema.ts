@@ -384,6 +384,13 @@ const steps = z.strictObject({
     description: "Folders whose files built-in steps may read and write",
     details: "The working directory is one of them unless it is /; the data directory never is.",
   }),
+  listen: allows(
+    z.array(address(({ port }) => port > 0)).max(CONFIG_LIMITS.stepAddresses),
+    `a list of at most ${CONFIG_LIMITS.stepAddresses} host:port, such as 0.0.0.0:5140`,
+  ).default([]).meta({
+    description: "Addresses on which socket sources may listen",
+    details: "They take messages from every sender that reaches them.",
+  }),
 }).describe("Built-in steps of pipelines.");
 
 const limits = z.strictObject({

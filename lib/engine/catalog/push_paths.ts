@@ -49,7 +49,7 @@ function pathsOf(spec: PipelineSpec): readonly string[] {
 /** The paths of the enabled pipelines; undefined for a reference. */
 export function listPushPaths(table: { values(): Iterable<Stored> }): (string | undefined)[] {
   const isPushed = ({ stageType, builtin }: Stage): boolean =>
-    stageType === "source" && findStep("source", builtin)?.push !== undefined;
+    stageType === "source" && findStep("source", builtin)?.push?.path !== undefined;
   return [...table.values()].filter(({ spec }) => spec.enabled)
     .flatMap(({ spec }) => spec.stages.filter(isPushed).map((_, i) => pathsOf(spec)[i]));
 }
@@ -60,5 +60,5 @@ export function hasPushPath(spec: PipelineSpec): boolean {
 
 /** Undefined for other stages, and for a reference, whose value only a running source knows. */
 function pathOf({ id }: PipelineSpec, { stageType, builtin, config }: Stage): string | undefined {
-  return stageType === "source" ? findStep("source", builtin)?.push?.path(config, id) : undefined;
+  return stageType === "source" ? findStep("source", builtin)?.push?.path?.(config, id) : undefined;
 }

@@ -22,7 +22,7 @@ import type { StageResults, StageService } from "./stage_service.ts";
 /** What built-in steps may use on this node. */
 export type StepAccess = Pick<
   HostContext,
-  "mode" | "files" | "spoolDir" | "env" | "http" | "freeMemoryBytes" | "mirrors"
+  "mode" | "files" | "spoolDir" | "env" | "http" | "listenAddresses" | "freeMemoryBytes" | "mirrors"
 >;
 
 export type StepServiceOptions = SharedBackoffOptions & {

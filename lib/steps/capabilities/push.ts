@@ -1,12 +1,16 @@
 import type { Config } from "../options/written.ts";
 
-/** Clients post records to the source. It runs on all nodes, not only on the owner of a partition. */
+/** Clients send records to the source. It runs on all nodes, not only on the owner of a partition. */
 export type PushSource = {
   traits: {
-    /** Returns the source's path on the HTTP port; undefined if the path is a reference. */
-    readonly path: (config: Config, pipelineId: string) => string | undefined;
+    /** Returns the source's path on the HTTP port; undefined if the path is a reference. A source with its own port has none. */
+    readonly path?: (config: Config, pipelineId: string) => string | undefined;
   };
-  context: { readonly http: HttpRoutes };
+  context: {
+    readonly http: HttpRoutes;
+    /** The addresses on which a source may open its own port, as `Address.hostPort`; by default none. */
+    readonly listenAddresses?: readonly string[];
+  };
 };
 
 /** Paths on the node's HTTP port. */

@@ -105,7 +105,15 @@ export const API: Layers = {
   }),
   "api/dns": impure({
     purpose: "DNS over UDP and TCP; loaded only if it is enabled",
-    folders: ["base", "base/config", "base/ports", "cluster/node", "cluster/state", "api/dns/zone"],
+    folders: [
+      "base",
+      "base/config",
+      "base/ports",
+      "base/udp",
+      "cluster/node",
+      "cluster/state",
+      "api/dns/zone",
+    ],
   }),
   "api/manual": impure({
     purpose: "Pages, search and example files of the manual; loaded only when it is read",

@@ -50,6 +50,10 @@ export const BASE: Layers = {
     purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
     folders: ["base", "base/telemetry"],
   }),
+  "base/udp": impure({
+    purpose: "Reads UDP sockets in turns, and finds what the kernel has dropped",
+    folders: ["base"],
+  }),
   "base/credentials": impure({
     purpose: "Certificates and the admin token, from files that may change",
     folders: ["base", "base/auth"],

@@ -74,7 +74,7 @@ function toStage(
     builtin,
     service: builtin === "" ? stage.service_selector?.service_name ?? "" : "",
     endpoint: toAddress(endpoint),
-    push_path: source?.push?.path(new Map(Object.entries(config)), pipelineId) ?? "",
+    push_path: source?.push?.path?.(new Map(Object.entries(config)), pipelineId) ?? "",
     config,
     parallelism,
     healthy_instances: isRegistered ? status?.healthy_instances ?? 0 : null,
