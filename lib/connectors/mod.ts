@@ -20,19 +20,25 @@ import { HTTP_SINK } from "./http/sink.ts";
 import { HTTP_SOURCE } from "./http/source.ts";
 import { KAFKA_SINK } from "./kafka/sink.ts";
 import { KAFKA_SOURCE } from "./kafka/source.ts";
+import { MONGODB_SINK } from "./mongodb/sink.ts";
 import { MYSQL_CHANGES } from "./mysql/changes_source.ts";
 import { MYSQL_LOOKUP } from "./mysql/lookup/system.ts";
 import { MYSQL_PLACES } from "./mysql/places.ts";
 import { MYSQL_SINK } from "./mysql/sink.ts";
 import { MYSQL_SOURCE } from "./mysql/source.ts";
+import { NATS_SINK } from "./nats/sink.ts";
+import { NATS_SOURCE } from "./nats/source.ts";
 import { POSTGRES_CHANGES } from "./postgres/changes_source.ts";
 import { POSTGRES_LOOKUP } from "./postgres/lookup/system.ts";
 import { POSTGRES_PLACES } from "./postgres/places.ts";
 import { POSTGRES_SINK } from "./postgres/sink.ts";
 import { POSTGRES_SOURCE } from "./postgres/source.ts";
+import { REDIS_SINK } from "./redis/sink.ts";
+import { REDIS_SOURCE } from "./redis/source.ts";
 import { S3_PLACES } from "./s3/places.ts";
 import { S3_SINK } from "./s3/sink.ts";
 import { S3_SOURCE } from "./s3/source.ts";
+import { SOCKET } from "./socket/source.ts";
 import { SQLITE_LOOKUP } from "./sqlite/lookup/system.ts";
 import { SQLITE_PLACES } from "./sqlite/places.ts";
 import { SQLITE_SINK } from "./sqlite/sink.ts";
@@ -52,7 +58,10 @@ export const CONNECTOR_STEPS: readonly StepKind[] = [
   HTTP_SOURCE,
   POLL,
   DOWNLOAD,
+  SOCKET,
   KAFKA_SOURCE,
+  NATS_SOURCE,
+  REDIS_SOURCE,
   POSTGRES_SOURCE,
   POSTGRES_CHANGES,
   MYSQL_SOURCE,
@@ -65,8 +74,11 @@ export const CONNECTOR_STEPS: readonly StepKind[] = [
   SQLITE_SINK,
   POSTGRES_SINK,
   MYSQL_SINK,
+  MONGODB_SINK,
   HTTP_SINK,
   KAFKA_SINK,
+  NATS_SINK,
+  REDIS_SINK,
   S3_SINK,
 ];
 

@@ -9,6 +9,7 @@ import { REMOVE } from "./remove.ts";
 import { RENAME } from "./rename.ts";
 import { SET } from "./set.ts";
 import { SPLIT } from "./split.ts";
+import { TEXT } from "./text.ts";
 
 /** In the order of the manual. The connectors add `lookup`, which can ask their systems. */
 export const TRANSFORMS: readonly TransformKind[] = [
@@ -22,4 +23,5 @@ export const TRANSFORMS: readonly TransformKind[] = [
   PARSE,
   SPLIT,
   DEDUPE,
+  TEXT,
 ];

@@ -81,7 +81,7 @@ In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_ST
 
 ## A target per record
 
-The \`path\`, \`table\`, \`topic\`, \`url\` or \`prefix\` of a sink can contain \`\${…}\`: an [expression](../expressions.md) that
+The \`path\`, \`table\`, \`collection\`, \`topic\`, \`subject\`, \`stream\`, \`url\` or \`prefix\` of a sink can contain \`\${…}\`: an [expression](../expressions.md) that
 returns a string, a number or a bool. If it fails, or returns null or an empty string, the record becomes a dead letter.
 \`\${"$"}{\` is a literal \`\${\`.
 

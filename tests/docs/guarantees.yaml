@@ -301,7 +301,10 @@ docs/records.md:
 
 docs/exactly-once.md:
   Sources:
-    "`kafka`, `generate`":
+    "`socket`":
+      - file: lib/databases/sql/exactly_once/check_test.ts
+        name: exactlyOnce takes the sources whose records keep their ids
+    "`kafka`, `nats`, `redis`, `generate`":
       - file: tests/e2e/records/exactly_once_kafka_long_test.ts
         name: messages of Kafka arrive once, although the node is killed during its commits
       - file: lib/databases/sql/exactly_once/check_test.ts

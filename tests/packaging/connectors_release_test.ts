@@ -10,6 +10,9 @@ import { NodeProcess } from "../../scripts/node_process.ts";
 import { RUN_FLAGS } from "../../scripts/package/deno_flags.ts";
 import { rows, writeManifest } from "../support/jobs.ts";
 import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
+import { TestMongo } from "../support/servers/mongodb.ts";
+import { TestNats } from "../support/servers/nats.ts";
+import { TestRedis } from "../support/servers/redis.ts";
 import { createDatabase, createTopic } from "../support/shared_servers.ts";
 import { until } from "../support/until.ts";
 import { binaryUnderTest } from "./binary.ts";
@@ -19,6 +22,9 @@ const LIBRARIES = {
   kafka: /kafka\.wasm/,
   pg: /Client has already been connected/,
   mysql: /Can't add new command when connection is in closed state/,
+  nats: /max_payload size exceeded/,
+  redis: /Socket already opened/,
+  mongodb: /Unknown batchType/,
   x509: /Cannot get schema for/,
   sqlite: /(from|import) ?"node:sqlite"/,
 } as const;
@@ -41,7 +47,7 @@ async function installReportingBundle(dir: string): Promise<string[]> {
     }
   }
   // SQLite is part of Deno, and no file may import it statically.
-  assert.deepEqual([...found].sort(), ["kafka", "mysql", "pg", "x509"]);
+  assert.deepEqual([...found].sort(), ["kafka", "mongodb", "mysql", "nats", "pg", "redis", "x509"]);
   return [Deno.execPath(), "run", ...RUN_FLAGS, join(folder, "main.js")];
 }
 
@@ -62,6 +68,9 @@ Deno.test("a node loads the library of a connector with its first pipeline", () 
       pg: `postgres: { url: "postgres://me@${address}/db", table: t }`,
       kafka: `kafka: { brokers: ["${address}"], topic: t }`,
       mysql: `mysql: { url: "mysql://me@${address}/db", table: t }`,
+      nats: `nats: { url: "nats://${address}", subject: t }`,
+      redis: `redis: { url: "redis://${address}", stream: t }`,
+      mongodb: `mongodb: { url: "mongodb://${address}/db", collection: t }`,
     };
     for (const [name, sink] of Object.entries(sinks)) {
       const isLoaded = () => node.describe().includes(`loaded ${name}`);
@@ -100,4 +109,28 @@ Deno.test("the binary moves records through Kafka, PostgreSQL and SQLite", async
     const stored = database.prepare("select id from t order by id").all();
     assert.deepEqual(stored.map(({ id }) => id), [1, 2, 3]);
   });
+});
+
+Deno.test("the binary moves records through NATS, Redis and MongoDB", async () => {
+  const binary = binaryUnderTest();
+  await using queue = await TestNats.start();
+  await using cache = await TestRedis.start();
+  await using mongo = await TestMongo.start();
+  const stream = await queue.createStream();
+  const redis = `redis: { url: "${cache.url}", stream: s }`;
+  const jobs = [
+    ["file: in.jsonl", `nats: { url: "${queue.url}", subject: ${stream} }`],
+    [`nats: { url: "${queue.url}", stream: ${stream} }`, redis],
+    [redis, `mongodb: { url: "${mongo.url}", collection: c, key: [id] }`],
+  ];
+  await withTempDir(async (cwd) => {
+    await Deno.writeTextFile(join(cwd, "in.jsonl"), rows(1, 2));
+    for (const [source, sink] of jobs) {
+      await writeManifest(cwd, `source: { ${source} }, sink: { ${sink} }`);
+      const args = ["once", "-f", "job.yaml", "--timeout=60s"];
+      const { code, stderr } = await runCommand([binary, ...args], { cwd });
+      assert.equal(code, 0, stderr);
+    }
+  });
+  assert.deepEqual(await mongo.read("c"), ['{"id":"1"}', '{"id":"2"}']);
 });

@@ -11,6 +11,8 @@ import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
 import * as postgres from "../../lib/databases/polling/cursor.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
+import * as nats from "../../lib/connectors/nats/position.ts";
+import * as redis from "../../lib/connectors/redis/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { DIR, includes, RELEASES } from "./release.ts";
 import { decodeSaved, POSITIONS_FILE, type SavedPosition } from "./released_positions.ts";
@@ -140,3 +142,19 @@ for (const release of RELEASES.filter((it) => existsSync(join(DIR, it, POSITIONS
     }
   });
 }
+
+Deno.test("the first positions of the nats and redis sources can be read", () => {
+  const samples = [
+    [
+      nats,
+      '{"version":1,"stream":"a","created":"b","base":1,"start":2,"after":3,"timeNs":"4","checked":5}',
+    ],
+    [
+      redis,
+      '{"version":1,"stream":"a","start":"0-0","after":"1-2","checksum":3,"field":"b","passedCount":4,"floor":"5"}',
+    ],
+  ] as const;
+  for (const [{ POSITION }, text] of samples) {
+    assert.deepEqual(POSITION.parse(JSON.parse(text)), JSON.parse(text));
+  }
+});

@@ -22,6 +22,8 @@ import { findStep } from "./steps.ts";
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 
 const TEMPLATES_VERSION = 3;
+/** A source that is newer than this version needs all nodes upgraded, also if its pipeline names a node. */
+const PINNED_SOURCES_VERSION = 6;
 
 /** Says what the valid pipeline uses that a cluster with this feature version lacks. */
 export function findNewerFeature(spec: PipelineSpec, featureVersion: number): string | undefined {
@@ -32,7 +34,10 @@ export function findNewerFeature(spec: PipelineSpec, featureVersion: number): st
 function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Feature[] {
   // The sources of a pipeline that names its node run on no other. That node refuses an option
   // that it lacks, but can misread a new value of an old one.
-  const pinned = stages.filter(({ stageType }) => stageType === "source" && nodeId !== 0);
+  const pinned = stages.filter(({ stageType, builtin }) =>
+    stageType === "source" && nodeId !== 0 &&
+    (findStep("source", builtin)?.since ?? 0) <= PINNED_SOURCES_VERSION
+  );
   const steps: StepUse[] = stages.filter((stage) => !pinned.includes(stage));
   if (deadLetter?.builtIn) steps.push({ stageType: "sink", ...deadLetter.builtIn });
   const links = [...edges, ...stages.flatMap(({ routingRules }) => routingRules)];

@@ -143,3 +143,26 @@ Deno.test("the option tls and its new fields need feature version 7", () => {
     "registry.tls.serverName",
   );
 });
+
+Deno.test("the steps of feature version 7 need all nodes upgraded, also with a node of their own", () => {
+  const spec = pipelineOf("p", [["source", "step"], ["step", "sink"]]);
+  const uses = {
+    source: ["nats", "redis", "socket"],
+    step: ["text", "lookup"],
+    sink: ["nats", "redis", "mongodb"],
+  };
+  for (const [id, names] of Object.entries(uses)) {
+    for (const builtin of names) {
+      const config = new Map(builtin === "lookup" ? [["http", '{"body":"record.json"}']] : []);
+      const stages = spec.stages.map((it) => it.id === id ? { ...it, builtin, config } : it);
+      for (const nodeId of [0, 2]) {
+        const changed = { ...spec, stages, nodeId };
+        assert.match(
+          findNewerFeature(changed, 6) ?? "",
+          new RegExp(`${builtin} needs this version`),
+        );
+        assert.equal(findNewerFeature(changed, 7), undefined);
+      }
+    }
+  }
+});

@@ -70,7 +70,9 @@ export const ORDINARY_WORDS: readonly string[] = [
   "remove",
   "rename",
   "set",
+  "socket",
   "split",
+  "text",
 ];
 
 /** Shared files that may contain the name of a step, or a part of it. */

@@ -6,12 +6,16 @@ import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { TestMysql } from "../../support/mysql/start.ts";
 import { withTempDir } from "../../support/nodes.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
+import { TestNats } from "../../support/servers/nats.ts";
+import { TestRedis } from "../../support/servers/redis.ts";
 import { createTopic } from "../../support/shared_servers.ts";
 import { lineOf, type LiveInput, type LiveInputs, startLocalInputs } from "./live_inputs.ts";
 import { checkInJobs, checkOnNode } from "./live_runs.ts";
 
 /** The runs add these sources. */
 const ADDED = ["generate", "http"];
+/** Without acks, a sender loses lines in a restart. */
+const WITHOUT_ACKS = ["socket"];
 
 async function startAllInputs(stack: AsyncDisposableStack, folder: string): Promise<LiveInputs> {
   const settings = ["wal_level = logical"];
@@ -25,8 +29,19 @@ async function startAllInputs(stack: AsyncDisposableStack, folder: string): Prom
     new Producer({ clientId: "test", bootstrapBrokers: [broker] }),
     (it) => it.close(),
   );
+  const nats = stack.use(await TestNats.start());
+  const redis = stack.use(await TestRedis.start());
+  const stream = await nats.createStream();
   const inputs: Record<string, LiveInput> = {
     ...await startLocalInputs(stack, folder),
+    nats: {
+      source: { nats: { url: nats.url, stream } },
+      add: (id) => nats.add(stream, [lineOf(id).trim()]),
+    },
+    redis: {
+      source: { redis: { url: redis.url, stream, field: "data" } },
+      add: async (id) => void await redis.add(stream, [lineOf(id).trim()]),
+    },
     kafka: {
       source: { kafka: { brokers: [broker], topic } },
       async add(id) {
@@ -53,7 +68,11 @@ async function startAllInputs(stack: AsyncDisposableStack, folder: string): Prom
       add: addTo("logged"),
     };
   }
-  const covered = [...ADDED, ...Object.values(inputs).flatMap(({ source }) => Object.keys(source))];
+  const covered = [
+    ...ADDED,
+    ...WITHOUT_ACKS,
+    ...Object.values(inputs).flatMap(({ source }) => Object.keys(source)),
+  ];
   for (const kind of STEPS) {
     // A source that reads whole keeps no position.
     if (kind.role !== "source" || kind.whyJobOnly?.({ table: "t" }) !== undefined) continue;

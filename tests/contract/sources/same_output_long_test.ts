@@ -5,7 +5,7 @@ import { withTempDir } from "../../support/nodes.ts";
 import { runJob, runOnNodes } from "./runs.ts";
 import { startSystems } from "./systems.ts";
 
-const UNTYPED = ["followed_file", "poll", "generate"];
+const UNTYPED = ["followed_file", "poll", "generate", "nats", "redis"];
 
 Deno.test("every source writes the same output, however it is run", (t) =>
   withTempDir(async (folder) => {

@@ -11,6 +11,8 @@ import { TestMysql } from "../../support/mysql/start.ts";
 import { TcpProxy } from "../../support/network/tcp_proxy.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
 import { MockS3 } from "../../support/s3/mock.ts";
+import { TestNats } from "../../support/servers/nats.ts";
+import { TestRedis } from "../../support/servers/redis.ts";
 import { createTopic } from "../../support/shared_servers.ts";
 
 export const ROW_COUNT = 3;
@@ -42,6 +44,9 @@ export async function startSystems(stack: AsyncDisposableStack, folder: string):
     new Admin({ clientId: "test", bootstrapBrokers: [broker] }),
     (it) => it.close(),
   );
+  const nats = stack.use(await TestNats.start());
+  const redis = stack.use(await TestRedis.start());
+  const stream = await nats.createStream();
   let items: object[] = [];
   const api = stack.use(
     Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => Response.json(items)),
@@ -58,6 +63,8 @@ export async function startSystems(stack: AsyncDisposableStack, folder: string):
     s3: { s3: s3.options },
     followed_s3: { s3: { ...s3.options, follow: true } },
     kafka: { kafka },
+    nats: { nats: { url: nats.url, stream } },
+    redis: { redis: { url: redis.url, stream, field: "data" } },
     postgres: { postgres: { url: server.url, table: "polled", cursor: ["id"] } },
     postgres_changes: { postgres_changes: { url: server.url, tables: ["logged"] } },
     mysql: { mysql: { url: mysql.url, table: "polled", cursor: ["id"] } },
@@ -96,6 +103,12 @@ export async function startSystems(stack: AsyncDisposableStack, folder: string):
       s3.put("in.parquet", await Deno.readFile(parquet));
       await Deno.writeTextFile(log, rows(1, ROW_COUNT));
       items = Array.from({ length: ROW_COUNT }, (_, i) => ({ id: i + 1 }));
+      for (const queue of [nats, redis]) {
+        await queue.add(
+          stream,
+          items.map((it) => JSON.stringify(it)),
+        );
+      }
     },
 
     /** In ways that give the readers of changes no new record. */
@@ -104,6 +117,8 @@ export async function startSystems(stack: AsyncDisposableStack, folder: string):
       await Deno.remove(log);
       s3.objects.clear();
       items = [];
+      await nats.manager.streams.purge(stream);
+      await redis.run("XTRIM", stream, "MAXLEN", "0");
       await admin.deleteRecords({
         topics: [{ name: topic, partitions: [{ partition: 0, offset: -1n }] }],
       });

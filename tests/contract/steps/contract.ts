@@ -51,6 +51,8 @@ export type SinkSystem = System & {
 export type SourceSystem = System & {
   /** Adds `payloadOf(id)`, or something that cannot be a record. */
   readonly add: (ids: readonly (number | "bad")[]) => Promise<unknown>;
+  /** Whether the source refuses a bad record to its client, and makes no dead letter. */
+  readonly refusesBad?: boolean;
   /** Where a first run starts. */
   readonly from?: ResumePoint;
 };
@@ -248,9 +250,9 @@ export async function testSource(
     const run = start();
     await it.system.add([...range(1, 20), "bad", 22]);
     const expected = [...range(1, 20).map(payloadOf), "dead", payloadOf(22)];
-    const results = await read(run, lacks.resume ? 21 : 22);
+    const results = await read(run, it.system.refusesBad ? 21 : 22);
     // A client that is refused keeps its record.
-    assert.deepEqual(results, expected.filter((one) => one !== "dead" || !lacks.resume));
+    assert.deepEqual(results, expected.filter((one) => one !== "dead" || !it.system.refusesBad));
     await run.stop();
   });
 

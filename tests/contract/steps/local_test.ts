@@ -4,6 +4,7 @@ import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../lib/base/mod.ts";
 import type { TestRoutes } from "../../../lib/steps/fixtures_test.ts";
 import { STEPS } from "../../../lib/engine/catalog/mod.ts";
+import { connectWhenOpen, freePort } from "../../support/servers/server_process.ts";
 import { until } from "../../support/until.ts";
 import {
   type Lacks,
@@ -17,11 +18,13 @@ import { displace, failWith503, SINKS } from "./local_sinks.ts";
 
 const NO_CONNECTION: Lacks = { hang: "it has no connection" };
 const PUSHED = "its clients keep what was not acknowledged";
+const NO_ACKS = "its senders connect to it, and get no acks";
 const LACKS: Record<string, Lacks> = {
   "sink file": NO_CONNECTION,
   "sink sqlite": NO_CONNECTION,
   "source file": NO_CONNECTION,
   "source http": { outage: PUSHED, hang: PUSHED, resume: PUSHED },
+  "source socket": { outage: NO_ACKS, hang: NO_ACKS, resume: NO_ACKS },
 };
 
 const SOURCES: Record<string, Open<SourceSystem>> = {
@@ -55,6 +58,16 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
       ...{ outage: failing(false), hang: failing(true), close: () => server.shutdown() },
     });
   },
+  socket(_, context) {
+    const port = freePort();
+    const listen = `127.0.0.1:${port}`;
+    Object.assign(context, { listenAddresses: [listen] });
+    const add: SourceSystem["add"] = async (ids) => {
+      const lines = ids.map((id) => Buffer.from(`${id === "bad" ? '{"id":"' : payloadOf(id)}\n`));
+      await ReadableStream.from(lines).pipeTo((await connectWhenOpen(port)).writable);
+    };
+    return Promise.resolve({ options: { listen }, add });
+  },
   http(_, context) {
     const { handlers } = context.http as TestRoutes;
     const add: SourceSystem["add"] = async (ids) => {
@@ -65,7 +78,7 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
         assert.equal(status, id === "bad" ? 400 : 200);
       }
     };
-    return Promise.resolve({ options: {}, add });
+    return Promise.resolve({ options: {}, add, refusesBad: true });
   },
 };
 
@@ -84,6 +97,11 @@ const WITH_SERVER = [
   "sink mysql",
   "source s3",
   "sink s3",
+  "source nats",
+  "sink nats",
+  "source redis",
+  "sink redis",
+  "sink mongodb",
 ];
 
 Deno.test("the contract covers every source and sink", () => {

@@ -133,12 +133,14 @@ function casesOf(kind: StepKind, places: Places): Case[] {
   const { dir, http, tcp } = places;
   const schema = optionsSchema(kind);
   const example = Object(withShorthand(kind, parse(kind.example)[kind.name]));
-  const scheme = /^(postgres|mysql)/.exec(kind.name)?.[0];
+  const scheme = /^(postgres|mysql|mongodb|nats|redis)/.exec(kind.name)?.[0];
+  const pathOf = (database: string) =>
+    scheme === "nats" || scheme === "redis" ? "" : `/${database}`;
   // A MySQL client waits for the server to speak first.
   const wait = scheme === "mysql" ? "?connect-timeout=1" : "";
   const isFile = (name: string) => kind.name !== "http" && (name === "path" || name === "file");
   const withLocal = (status: number) => {
-    const url = scheme ? `${scheme}://me@${tcp}/db${wait}` : `${http}/${status}`;
+    const url = scheme ? `${scheme}://me@${tcp}${pathOf("db")}${wait}` : `${http}/${status}`;
     const local = {
       url,
       brokers: [tcp],
@@ -161,7 +163,7 @@ function casesOf(kind: StepKind, places: Places): Case[] {
     const isSent = !scheme && "url" in example && ["url", "headers", "body"].includes(name);
     return (isSent ? [200, 308, 401, 422] : [401]).map((status) => {
       const url = scheme
-        ? `${scheme}://me:${SECRET}@${tcp}/${SECRET}${wait}`
+        ? `${scheme}://me:${SECRET}@${tcp}${pathOf(SECRET)}${wait}`
         : `${http}/${status}/bot${SECRET}/items?id=${SECRET}`;
       const special: Record<string, string> = { url, headers: `Bearer ${SECRET}` };
       const value = isFile(name) ? join(dir, "none", SECRET) : special[name] ?? SECRET;

@@ -19,7 +19,9 @@ Deno.test("exactlyOnce takes the sources whose records keep their ids", () => {
   const others = [{ http: {} }, { service: "a" }, { kafka }, {
     s3: { bucket: "orders", prefix: "in/" },
   }];
-  for (const source of [...others, ...files.map((file) => ({ file }))]) {
+  const streams = ["nats", "redis"].map((it) => ({ [it]: { url: `${it}://a`, stream: "s" } }));
+  const socket = { listen: "127.0.0.1:5140" };
+  for (const source of [...others, ...streams, { socket }, ...files.map((file) => ({ file }))]) {
     assert.equal(errorsOf({ source }), "");
   }
 });

@@ -1,0 +1,5 @@
+/** Limits of the `nats` sink. */
+export const NATS_LIMITS = {
+  /** UTF-16 units of a subject. A server closes the connection at a protocol line of 4,096 bytes. */
+  subjectChars: 1_000,
+} as const;

@@ -1,0 +1,44 @@
+import type { RecordList } from "../../model/record/mod.ts";
+import { inSlices } from "../../steps/in_slices.ts";
+import { findTargets } from "../../steps/options/template.ts";
+import { Answers } from "../../steps/servers/answers.ts";
+import type { ServerLink } from "../../steps/servers/server_link.ts";
+import type { SinkContext, Step, StepResult } from "../../steps/step.ts";
+import { type Client, linkTo } from "./client.ts";
+import { Headers } from "./headers.ts";
+import { ONE_TOKEN, type SinkOptions } from "./options.ts";
+import { Publication } from "./publication.ts";
+
+export class NatsSink implements Step {
+  readonly #link: ServerLink<Client>;
+
+  constructor(
+    private readonly options: SinkOptions,
+    private readonly context: SinkContext<"identifiesRequests">,
+  ) {
+    this.#link = linkTo(options, context);
+  }
+
+  async call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    const { options: { subject }, context } = this;
+    const targets = await inSlices(context, findTargets(records, subject, ONE_TOKEN, context));
+    const answers = new Answers(targets, subject);
+    const headers = new Headers(context.requestScope?.()?.name ?? context.pipelineId);
+    const writing = this.#link.call(
+      signal,
+      (client, signal) => new Publication(client, answers, context).run(records, headers, signal),
+    ).catch((error) => {
+      if (headers.hasTwins) answers.results.fill(undefined);
+      throw error;
+    });
+    return await answers.settle(writing, context.status);
+  }
+
+  probe(signal: AbortSignal): Promise<void> {
+    return this.#link.call(signal, ({ connection }) => connection.flush());
+  }
+
+  close(): Promise<void> {
+    return this.#link.close();
+  }
+}

@@ -1,0 +1,51 @@
+import * as z from "zod";
+import { splitUrl } from "../../base/mod.ts";
+import { integer } from "../../steps/options/schema.ts";
+import { template } from "../../steps/options/template.ts";
+import type { ValueRule } from "../../steps/options/value_rule.ts";
+import { LOGIN_OPTIONS, SINCE_OPTION } from "../../steps/servers/options.ts";
+
+const URL_OPTION = z.string().refine(isUrl, {
+  error: "must be a URL such as redis://cache:6379 or rediss://cache:6379/0",
+}).meta({ description: "`redis://HOST:PORT/DATABASE`, or `rediss://…` for TLS" });
+
+const FIELD = z.string().min(1).optional().meta({
+  description: "The field that holds the whole payload; the other fields are the metadata",
+});
+
+export const SOURCE_OPTIONS = z.strictObject({
+  url: URL_OPTION,
+  stream: z.string().min(1).max(200).meta({ description: "Key of the stream" }),
+  field: FIELD,
+  since: SINCE_OPTION,
+  ...LOGIN_OPTIONS,
+});
+
+export const SINK_OPTIONS = z.strictObject({
+  url: URL_OPTION,
+  stream: template().meta({
+    holds: "template",
+    description: "Key of the stream; can contain `${…}`",
+  }),
+  field: FIELD,
+  maxLength: integer(1, Number.MAX_SAFE_INTEGER).optional().meta({
+    description: "Trims the stream to about so many entries, also unread ones",
+  }),
+  ...LOGIN_OPTIONS,
+});
+
+export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;
+export type SinkOptions = z.output<typeof SINK_OPTIONS>;
+
+export const PART_OF_KEY: ValueRule = {
+  refuse: (value) =>
+    /[:{}\p{Cc}]/u.test(value)
+      ? "has a colon, a brace or a control character; replace that in the expression"
+      : undefined,
+};
+
+function isUrl(url: string): boolean {
+  const { hosts, path, query } = splitUrl(url);
+  return /^rediss?:\/\//.test(url) && /^\d*$/.test(path) && query === "" && !hosts.includes(",") &&
+    URL.canParse(`http://${hosts}`);
+}

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import fc from "fast-check";
+import { type Frame, Framer } from "./frames.ts";
+
+/** A frame with an error starts with `!`. The limit is 8 bytes. */
+function cut(chunks: Iterable<string>, hasLengths = true, isOrderly = true): string[] {
+  const framer = new Framer(8, hasLengths);
+  const show = ({ bytes, error }: Frame): string => `${error ? "!" : ""}${bytes}`;
+  const frames = [...chunks].flatMap((it) => Array.from(framer.add(Buffer.from(it)), show));
+  return [...frames, ...framer.end(isOrderly).map(show)];
+}
+
+Deno.test("a message ends with its line, or has a length before it", () => {
+  const input = "a\r\n\n6 <1>a\nb5 <1>c\n12 cats\nend";
+  assert.deepEqual(cut([input]), ["a", "<1>a\nb", "<1>c", "12 cats", "end"]);
+  assert.deepEqual(cut(["3 <1>a\n"], false), ["3 <1>a"]);
+});
+
+Deno.test("a message above the limit costs only itself", () => {
+  assert.deepEqual(cut("abcdefgh\r\nabcdefghi\nb\n"), ["abcdefgh", "!abcdefgh", "b"]);
+  assert.deepEqual(cut(`30 <${"x".repeat(27)}\nx2 <b`), ["!<xxxxxxx", "<b"]);
+  assert.deepEqual(cut(`999999999 <${"x".repeat(99)}`), ["!<xxxxxxx"]);
+});
+
+Deno.test("a message that is cut off is an error", () => {
+  assert.deepEqual(cut(["7 <1>a"]), ["!7 <1>a"]);
+  assert.deepEqual(cut(["a\nb"], true, false), ["a", "!b"]);
+});
+
+Deno.test("the frames do not depend on the chunks", () => {
+  const token = fc.constantFrom("1", "9", "0", " ", "<", "3 <", "12 <", "\n", "\r", "abcd");
+  fc.assert(
+    fc.property(fc.array(token, { size: "medium" }), fc.boolean(), (tokens, hasLengths) => {
+      const whole = cut([tokens.join("")], hasLengths);
+      assert.deepEqual(cut(tokens, hasLengths), whole);
+      assert.deepEqual(cut(tokens.join(""), hasLengths), whole);
+    }),
+    { numRuns: 300 },
+  );
+});

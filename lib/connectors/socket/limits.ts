@@ -1,0 +1,14 @@
+/** Limits of the `socket` source. */
+export const SOCKET_LIMITS = {
+  /** Default and limit of the bytes of a line. As JSON, a line can grow sixfold. */
+  lineBytes: 65_536,
+  lineBytesMax: 1_048_576,
+  /** Default and limit of the connections to a source on one node. */
+  connections: 1_000,
+  connectionsMax: 100_000,
+  /** The share of the node's file descriptors that all sources together may use. */
+  descriptorShare: 0.25,
+  /** Records and bytes that wait for the disk. */
+  inboxRecords: 20_000,
+  inboxBytes: 8 * 1_048_576,
+} as const;

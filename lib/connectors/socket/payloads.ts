@@ -1,0 +1,41 @@
+import { Buffer, isUtf8 } from "node:buffer";
+import type { Millis } from "../../base/mod.ts";
+import { describeJsonError, isJson, type SourceRecord } from "../../model/record/mod.ts";
+import type { Frame } from "./frames.ts";
+import type { Options } from "./options.ts";
+import { parseSyslog } from "./syslog.ts";
+
+export type Content = Pick<SourceRecord, "payload" | "eventTimeMs" | "error">;
+
+/** The result shares no memory with the frame. */
+export function toContent(
+  { bytes, error }: Frame,
+  { format, zone }: Pick<Options, "format" | "zone">,
+  nowMs: Millis,
+): Content {
+  const unchanged = (error?: string): Content => ({ payload: Buffer.from(bytes), error });
+  if (error !== undefined || format === "raw") return unchanged(error);
+  if (!isUtf8(bytes)) return unchanged("the message is not UTF-8; set format to raw");
+  const text = bytes.toString();
+  switch (format) {
+    case "json":
+    case "jsonl":
+    case "ndjson":
+      if (isJson(text)) return unchanged();
+      return unchanged(
+        `the line is not JSON: ${describeJsonError(text)}; set format to text or syslog`,
+      );
+    case "text":
+      return { payload: Buffer.from(JSON.stringify({ line: text })) };
+    case "syslog": {
+      // Python's handler ends each message with a null character.
+      const message = parseSyslog(text.endsWith("\0") ? text.slice(0, -1) : text, zone, nowMs);
+      const eventTimeMs = message.time === null ? undefined : Date.parse(message.time);
+      return { payload: Buffer.from(JSON.stringify(message)), eventTimeMs };
+    }
+    default: {
+      const rest: never = format;
+      return rest;
+    }
+  }
+}

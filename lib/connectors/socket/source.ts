@@ -1,0 +1,95 @@
+import { source } from "../../steps/define_step.ts";
+import { checkTls } from "../../steps/tls_option.ts";
+import { SOCKET_LIMITS as LIMITS } from "./limits.ts";
+import { OPTIONS } from "./options.ts";
+
+export const SOCKET = source({
+  name: "socket",
+  since: 7,
+  summary: "Takes lines or syslog messages by TCP or UDP on every node",
+  details: `Allow the address on each node, and send a message:
+
+\`\`\`sh
+CONVEYOR_STEPS__LISTEN=127.0.0.1:5140 conveyor-etl-router run --node-id 1 --pipelines pipelines
+logger --tcp --server 127.0.0.1 --port 5140 "disk is full"
+\`\`\`
+
+This rule of rsyslog forwards all messages with their year and zone:
+
+\`\`\`text
+*.* action(type="omfwd" target="127.0.0.1" port="5140" protocol="tcp"
+           TCP_Framing="octet-counted" template="RSYSLOG_SyslogProtocol23Format")
+\`\`\`
+
+The source does not authenticate senders, also with \`tls\`; restrict them with a firewall. The metadata \`peer\` has the sender's IP address.
+The messages of a connection keep their order.
+
+## Formats
+
+| Format                    | Record                                   |
+| ------------------------- | ---------------------------------------- |
+| \`json\`, \`jsonl\`, \`ndjson\` | each line, which must be JSON            |
+| \`text\`                    | each line, as \`{"line": "…"}\`            |
+| \`raw\`                     | each line as it is, unchecked            |
+| \`syslog\`                  | each message of RFC 5424 or 3164, parsed |
+
+Empty lines are left out. Except with \`raw\`, a line that is not UTF-8 becomes a dead letter. A datagram has any number of lines, or one
+syslog message. By TCP, a syslog message ends with a newline or follows its length.
+
+\`<28>1 2026-12-17T10:00:00Z web-1 backup 4711 - [disk name="sda"] disk is full\` becomes:
+
+\`\`\`json
+{
+  "facility": "daemon",
+  "severity": "warning",
+  "time": "2026-12-17T10:00:00Z",
+  "host": "web-1",
+  "app": "backup",
+  "process_id": "4711",
+  "message_id": null,
+  "structured_data": { "disk": { "name": "sda" } },
+  "message": "disk is full"
+}
+\`\`\`
+
+A missing part is null, and text that fits neither RFC stays in \`message\`. A repeated parameter becomes a list. \`time\` is also the
+event time. Without a year, it is the last such time that is at most three days ahead.
+
+## What a sender can lose
+
+**A sender gets no ack.** A message is safe once it is on disk, usually after milliseconds. If none may be lost, use the
+[\`http\` source](http.md#source), or follow a [log file](../logs.md).
+
+- **The pipeline is full.** Up to ${LIMITS.inboxRecords.toLocaleString("en")} messages or ${
+    LIMITS.inboxBytes >> 20
+  } MiB wait in memory. Then TCP senders
+  have to wait. Datagrams are dropped, counted as skipped, and warned of.
+- **A burst of datagrams exceeds the kernel's buffer.** On Linux, these are counted too. Those that the network loses are not.
+- **The node stops, or the source is edited or disabled.** The messages in memory are lost, and the node's log has their count.
+  Nothing counts those in the buffers of the kernel, those that a sender writes before it notices, or those lost in a crash.
+
+## Limits
+
+A message above \`maxLineBytes\` becomes a dead letter with its beginning, and the rest of it is discarded as it arrives. One within which
+its connection breaks is a dead letter too.
+
+A connection above \`maxConnections\` is closed at once, with a warning. So is one that takes all \`socket\` sources above ${
+    100 * LIMITS.descriptorShare
+  }% of the node's limit
+of open files. Each connection takes at most \`maxLineBytes\` plus 32 KiB for its input.`,
+  example: `socket:
+  listen: 127.0.0.1:5140
+  format: syslog`,
+  secrets: /^tls\.key$/,
+  options: OPTIONS,
+  check: ({ tls }) => checkTls(tls, "tls"),
+  input: () => "transient",
+  exactlyOnce: { since: () => 7 },
+  push: {},
+  create: (options, context) => ({
+    async run(read) {
+      const { receive } = await import("./receive.ts");
+      await receive(options, context, read);
+    },
+  }),
+});

@@ -1,0 +1,26 @@
+import { TestMongo } from "../../support/servers/mongodb.ts";
+import { TestNats } from "../../support/servers/nats.ts";
+import { TestRedis } from "../../support/servers/redis.ts";
+import { testSink, testSource } from "./contract.ts";
+import * as systems from "./queue_systems.ts";
+
+Deno.test("the contract of the nats steps", async (t) => {
+  await using nats = await TestNats.start("max_payload: 16MB");
+  await testSink("nats", () => systems.openNatsSink(nats), (name, body) => t.step(name, body));
+  await testSource("nats", () => systems.openNatsSource(nats), (name, body) => t.step(name, body));
+});
+
+Deno.test("the contract of the redis steps", async (t) => {
+  await using redis = await TestRedis.start();
+  await testSink("redis", () => systems.openRedisSink(redis), (name, body) => t.step(name, body));
+  await testSource(
+    "redis",
+    () => systems.openRedisSource(redis),
+    (name, body) => t.step(name, body),
+  );
+});
+
+Deno.test("the contract of the mongodb sink", async (t) => {
+  await using mongo = await TestMongo.start();
+  await testSink("mongodb", () => systems.openMongoSink(mongo), (name, body) => t.step(name, body));
+});
