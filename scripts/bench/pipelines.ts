@@ -13,6 +13,7 @@ import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
 import { lookupJob } from "./pipelines/lookup_job.ts";
 import { mysqlJob } from "./pipelines/mysql_job.ts";
 import { postgresJob } from "./pipelines/postgres_job.ts";
+import { mongodbJob, natsJob, redisJob } from "./pipelines/queue_jobs.ts";
 import { MissingTool } from "./support/tools.ts";
 
 function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
@@ -46,6 +47,9 @@ export const JOBS: readonly Job[] = [
   lookupJob,
   kafkaJob,
   avroJob,
+  natsJob,
+  redisJob,
+  mongodbJob,
   toLakeJob,
   fromLakeJob,
 ];
