@@ -11,7 +11,11 @@ Deno.test("the binary prints a notice for every bundled package, and none for th
   const [, ...parts] = result.stdout.split(/^={80}$/m);
   for (const { name, version, license } of await findBundledPackages(ROOT)) {
     const at = parts.findIndex((it) => it.includes(`\n${name} ${version} (${license})\n`));
-    assert.match(parts[at + 1] ?? "", /permission|Apache License|Redistribution/i, name);
+    assert.match(
+      parts[at + 1] ?? "",
+      /permission|Apache License|Redistribution|free and unencumbered/i,
+      name,
+    );
     assert.ok(at >= 0 && license !== undefined, name);
   }
   // The build copies a file of this package, beside the bundle.
