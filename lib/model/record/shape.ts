@@ -41,6 +41,8 @@ export type Field = {
   readonly native?: {
     readonly dialect: string;
     readonly name: string;
+    /** Other names by which an option can select the type. Stored definitions lack them. */
+    readonly aliases?: readonly string[] | undefined;
     /** A value, if its notation depends on how it was written, or on a setting of the database. */
     readonly sample?: string | undefined;
   } | undefined;

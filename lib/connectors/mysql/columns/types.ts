@@ -31,6 +31,8 @@ export type MysqlType = {
   readonly base: string;
   readonly family: Family;
   readonly isUnsigned: boolean;
+  /** The column is declared as `tinyint(1) unsigned`, which `type` does not show. */
+  readonly isUnsignedFlag?: boolean;
   /** The numbers in parentheses. */
   readonly size: number | undefined;
   readonly scale: number | undefined;
@@ -46,6 +48,7 @@ const INTEGER_BITS = new Map<string, 8 | 16 | 32 | 64>([
   ["int", 32],
   ["bigint", 64],
 ]);
+const UNSIGNED_FLAG = "tinyint(1) unsigned";
 const OWN_FAMILY = /^(bit|year|decimal|float|double|date|time|datetime|timestamp|enum|set|json)$/;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", 0: "\0", Z: "\x1a" };
 const [MAX_DIGITS, MAX_SCALE, MAX_TIME_DIGITS] = [65, 30, 6];
@@ -81,6 +84,7 @@ export function parseType(written: string): MysqlType {
     base,
     family,
     isUnsigned,
+    ...plain === UNSIGNED_FLAG && { isUnsignedFlag: true },
     size: plain === "year(2)" ? 2 : size,
     scale,
     labels: [],
@@ -95,7 +99,11 @@ function familyOf(base: string): Family {
 }
 
 export function toField(name: string, type: MysqlType, isNullable: boolean, id?: number): Field {
-  const native = { dialect: "mysql", name: type.type };
+  const native = {
+    dialect: "mysql",
+    name: type.type,
+    ...type.isUnsignedFlag && { aliases: ["tinyint(1)", UNSIGNED_FLAG] },
+  };
   return { name, id, isNullable, native, type: fieldTypeOf(type) };
 }
 

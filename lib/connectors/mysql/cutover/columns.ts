@@ -94,8 +94,11 @@ export function toColumn(name: string, tokens: readonly Token[], reading: Readin
   };
 }
 
-function traitOf({ type, family }: MysqlType, [base]: readonly Token[]): Column["trait"] {
-  if (type === "tinyint(1)") return "flag";
+function traitOf(
+  { type, family, isUnsignedFlag }: MysqlType,
+  [base]: readonly Token[],
+): Column["trait"] {
+  if (type === "tinyint(1)" || isUnsignedFlag) return "flag";
   if (family === "json" && base?.text === "longtext") return "json text";
   return family === "datetime" ? "local time" : undefined;
 }

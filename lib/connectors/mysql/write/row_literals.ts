@@ -47,10 +47,18 @@ export function literalOf(
 ): string {
   if (json === "null") return nullOf(row, column, cell?.name ?? column.name);
   try {
-    return toLiteral(toText(json, column, cell?.field?.type), column);
+    return toLiteral(toText(withoutPadding(json, column, cell), column, cell?.field?.type), column);
   } catch (error) {
     throw error instanceof WriteError ? new Misfit(error.data, "record") : error;
   }
+}
+
+/** PostgreSQL pads `char(n)` with spaces and MySQL removes them. They mean nothing on either side. */
+function withoutPadding(json: string, { base }: MysqlColumn, cell: Cell | undefined): string {
+  if (base !== "char" || !json.endsWith(' "')) return json;
+  const { dialect, name = "" } = cell?.field?.native ?? {};
+  const isPadded = dialect === "postgres" && /^(character\(\d+\)|bpchar)$/.test(name);
+  return isPadded ? json.replace(/ +"$/, '"') : json;
 }
 
 function nullOf(row: Row, { family, isNotNull }: MysqlColumn, field: string): string {

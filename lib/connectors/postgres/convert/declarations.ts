@@ -50,7 +50,9 @@ export function parseDeclarations(option: Readonly<Record<string, ConversionName
 
 function selectorOf(key: string): Declaration["selects"] {
   if (!key.includes(".")) {
-    return ({ field }) => field?.native?.name.toLowerCase() === key.toLowerCase();
+    const type = key.toLowerCase();
+    return ({ field }) =>
+      field?.native?.name.toLowerCase() === type || field?.native?.aliases?.includes(type) === true;
   }
   return (column) => isNamedBy(key, column);
 }
