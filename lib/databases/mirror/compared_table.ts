@@ -2,6 +2,7 @@
 import type { FieldType } from "../../model/record/mod.ts";
 import { isBareCount } from "../../model/values/mod.ts";
 import { inAnyCase } from "../../steps/names.ts";
+import { findCommonTexts, type TextPair } from "./common_texts.ts";
 import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
 import type {
   CopyColumn,
@@ -22,6 +23,7 @@ type Pair = {
   readonly column: CopyColumn;
   readonly isSameType: boolean;
   readonly rule: ValueRule;
+  readonly texts?: TextPair | undefined;
 };
 
 export async function pairUp(
@@ -54,8 +56,12 @@ export async function pairUp(
     return { problem: `the key column "${oneWay.name}" cannot be read back; ${remedy}` };
   }
   const types = await reader.columns(sqlName);
-  const { dialect, scans } = await copy.read((it) =>
-    Promise.resolve({ dialect: it.dialect, scans: it.scan !== undefined })
+  const { dialect, scans, hashes } = await copy.read((it) =>
+    Promise.resolve({
+      dialect: it.dialect,
+      scans: it.scan !== undefined,
+      hashes: it.sumHashes !== undefined,
+    })
   );
   const pairs = pairsOf(
     table,
@@ -65,7 +71,15 @@ export async function pairUp(
   );
   const needsValues = dialect !== reader.dialect || pairs.some(isConverted);
   if (needsValues && shape.key.length === 0 && !scans) return { problem: "it has no key" };
-  return new ComparedTable(table, copy, pairs, needsValues);
+  const hashed = pairs.map((it) => ({
+    ...it,
+    texts: findCommonTexts(it.type, types.get(it.name) ?? "", it.column),
+  }));
+  // Columns without a common text are read in the order of the key.
+  const needed = hashed.filter(({ name }) => shape.key.length === 0 || shape.key.includes(name));
+  const canHash = needsValues && hashes && reader.sumHashes !== undefined &&
+    needed.every(({ texts }) => texts !== undefined);
+  return new ComparedTable(table, copy, canHash ? hashed : pairs, needsValues);
 }
 
 function pairsOf(
@@ -96,6 +110,14 @@ function isConverted({ column, isSameType, type }: Pair): boolean {
   return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
 }
 
+function holdsAllIntegers({ type: own, column: { type: other, conversion } }: Pair): boolean {
+  if (own?.kind !== "integer" || conversion !== undefined) return false;
+  if (other?.kind !== "integer") return other?.kind === "decimal";
+  return other.isSigned === own.isSigned
+    ? other.bits >= own.bits
+    : other.isSigned && other.bits > own.bits;
+}
+
 export class ComparedTable {
   readonly own: View;
   readonly other: View;
@@ -104,22 +126,47 @@ export class ComparedTable {
 
   /** `givesValues`: otherwise the databases compute the digests. */
   constructor(
-    { sqlName, shape: { key } }: MirroredTable,
+    private readonly table: MirroredTable,
     readonly copy: FoundTable,
     private readonly pairs: readonly Pair[],
     givesValues: boolean,
   ) {
+    const { sqlName, shape: { key } } = table;
+    const hashed = pairs.flatMap(({ name, column, texts }) => texts ? { name, column, texts } : []);
     const columnsBy = (nameOf: (pair: Pair) => string): View["columns"] =>
       pairs.map((it) => ({ name: nameOf(it), isConverted: !it.isSameType }));
-    this.own = { table: sqlName, key, columns: columnsBy((it) => it.name), givesValues };
+    this.own = {
+      table: sqlName,
+      key,
+      columns: columnsBy((it) => it.name),
+      givesValues,
+      texts: new Map(hashed.map(({ name, texts }) => [name, texts.own])),
+    };
     this.other = {
       table: copy.table,
       key: key.map((name) => copy.names.get(name) as string),
       columns: columnsBy((it) => it.column.name),
       conversions: conversionsOf(copy),
       givesValues,
+      texts: new Map(hashed.map(({ column, texts }) => [column.name, texts.other])),
     };
     this.isPlain = pairs.every(({ rule }) => rule.ofSource === rule.ofCopy);
+  }
+
+  /** Whether both servers can sum hashes of the rows, although their types differ. */
+  get hasCommonTexts(): boolean {
+    return this.pairs.some(({ texts }) => texts !== undefined);
+  }
+
+  /** Whether a range of the source's keys has the same rows in the copy. That is certain only for integers. */
+  get hasSameOrder(): boolean {
+    return this.pairs.filter(({ name }) => this.own.key.includes(name)).every(holdsAllIntegers);
+  }
+
+  /** Returns the comparison of the columns that the servers do not hash; undefined if there are none. */
+  withoutHashed(): ComparedTable | undefined {
+    const rest = this.pairs.filter(({ texts }) => texts === undefined);
+    return rest.length === 0 ? undefined : new ComparedTable(this.table, this.copy, rest, true);
   }
 
   /** Takes what the source's reader gives for `own`, and returns digests that equal rows share. */

@@ -6,12 +6,17 @@ import type {
   MirroredTable,
   RowDigest,
   RowReader,
+  Slice,
   TargetTable,
+  View,
 } from "../../steps/capabilities/mirror_ports.ts";
 
 const PAGE_KEYS = 5_000;
 
 export type Sweep = {
+  /** The part of the copy to search, and the texts by which its buckets are found. */
+  readonly slice?: Slice;
+  readonly texts?: View["texts"];
   readonly isCancelled?: () => boolean;
   /** The source may have got these rows since. */
   readonly onGone: (keys: readonly Key[]) => Promise<void>;
@@ -39,15 +44,17 @@ export async function sweep(
   table: MirroredTable,
   target: TargetTable,
   original: RowReader,
-  { isCancelled, onGone, onPage }: Sweep,
+  { slice, texts, isCancelled, onGone, onPage }: Sweep,
 ): Promise<boolean> {
   const copy = await target.find();
   const view = keyViewOf(table, copy);
   if (!copy.exists) return true;
   if (view === undefined || !table.shape.key.every((name) => copy.columns.has(name))) return false;
-  let after: Key | undefined;
+  let after = slice?.after;
   while (!isCancelled?.()) {
-    const page = await copy.read((reader) => reader.list(view, { after }, PAGE_KEYS));
+    const page = await copy.read((reader) =>
+      reader.list({ ...view, texts }, { ...slice, after }, PAGE_KEYS)
+    );
     const keys = page.map(({ key }) => key);
     const found = await findInSource(table, copy, original, keys);
     await onPage?.(keys, found);

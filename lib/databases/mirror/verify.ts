@@ -11,11 +11,13 @@ import type {
   MirroredTable,
   MirrorSource,
   RowDigest,
+  Slice,
   TargetTable,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
 import { sendRequests } from "./requests.ts";
 import { sweep } from "./sweep.ts";
+import { SliceSearch } from "./unequal_slices.ts";
 import { compareWhole } from "./whole_table.ts";
 
 export type Difference = { readonly key: string; readonly kind: "changed" | "missing" | "extra" };
@@ -44,11 +46,16 @@ export type Comparison = {
   readonly table: MirroredTable;
   readonly copy: TargetTable;
   readonly repairs: boolean;
+  /** The only rows to compare; all by default. */
+  readonly keys?: readonly Key[] | undefined;
   /** Resolves when the copy has all changes so far. */
   readonly catchUp: () => Promise<void>;
 };
 
 const [RANGE_ROWS, VALUE_ROWS, ROUNDS] = [25_000, 1_000, 4];
+
+/** The problem of a table that can be compared only once its writes stop. */
+export const RESTLESS = "it has no key, and changes all the time";
 
 export function newVerdict(problem = ""): Verdict {
   const counts = { rows: 0, differing: 0, repaired: 0, unsettled: 0 };
@@ -63,7 +70,7 @@ export class Verification {
   constructor(private readonly comparison: Comparison) {}
 
   async run(): Promise<void> {
-    const { table: { shape }, catchUp } = this.comparison;
+    const { table: { shape }, keys, catchUp } = this.comparison;
     let compared = await this.#pairUp();
     if ("problem" in compared && compared.isOfSchema) {
       compared = await catchUp().then(() => this.#pairUp());
@@ -72,8 +79,12 @@ export class Verification {
     this.#compared = compared;
     this.verdict.ignoredColumns = shape.fields.map(({ name }) => name)
       .filter((name) => !compared.copy.names.has(name));
+    if (keys?.length === 0) return;
     if (shape.key.length === 0) return await this.#compareWhole();
-    await (this.#own.givesValues ? this.#compareValues() : this.#compareRanges());
+    if (keys !== undefined) await this.#compareKeys(keys);
+    else if (compared.hasCommonTexts) await this.#compareSums();
+    else if (this.#own.givesValues) this.verdict.rows = await this.#compareValues({});
+    else await this.#compareRanges();
     await this.#settle();
   }
 
@@ -94,7 +105,7 @@ export class Verification {
     const { mirrorSource: { reader }, copy } = this.comparison;
     let after: Key | undefined;
     do {
-      const range = { after, upTo: await reader.endOfRange?.(this.#own, after, RANGE_ROWS) };
+      const range = { after, upTo: await reader.endOfRange?.(this.#own, { after }, RANGE_ROWS) };
       const [own, other] = await Promise.all([
         reader.checksum?.(this.#own, range),
         copy.read(async (it) => await it.checksum?.(this.#other, range)),
@@ -126,20 +137,44 @@ export class Verification {
     await this.#lookUp([...unmatched.values()]);
   }
 
-  async #compareValues(): Promise<void> {
+  async #compareSums(): Promise<void> {
+    const search = new SliceSearch(this.comparison.mirrorSource.reader, this.#compared);
+    for await (const slice of search.findUnequal()) await this.#compareValues(slice);
+    this.verdict.rows = search.rowCount;
+  }
+
+  /** Returns the number of the source's rows in the slice. */
+  async #compareValues(slice: Slice): Promise<number> {
     const { mirrorSource: { reader }, table } = this.comparison;
-    let after: Key | undefined;
-    for (;;) {
-      const rows = await reader.list(this.#own, { after }, VALUE_ROWS);
-      this.verdict.rows += rows.length;
+    let count = 0;
+    for (let { after } = slice;;) {
+      const rows = await reader.list(this.#own, { ...slice, after }, VALUE_ROWS);
+      count += rows.length;
       await this.#lookUp(rows);
       if (rows.length < VALUE_ROWS) break;
       after = rows.at(-1)?.key;
     }
     await sweep(table, this.#compared.copy, reader, {
+      slice,
+      texts: this.#other.texts,
       onGone: (keys) => this.#suspect(keys),
       onPage: (keys, found) => this.#findTwins(keys, found),
     });
+    return count;
+  }
+
+  async #compareKeys(all: readonly Key[]): Promise<void> {
+    for (let from = 0; from < all.length; from += VALUE_ROWS) {
+      const keys = all.slice(from, from + VALUE_ROWS);
+      const [own, others] = await Promise.all([
+        this.#findOwn(keys),
+        this.comparison.copy.read((it) => it.find(this.#other, keys)),
+      ]);
+      await this.#suspect(
+        keys.filter((_, i) => own[i]?.digest !== this.#withDigest(others[i])?.digest),
+      );
+    }
+    this.verdict.rows = all.length;
   }
 
   /** Two keys of the copy can be one for the source, such as a UUID in upper and in lower case. */
@@ -260,7 +295,7 @@ export class Verification {
       return outcome;
     };
     const outcome = await compare();
-    if (outcome === "unsettled") this.verdict.problem = "it has no key, and changes all the time";
+    if (outcome === "unsettled") this.verdict.problem = RESTLESS;
     if (outcome !== "different") return;
     this.verdict.differing = 1;
     if (!repairs) return;

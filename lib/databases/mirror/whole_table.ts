@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import type { ComparedTable } from "./compared_table.ts";
 import type { RowReader, View } from "../../steps/capabilities/mirror_ports.ts";
+import { SliceSearch } from "./unequal_slices.ts";
 
 export type WholeResult = {
   readonly outcome: "equal" | "different" | "unsettled";
@@ -19,6 +20,8 @@ export async function compareWhole(
   compared: ComparedTable,
   catchUp: () => Promise<void>,
 ): Promise<WholeResult> {
+  const search = compared.hasCommonTexts ? new SliceSearch(reader, compared) : undefined;
+  if (await search?.isEqualAsWhole()) return { outcome: "equal", rows: search?.rowCount ?? 0 };
   let rows = 0;
   const ofOwn = async (): Promise<string> => {
     const checksum = await sumOf(reader, compared.own, (it) => compared.digestsOfSource(it));

@@ -7,6 +7,31 @@ export type Key = string;
 /** The keys above `after`, up to and including `upTo`, in the order of the database. */
 export type KeyRange = { readonly after?: Key | undefined; readonly upTo?: Key | undefined };
 
+/**
+ * How a server writes a value so that every dialect has the same text for it. A `clock` is a date and time as the
+ * session shows it, and an `instant` is in UTC.
+ */
+export type CommonText =
+  | "integer"
+  | "decimal"
+  | "boolean"
+  | "string"
+  | "bytes"
+  | "uuid"
+  | "date"
+  | "time"
+  | "clock"
+  | "instant";
+
+/** The rows of a range of keys; with `buckets`, only those whose keys hash to one of them. */
+export type Slice = KeyRange & { readonly buckets?: readonly number[] | undefined };
+
+/** The number of rows in a bucket, and the sum of their hashes. */
+export type BucketSum = { readonly bucket: number; readonly count: number; readonly sum: string };
+
+/** A row with the hash of its common texts, and the bucket of its key. */
+export type HashedRow = RowDigest & { readonly hash: string; readonly bucket: number };
+
 /** What is compared of a table. */
 export type View = {
   /** As the reader names it. */
@@ -18,6 +43,8 @@ export type View = {
   readonly givesValues?: boolean;
   /** The conversions by column. A reader returns these keys and values in the terms of the source. */
   readonly conversions?: ReadonlyMap<string, ColumnConversion>;
+  /** The columns that the server hashes, in the same order for both tables. They include the key. */
+  readonly texts?: ReadonlyMap<string, CommonText> | undefined;
 };
 
 export type RowDigest = {
@@ -34,11 +61,15 @@ export interface RowReader {
   /** Types by name; empty if there is no such table. */
   columns(table: string): Promise<ReadonlyMap<string, string>>;
   /** In the order of their keys. */
-  list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]>;
+  list(view: View, slice: Slice, limit: number): Promise<readonly RowDigest[]>;
   find(view: View, keys: readonly Key[]): Promise<readonly (RowDigest | undefined)[]>;
-  /** The key that ends a range of `count` rows; undefined if there are fewer. */
-  endOfRange?(view: View, after: Key | undefined, count: number): Promise<Key | undefined>;
+  /** The key that ends the first `count` rows of a range; undefined if there are fewer. */
+  endOfRange?(view: View, range: KeyRange, count: number): Promise<Key | undefined>;
   checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
+  /** Sums the hashes of `view.texts`, with the same result in every dialect. Without `byBucket`, all rows are in bucket 0. */
+  sumHashes?(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]>;
+  /** Lists rows as `list` does, with the hashes that `sumHashes` would add. */
+  listHashed?(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]>;
   /** Passes the digests of all rows, which need no key. */
   scan?(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void>;
   /** Returns each value as the column's type writes it, without rounding. A value that it refuses stays. */

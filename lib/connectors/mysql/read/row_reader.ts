@@ -1,11 +1,15 @@
 /** The rows of a table, for comparing it with another. */
 import { createHash } from "node:crypto";
+import { BUCKET_DIGITS, HASH_DIGITS } from "../../../databases/mirror/common_texts.ts";
 import { valuesOf } from "../../../databases/mirror/keys.ts";
 import type {
+  BucketSum,
+  HashedRow,
   Key,
   KeyRange,
   RowDigest,
   RowReader,
+  Slice,
   View,
 } from "../../../steps/capabilities/mirror_ports.ts";
 import { canonicalJson } from "../../../databases/mirror/value_forms.ts";
@@ -22,6 +26,7 @@ import { type MysqlColumn, readTable } from "../columns/table.ts";
 import { matches, toLiteral, toText } from "../columns/write_values.ts";
 import { withZeroDates, type ZeroDates } from "../columns/zero_dates.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
+import { hashOf } from "./row_hashes.ts";
 
 const FOUND_KEYS = 500;
 /** Longer digests are hashed. */
@@ -42,13 +47,45 @@ export class MysqlRows implements RowReader {
     return new Map((await this.#columnsOf(table)).map(({ name, type }) => [name, type]));
   }
 
-  async list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]> {
+  async list(view: View, range: Slice, limit: number): Promise<readonly RowDigest[]> {
     const { key, compared } = await this.#resolve(view);
+    const inBuckets = range.buckets === undefined
+      ? ""
+      : ` and ${(await this.#hashesOf(view)).bucket} in (${range.buckets})`;
     const rows = await this.#query(
-      `select ${listOf([...key, ...compared])} from ${within(view, key, range)}
+      `select ${listOf([...key, ...compared])} from ${within(view, key, range)}${inBuckets}
        order by ${key.map(columnOf)} limit ${limit}`,
     );
     return rows.map(digester(view, key, compared));
+  }
+
+  async listHashed(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]> {
+    const { key, compared } = await this.#resolve(view);
+    const { hash, bucket } = await this.#hashesOf(view);
+    const rows = await this.#query(
+      `select ${listOf([...key, ...compared])}, concat(${hash}) h, ${bucket} b
+       from ${within(view, key, range)} order by ${key.map(columnOf)} limit ${limit}`,
+    );
+    const digest = digester(view, key, compared);
+    return rows.map((row) => ({
+      ...digest(row),
+      hash: String(row.at(-2)),
+      bucket: Number(row.at(-1)),
+    }));
+  }
+
+  async sumHashes(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]> {
+    const { key } = await this.#resolve(view);
+    const { hash, bucket } = await this.#hashesOf(view);
+    const rows = await this.#query(
+      `select ${byBucket ? bucket : 0}, count(*), sum(${hash})
+       from ${within(view, key, range)} ${byBucket ? "group by 1" : ""}`,
+    );
+    return rows.map(([bucket, count, sum]) => ({
+      bucket: Number(bucket),
+      count: Number(count),
+      sum: sum ?? "0",
+    }));
   }
 
   async find(view: View, keys: readonly Key[]): Promise<(RowDigest | undefined)[]> {
@@ -94,10 +131,10 @@ export class MysqlRows implements RowReader {
     return wanted.map((texts) => texts && found.get(JSON.stringify(texts)));
   }
 
-  async endOfRange(view: View, after: Key | undefined, count: number): Promise<Key | undefined> {
+  async endOfRange(view: View, range: KeyRange, count: number): Promise<Key | undefined> {
     const { key } = await this.#resolve(view);
     const [last] = await this.#query(
-      `select ${listOf(key)} from ${within(view, key, { after })}
+      `select ${listOf(key)} from ${within(view, key, range)}
        order by ${key.map(columnOf)} limit 1 offset ${count - 1}`,
     );
     return last && digester(view, key, [])(last).key;
@@ -133,6 +170,21 @@ export class MysqlRows implements RowReader {
         }
       },
     ).catch(rethrow);
+  }
+
+  /** Returns the expressions for the hash of a row, and for the bucket of its key. */
+  async #hashesOf(view: View): Promise<Record<"hash" | "bucket", string>> {
+    const columns = Array.from(
+      view.texts ?? [],
+      ([name, text]) => ({ name, text, isConverted: true }),
+    );
+    const { compared } = await this.#resolve({ ...view, columns });
+    const values = columns.map(({ name, text }, i) => {
+      const type = compared[i] as MysqlColumn;
+      return { name, text, type, sql: columnOf(type) };
+    });
+    const ofKey = values.filter(({ name }) => view.key.includes(name));
+    return { hash: hashOf(values, HASH_DIGITS), bucket: hashOf(ofKey, BUCKET_DIGITS) };
   }
 
   async #resolve(view: View): Promise<Record<"key" | "compared", readonly MysqlColumn[]>> {
@@ -217,7 +269,9 @@ function textsOf(
   try {
     return columns.map((column, i) => {
       const json = values[i] ?? "null";
-      return json === "null" ? null : toText(json, column);
+      // A `char` finds a value of PostgreSQL without its padding.
+      const value = column.base === "char" ? json.replace(/ +"$/, '"') : json;
+      return json === "null" ? null : toText(value, column);
     });
   } catch (error) {
     if (error instanceof WriteError) return undefined;

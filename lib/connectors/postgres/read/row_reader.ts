@@ -1,15 +1,20 @@
 /** Checksums and digests of the rows of a table, for comparing it with another. */
 import type {
+  BucketSum,
+  HashedRow,
   Key,
   KeyRange,
   RowDigest,
   RowReader,
+  Slice,
   View,
 } from "../../../steps/capabilities/mirror_ports.ts";
+import { BUCKET_DIGITS, HASH_DIGITS } from "../../../databases/mirror/common_texts.ts";
 import { quoteName } from "../../../databases/sql/column_types.ts";
 import { type Database, quoteText } from "../connection/database.ts";
 import { sqlState, unavailable } from "../connection/errors.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import { hashOf } from "./row_hashes.ts";
 
 /** `filter`: a condition for the rows that count. */
 export type RowSet = { readonly sqlName: string; readonly filter?: string | null | undefined };
@@ -41,10 +46,28 @@ export class PostgresRows implements RowReader {
     return new Map((await this.#factsOf(table)).columns.map(({ name, type }) => [name, type]));
   }
 
-  async list(view: View, range: KeyRange, limit: number): Promise<readonly RowDigest[]> {
+  async list(view: View, range: Slice, limit: number): Promise<readonly RowDigest[]> {
     return await this.#query(
       `select ${keyOf(view)} as key, ${digestOf(view)} as digest
        from ${await this.#within(view, range)} order by ${keyColumns(view)} limit ${limit}`,
+    );
+  }
+
+  async listHashed(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]> {
+    return await this.#query(
+      `select ${keyOf(view)} as key, ${digestOf(view)} as digest,
+         ${rowHashOf(view)}::text as hash, ${bucketOf(view)} as bucket
+       from (select * from ${await this.#within(view, range)}
+         order by ${keyColumns(view)} limit ${limit}) t
+       order by ${keyColumns(view)}`,
+    );
+  }
+
+  async sumHashes(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]> {
+    return await this.#query(
+      `select ${byBucket ? bucketOf(view) : 0} as bucket, count(*)::float8 as count,
+         coalesce(sum(${rowHashOf(view)}), 0)::text as sum
+       from ${await this.#within(view, range)} ${byBucket ? "group by 1" : ""}`,
     );
   }
 
@@ -79,10 +102,10 @@ export class PostgresRows implements RowReader {
     }
   }
 
-  async endOfRange(view: View, after: Key | undefined, count: number): Promise<Key | undefined> {
+  async endOfRange(view: View, range: KeyRange, count: number): Promise<Key | undefined> {
     const [last] = await this.#query<{ key: Key }>(
       `select ${keyOf(view)} as key from (select ${keyColumns(view)}
-       from ${await this.#within(view, { after })}
+       from ${await this.#within(view, range)}
        order by ${keyColumns(view)} offset ${count - 1} limit 1) t`,
     );
     return last?.key;
@@ -139,7 +162,7 @@ export class PostgresRows implements RowReader {
     }
   }
 
-  async #within(view: View, { after, upTo }: KeyRange): Promise<string> {
+  async #within(view: View, { after, upTo, buckets }: Slice): Promise<string> {
     const facts = await this.#factsOf(view.table);
     const bound = (operator: string, key: Key | undefined) =>
       key === undefined
@@ -147,7 +170,8 @@ export class PostgresRows implements RowReader {
         : ` and (${keyColumns(view)}) ${operator} (${
           valuesOf(view, facts, `${quoteText(key)}::json`)
         })`;
-    return facts.from + bound(">", after) + bound("<=", upTo);
+    const inBuckets = buckets === undefined ? "" : ` and ${bucketOf(view)} in (${buckets})`;
+    return facts.from + bound(">", after) + bound("<=", upTo) + inBuckets;
   }
 
   async #factsOf(table: string): Promise<Facts> {
@@ -173,7 +197,10 @@ export class PostgresRows implements RowReader {
   #run<Row>(statement: string, parameters: readonly string[]): Promise<readonly Row[]> {
     return this.database.transaction(this.signal, (query) => {
       // A policy then is an error, instead of hiding rows.
-      query("set local row_security = off").catch(() => {});
+      // Compiling the expressions of a checksum takes longer than its range of rows.
+      query("select set_config('row_security', 'off', true), set_config('jit', 'off', true)").catch(
+        () => {},
+      );
       return query<Row>(statement, parameters);
     }, { limitMs: POSTGRES_LIMITS.readMs });
   }
@@ -211,6 +238,19 @@ function readBack({ conversions }: View, name: string): string {
   const conversion = conversions?.get(name);
   const isKept = conversion === undefined || conversion.compares?.startsWith("bytes");
   return isKept ? columnOf(name) : conversion.toSource(columnOf(name));
+}
+
+function rowHashOf(view: View): string {
+  return hashOfColumns(view, () => true, HASH_DIGITS);
+}
+
+function bucketOf(view: View): string {
+  return `${hashOfColumns(view, (name) => view.key.includes(name), BUCKET_DIGITS)}::int`;
+}
+
+function hashOfColumns(view: View, isHashed: (name: string) => boolean, digits: number): string {
+  const texts = [...view.texts ?? []].filter(([name]) => isHashed(name));
+  return hashOf(texts.map(([name, text]) => ({ sql: readBack(view, name), text })), digits);
 }
 
 function textOf({ columns }: View): string {
