@@ -96,7 +96,7 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     private readonly run: Run,
     private readonly format: PositionFormat<P>,
     public position: P,
-    private sequence: bigint,
+    public sequence: bigint,
   ) {
     this.#runId = position.run;
   }

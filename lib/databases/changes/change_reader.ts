@@ -24,6 +24,7 @@ import {
   type Run,
   type Scanner,
 } from "./ports.ts";
+import { ReadPrefixes } from "./read_prefixes.ts";
 import { Rereads } from "./rereads.ts";
 import { Review } from "./review.ts";
 import { runTasks } from "./run_tasks.ts";
@@ -82,6 +83,7 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
     { ...position, copy, run: micros.toString(36) },
     sequence,
   );
+  ReadPrefixes.of(run).startRun(batcher.position.run, position.run, from?.sequence ?? 0n);
   const reader = new ChangeReader(log, batcher, options, run, micros);
   const isNew = from === undefined;
   await runTasks(ended, needsLog ? reader.tasks(isNew) : [reader.readRows(isNew)]);

@@ -13,6 +13,7 @@ import {
   type Scanner,
   type Tuple,
 } from "./ports.ts";
+import { Prefix, ReadPrefixes } from "./read_prefixes.ts";
 import type { RowFormat } from "./row_format.ts";
 
 export type Copy<T> = {
@@ -25,6 +26,10 @@ export type Copy<T> = {
   readonly format: RowFormat;
   /** A `truncate` precedes the first row of the table. */
   readonly replaces: boolean;
+  /** No sink would remove the rows of an interrupted read, so a table without a key notes which were pushed. */
+  readonly keepsRows: boolean;
+  /** Those rows have changed, so the next read starts at the beginning. */
+  readonly onRestart?: () => void;
   /** Of a table with a key. */
   readonly maxRows?: number;
   /** The scanner is closed, with its lock and snapshot, when the pipeline takes no rows for so long. */
@@ -41,6 +46,15 @@ export function copyIdOf<T extends LoggedTable>(table: T, database: LoggedDataba
 /** Only a key tells the rows that were read from the others. */
 export const INTERRUPTED = "its read was interrupted, and it has no key";
 
+/** Whether the read of a table without a key can skip the rows that it has pushed. */
+export function canResume<T extends LoggedTable>(
+  run: Run,
+  table: T,
+  database: LoggedDatabase<T>,
+): boolean {
+  return ReadPrefixes.of(run).byTable.has(copyIdOf(table, database));
+}
+
 /** Continues after the key in the position. `closed`: the scanner is. */
 export async function copyTable<T extends LoggedTable>(
   copy: Copy<T>,
@@ -55,7 +69,13 @@ export async function copyTable<T extends LoggedTable>(
   const [id, stored] = [copyIdOf(table, database), batcher.position.copy];
   const after = stored?.table === id ? stored.after : [];
   batcher.position = { ...batcher.position, copy: { table: id, after } };
-  if (copy.replaces && after.length === 0) batcher.addTruncate(table, format);
+  const prefixes = ReadPrefixes.of(run);
+  if (!copy.keepsRows) prefixes.byTable.delete(id);
+  const prefix = copy.keepsRows && key.length === 0 ? new Prefix() : undefined;
+  let toSkip = prefixes.byTable.get(id);
+  if (copy.replaces && after.length === 0 && toSkip === undefined) {
+    batcher.addTruncate(table, format);
+  }
   const metadata = new ChangeMetadata("read", table, { lsn: batcher.lsn });
   const limit = key.length > 0 ? maxRows : Infinity;
   let [total, isClosed] = [0, false];
@@ -85,6 +105,7 @@ export async function copyTable<T extends LoggedTable>(
   };
   const pushRows = (rows: Iterable<Tuple>): Promise<void> => {
     for (const row of rows) {
+      prefix?.add(row);
       batcher.position = positionAfter(row, batcher.position);
       const [payload, shape] = [format.payloadOf(row), format.shapeOf(row)];
       batcher.add({ payload, key: format.keyOf(row), metadata, shape });
@@ -92,17 +113,37 @@ export async function copyTable<T extends LoggedTable>(
     }
     return batcher.flush();
   };
-  for await (const rows of scanner.scan(table, after, limit)) {
+  for await (const scanned of scanner.scan(table, after, limit)) {
     if (copy.isCancelled?.()) return close(), "closed";
+    let rows = scanned;
+    if (prefix !== undefined && toSkip !== undefined) {
+      const rest = [...scanned];
+      for (const row of rest.splice(0, toSkip.count - prefix.count)) prefix.add(row);
+      if (prefix.count < toSkip.count) continue;
+      if (!prefix.equals(toSkip)) break;
+      toSkip = undefined;
+      rows = rest;
+    }
+    // A push that fails leaves open which rows the pipeline has.
+    prefixes.byTable.delete(id);
     const before = total;
     // A table that is read again shares the batcher with the changes.
     const isAlone = isFirstRead(batcher.position) && !batcher.isHolding;
-    const lines = isAlone && rows.toLines ? linesOf(rows, format) : undefined;
+    const lines = isAlone && !prefix && rows.toLines ? linesOf(rows, format) : undefined;
     const pushed = lines === undefined ? pushRows(rows) : pushLines(lines);
     copy.onRows(total - before);
     const cancel = patienceMs < Infinity && run.context.timers.after(patienceMs, close);
     await pushed.finally(cancel || undefined);
+    if (prefix?.count && !copy.isCancelled?.()) {
+      prefixes.byTable.set(id, prefix);
+      prefixes.lastSequence = batcher.sequence;
+    }
     if (isClosed) return "closed";
+  }
+  prefixes.byTable.delete(id);
+  if (toSkip !== undefined) {
+    copy.onRestart?.();
+    return close(), "closed";
   }
   await scanner.unlock();
   return total === limit ? "more" : "done";

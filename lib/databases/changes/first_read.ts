@@ -1,7 +1,7 @@
 /** Reads the rows of all tables, before any change. */
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
-import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
+import { canResume, copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import type { MirroredTables } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
@@ -36,7 +36,8 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
   for (const table of sorted) {
     const { tables: done } = batcher.position;
     const isChanged = isBegun(table) && copy?.table !== copyIdOf(table, database);
-    const startsAgain = isBegun(table) && (isChanged || !hasKey(table));
+    const startsAgain = isBegun(table) &&
+      (isChanged || !(hasKey(table) || canResume(run, table, database)));
     if (startsAgain && snapshot === "alone") checkRestart(tables, table, isChanged);
     if (startsAgain) tables.reportReadAgain(table, isChanged ? "it was altered" : INTERRUPTED);
     const isRepeated = snapshot === "newer" || (snapshot === "exact" && table.lacksSnapshots);
@@ -58,6 +59,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       table,
       format,
       replaces,
+      keepsRows: snapshot !== "alone" && tables.keepsRowsOf(table),
       patienceMs: snapshot === "alone" ? Infinity : STEP_LIMITS.snapshotStallMs,
       onRows: (count) => progress.add(count),
     });
@@ -79,7 +81,7 @@ function checkRestart<T extends LoggedTable>(
   table: T,
   isChanged: boolean,
 ): void {
-  if (!isChanged && tables.hasCopies && !tables.isMerged(table)) return;
+  if (!isChanged && !tables.keepsRowsOf(table)) return;
   throw new PermanentError(
     `the read of table ${table.sqlName} was interrupted, and cannot continue, since it ` +
       `${

@@ -175,6 +175,11 @@ export abstract class MirroredTables<
     return this.#merged.has(oid);
   }
 
+  /** Whether the sinks keep the rows of an interrupted read. */
+  keepsRowsOf(table: T): boolean {
+    return !this.hasCopies || this.isMerged(table);
+  }
+
   /** Throws if two tables would overwrite each other's rows. */
   #findMerged({ tables }: C): Promise<Set<number>> {
     return this.withCopies(async (copiesOf) => {

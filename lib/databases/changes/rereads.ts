@@ -11,13 +11,14 @@ import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../../steps/capabilities/mirror_ports.ts";
 import { canSweep, sweep } from "../mirror/sweep.ts";
 import { endsWithInput, PermanentError } from "../../steps/step.ts";
-import { copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
+import { canResume, copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { MirroredTables } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import type { IsVisible, LoggedDatabase, LoggedTable, Run, Scanner } from "./ports.ts";
 import { CatalogChanged, hasKey, isFirstRead } from "./ports.ts";
+import { ReadPrefixes } from "./read_prefixes.ts";
 import { listNames } from "./selection.ts";
 import { checkReplaceable, hasRows } from "./target_rows.ts";
 
@@ -89,6 +90,7 @@ export class Rereads<T extends LoggedTable> {
     const { tables, copy } = batcher.position;
     if (this.#job?.table.oid === oid) this.#job.isCancelled = true;
     this.scheduled.set(oid, reason);
+    ReadPrefixes.of(run).byTable.delete(this.#idOf(table));
     batcher.position = {
       ...batcher.position,
       tables: tables.filter((it) => it !== oid),
@@ -203,7 +205,8 @@ export class Rereads<T extends LoggedTable> {
     using progress = new ReadProgress(run, table, await database.estimateRows(table));
     progress.add(0);
     const isBegun = batcher.position.copy?.table === this.#idOf(table);
-    const reason = isBegun && !hasKey(table) ? INTERRUPTED : this.scheduled.get(table.oid);
+    const startsAgain = isBegun && !hasKey(table) && !canResume(run, table, database);
+    const reason = startsAgain ? INTERRUPTED : this.scheduled.get(table.oid);
     if (reason !== undefined) tables.reportReadAgain(table, reason);
     await database.waitForWriters(table, (names) => progress.show(`it waits for ${names}`));
     // Changes from before a gap must not be repeated on the rows.
@@ -302,6 +305,8 @@ export class Rereads<T extends LoggedTable> {
       batcher.position = { ...batcher.position, isRereading: true };
       const result = await copyTable({
         ...{ database, scanner, run, batcher, table, format, replaces, maxRows: TURN_ROWS },
+        keepsRows: tables.keepsRowsOf(table),
+        onRestart: () => tables.reportReadAgain(table, INTERRUPTED),
         patienceMs: hasKey(table) ? STEP_LIMITS.snapshotStallMs : this.#patienceMs,
         onRows: (count) => progress.add(count),
         isCancelled: () => job.isCancelled,
