@@ -42,6 +42,8 @@ export class PostgresScanner implements Scanner<Table> {
     limit: number,
   ): AsyncGenerator<ScannedRows> {
     const select = `${selectOf(table, after)} ${limit < Infinity ? `limit ${limit}` : ""}`;
+    // An interrupted read can continue only if the next scan has the same order.
+    if (table.key.length === 0) await this.link.query("set local synchronize_seqscans = off");
     try {
       yield* copyRows(this.link, select, this.wait);
     } catch (error) {
