@@ -17,6 +17,7 @@ export type {
   MirrorSource,
   ReadRequest,
   Replica,
+  SentTable,
   TargetTable,
   TargetTables,
 } from "./capabilities/mirror_ports.ts";

@@ -3,7 +3,7 @@ import type { GrpcCaller } from "../grpc/mod.ts";
 import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
-import { type EditEffect, findEditEffects } from "../../engine/catalog/mod.ts";
+import { type EditEffect, findEditEffects, sourceOfChanges } from "../../engine/catalog/mod.ts";
 import { describeEdits } from "./describe_edits.ts";
 import { diffPipelines } from "./pipeline_diff.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
@@ -17,11 +17,15 @@ export type AppliedPipeline = {
   /** The same in the words of the manifest. */
   readonly edits: readonly string[];
   readonly effects: readonly EditEffect[];
+  /** Set if `listsObstacles` has found some. */
+  readonly obstacles?: readonly string[];
 };
 
 export type ApplyOptions = {
   /** Only validates the change. */
   readonly isDryRun: boolean;
+  /** In a dry run, the node compares the tables of a mirror. */
+  readonly listsObstacles?: boolean;
   /** Fails with `aborted` if the stored pipeline has another version. */
   readonly expectedVersion?: string | undefined;
 };
@@ -30,7 +34,7 @@ export type ApplyOptions = {
 export async function applyPipeline(
   caller: GrpcCaller,
   pipeline: CompiledPipeline,
-  { isDryRun, expectedVersion }: ApplyOptions,
+  { isDryRun, listsObstacles = false, expectedVersion }: ApplyOptions,
 ): Promise<AppliedPipeline> {
   const { admin } = loadProtos();
   const { CreatePipeline, UpdatePipeline, GetPipeline } = admin;
@@ -44,21 +48,22 @@ export async function applyPipeline(
     const message = `version ${expectedVersion} was expected, but the pipeline has ${version}`;
     throw new ConveyorError("aborted", message);
   }
+  const list_obstacles = isDryRun && listsObstacles && sourceOfChanges(spec) !== undefined;
+  const request = { config, validate_only: isDryRun, list_obstacles };
   if (!current.found || current.config === null) {
-    throwIfRefused(await caller.call(CreatePipeline, { config, validate_only: isDryRun }));
-    return { action: "created", version, ...NO_CHANGES };
+    const found = obstaclesOf(await caller.call(CreatePipeline, request));
+    return { action: "created", version, ...NO_CHANGES, ...found };
   }
   const changes = diffPipelines(current.config, config);
-  if (changes.length === 0) return { action: "unchanged", version, ...NO_CHANGES };
-  throwIfRefused(
+  const found = changes.length === 0 && !list_obstacles ? {} : obstaclesOf(
     await caller.call(UpdatePipeline, {
       pipeline_id: config.id,
-      config,
+      ...request,
       // Fails if another client has changed the pipeline since it was read.
       expected_version: version,
-      validate_only: isDryRun,
     }),
   );
+  if (changes.length === 0) return { action: "unchanged", version, ...NO_CHANGES, ...found };
   const edits = describeEdits(current.config, config);
   const stages = Object.entries(current.status?.stage_statuses ?? {});
   const effects = stored === undefined ? [] : findEditEffects(stored, spec, {
@@ -66,6 +71,7 @@ export async function applyPipeline(
     deadCounts: new Map(stages.map(([id, { records_dead }]) => [id, Number(records_dead)])),
   });
   return {
+    ...found,
     action: "updated",
     version,
     changes,
@@ -83,6 +89,10 @@ function warnOfManifest(file: string): EditEffect {
 
 const NO_CHANGES = { changes: [], edits: [], effects: [] } as const;
 
-function throwIfRefused({ success, error }: { success: boolean; error: string }): void {
+/** Throws if the node has refused the pipeline. */
+function obstaclesOf(
+  { success, error, obstacles }: { success: boolean; error: string; obstacles: string[] },
+): Pick<AppliedPipeline, "obstacles"> {
   if (!success) throw new ConveyorError("failed_precondition", error);
+  return obstacles.length > 0 ? { obstacles } : {};
 }

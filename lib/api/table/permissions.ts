@@ -93,11 +93,11 @@ const SIDECARS: Permissions<"sidecars"> = {
 const ADMIN: Permissions<"admin"> = {
   CreatePipeline: {
     ...operate(({ config }) => [config?.id ?? ""]),
-    isAudited: ({ validate_only }) => !validate_only,
+    isAudited: ({ validate_only, list_obstacles }) => !validate_only || list_obstacles,
   },
   UpdatePipeline: {
     ...operate(({ pipeline_id, config }) => [pipeline_id, config?.id || pipeline_id]),
-    isAudited: ({ validate_only }) => !validate_only,
+    isAudited: ({ validate_only, list_obstacles }) => !validate_only || list_obstacles,
   },
   DeletePipeline: operate(({ pipeline_id }) => [pipeline_id]),
   DisablePipeline: operate(({ pipeline_id }) => [pipeline_id]),

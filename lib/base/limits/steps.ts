@@ -133,6 +133,8 @@ export const STEP_LIMITS = {
   verifyWaitMs: 600_000,
   /** Least time without a change after which `cutover` takes its source for stopped. */
   cutoverQuietMs: 1_000,
+  /** A dry run compares the tables of a mirror for at most so long, which is within the deadline of a command. */
+  dryRunMs: 12_000,
   /** Keys of a table that `verify` names. */
   shownKeys: 100,
   /** Time that the sink waits if a response asks for more with `Retry-After`. */

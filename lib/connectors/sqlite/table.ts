@@ -61,7 +61,15 @@ export function readTable(
     isCreated: createdFields.includes(String(column.name)),
     affinity: affinityOf(String(column.type), schema?.strict === 1),
   }));
-  return { columns, createdFields, primaryKey };
+  const uniqueKeys = options.deletes ? readUniqueKeys(database, options.table) : [];
+  return { columns, createdFields, primaryKey, uniqueKeys };
+}
+
+function readUniqueKeys(database: DatabaseSync, table: string): string[][] {
+  return database.prepare(
+    `select (select json_group_array(coalesce(name, '')) from pragma_index_info(i.name)) as names
+    from pragma_index_list(?) i where "unique" and not partial and origin <> 'pk'`,
+  ).all(table).map(({ names }) => JSON.parse(String(names)));
 }
 
 /** See `Session.readRules`. */

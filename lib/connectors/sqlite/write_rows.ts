@@ -118,8 +118,8 @@ export function createWriter(
   onlyUpdates: boolean,
 ): WriteRow {
   const inserted = columns.filter(({ isGenerated }) => !isGenerated);
-  const updated = inserted.filter(({ isKey }) => !isKey);
-  const key = columns.filter(({ isKey }) => isKey);
+  const updated = inserted.filter(({ name }) => !keyNames.includes(name));
+  const key = columns.filter(({ name }) => keyNames.includes(name));
   const insert = prepare(
     database,
     `insert into ${table} (${inserted.map(({ name }) => quoteName(name)).join(", ")})

@@ -24,12 +24,13 @@ import {
   type Run,
   type Scanner,
 } from "./ports.ts";
+import { SourcePlan } from "./plan/source_plan.ts";
 import { ReadPrefixes } from "./read_prefixes.ts";
 import { Rereads } from "./rereads.ts";
 import { Review } from "./review.ts";
 import { runTasks } from "./run_tasks.ts";
 import { checksumOf, needsListing, type Selection } from "./selection.ts";
-import { checkReplaceable, checkTargetRows, warnOfTargetRows } from "./target_rows.ts";
+import { checkReplaceable, warnOfTargetRows } from "./target_rows.ts";
 
 export type ReaderOptions = Selection & {
   readonly snapshot: boolean;
@@ -92,6 +93,7 @@ export async function readChanges<T extends LoggedTable, P extends LogPosition>(
 
 class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   readonly #ports: EmitterPorts<T, P>;
+  readonly #plan: SourcePlan<T>;
   /** The checksum of the options that select tables. */
   readonly #listed: number;
   /** Added to the monotonic clock, it gives the time of the server. */
@@ -119,6 +121,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     const rereads = new Rereads({ database, run, batcher, tables, isListed, replacesRows });
     const ports = { log, batcher, rereads, run, snapshot };
     this.#ports = { ...ports, review: new Review(ports), lag: new LogLag(), oldValues };
+    this.#plan = new SourcePlan(log, options, run);
     this.#listed = checksumOf(options);
     this.#serverOffsetMs = Number(micros / 1_000n) - run.context.clock.monotonic();
     this.#startPosition = batcher.position;
@@ -128,7 +131,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   /** The run ends with the first of them. */
   tasks(isNew: boolean): Promise<void>[] {
     const first = { name: isNew ? "starting" : "aligning" } as const;
-    return [this.#advance(first), this.#ports.rereads.run(), this.#watch()];
+    return [this.#advance(first), this.#ports.rereads.run(), this.#watch(), this.#plan.watch()];
   }
 
   /** Reads the existing rows alone, and creates nothing: no later run would continue. */
@@ -138,7 +141,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     if (!isNew) this.run.context.status.report({ kind: "warning", key: "snapshot", text: warning });
     this.#isNew = isNew;
     await this.log.tables.refresh();
-    if (isNew) await checkTargetRows(this.log.tables, this.options.targetRows);
+    if (isNew) await this.#plan.check();
     using scanner = await this.log.openSnapshot();
     await this.#readTables(scanner, "alone");
   }
@@ -173,10 +176,13 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   async #start(): Promise<Phase<T>> {
     const { log, batcher, review, snapshot: readsRows } = this.#ports;
     const { targetRows } = this.options;
-    if (targetRows === "refuse" || targetRows === "replace") {
+    const { mirrors, pipelineId } = this.run.context;
+    if (
+      mirrors?.sinksOf(pipelineId).hasReplica || targetRows === "refuse" || targetRows === "replace"
+    ) {
       // A refusal must leave no slot behind, which would retain the log.
       await review.refresh();
-      await checkTargetRows(log.tables, targetRows);
+      await this.#plan.check();
     }
     const { place, snapshot } = await log.start(() => review.refresh());
     using cleanUp = new DisposableStack();

@@ -1,36 +1,29 @@
 /** The option `targetRows`: the rows that the tables of a sink have before the mirror. */
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
-import type { TargetTable } from "../../steps/capabilities/mirror_ports.ts";
+import type { RowReader, TargetTable } from "../../steps/capabilities/mirror_ports.ts";
 import type { MirroredTables } from "./mirrored_tables.ts";
 import type { TargetRows } from "./options.ts";
+import type { PlannedMirror } from "./plan/planned_mirror.ts";
 import { hasKey, type LoggedTable, type Run } from "./ports.ts";
 import { listNames } from "./selection.ts";
 
-/** Call before the first position is stored: later, the rows of a sink can be the mirror's own. */
-export async function checkTargetRows<T extends LoggedTable>(
-  tables: MirroredTables<T>,
-  targetRows: TargetRows | undefined,
-): Promise<void> {
-  if (targetRows === "refuse") await refuseRows(tables);
-  if (targetRows === "replace") await checkReplaceable(tables, tables.catalog.tables);
-}
-
-async function refuseRows<T extends LoggedTable>(tables: MirroredTables<T>): Promise<void> {
+/** Returns the refusal of the copies that have rows. Those of the tables `misfits` need not be readable. */
+export async function refuseRows(
+  mirror: PlannedMirror,
+  misfits: ReadonlySet<string>,
+): Promise<string | undefined> {
   const filled: TargetTable[] = [];
-  await tables.withCopies(async (copiesOf) => {
-    for (const table of tables.catalog.tables) {
-      const copies = knownCopies(table, await copiesOf(table), "refuse");
-      if (copies.length === 0) throw needsReplica("refuse");
-      for (const copy of copies) {
-        if (await hasRows(table, copy).catch((error) => failCheck(copy, error))) filled.push(copy);
-      }
+  for (const table of mirror.tables) {
+    const copies = knownCopies(table, await mirror.copies.of(table), "refuse");
+    if (copies.length === 0) throw needsReplica("refuse");
+    for (const copy of copies) {
+      const onError = (error: Error) => !misfits.has(table.sqlName) && failCheck(copy, error);
+      if (await hasRows(table.shape, copy).catch(onError)) filled.push(copy);
     }
-  });
-  if (filled.length === 0) return;
-  throw new PermanentError(
-    `${describeFilled(filled)}, which \`targetRows: refuse\` does not allow; ` +
-      "set `targetRows: replace` to delete these rows, or empty the tables",
-  );
+  }
+  if (filled.length === 0) return undefined;
+  return `${describeFilled(filled)}, which \`targetRows: refuse\` does not allow; ` +
+    "set `targetRows: replace` to delete these rows, or empty the tables";
 }
 
 /** Throws unless a `truncate` of each of `read` removes only the rows that its read replaces. */
@@ -90,7 +83,7 @@ function describeFilled(copies: readonly TargetTable[]): string {
 }
 
 function knownCopies(
-  { sqlName }: LoggedTable,
+  { sqlName }: Pick<LoggedTable, "sqlName">,
   copies: readonly (TargetTable | string)[],
   targetRows: TargetRows,
 ): TargetTable[] {
@@ -111,23 +104,32 @@ function needsReplica(targetRows: TargetRows): PermanentError {
 }
 
 /** Throws if that cannot be found out, as under row level security. */
-export async function hasRows(table: LoggedTable, target: TargetTable): Promise<boolean> {
+export async function hasRows(
+  table: Pick<LoggedTable, "key">,
+  target: TargetTable,
+): Promise<boolean> {
   const copy = await target.find();
-  return copy.exists && await copy.read(async (reader) => {
-    const columns = await reader.columns(copy.table);
-    const [first] = columns.keys();
-    if (first === undefined) return false;
-    const key = table.key.flatMap((name) => copy.names.get(name) ?? []);
-    const hasOwnKey = key.length > 0 && key.every((name) => columns.has(name));
-    const view = { table: copy.table, key: hasOwnKey ? key : [first], columns: [] };
-    try {
-      return (await reader.list(view, {}, 1)).length > 0;
-    } catch (error) {
-      // Not every column can be sorted.
-      if (hasOwnKey || reader.checksum === undefined) throw error;
-      return (await reader.checksum({ ...view, key: [] }, {})).count > 0;
-    }
-  });
+  const key = table.key.flatMap((name) => copy.names.get(name) ?? []);
+  return copy.exists && await copy.read((reader) => hasRowsIn(reader, copy.table, key));
+}
+
+export async function hasRowsIn(
+  reader: RowReader,
+  table: string,
+  key: readonly string[],
+): Promise<boolean> {
+  const columns = await reader.columns(table);
+  const [first] = columns.keys();
+  if (first === undefined) return false;
+  const hasOwnKey = key.length > 0 && key.every((name) => columns.has(name));
+  const view = { table, key: hasOwnKey ? key : [first], columns: [] };
+  try {
+    return (await reader.list(view, {}, 1)).length > 0;
+  } catch (error) {
+    // Not every column can be sorted.
+    if (hasOwnKey || reader.checksum === undefined) throw error;
+    return (await reader.checksum({ ...view, key: [] }, {})).count > 0;
+  }
 }
 
 function failCheck({ table, stageId }: TargetTable, error: Error): never {

@@ -1,7 +1,7 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
 import { messageOf } from "../../base/mod.ts";
 import type { Field, FieldType, Lines } from "../../model/record/mod.ts";
-import type { RowReader } from "../../steps/capabilities/mirror_ports.ts";
+import type { FiringKeys, RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import type { ExistingColumn, TableRules } from "../../steps/plan/facts.ts";
 import { PermanentError, type StepUnavailableError } from "../../steps/step.ts";
 import type { WriteError } from "../../steps/write_records.ts";
@@ -209,6 +209,8 @@ export interface Session<C extends Column> {
   findValue(table: string, column: string): Promise<string | null | undefined>;
   /** The table must exist. Returns undefined if its rules are not certain, as for a view. */
   readRules(name: string): Promise<TableRules | undefined>;
+  /** The table must exist. Returns undefined if a mirror turns its foreign keys off, or is meant not to. */
+  readFiringKeys?(name: string): Promise<FiringKeys | undefined>;
   /** Returns the tables whose names differ from this one at most in their letter case, if that makes them others. */
   findSpellings?(name: string): Promise<readonly string[]>;
   /** Keeps other sinks from altering the table until the transaction ends. */

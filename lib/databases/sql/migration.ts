@@ -1,6 +1,7 @@
 /** What a table of a sink needs in order to follow the table of its source. */
 import * as z from "zod";
 import { cachedByShape, type Field, mapFields, type Shape } from "../../model/record/mod.ts";
+import { inAnyCase } from "../../steps/names.ts";
 import type { Alteration, Dialect, Note } from "./dialect.ts";
 import type { Column, Table, TableShape } from "./table_shape.ts";
 
@@ -232,9 +233,23 @@ function planRenames<C extends Column>(
   return { renames, columns };
 }
 
+/** Returns the columns of a unique index on the source's `key`, if a mirror uses it in place of a primary key. */
+export function findUniqueKey(
+  { columns, primaryKey, uniqueKeys = [] }: Table<Column>,
+  key: readonly string[],
+  options: Pick<Migration<Column>["options"], "key" | "create" | "deletes">,
+): readonly string[] | undefined {
+  if (!options.deletes || options.key.length > 0) return undefined;
+  if (options.create && primaryKey.length > 0) return undefined;
+  const wanted = key.map((name) => inAnyCase(columns.map((it) => it.name), name));
+  const covers = (names: readonly string[]): boolean => wanted.every((it) => names.includes(it));
+  if (covers(primaryKey)) return undefined;
+  return uniqueKeys.find((names) => names.length === wanted.length && covers(names));
+}
+
 /** Undefined if the primary key `key` can stay. */
 function planKey<C extends Column>(
-  { dialect: { normalize }, shape, before, options }: Migration<C>,
+  { dialect: { normalize }, table, shape, before, options }: Migration<C>,
   key: readonly string[],
 ): readonly string[] | undefined {
   if (!options.deletes || options.key.length > 0) return undefined;
@@ -245,6 +260,9 @@ function planKey<C extends Column>(
     return shape.table?.hasKey === false && oldKey.length > 0 ? [] : undefined;
   }
   const hasChanged = before !== undefined && oldKey.map(normalize).join() !== wanted.join();
+  if ((key.length === 0 || !hasChanged) && findUniqueKey(table, shape.key, options)) {
+    return undefined;
+  }
   const mergesRows = wanted.some((name) => !key.includes(name));
   return hasChanged || mergesRows ? shape.key : undefined;
 }

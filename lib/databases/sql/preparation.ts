@@ -17,6 +17,7 @@ import {
   asRead,
   definitionOf,
   findReusedColumns,
+  findUniqueKey,
   hasEarlierName,
   inTableCase,
   leftBehind,
@@ -24,6 +25,7 @@ import {
   planMigration,
   unsettled,
 } from "./migration.ts";
+import { describeMisfit, typesFor } from "./mirror_plan.ts";
 import type { SqlOptions } from "./options.ts";
 import type { Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
@@ -78,9 +80,13 @@ export class Preparation<C extends Column> {
       after ? undefined : previous?.table,
       this.rows[0].isChange,
     );
-    if (table === previous?.table) return;
+    const isSameSource = this.#shape === undefined ||
+      definitionOf(this.#shape) === this.known?.definition;
+    if (table === previous?.table && isSameSource) return;
+    const key = findUniqueKey(table, this.#shape?.key ?? previous?.key ?? [], options) ??
+      options.key;
     const seen = after === "followed" ? undefined : previous;
-    this.#table = new TableShape(dialect, { ...options, table: name }, table, seen);
+    this.#table = new TableShape(dialect, { ...options, key, table: name }, table, seen);
   }
 
   async run(widening: Widening<C> | undefined): Promise<Known<C>> {
@@ -156,7 +162,7 @@ export class Preparation<C extends Column> {
     if (this.#table.columns.length > 0) {
       this.#checkKey(shape);
       const before = parseDefinition(note?.definition ?? this.known?.definition);
-      const types = this.#withConversions(shape, await session.typesOf(shape.fields));
+      const types = await typesFor(dialect, session, this.#route, shape, this.#table);
       const { table } = this.#table;
       const spelled = inTableCase(shape, before, this.#table);
       const migration = { dialect, table, types, options, ...spelled };
@@ -191,22 +197,6 @@ export class Preparation<C extends Column> {
       await session.writeNote(owner, { name, definition }, note?.name ?? name);
     }
     return hasLostRows;
-  }
-
-  /** `types`: for the fields without a conversion. A converted column keeps its own. */
-  #withConversions(shape: Shape, types: readonly string[]): string[] {
-    const { conversions } = this.target.dialect;
-    const columns = this.#table.columnsFor(shape);
-    return sourceColumnsOf(this.#route, shape).map((source, i) => {
-      const column = columns.get(source.name);
-      const isCreated = column !== undefined && this.#table.isCreated(column);
-      const { kind } = column && conversions?.treat(source, column, isCreated) || {};
-      if (kind === "converted" && !isCreated) return column?.type as string;
-      const conversion = column === undefined || kind === "converted"
-        ? conversions?.forNewColumn(source)
-        : undefined;
-      return conversion?.type ?? types[i] as string;
-    });
   }
 
   #warnOfReuse(column: string): void {
@@ -320,12 +310,8 @@ export class Preparation<C extends Column> {
     const { session, dialect, options, name } = this.target;
     const source = this.#shape?.table;
     if (alterations.length > 0 && !options.create) {
-      const statements = alterations.map((it) => dialect.statementOf(name, this.#table.table, it));
-      const problem = this.#table.columns.length === 0
-        ? `there is no table ${name}`
-        : `table ${name} does not fit the source's table ${source?.name}`;
       throw new PermanentError(
-        `${problem}; run \`${statements.join("; ")}\`, or set \`create: true\``,
+        describeMisfit(dialect, name, this.#table.table, source?.name, alterations),
       );
     }
     for (const alteration of alterations) {

@@ -2,15 +2,19 @@
 import { EvaluationError } from "../../model/expressions/mod.ts";
 import { RecordError, type Shape } from "../../model/record/mod.ts";
 import { renderForMetadata } from "../../steps/options/job_target.ts";
+import { PermanentError } from "../../steps/step.ts";
 import type {
   Copy,
   CopyColumn,
+  CopyPlan,
   MirrorSink,
   Replica,
   RowReader,
+  SentTable,
 } from "../../steps/capabilities/mirror_ports.ts";
 import { type Route, routeOf, sourceColumnsOf, type Treatment } from "./conversions.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
+import { planCopy } from "./mirror_plan.ts";
 import type { SqlOptions } from "./options.ts";
 import { ownerOf } from "./preparation.ts";
 import { valueRuleOf } from "./rows.ts";
@@ -43,18 +47,34 @@ export class SqlReplica<C extends Column> implements Replica {
     shape: Shape,
     signal: AbortSignal,
   ): Promise<Copy> {
-    const { connection, dialect } = this;
-    const requested = this.locate(metadata) ?? "";
-    const read = async (session: Session<C>): Promise<Copy> => {
-      const name = await findTable(session, requested) ?? requested;
-      const found = await session.readTable(name, undefined, false);
-      const table = new TableShape(dialect, { ...this.options, table: name }, found);
+    return this.#inspect(signal, async (session) => {
+      const { name, table } = await this.#find(session, metadata);
       return this.#toCopy(routeOf(metadata, name), shape, table);
-    };
-    return (connection.inspect?.(signal, read) ?? connection.transaction(signal, read))
-      .catch((error: unknown) => {
-        throw dialect.toTableError(error);
-      });
+    });
+  }
+
+  plan(sent: SentTable, signal: AbortSignal): Promise<CopyPlan> {
+    const { dialect, options } = this;
+    return this.#inspect(signal, async (session): Promise<CopyPlan> => {
+      try {
+        return await planCopy({
+          dialect,
+          options,
+          session,
+          ...await this.#find(session, sent.metadata),
+        }, sent);
+      } catch (error) {
+        if (!(error instanceof PermanentError)) throw error;
+        return { obstacles: [{ text: error.message, stops: "records" }] };
+      }
+    });
+  }
+
+  findUnused({ metadata, shape, isTransformed }: SentTable): readonly string[] {
+    const { conversions } = this.dialect;
+    const sources = sourceColumnsOf(routeOf(metadata, this.locate(metadata) ?? ""), shape);
+    const mayBeAdded = isTransformed ? conversions?.findMisspelled(sources) : undefined;
+    return conversions?.findUnused(sources).filter((key) => !mayBeAdded?.includes(key)) ?? [];
   }
 
   reader(signal: AbortSignal): RowReader {
@@ -69,6 +89,24 @@ export class SqlReplica<C extends Column> implements Replica {
       }
       return tables;
     });
+  }
+
+  #inspect<T>(signal: AbortSignal, read: (session: Session<C>) => Promise<T>): Promise<T> {
+    const { connection, dialect } = this;
+    return (connection.inspect?.(signal, read) ?? connection.transaction(signal, read))
+      .catch((error: unknown) => {
+        throw dialect.toTableError(error);
+      });
+  }
+
+  async #find(
+    session: Session<C>,
+    metadata: ReadonlyMap<string, string>,
+  ): Promise<{ readonly name: string; readonly table: TableShape<C> }> {
+    const requested = this.locate(metadata) ?? "";
+    const name = await findTable(session, requested) ?? requested;
+    const found = await session.readTable(name, undefined, false);
+    return { name, table: new TableShape(this.dialect, { ...this.options, table: name }, found) };
   }
 
   #toCopy(route: Route, shape: Shape, table: TableShape<C>): Copy {

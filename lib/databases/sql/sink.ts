@@ -19,6 +19,7 @@ import { NO_PLAN } from "../../steps/plan/plan.ts";
 import { type WriteError, writeRecords } from "../../steps/write_records.ts";
 import { Bulk } from "./write/bulk.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
+import { writeUnlessExcluded } from "./write/excluded_tables.ts";
 import { countKeptColumns } from "./write/kept_columns.ts";
 import { countRows, countRuns } from "./job/target_counts.ts";
 import type { SqlOptions } from "./options.ts";
@@ -57,6 +58,11 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
+    if (!this.options.deletes) return this.#call(records, signal);
+    return writeUnlessExcluded(records, this.#target.context, (some) => this.#call(some, signal));
+  }
+
+  #call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]> {
     const { dialect, context } = this;
     const { connection, job, names, progress, source } = this.#target;
     return connection.inTurn(async () => {

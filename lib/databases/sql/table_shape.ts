@@ -27,6 +27,8 @@ export type Table<C> = {
   /** The fields for which `create` has made one of the columns, whatever its name is now. */
   readonly createdFields: readonly string[];
   readonly primaryKey: readonly string[];
+  /** The columns of each other unique index that covers all rows and whole values. */
+  readonly uniqueKeys?: readonly (readonly string[])[];
   /** Set if its rows do not share the fate of a transaction: why, and the remedy. */
   readonly lacksTransactions?: string | null | undefined;
 };

@@ -11,6 +11,7 @@ import {
   type MirroredTable,
   type Replica,
   type ReplicaOptions,
+  type SentTable,
   type SinkKind,
   type TargetTable,
   type TargetTables,
@@ -120,11 +121,31 @@ export class PipelineTargetTables implements TargetTables {
     const exists = () => read((it) => it.columns(own.target)).then((it) => it.size > 0, () => true);
     const sharedWith = shares.find((it) => it.shares === true)?.pipelineId ??
       (unknown && await exists() ? unknown.pipelineId : undefined);
+    const readSent = async (): Promise<SentTable> => {
+      const traced = await this.#trace(stage, { ...table.shape, fields: await table.readFields() });
+      return {
+        sqlName: table.sqlName,
+        metadata,
+        shape: traced.shape ?? NO_SHAPE,
+        isTransformed: !isDirect,
+      };
+    };
     const copy: TargetTable = {
       ...{ stageId: stage.id, table: target.table, creates: target.creates, names, isDirect },
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,
+      plan: async () => {
+        const sent = await readSent();
+        return await withReplica(step, (it) => it.plan(sent, this.signal));
+      },
+      findUnused: async () => {
+        const findIn = (sent: SentTable) =>
+          withReplica(step, (it) => Promise.resolve(it.findUnused(sent)));
+        // A table without columns leaves all keys unused. Most sinks have none, which saves reading the types.
+        const all = await findIn({ sqlName: "", metadata, shape: NO_SHAPE, isTransformed: false });
+        return all.length === 0 ? [] : await findIn(await readSent());
+      },
       find: async () => {
         const fields = await table.readFields();
         const sent = (await this.#trace(stage, { ...table.shape, fields })).shape ?? NO_SHAPE;

@@ -5,8 +5,12 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
 import {
+  findObstacles,
+  findUnusedConversions,
   listNames,
   newVerdict,
+  type ReaderOptions,
+  select,
   sendRequests,
   type Verdict,
   Verification,
@@ -23,6 +27,7 @@ import {
   StepUnavailableError,
   type TargetTable,
   type TargetTables,
+  writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { PipelineTargetTables, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
@@ -39,7 +44,11 @@ export type MirrorsOptions = {
     readonly pipelines: {
       get(
         id: string,
-      ): { readonly spec: PipelineSpec; readonly createdRevision?: number | undefined } | undefined;
+      ): {
+        readonly spec: PipelineSpec;
+        readonly version: number;
+        readonly createdRevision?: number | undefined;
+      } | undefined;
       values(): Iterable<{ readonly spec: PipelineSpec }>;
     };
     readonly offsets: { get(sourceId: string): ReadonlyMap<number, Committed> | undefined };
@@ -145,6 +154,38 @@ export class Mirrors implements MirrorAccess {
     }).catch(throwForClient);
   }
 
+  /** Lists what would stop a mirror, which need not be stored. Other pipelines have no obstacles. */
+  async listObstacles(spec: PipelineSpec, signal: AbortSignal): Promise<string[]> {
+    const source = sourceOfChanges(spec);
+    if (source === undefined || replicasOf(spec).length === 0) return [];
+    this.#checkReplicas(spec);
+    const isNew =
+      this.options.state().offsets.get(source.selector.serviceName)?.get(0) === undefined;
+    const { targetRows } = readerOptionsOf(source);
+    await using copies = this.#openCopies(spec, signal);
+    return await this.#withMirrorSource(spec, signal, async (it) => {
+      const mirror = { tables: await it.tables(), reader: it.reader, copies, targetRows, isNew };
+      return [
+        ...it.skipped.map(({ problem }) => problem),
+        ...(await findObstacles(mirror)).map(({ text }) => text),
+        ...await findUnusedConversions(mirror),
+      ];
+    });
+  }
+
+  versionOf(pipelineId: string): string {
+    const pipeline = this.options.state().pipelines.get(pipelineId);
+    return `${pipeline?.createdRevision}.${pipeline?.version}`;
+  }
+
+  exclusionOf(sourceId: string): ReturnType<MirrorAccess["exclusionOf"]> {
+    const spec = this.#readBy(sourceId);
+    const { exclude } = spec ? readerOptionsOf(sourceOfChanges(spec) as Stage) : {};
+    if (!Array.isArray(exclude)) return undefined;
+    // Only the running source knows the value of a reference.
+    return select({ exclude: exclude.filter((it) => typeof it === "string") }, []).isExcluded;
+  }
+
   sinksOf(pipelineId: string): ReturnType<MirrorAccess["sinksOf"]> {
     const spec = this.#specOf(pipelineId);
     const logs = (spec?.stages ?? []).filter(({ stageType }) => stageType === "sink")
@@ -162,10 +203,13 @@ export class Mirrors implements MirrorAccess {
   }
 
   openCopies(pipelineId: string, signal: AbortSignal): TargetTables {
-    const spec = this.#mirror(pipelineId);
+    return this.#openCopies(this.#mirror(pipelineId), signal);
+  }
+
+  #openCopies(spec: PipelineSpec, signal: AbortSignal): TargetTables {
     const others = () =>
       Array.from(this.options.state().pipelines.values(), (it) => it.spec)
-        .filter(({ id, enabled }) => id !== pipelineId && enabled);
+        .filter(({ id, enabled }) => id !== spec.id && enabled);
     return new PipelineTargetTables(spec, others, (stage) => this.#contextOf(spec, stage), signal);
   }
 
@@ -268,6 +312,12 @@ export class Mirrors implements MirrorAccess {
   #specOf(pipelineId: string): PipelineSpec | undefined {
     return this.options.state().pipelines.get(pipelineId)?.spec;
   }
+}
+
+function readerOptionsOf({ builtin, config }: Stage): Partial<ReaderOptions> {
+  return writtenOptions(findStep("source", builtin) as SourceKind, config) as Partial<
+    ReaderOptions
+  >;
 }
 
 /** All tables for an empty name. */

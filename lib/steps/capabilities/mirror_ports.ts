@@ -83,10 +83,50 @@ export interface Replica {
   locate(metadata: ReadonlyMap<string, string>): string | undefined;
   /** Reads what the database has for changes with this metadata and shape. */
   describe(metadata: ReadonlyMap<string, string>, shape: Shape, signal: AbortSignal): Promise<Copy>;
+  /** Finds what would stop the rows of a table. It writes nothing. */
+  plan(sent: SentTable, signal: AbortSignal): Promise<CopyPlan>;
+  /** Returns the keys of the option `convert` that select no column of the table. */
+  findUnused(sent: SentTable): readonly string[];
   reader(signal: AbortSignal): RowReader;
   /** For each sink of a mirror, the tables that it has filled in this database, by `conveyor_tables`. */
   tablesOf(sinks: readonly MirrorSink[], signal: AbortSignal): Promise<readonly string[][]>;
 }
+
+/** A table of the source as it reaches a sink. */
+export type SentTable = {
+  readonly sqlName: string;
+  readonly metadata: ReadonlyMap<string, string>;
+  readonly shape: Shape;
+  /** A transform can add fields that the shape lacks. */
+  readonly isTransformed: boolean;
+};
+
+export type CopyObstacle = {
+  /** The problem and its remedy. */
+  readonly text: string;
+  /** It stops every record of the table, every row, or the rows with a value in one of these fields. */
+  readonly stops: "records" | "rows" | readonly string[];
+};
+
+/** The foreign keys of a copy that fire, since the sink's role cannot turn them off. */
+export type FiringKeys = {
+  readonly tableId: string;
+  /** The statement that lets the role turn them off. */
+  readonly grant: string;
+  readonly keys: readonly {
+    readonly parentId: string;
+    readonly columns: readonly string[];
+    readonly parentColumns: readonly string[];
+    /** The statements that remove the key, and add it again. */
+    readonly drop: string;
+    readonly restore: string;
+  }[];
+};
+
+export type CopyPlan = {
+  readonly obstacles: readonly CopyObstacle[];
+  readonly firing?: FiringKeys | undefined;
+};
 
 /** `table`: the option, as it is written. */
 export type MirrorSink = { readonly pipelineId: string; readonly table: string };
@@ -178,6 +218,9 @@ export type TargetTable = {
   readonly read: <T>(task: (reader: RowReader) => Promise<T>) => Promise<T>;
   /** Asks the sink's database for the names that a reader needs. */
   readonly find: () => Promise<FoundTable>;
+  /** See `Replica` for these two. */
+  readonly plan: () => Promise<CopyPlan>;
+  readonly findUnused: () => Promise<readonly string[]>;
 };
 
 /** A target table with the names that its database has. */
@@ -211,6 +254,12 @@ export interface MirrorAccess {
   sinksOf(pipelineId: string): ChangeSinks;
   /** Whether 0.5.0 or an earlier release stored the pipeline. A new refusal must not block it. */
   isInherited(pipelineId: string): boolean;
+  /** Returns a text that changes with every edit of the pipeline. */
+  versionOf(pipelineId: string): string;
+  /** Returns a test for the tables that the source excludes now; undefined if it has no such option. */
+  exclusionOf(
+    sourceId: string,
+  ): ((table: Pick<MirroredTable, "schema" | "name">) => boolean) | undefined;
   openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;

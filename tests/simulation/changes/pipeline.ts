@@ -53,6 +53,8 @@ export class SimulatedPipeline {
   readonly mirrors: MirrorAccess = {
     sinksOf: () => ({ hasReplica: true, hasLog: false, hasPlainFiles: false }),
     isInherited: () => false,
+    versionOf: () => "",
+    exclusionOf: () => undefined,
     isReplayed: () => false,
     request: () => Promise.resolve(),
     withMirrorSource: () => Promise.reject(new Error("only a SQL sink asks for it")),
@@ -73,6 +75,8 @@ export class SimulatedPipeline {
       obstacle: undefined,
       sharedWith: undefined,
       read: (task) => task(reader),
+      plan: () => Promise.resolve({ obstacles: [] }),
+      findUnused: () => Promise.resolve([]),
       async find() {
         const types = await reader.columns(table);
         const plain = { type: undefined, hasOtherZone: false, conversion: undefined };

@@ -1,4 +1,5 @@
-import { ConveyorError } from "../../../base/mod.ts";
+import { ConveyorError, messageOf, STEP_LIMITS } from "../../../base/mod.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import type { Mirrors, TableVerdict } from "../../../engine/catalog/mod.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { VerifiedTable } from "../../../../proto/gen/conveyor_etl/router/VerifiedTable.ts";
@@ -24,6 +25,30 @@ export function addMirrorAdmin(
     const isEqual = verdicts.every((it) => it.problem === "" && it.differing === it.repaired);
     return { equal: isEqual, tables: verdicts.map(toVerifiedTable) };
   });
+}
+
+/** A database that cannot be read is an obstacle too: the pipeline is valid all the same. */
+export async function listObstacles(
+  { mirrors, timers }: HandlerContext,
+  request: { readonly validate_only: boolean; readonly list_obstacles: boolean },
+  spec: PipelineSpec,
+  call: Call,
+): Promise<string[]> {
+  if (!request.validate_only || !request.list_obstacles || mirrors === undefined) return [];
+  const limit = new AbortController();
+  const cancel = timers.after(STEP_LIMITS.dryRunMs, () => limit.abort());
+  try {
+    return await mirrors.listObstacles(spec, AbortSignal.any([call.signal, limit.signal]));
+  } catch (error) {
+    const reason = limit.signal.aborted
+      ? `a dry run ends after ${
+        STEP_LIMITS.dryRunMs / 1_000
+      } s; apply the pipeline, and see \`describe pipeline ${spec.id}\``
+      : messageOf(error);
+    return [`the tables were not compared: ${reason}`];
+  } finally {
+    cancel();
+  }
 }
 
 /** Waits until this node has the current version of the pipeline. */

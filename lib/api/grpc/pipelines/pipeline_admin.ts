@@ -31,7 +31,7 @@ import { requireId } from "../rpc/validation.ts";
 import { deletePipeline, type OffsetDeletion } from "./delete_pipeline.ts";
 import { addDismissNotices } from "./dismiss_notices.ts";
 import { getHosting, type Hosting } from "./hosting.ts";
-import { addMirrorAdmin } from "./mirror_admin.ts";
+import { addMirrorAdmin, listObstacles } from "./mirror_admin.ts";
 import * as requests from "./requests.ts";
 import { withoutPasswords } from "../../../engine/catalog/mod.ts";
 import { toPipelineConfig } from "./pipeline_config.ts";
@@ -67,7 +67,8 @@ function addCreateAndUpdate(
     await checkInCluster(context, command.spec, call);
     if (request.validate_only) await validateOnly(context, command, call);
     else await storePipeline(context, command, call);
-    return { success: true, pipeline_id: command.spec.id };
+    const obstacles = await listObstacles(context, request, command.spec, call);
+    return { success: true, pipeline_id: command.spec.id, obstacles };
   });
 
   methods.unary(
@@ -78,7 +79,8 @@ function addCreateAndUpdate(
       const version = request.validate_only
         ? await validateOnly(context, command, call)
         : await storePipeline(context, command, call);
-      return { success: true, version };
+      const obstacles = await listObstacles(context, request, command.spec, call);
+      return { success: true, version, obstacles };
     },
   );
 }

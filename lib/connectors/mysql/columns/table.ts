@@ -89,6 +89,9 @@ export async function readTable(
     createdFields: columns.filter(({ comment }) => comment.startsWith(CREATED_FOR))
       .map(({ comment }) => comment.slice(CREATED_FOR.length)),
     primaryKey: indexes.find(({ name }) => name === "PRIMARY")?.columns ?? [],
+    uniqueKeys: indexes.filter((it) => it.isUnique && !it.hasPrefix && it.name !== "PRIMARY").map((
+      it,
+    ) => it.columns),
     hasTriggers: Number(triggers) > 0,
     hasForeignKeys: /^ *CONSTRAINT .* FOREIGN KEY /m.test(version),
     hasChecks: / CHECK \((?!json_valid)/.test(version),

@@ -1,6 +1,7 @@
 /** The foreign keys from and to the tables that a job or a mirror replaces. `sqlNames`: those tables. */
 import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { lacksParent, referredTo } from "../../../databases/sql/job/replace_proof.ts";
+import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { hasRows, hidesRows } from "./hidden_rows.ts";
@@ -83,6 +84,28 @@ export async function refuseCascades(query: Query, table: string): Promise<void>
         "then disable and enable the pipeline",
     );
   }
+}
+
+function namesOf(table: string, numbers: string): string {
+  return `array(select attname from unnest(${numbers}) with ordinality listed (number, place)
+    join pg_attribute on attrelid = ${table} and attnum = number order by place)`;
+}
+
+const FIRING_KEYS = `
+  select to_regclass($1)::oid::text as "tableId",
+    format('grant set on parameter session_replication_role to %I', current_user) as grant,
+    coalesce(json_agg(json_build_object('parentId', confrelid::text,
+      'columns', ${namesOf("conrelid", "conkey")}, 'parentColumns', ${
+  namesOf("confrelid", "confkey")
+},
+      'drop', format('alter table %s drop constraint %I', conrelid::regclass, conname),
+      'restore', format('alter table %s add constraint %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))
+    ) order by conname), '[]') as keys
+  from pg_constraint k where conrelid = to_regclass($1) and conparentid = 0 and ${IS_ENFORCED}`;
+
+/** See `Session.readFiringKeys`. */
+export async function readFiringKeys(query: Query, table: string): Promise<FiringKeys | undefined> {
+  return (await query<FiringKeys>(FIRING_KEYS, [quoteTable(table)]))[0];
 }
 
 /** Whether `checkForeignKeys` would see all rows that it needs. */

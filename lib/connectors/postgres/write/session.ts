@@ -16,6 +16,7 @@ import { quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
+import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { alter, attempt } from "./alterations.ts";
@@ -23,7 +24,7 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
-import { refuseCascades } from "./foreign_keys.ts";
+import { readFiringKeys, refuseCascades } from "./foreign_keys.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -118,6 +119,11 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   readRules(name: string): Promise<TableRules | undefined> {
     return readRules(this.query, name);
+  }
+
+  async readFiringKeys(name: string): Promise<FiringKeys | undefined> {
+    if (this.parts.options.triggers || await this.#mute()) return undefined;
+    return await readFiringKeys(this.query, name);
   }
 
   findSpellings(name: string): Promise<readonly string[]> {

@@ -4,7 +4,13 @@ import { valueIn } from "../../../databases/sql/write/cells.ts";
 import type { Cells, RowCells } from "../../../databases/sql/dialect.ts";
 import { netChanges, splitByOperation, withKey } from "../../../databases/sql/changes.ts";
 import { quoteTable } from "../../../databases/sql/column_types.ts";
-import { isPartial, type Row, type Run, splitIntoRuns } from "../../../databases/sql/rows.ts";
+import {
+  isPartial,
+  isSame,
+  type Row,
+  type Run,
+  splitIntoRuns,
+} from "../../../databases/sql/rows.ts";
 import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import { CopyCells } from "./copy_cells.ts";
 import { canEncode, copyStatement, encodeLines, readsAsWritten } from "./copy_format.ts";
@@ -113,8 +119,9 @@ function planPart(
   { cells, isEmpty, loads }: Plan,
 ): Statement[] {
   const [{ op, table }, { key }] = [rows[0], shape];
-  const { canTruncate, isOnly, hasSpecialKey } = shape.table as PostgresTable;
-  const target = { table, key, isOnly, hasSpecialKey };
+  const { canTruncate, isOnly, hasSpecialKey, deferrableKeys } = shape.table as PostgresTable;
+  const isDeferrable = deferrableKeys.some((it) => isSame(it.toSorted(), key.toSorted()));
+  const target = { table, key, isOnly, hasSpecialKey: hasSpecialKey || isDeferrable };
   const checkOf = ({ columns, rows }: Run<PostgresColumn>, count: number): RowCheck | undefined => {
     if (key.length === 0) {
       return op === "upsert" ? { table, count, unapplied: undefined } : undefined;

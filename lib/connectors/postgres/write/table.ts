@@ -57,7 +57,10 @@ export type PostgresColumn = Column & {
   readonly isPrimaryKey: boolean;
 };
 
-export type PostgresTable = Table<PostgresColumn> & Facts;
+export type PostgresTable = Table<PostgresColumn> & Facts & {
+  /** Those of `uniqueKeys` that `on conflict` cannot use. */
+  readonly deferrableKeys: readonly (readonly string[])[];
+};
 
 type Facts = {
   /** Changes with the definition of the table, and with the other facts. */
@@ -68,6 +71,7 @@ type Facts = {
   readonly isOnly: boolean;
   readonly hasTriggers: boolean;
   readonly isSystem: boolean;
+  readonly isSequence: boolean;
   /** Its key is deferrable or has a period, so `on conflict` cannot use it. */
   readonly hasSpecialKey: boolean;
   /** Of the primary key. */
@@ -85,15 +89,23 @@ const KEY =
   `select * from pg_index where indrelid = to_regclass($1) and (indisprimary or indisreplident)
   order by indisprimary desc limit 1`;
 
+const UNIQUE_KEYS = `
+  select not indimmediate as "isDeferrable", to_json(array(select attname::text from pg_attribute
+    where attrelid = indrelid and attnum = any((indkey::int2[])[0:indnkeyatts - 1]))) as names
+  from pg_index where indrelid = to_regclass($1) and indisunique and indisvalid
+    and not indisprimary and not indisexclusion and indpred is null and indexprs is null`;
+
 const FACTS = `
-  select concat(c.xmin, ':', key.indexrelid, ':', (select string_agg(xmin::text || format_type(atttypid, atttypmod), ',' order by attnum)
+  select concat(c.xmin, ':', key.indexrelid, ':',
+      array(select indexrelid from pg_index where indrelid = c.oid and indisunique and indisvalid order by 1),
+      (select string_agg(xmin::text || format_type(atttypid, atttypmod), ',' order by attnum)
       from pg_attribute where attrelid = c.oid and attnum > 0), ':',
       (select string_agg(xmin::text, ',') from pg_trigger where relhastriggers and tgrelid = c.oid)) as version,
     (relkind in ('r', 'p') and not relhastriggers and has_table_privilege(c.oid, 'truncate')) is true as "canTruncate",
     (relkind = 'r' and relhassubclass and not relhasrules and not exists (
       select from pg_trigger where tgrelid = c.oid and not tgisinternal)) is true as "isOnly",
     relhastriggers is true as "hasTriggers",
-    (relnamespace = 'pg_catalog'::regnamespace) is true as "isSystem",
+    (relnamespace = 'pg_catalog'::regnamespace) is true as "isSystem", (relkind = 'S') is true as "isSequence",
     (not indimmediate or indisexclusion) is true as "hasSpecialKey",
     case when indisprimary then (select relname from pg_class where oid = indexrelid) end as constraint,
     case when relkind = 'f' then 'is a foreign table; write to its server instead'
@@ -168,6 +180,11 @@ export async function readTable(
   if (facts.isSystem) {
     throw new PermanentError(`${table} is a system table; write the schema into the option table`);
   }
+  if (facts.isSequence) {
+    throw new PermanentError(
+      `${table} is a sequence, not a table; add it to the source's exclude, and give the sequence its value with \`setval\``,
+    );
+  }
   const version = versionOf(facts, isMuted);
   if (version === known?.version) return known;
   const columns = await query<PostgresColumn>(COLUMNS, [name, String(isMuted)]);
@@ -175,7 +192,10 @@ export async function readTable(
     comment?.startsWith(CREATED_FOR) ? [comment.slice(CREATED_FOR.length)] : []
   );
   const primaryKey = columns.filter(({ isPrimaryKey }) => isPrimaryKey).map(({ name }) => name);
-  return { ...facts, version, columns, createdFields, primaryKey };
+  const keys = await query<{ isDeferrable: boolean; names: string[] }>(UNIQUE_KEYS, [name]);
+  const uniqueKeys = keys.map(({ names }) => names);
+  const deferrableKeys = keys.filter((it) => it.isDeferrable).map(({ names }) => names);
+  return { ...facts, version, columns, createdFields, primaryKey, uniqueKeys, deferrableKeys };
 }
 
 export async function isUnchanged(

@@ -139,7 +139,7 @@ export class Batch<R extends Item> {
       else if (result.kind === "outputs" && (result.isSplit || countOutputs(result) > 1)) {
         visit.split.add(index);
       } // Dead in any branch counts more than delivered, and delivered more than filtered.
-      else if (isSink && this.#outcomes[index] !== STATUS.dead) {
+      else if (isSink && result.kind !== "outputs" && this.#outcomes[index] !== STATUS.dead) {
         this.#outcomes[index] = STATUS.delivered;
       }
     });

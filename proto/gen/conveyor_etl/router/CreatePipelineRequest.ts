@@ -11,6 +11,10 @@ export interface CreatePipelineRequest {
    * Validate the pipeline without storing it.
    */
   "validate_only"?: boolean;
+  /**
+   * With validate_only: the node connects to the databases of a mirror, and compares their tables.
+   */
+  "list_obstacles"?: boolean;
 }
 
 export interface CreatePipelineRequest__Output {
@@ -19,4 +23,8 @@ export interface CreatePipelineRequest__Output {
    * Validate the pipeline without storing it.
    */
   "validate_only": boolean;
+  /**
+   * With validate_only: the node connects to the databases of a mirror, and compares their tables.
+   */
+  "list_obstacles": boolean;
 }

@@ -11,6 +11,10 @@ export interface CutoverRequest {
    * Missing objects to accept, by name. * matches any characters.
    */
   "accept"?: (string)[];
+  /**
+   * PrepareCutover has the mirror note the keys that change from then on, and FinishCutover compares only those rows.
+   */
+  "incremental"?: boolean;
 }
 
 export interface CutoverRequest__Output {
@@ -24,4 +28,8 @@ export interface CutoverRequest__Output {
    * Missing objects to accept, by name. * matches any characters.
    */
   "accept": (string)[];
+  /**
+   * PrepareCutover has the mirror note the keys that change from then on, and FinishCutover compares only those rows.
+   */
+  "incremental": boolean;
 }

@@ -55,6 +55,14 @@ export interface CutoverResult {
    * Failures that have not stopped it.
    */
   "notes"?: (string)[];
+  /**
+   * Of FinishCutover: "all" rows were compared, or the "changes" since PrepareCutover. Empty from a node of 0.6.0.
+   */
+  "compared"?: string;
+  /**
+   * With "changes": the tables of which all rows were compared nevertheless.
+   */
+  "whole_tables"?: (string)[];
 }
 
 export interface CutoverResult__Output {
@@ -99,4 +107,12 @@ export interface CutoverResult__Output {
    * Failures that have not stopped it.
    */
   "notes": (string)[];
+  /**
+   * Of FinishCutover: "all" rows were compared, or the "changes" since PrepareCutover. Empty from a node of 0.6.0.
+   */
+  "compared": string;
+  /**
+   * With "changes": the tables of which all rows were compared nevertheless.
+   */
+  "whole_tables": (string)[];
 }

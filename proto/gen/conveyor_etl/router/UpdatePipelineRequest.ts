@@ -17,6 +17,10 @@ export interface UpdatePipelineRequest {
    * Validate the pipeline without storing it.
    */
   "validate_only"?: boolean;
+  /**
+   * With validate_only: the node connects to the databases of a mirror, and compares their tables.
+   */
+  "list_obstacles"?: boolean;
 }
 
 export interface UpdatePipelineRequest__Output {
@@ -30,4 +34,8 @@ export interface UpdatePipelineRequest__Output {
    * Validate the pipeline without storing it.
    */
   "validate_only": boolean;
+  /**
+   * With validate_only: the node connects to the databases of a mirror, and compares their tables.
+   */
+  "list_obstacles": boolean;
 }

@@ -11,7 +11,9 @@ import { printWarnings, readPipelinesFor } from "../../pipelines/manifests.ts";
 import { printResult } from "../../output/output.ts";
 import { listPipelineSpecs } from "../../pipelines/pipelines.ts";
 
-type Result =
+type Result = Outcome & Pick<AppliedPipeline, "obstacles">;
+
+type Outcome =
   | { readonly pipeline_id: string; readonly action: "created" | "unchanged" }
   | { readonly pipeline_id: string; readonly action: "updated" }
     & Pick<AppliedPipeline, "changes" | "edits" | "effects">
@@ -44,10 +46,14 @@ async function apply(
 ): Promise<Result> {
   const { id } = pipeline.spec;
   try {
-    const { action, changes, edits, effects } = await applyPipeline(client, pipeline, { isDryRun });
+    const { action, changes, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
+      isDryRun,
+      listsObstacles: true,
+    });
+    const found = obstacles && { obstacles };
     return action === "updated"
-      ? { pipeline_id: id, action, changes, edits, effects }
-      : { pipeline_id: id, action };
+      ? { pipeline_id: id, action, changes, edits, effects, ...found }
+      : { pipeline_id: id, action, ...found };
   } catch (error) {
     if (!(error instanceof CommandError || error instanceof ConveyorError)) throw error;
     return { pipeline_id: id, action: "failed", error: messageOf(error) };
@@ -66,7 +72,12 @@ function formatResults(results: readonly Result[], dryRun: boolean): string {
   if (results.length === 0) {
     return "no pipelines in the manifests; apply steps together with the pipelines that use them";
   }
-  return results.flatMap((result) => formatResult(result, dryRun))
+  return results.flatMap((
+    result,
+  ) => [
+    ...formatResult(result, dryRun),
+    ...(result.obstacles ?? []).map((it) => `  obstacle: ${it}`),
+  ])
     .map(escapeControlCharacters).join("\n");
 }
 
