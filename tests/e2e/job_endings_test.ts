@@ -56,8 +56,8 @@ Deno.test("a failed copy of files names the file that it does not write", async 
   const args = ["in/*.jsonl", "out.jsonl", "--read", "detectTypes=false"];
   const { code, out, err } = await copy(folder.path, args);
   assert.equal(code, 1, err);
-  assert.match(out, /3 delivered/);
-  assert.match(err, /^warning: .* for out.jsonl count as delivered, but are not written/m);
+  assert.match(out, /: 0 delivered, .*, 3 discarded$/m);
+  assert.match(err, /^warning: .* for out.jsonl are not written/m);
   await assert.rejects(Deno.stat(join(folder.path, "out.jsonl")), Deno.errors.NotFound);
 });
 

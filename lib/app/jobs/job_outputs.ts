@@ -57,6 +57,9 @@ export class JobOutputs {
   /** Stages whose commit has started. */
   readonly #committing = new Set<string>();
 
+  /** After `finish`: the pipelines of which no sink has committed its records. */
+  readonly discarding: Set<string> = new Set();
+
   /** `open` has a sink prepare its fixed target. */
   constructor(
     private readonly specs: readonly PipelineSpec[],
@@ -114,6 +117,7 @@ export class JobOutputs {
         const others = adding.filter((stage) => !onlyCopies.includes(stage));
         errors.push(...await this.#write(others, replaced));
       }
+      this.#noteDiscarding(replacing);
       const cause = CAUSES[outcome === "succeeded" ? "failed" : outcome];
       if (outcome !== "succeeded" || errors.length > 0) this.#findWarnings(cause).forEach(notify);
       return errors;
@@ -147,7 +151,17 @@ export class JobOutputs {
     }
   }
 
-  /** Names the targets that lack records which count as delivered. */
+  #noteDiscarding(replacing: ReadonlyMap<string, string>): void {
+    const discards = (stage: string): boolean =>
+      !this.#committing.has(stage) &&
+      (replacing.has(stage) || !!this.#outputs.get(stage)?.unwrittenTargets?.length);
+    for (const { id, stages } of this.specs) {
+      const sinks = stages.filter(({ stageType }) => stageType === "sink");
+      if (sinks.every((it) => discards(`${id}/${it.id}`))) this.discarding.add(id);
+    }
+  }
+
+  /** Names the targets that lack their records. */
   #findWarnings(cause: string): string[] {
     const kept = new Map([...this.#findReplacing()].filter(([it]) => !this.#committing.has(it)));
     const warnings = Array.from(
@@ -158,8 +172,10 @@ export class JobOutputs {
       const [first, ...others] = unwrittenTargets;
       if (first === undefined || kept.has(stage)) continue;
       const targets = others.length === 0 ? first : `${first} and ${others.length} more`;
+      const isDiscarded = this.discarding.has(stage.slice(0, stage.lastIndexOf("/")));
+      const counted = isDiscarded ? "" : "count as delivered, but ";
       warnings.push(
-        `${stage}: the records for ${targets} count as delivered, but are not written, ` +
+        `${stage}: the records for ${targets} ${counted}are not written, ` +
           `since the job ${CAUSES.failed}`,
       );
     }

@@ -74,6 +74,8 @@ type Outcome = {
 export type JobResult = Outcome & {
   /** Of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
+  /** The pipelines whose delivered records are in no target, since nothing was committed. */
+  readonly discarding?: ReadonlySet<string>;
   /** The number of rows that had the key of an earlier row, by pipeline. */
   readonly repeatedKeys: ReadonlyMap<string, number>;
   readonly plans: readonly SinkPlan[];
@@ -220,7 +222,16 @@ class Job {
     );
     await this.#plans.reportEnd(ledgers.values().some(({ delivered }) => delivered > 0), notify);
     const { plans } = this.#plans;
-    return { kind, errors: [...outcome.errors, ...errors], ledgers, repeatedKeys, plans, vanished };
+    const { discarding } = outputs;
+    return {
+      kind,
+      errors: [...outcome.errors, ...errors],
+      ledgers,
+      discarding,
+      repeatedKeys,
+      plans,
+      vanished,
+    };
   }
 
   async #deliver(delivery: Delivery): Promise<Outcome> {

@@ -245,16 +245,22 @@ function printOutcome(
   }
   const pipelines = Array.from(result.ledgers, ([id, ledger]) => {
     const repeatedKeys = result.repeatedKeys.get(id);
-    return { id, ...ledger, ...repeatedKeys ? { repeatedKeys } : {} };
+    const discarded = result.discarding?.has(id) ? ledger.delivered : 0;
+    return {
+      id,
+      ...ledger,
+      ...discarded > 0 ? { delivered: 0, discarded } : {},
+      ...repeatedKeys ? { repeatedKeys } : {},
+    };
   });
   printResult(
     specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
     { outcome: result.kind, errors, pipelines },
     () =>
-      pipelines.map(({ id, accepted, delivered, filtered, dead, waiting }) =>
+      pipelines.map(({ id, accepted, delivered, filtered, dead, waiting, discarded }) =>
         `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
-        `${waiting} waiting`
+        `${waiting} waiting${discarded ? `, ${discarded} discarded` : ""}`
       ).join("\n"),
   );
 }
