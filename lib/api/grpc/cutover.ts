@@ -27,12 +27,14 @@ type Dependencies = {
 };
 
 const LISTED_DEAD_LETTERS = 20;
+/** The first feature version whose sinks note the keys that change. */
+const JOURNAL_SINCE = 7;
 
 /** Three methods, so that the audit log tells which has run. */
 export function addCutover(methods: MethodRegistrar, dependencies: Dependencies): void {
   const { admin, context } = dependencies;
   const add = (method: typeof admin.PlanCutover, action: CutoverAction) =>
-    methods.serverStream(method, ({ pipeline_id, strict, accept }, stream) => {
+    methods.serverStream(method, ({ pipeline_id, strict, accept, incremental }, stream) => {
       const pipelineId = requireId("pipeline_id", pipeline_id);
       const ended = new AbortController();
       stream.onEnd(() => ended.abort(new ConveyorError("cancelled", "the call has ended")));
@@ -41,6 +43,7 @@ export function addCutover(methods: MethodRegistrar, dependencies: Dependencies)
           action,
           pipelineId,
           isStrict: strict,
+          isIncremental: incremental,
           accepted: accept,
           pipeline: pipelineOf(pipelineId, dependencies, stream),
           whyBlocked: () => whyBlocked(pipelineId, context),
@@ -79,6 +82,11 @@ function pipelineOf(
       return records.length === 0
         ? undefined
         : `a dead letter of table ${[...tables].join(", ")} waits`;
+    },
+    async history(): Promise<string | undefined> {
+      if (context.plane.localState.featureVersion < JOURNAL_SINCE) return undefined;
+      const { ledger } = await context.progress.report(pipelineId);
+      return [context.mirrors?.versionOf(pipelineId), ledger?.dead, ledger?.filtered].join();
     },
     async nextChange(signal: AbortSignal): Promise<string> {
       for await (const event of taps.tapPipeline({ ...filter, recordsPerSecond: 1 }, signal)) {
@@ -119,6 +127,8 @@ function refuseUnreachable(nodeIds: readonly unknown[]): void {
 
 function toResult(outcome: CutoverOutcome): CutoverResult {
   const { steps, leftOut, missing, differences, problems, verdicts, notes, advice } = outcome;
+  const partial = new Set(outcome.partialTables);
+  const whole = new Set(verdicts.map(({ table }) => table)).difference(partial);
   return {
     problems: [...problems],
     steps: steps.map(({ phase, subject, statements }) => ({
@@ -139,6 +149,8 @@ function toResult(outcome: CutoverOutcome): CutoverResult {
     difference_topics: differences.map(({ topic }) => topic),
     schema_origin: outcome.schemaOrigin,
     notes: [...notes],
+    compared: verdicts.length === 0 ? "" : partial.size > 0 ? "changes" : "all",
+    whole_tables: partial.size > 0 ? [...whole] : [],
   };
 }
 

@@ -25,6 +25,8 @@ export type Cutover = {
   /** Empty from a node of 0.5.0, which lists nothing as missing, and ignores `strict`. */
   readonly schema_origin: string;
   readonly notes: string[];
+  readonly compared: string;
+  readonly whole_tables: string[];
 };
 
 const PHASES: Readonly<Record<string, string>> = {
@@ -85,6 +87,7 @@ export function formatPlan(cutover: Cutover): string {
     "Missing": missing.map(formatMissing),
     "Differences": differences,
     "Left out": harmlessOf(cutover),
+    "Notes": cutover.notes,
   })
     .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) =>

@@ -37,6 +37,7 @@ export type FlagName =
   | "plan"
   | "prepare"
   | "strict"
+  | "incremental"
   | "accept"
   | "repair"
   | "reason"
@@ -159,8 +160,12 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     help: "Only records for which this is true, such as 'record.json.id == 17'",
   },
   plan: { name: "plan", help: "Print the statements that the target still needs; change nothing" },
-  prepare: { name: "prepare", help: "Run the slow statements while changes flow" },
+  prepare: { name: "prepare", help: "Run the slow statements and verify while changes flow" },
   strict: { name: "strict", help: "Fail if the target lacks anything that is not accepted" },
+  incremental: {
+    name: "incremental",
+    help: "In both steps: compare in the last one only what has changed",
+  },
   accept: {
     name: "accept",
     value: "NAME",

@@ -1,16 +1,13 @@
 /** The three actions of `cutover`. Each starts from what both databases have, so each can be repeated. */
 import { sleep } from "../../base/wait.ts";
-import { applyAtOnce, applyCounters, applyOnline, CutoverRefused, rehearse } from "./apply.ts";
+import { applyAtOnce, applyCounters, applyOnline, CutoverRefused } from "./apply.ts";
 import type { Plan, PlanStep } from "./plan/draft.ts";
 import { planCutover } from "./plan/plan.ts";
+import { readChangedKeys, saveBaselines, startJournal } from "./increment.ts";
+import { allowForWrites, judge } from "./judgment.ts";
 import type { Move } from "./move.ts";
 import { StatementError } from "../../steps/capabilities/cutover/ports.ts";
-import {
-  describeComputed,
-  describeDeadLetters,
-  describeUnaccepted,
-  describeUnequal,
-} from "./problems.ts";
+import { describeDeadLetters, describeUnaccepted } from "./problems.ts";
 import { analyze, removeMarks } from "./tidy.ts";
 import { WriteWatch } from "./write_watch.ts";
 
@@ -49,25 +46,25 @@ async function readPlan(move: Move): Promise<Plan> {
 /** Returns what is left for the last step. */
 export async function prepare(move: Move): Promise<Plan> {
   await lock(move);
-  const plan = await applyPrepared(move, await catchUpAndPlan(move));
-  // What would fail the last step fails now, while the application runs.
-  for (const step of [...plan.steps, ...plan.rechecks]) {
-    if (step.phase === "final" && !step.needsRepair) await rehearse(move, step);
-  }
+  const first = await catchUpAndPlan(move);
+  await refuseDeadLetters(move, first);
+  const plan = await applyPrepared(move, first);
   await analyze(move, plan.copies);
-  await compareComputed(move, plan);
-  return { ...plan, problems: describeUnaccepted(move, plan) };
-}
-
-/** Other differences are left to the last step: rows are still changing. */
-async function compareComputed(move: Move, plan: Plan): Promise<void> {
-  const problems: string[] = [];
-  for (const table of new Set(plan.computed.map((it) => it.table))) {
-    move.report(`comparing the generated columns of table ${table}`);
-    const comparisons = await move.pipeline.verifyTable(table, false, move.signal);
-    problems.push(...comparisons.flatMap((it) => describeComputed(plan, it) ?? []));
+  const history = move.isIncremental ? await startJournal(move) : undefined;
+  move.report("comparing all rows");
+  const all = move.pipeline.verify(move.signal);
+  const problems = await judge(move, plan, {
+    comparisons: all.then((it) => allowForWrites(move, plan, it)),
+    // What would fail the last step fails now, while the application runs.
+    checks: [...stepsOf(plan, "final"), ...plan.rechecks].filter((it) => !it.needsRepair),
+    changed: new Map(),
+  });
+  await refuseDeadLetters(move, plan);
+  if (problems.length > 0) {
+    throw new CutoverRefused([...problems, ...describeUnaccepted(move, plan)], plan);
   }
-  if (problems.length > 0) throw new CutoverRefused(problems);
+  if (history !== undefined) await saveBaselines(move, plan, history, await all);
+  return { ...plan, problems: describeUnaccepted(move, plan) };
 }
 
 /** Returns a plan without steps. Until the last change is confirmed, it adds only what `prepare` does. */
@@ -78,8 +75,10 @@ export async function cutOver(move: Move): Promise<Plan> {
   const offsetBefore = pipeline.offset();
   // The application is down, and usually the mirror has all changes already. So the comparison starts at once.
   const hurry = new AbortController();
-  const early = pipeline.verify(AbortSignal.any([move.signal, hurry.signal]));
-  const settled = early.catch(() => {});
+  const early = move.isIncremental
+    ? undefined
+    : pipeline.verify(AbortSignal.any([move.signal, hurry.signal]));
+  const settled = Promise.allSettled([early]);
   try {
     const first = await catchUpAndPlan(move);
     refuseUnaccepted(move, first);
@@ -98,14 +97,13 @@ export async function cutOver(move: Move): Promise<Plan> {
     try {
       const plan = isCurrent ? first : await applyPrepared(watched, await readPlan(watched));
       refuseUnaccepted(move, plan);
-      move.report("comparing all rows");
-      const compared = (isCurrent ? early : settled.then(() => pipeline.verify(watch.signal)))
-        .then((all) => all.flatMap((it) => describeUnequal(move, plan, it) ?? []));
-      // Differences come first: they can be the cause of a violation.
-      const [problems, rechecked] = await Promise.allSettled([compared, recheck(watched, plan)]);
-      if (problems.status === "rejected") throw problems.reason;
-      if (problems.value.length === 0 && rechecked.status === "rejected") throw rechecked.reason;
-      return await finish(watched, watch, plan, problems.value);
+      const changed = await readChangedKeys(watched, plan);
+      move.report(changed.size > 0 ? "comparing the rows that have changed" : "comparing all rows");
+      const comparisons = isCurrent && early
+        ? early
+        : settled.then(() => pipeline.verify(watch.signal, changed));
+      const problems = await judge(watched, plan, { comparisons, checks: plan.rechecks, changed });
+      return await finish(watched, watch, plan, problems);
     } catch (error) {
       watch.signal.throwIfAborted();
       throw error;
@@ -130,11 +128,7 @@ async function repair(move: Move, tables: readonly string[]): Promise<void> {
   await move.catchUp(tables.slice(-1));
 }
 
-async function recheck(move: Move, { rechecks }: Plan): Promise<void> {
-  for (const step of rechecks) await rehearse(move, step);
-}
-
-/** `problems`: those of the comparison. */
+/** `problems`: those of the judgment. */
 async function finish(
   move: Move,
   watch: WriteWatch,

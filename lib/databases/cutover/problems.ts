@@ -57,7 +57,7 @@ export function describeUnequal(
 }
 
 /** Returns undefined unless generated columns are the cause. Other columns that differ would change their values too. */
-export function describeComputed({ computed }: Plan, comparison: Comparison): string | undefined {
+function describeComputed({ computed }: Plan, comparison: Comparison): string | undefined {
   const { table, differing, differingColumns } = comparison;
   const own = computed.filter((it) => it.table === table && differingColumns.includes(it.column));
   if (differing === 0 || own.length === 0 || own.length < differingColumns.length) return undefined;

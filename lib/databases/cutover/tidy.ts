@@ -26,4 +26,5 @@ export async function removeMarks(move: Move, copies: readonly Copy[]): Promise<
       .catch(noteFailure(`the sink's comments on the columns of table ${sqlName}`));
   }
   await destination.removeNotes(pipelineId).catch(noteFailure("the rows of conveyor_tables"));
+  await destination.journal.remove().catch(noteFailure("the rows of conveyor_cutover"));
 }

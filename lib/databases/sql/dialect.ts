@@ -1,6 +1,6 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
 import { messageOf } from "../../base/mod.ts";
-import type { Field, FieldType, Lines } from "../../model/record/mod.ts";
+import type { Field, FieldType, Lines, RecordList } from "../../model/record/mod.ts";
 import type { FiringKeys, RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import type { ExistingColumn, TableRules } from "../../steps/plan/facts.ts";
 import { PermanentError, type StepUnavailableError } from "../../steps/step.ts";
@@ -156,10 +156,14 @@ export interface Connection<C extends Column> {
   inspect?<T>(signal: AbortSignal, body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** Runs a call of the sink; one at a time if the database has one writer. */
   inTurn<T>(call: () => Promise<T>): Promise<T>;
+  /** Stores the keys of changes for a cut-over that is prepared. Call it before they are written. */
+  noteChanges?(records: RecordList, signal: AbortSignal): Promise<void>;
   reader(signal: AbortSignal): RowReader;
   probe(signal: AbortSignal): Promise<void>;
   /** A job has committed its last row of this table. */
   finishLoad?(table: string, counter: Counter | undefined): Promise<void>;
+  /** Describes the counters beside these tables that `finishLoad` has found no column for. */
+  findUnsetCounters?(tables: readonly string[]): Promise<readonly string[]>;
   /** Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. */
   replace(proof: ReplaceProof): Replacement<C>;
   close(): Promise<void>;

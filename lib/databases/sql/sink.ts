@@ -74,6 +74,7 @@ export class SqlSink<C extends Column> implements Step {
         throw new PermanentError("exactlyOnce is for the sink of a pipeline");
       }
       await progress?.prepare(connection, signal);
+      if (options.deletes) await connection.noteChanges?.(records, signal);
       if (await this.#writeBulk(records, signal)) return records.indexes.map(() => DONE);
       const read = () =>
         inSlices(

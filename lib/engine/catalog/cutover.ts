@@ -4,6 +4,7 @@ import type { Stage } from "../../model/pipeline/mod.ts";
 import {
   cutOver,
   CutoverRefused,
+  findUnusedConversions,
   type Mapping,
   type Move,
   type MovingPipeline,
@@ -25,10 +26,10 @@ import { findStep } from "./steps.ts";
 
 export type CutoverAction = "plan" | "prepare" | "finish";
 
-export type CutoverRequest = Pick<Move, "isStrict" | "accepted"> & {
+export type CutoverRequest = Pick<Move, "isStrict" | "isIncremental" | "accepted"> & {
   readonly action: CutoverAction;
   readonly pipelineId: string;
-  readonly pipeline: Pick<MovingPipeline, "deadLetters" | "nextChange" | "disable">;
+  readonly pipeline: Pick<MovingPipeline, "deadLetters" | "history" | "nextChange" | "disable">;
   /** Undefined if no stage is blocked or paused. */
   readonly whyBlocked: () => Promise<string | undefined>;
   readonly report: (progress: string) => void;
@@ -41,6 +42,8 @@ export type CutoverOutcome =
   & {
     readonly schemaOrigin: Plan["schemaOrigin"] | "unknown";
     readonly verdicts: readonly TableVerdict[];
+    /** The tables of which only the changed rows were compared. */
+    readonly partialTables: readonly string[];
     /** Failures that have not stopped it. */
     readonly notes: readonly string[];
     /** What is left to do for the source, after `finish`. */
@@ -56,13 +59,17 @@ export async function runCutover(
 ): Promise<CutoverOutcome> {
   const { action, pipelineId, signal } = request;
   let verdicts: readonly TableVerdict[] = [];
+  let partialTables: readonly string[] = [];
   const notes: string[] = [];
   return await mirrors.withMirror(pipelineId, signal, async (mirror) => {
     const pipeline: MovingPipeline = {
       ...request.pipeline,
       isEnabled: mirror.spec.enabled,
       offset: mirror.offset,
-      verify: async (signal) => verdicts = await mirrors.verify(pipelineId, "", false, signal),
+      verify: async (signal, keys) => {
+        partialTables = [...keys?.keys() ?? []];
+        return verdicts = await mirrors.verify(pipelineId, "", false, signal, keys);
+      },
       verifyTable: (table, repairs, signal) => mirrors.verify(pipelineId, table, repairs, signal),
     };
     try {
@@ -72,11 +79,11 @@ export async function runCutover(
       const isUnknown = plan.schemaOrigin === "own" && !pipeline.isEnabled;
       const schemaOrigin = isUnknown ? "unknown" : plan.schemaOrigin;
       const advice = action === "finish" ? adviceOf(mirror) : "";
-      return { ...plan, schemaOrigin, verdicts, notes, advice };
+      return { ...plan, schemaOrigin, verdicts, partialTables, notes, advice };
     } catch (error) {
       if (!(error instanceof CutoverRefused)) throw error;
       const { plan = NO_PLAN, problems } = error;
-      return { ...plan, steps: [], problems, verdicts, notes, advice: "" };
+      return { ...plan, steps: [], problems, verdicts, partialTables, notes, advice: "" };
     }
   });
 }
@@ -87,7 +94,7 @@ async function withMove(
   parts: Pick<Move, "pipeline" | "note">,
   task: (move: Move) => Promise<Plan>,
 ): Promise<Plan> {
-  const { pipelineId, isStrict, accepted, report, signal } = request;
+  const { pipelineId, isStrict, isIncremental, accepted, report, signal } = request;
   const { spec, mirrorSource, contextOf } = mirror;
   const from = sourceOfChanges(spec) as Stage;
   const to = targetOf(mirror);
@@ -103,6 +110,8 @@ async function withMove(
     fromStageConfig(to.config),
     contextOf(to),
   );
+  const unused = await findUnusedConversions({ tables, copies: mirror.copies });
+  unused.forEach(parts.note);
   const { clock, timers } = contextOf(to);
   const catchUp = (ids: readonly string[]) =>
     catchUpWith(mirror, request, tables.filter((it) => ids.includes(it.sqlName)));
@@ -110,6 +119,7 @@ async function withMove(
     ...parts,
     pipelineId,
     isStrict,
+    isIncremental,
     accepted,
     tables,
     mappings,

@@ -86,12 +86,13 @@ export class Mirrors implements MirrorAccess {
     }).catch(throwForClient);
   }
 
-  /** `name`: of one table; empty for all. */
+  /** `name`: of one table; empty for all. Of a table in `keysByTable`, only these rows are compared. */
   async verify(
     pipelineId: string,
     name: string,
     repairs: boolean,
     signal: AbortSignal,
+    keysByTable?: ReadonlyMap<string, readonly string[]>,
   ): Promise<readonly TableVerdict[]> {
     const spec = this.#mirror(pipelineId);
     const replicas = this.#checkReplicas(spec);
@@ -105,6 +106,7 @@ export class Mirrors implements MirrorAccess {
         all.filter((it) => typeof it !== "string" && it.stageId === stageId && it.table === table)
           .length > 1;
       for (const table of choose(mirrorSource, tables, name)) {
+        const keys = keysByTable?.get(table.sqlName);
         const catchUp = () => this.#catchUp(spec, mirrorSource, table, stall, signal);
         for (const [i, found] of (await copies.of(table)).entries()) {
           const copy = typeof found !== "string" && isMerged(found)
@@ -112,7 +114,7 @@ export class Mirrors implements MirrorAccess {
             : found;
           const verification = typeof copy === "string"
             ? undefined
-            : new Verification({ pipelineId, mirrorSource, table, copy, repairs, catchUp });
+            : new Verification({ pipelineId, mirrorSource, table, copy, repairs, keys, catchUp });
           const verdict = verification?.verdict ?? newVerdict(String(copy));
           await verification?.run().catch((error: Error) => {
             signal.throwIfAborted();

@@ -26,7 +26,7 @@ export const DATABASES: Layers = {
       },
       cutover: {
         purpose: "Moving an application to the copy of its database",
-        folders: ["cutover/plan", "steps/capabilities"],
+        folders: ["cutover/plan", "mirror", "steps/capabilities"],
       },
       "cutover/plan": {
         purpose: "What the target of a mirror lacks of the schema of its source",

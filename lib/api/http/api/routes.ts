@@ -27,6 +27,9 @@ const none = z.object({});
 const pipelineId = z.object({ id: z.string() });
 const cutoverInput = pipelineId.extend({
   strict: z.boolean().optional().describe("Anything missing that is not accepted is a problem"),
+  incremental: z.boolean().optional().describe(
+    "Set in both steps: the last one compares only the rows that have changed since `prepare`",
+  ),
   accept: z.array(z.string()).optional()
     .describe("Missing objects to accept, by name; `*` matches any characters"),
 });

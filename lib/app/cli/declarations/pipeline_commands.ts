@@ -91,11 +91,13 @@ export const PIPELINE_COMMANDS: readonly CliCommand[] = [
       "code 1 the mirror continues. The result names what the target lacks, such as routines and policies; " +
       "only --strict makes that a failure. Each form can be repeated.",
     arguments: [{ name: "PIPELINE", isRequired: true }],
-    flags: ["plan", "prepare", "strict", "accept", "output", "server"],
+    flags: ["plan", "prepare", "strict", "incremental", "accept", "output", "server"],
     examples: [
       ["Review what the target lacks", "cutover move --plan"],
       ["Build indexes and constraints while the application runs", "cutover move --prepare"],
       ["Finish the move, unless anything is missing", "cutover move --strict"],
+      ["Note the rows that change from now on", "cutover move --prepare --incremental"],
+      ["Finish it, and compare only those rows", "cutover move --strict --incremental"],
       ["Finish it without the views", "cutover move --strict --accept 'view *'"],
     ],
     topics: [["move", "Moving a database to PostgreSQL"]],

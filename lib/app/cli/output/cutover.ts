@@ -10,10 +10,18 @@ const CUT_TOPIC_LINES = 2;
 
 export function formatPrepared(
   id: string,
-  { strict, accept }: { readonly strict: boolean; readonly accept: readonly string[] },
+  { strict, incremental, accept }: {
+    readonly strict: boolean;
+    readonly incremental: boolean;
+    readonly accept: readonly string[];
+  },
   result: Cutover,
 ): string {
-  const flags = [...strict ? ["--strict"] : [], ...accept.map((it) => `--accept ${quote(it)}`)];
+  const flags = [
+    ...strict ? ["--strict"] : [],
+    ...incremental ? ["--incremental"] : [],
+    ...accept.map((it) => `--accept ${quote(it)}`),
+  ];
   const command = ["cutover", id, ...flags].join(" ");
   const count = result.missing.filter((it) => !it.accepted).length;
   const create = count === 0 ? "" : "create what is missing, ";
@@ -24,10 +32,21 @@ export function formatPrepared(
 }
 
 export function formatFinished(id: string, result: Cutover): string {
-  const { tables, advice } = result;
-  const rows = formatCount(tables.reduce((sum, it) => sum + it.rows, 0), "row");
+  const { tables, advice, compared, whole_tables: whole } = result;
+  const describe = (some: Cutover["tables"], noun: string): string => {
+    const rows = some.reduce((sum, it) => sum + it.rows, 0);
+    return `${formatCount(some.length, "table")} with ${formatCount(rows, noun)}`;
+  };
+  const isWhole = ({ table }: Cutover["tables"][number]): boolean => whole.includes(table);
+  const verified = compared === "changes"
+    ? describe(tables.filter((it) => !isWhole(it)), "changed row")
+    : describe(tables, "row");
   return paragraphs([...findingsOf(result), [
-    `${formatCount(tables.length, "table")} with ${rows} verified, and pipeline ${id} disabled`,
+    ...whole.length > 0
+      ? [`${describe(tables.filter(isWhole), "row")} verified whole: ${whole.join(", ")}`]
+      : [],
+    `${verified} verified, and pipeline ${id} disabled`,
+    ...compared === "changes" ? ["the other rows were verified by --prepare, and not again"] : [],
     ...verdictOf(result),
     `then ${advice}`,
   ]]);

@@ -56,8 +56,8 @@ export function literalOf(
 /** PostgreSQL pads `char(n)` with spaces and MySQL removes them. They mean nothing on either side. */
 function withoutPadding(json: string, { base }: MysqlColumn, cell: Cell | undefined): string {
   if (base !== "char" || !json.endsWith(' "')) return json;
-  const { dialect, name = "" } = cell?.field?.native ?? {};
-  const isPadded = dialect === "postgres" && /^(character\(\d+\)|bpchar)$/.test(name);
+  const { name = "" } = cell?.field?.native ?? {};
+  const isPadded = /^(character\(\d+\)|bpchar)$/.test(name);
   return isPadded ? json.replace(/ +"$/, '"') : json;
 }
 

@@ -13,6 +13,7 @@ import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import { parseUrl } from "../connection/url.ts";
 import { IS_USER_SCHEMA } from "./catalog_queries.ts";
+import { PostgresJournal } from "./journal.ts";
 import { readSchema } from "./read_schema.ts";
 
 type Options = { readonly url: string; readonly triggers: boolean };
@@ -75,6 +76,7 @@ export async function withDestination<T>(
 }
 
 class PostgresDestination implements Destination {
+  readonly journal: PostgresJournal;
   #pid = "";
   #lockWaitMs: number | undefined;
 
@@ -84,7 +86,9 @@ class PostgresDestination implements Destination {
     private readonly session: Connection,
     private readonly database: Database,
     private readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.journal = new PostgresJournal(this, context, signal);
+  }
 
   async start(formats: string): Promise<void> {
     await this.run(formats, this.signal);
@@ -99,7 +103,6 @@ class PostgresDestination implements Destination {
       const { sessionZone, ...schema } = await readSchema(
         query,
         new Map(tables.map((it) => [it, quoteTable(it)])),
-        "target",
       );
       const [{ role, ...facts }] = await query(FACTS) as [
         Pick<TargetSchema, "database" | "mayCreateTemporary" | "installable" | "names"> & {

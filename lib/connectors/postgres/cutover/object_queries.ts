@@ -147,7 +147,7 @@ export const OTHER_TABLES = `
   select c.oid::regclass::text as id, nspname as schema, relname as name
   from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind in ('r', 'p') and ${IS_USER_SCHEMA} and c.oid <> all($1::oid[])
-    and relname !~ '^conveyor_(tables|progress)$'
+    and relname !~ '^conveyor_(tables|progress|cutover)$'
     and not exists (select from pg_partition_ancestors(c.oid) where relid = any($1::oid[]))
     and not ${isInExtension("c.tableoid", "c.oid")}
   order by 1`;
@@ -163,8 +163,7 @@ export const MATERIALIZED_VIEWS = `
   from pg_class join reads on view = oid group by oid, relispopulated, relowner order by count(*), 1`;
 
 /**
- * `$1`: with the privileges of owners and of the session's role. What everyone may do in the schema `public` depends on
- * the release, and a dump leaves it out.
+ * What everyone may do in the schema `public` depends on the release, and a dump leaves it out.
  */
 export const GRANTS = `
   with objects (catalog, oid, owner, acl, suffix) as (
@@ -183,10 +182,10 @@ export const GRANTS = `
   select case catalog when 'pg_database'::regclass then 'the database'
       else (select type || ' ' || identity from pg_identify_object(catalog, oid, 0)) end as object,
     case grantee when 0 then 'public' else grantee::regrole::text end as role,
-    array_agg(lower(privilege_type) || suffix order by privilege_type, suffix) as privileges
+    array_agg(lower(privilege_type) || suffix order by privilege_type, suffix) as privileges,
+    bool_or(grantee in (owner, (select oid from pg_roles where rolname = current_user))) as "isImplied"
   from own, aclexplode(acl)
   where (oid >= ${FIRST_USER_OID} or grantee <> 0) and privilege_type <> 'MAINTAIN'
-    and ($1::boolean or grantee not in (owner, (select oid from pg_roles where rolname = current_user)))
   group by catalog, oid, grantee order by 2, 1`;
 
 export const LARGE_OBJECTS = `

@@ -20,7 +20,6 @@ export class PostgresOrigin implements Origin {
       const schema = await readSchema(
         query,
         new Map(tables.map(({ sqlName }) => [sqlName, sqlName])),
-        "source",
       );
       return {
         ...schema,

@@ -9,8 +9,6 @@ import type {
 import type { Query } from "../connection/database.ts";
 import * as queries from "./object_queries.ts";
 
-export type Side = "source" | "target";
-
 type ObjectRow = Pick<SchemaObject, "id" | "topic"> & {
   readonly isImplied: boolean;
   readonly body: string | null;
@@ -24,13 +22,17 @@ type ObjectRow = Pick<SchemaObject, "id" | "topic"> & {
   readonly reason?: string | null;
   readonly root?: number | null;
 };
-type GrantRow = { readonly object: string; readonly role: string; readonly privileges: string[] };
+type GrantRow = {
+  readonly object: string;
+  readonly role: string;
+  readonly privileges: string[];
+  readonly isImplied: boolean;
+};
 
 /** `ids`: those of the tables that are read, by their oids. The search path has to be empty. */
 export async function readObjects(
   query: Query,
   ids: ReadonlyMap<number, string>,
-  side: Side,
 ): Promise<Omit<Schema, "tables" | "sequences" | "zone">> {
   const oids = `{${[...ids.keys()].join()}}`;
   const [objects, properties, otherTables, materializedViews, grants, ranges, [database]] =
@@ -39,7 +41,7 @@ export async function readObjects(
       query<ObjectRow>(queries.PROPERTIES, [oids]),
       query<TableName>(queries.OTHER_TABLES, [oids]),
       query<MaterializedView>(queries.MATERIALIZED_VIEWS),
-      query<GrantRow>(queries.GRANTS, [String(side === "target")]),
+      query<GrantRow>(queries.GRANTS),
       query<{ first: number; last: number }>(queries.LARGE_OBJECTS),
       query<{ collation: string; release: number }>(queries.DATABASE),
     ]);

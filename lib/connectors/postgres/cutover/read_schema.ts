@@ -13,7 +13,7 @@ import type {
 import type { Query } from "../connection/database.ts";
 import { CREATED_FOR } from "../write/table.ts";
 import * as queries from "./catalog_queries.ts";
-import { readObjects, readZones, type Side } from "./read_objects.ts";
+import { readObjects, readZones } from "./read_objects.ts";
 
 type Part = { readonly table: number; readonly name: string };
 type Nullable<T> = { readonly [Key in keyof T]-?: Exclude<T[Key], undefined> | null };
@@ -59,7 +59,6 @@ const COUNTERS_PER_QUERY = 200;
 export async function readSchema(
   query: Query,
   names: ReadonlyMap<string, string>,
-  side: Side,
 ): Promise<Schema & { readonly sessionZone: Zone }> {
   const found = await query<{ oid: number | null }>(queries.OIDS, [
     JSON.stringify([...names.values()]),
@@ -76,7 +75,7 @@ export async function readSchema(
       query<IndexRow>(queries.INDEXES, [oids]).then(byTable),
       query<ConstraintRow>(queries.CONSTRAINTS, [oids]).then(byTable),
       query<SequenceRow>(queries.SEQUENCES, [oids]),
-      readObjects(query, ids, side),
+      readObjects(query, ids),
     ]);
   const [sessionZone, zone] = await readZones(query);
   const schemas = new Set(tables.map(({ schema }) => schema));

@@ -1,3 +1,4 @@
+import type { RecordList } from "../../../model/record/mod.ts";
 import type { RowReader } from "../../../steps/capabilities/mirror_ports.ts";
 import { Database, type Query } from "../connection/database.ts";
 import type { Bulk } from "../../../databases/sql/write/bulk.ts";
@@ -17,6 +18,7 @@ import type { TableShape } from "../../../databases/sql/table_shape.ts";
 import type { ServerSettings } from "../../../steps/options/server_settings.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
+import { ChangedKeys } from "./changed_keys.ts";
 import { rounds, valuesOf } from "./column_types.ts";
 import {
   isMisfit,
@@ -30,7 +32,7 @@ import { canEncode } from "./copy_format.ts";
 import { type Loads, MIN_COPIED_ROWS } from "./loads.ts";
 import { remedyFor, remedyForError } from "./remedies.ts";
 import { ReplacedTables } from "./replaced_tables.ts";
-import { advanceSequences } from "./sequences.ts";
+import { advanceSequences, findUnsetSequences } from "./sequences.ts";
 import { PostgresRows } from "../read/row_reader.ts";
 import { PostgresSession, type SessionParts } from "./session.ts";
 import { planLines } from "./statements.ts";
@@ -90,6 +92,7 @@ const HOLD = "set constraints all deferred";
 export class PostgresConnection implements Connection<PostgresColumn> {
   readonly sendsAhead = true;
   readonly #database: Database;
+  readonly #changedKeys: ChangedKeys;
   readonly #parts: SessionParts;
 
   constructor(
@@ -99,6 +102,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
   ) {
     this.#parts = { options, context, loads, role: {} };
     this.#database = new Database({ ...options, applicationName: "conveyor-etl-router" }, context);
+    this.#changedKeys = new ChangedKeys(this.#database, context);
   }
 
   transaction<T>(
@@ -110,6 +114,10 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       (query) => body(new PostgresSession(query, this.#parts)),
       { isInServerZone: this.options.serverSettings },
     );
+  }
+
+  noteChanges(records: RecordList, signal: AbortSignal): Promise<void> {
+    return this.#changedKeys.note(records, signal);
   }
 
   takesLines(table: TableShape<PostgresColumn>, bulk: Bulk): boolean {
@@ -149,6 +157,13 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         this.context.status.report({ kind: "note", text });
       },
     );
+  }
+
+  async findUnsetCounters(tables: readonly string[]): Promise<readonly string[]> {
+    if (!this.options.sequences) return [];
+    const { signal } = new AbortController();
+    return await this.#database.transaction(signal, (query) => findUnsetSequences(query, tables))
+      .catch((error) => [`the sequences cannot be checked: ${unavailable(error).message}`]);
   }
 
   replace(proof: ReplaceProof): Replacement<PostgresColumn> {

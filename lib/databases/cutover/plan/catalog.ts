@@ -45,21 +45,33 @@ function compareObjects(draft: Draft, wanted: SchemaObject, own: SchemaObject): 
   }
 }
 
-/** An object that the target lacks is named by itself. */
 function compareGrants(draft: Draft): void {
   const { source, target } = draft.input;
-  const keyOf = ({ role, object, privilege }: Grant) => JSON.stringify([role, object, privilege]);
-  const granted = new Set(target.grants.map(keyOf));
-  const objects = new Set(target.grants.map(({ object }) => object));
-  const lacking = source.grants.filter((it) => objects.has(it.object) && !granted.has(keyOf(it)));
-  for (const [role, [first, ...more]] of Map.groupBy(lacking, (it) => it.role)) {
-    const rest = more.length === 0 ? "" : `, and ${more.length} more`;
-    draft.leftOut.push({
-      topic: "privileges",
-      name: `privileges of role ${role}`,
-      reason: `the target does not grant ${first?.privilege} on ${first?.object}${rest}`,
-    });
+  for (const [role, grants] of findUnmatched(source.grants, target.grants)) {
+    const reason = `the target does not grant ${grants}`;
+    draft.leftOut.push({ topic: "privileges", name: `privileges of role ${role}`, reason });
   }
+  for (const [role, grants] of findUnmatched(target.grants, source.grants)) {
+    // Everyone has some privileges by default, so the source has revoked them. Other roles can be the target's own.
+    if (role === "public") {
+      const reason = `only the target grants ${grants}; run \`revoke\` there`;
+      draft.leftOut.push({ topic: "privileges", name: "revocations from role public", reason });
+    } else draft.differ("surplus privileges", `role ${role}`, `has only in the target ${grants}`);
+  }
+}
+
+/** Describes the grants that the other side lacks, by role. An object that it lacks is named by itself. */
+function findUnmatched(own: readonly Grant[], others: readonly Grant[]): [string, string][] {
+  const keyOf = ({ role, object, privilege }: Grant) => JSON.stringify([role, object, privilege]);
+  const granted = new Set(others.map(keyOf));
+  const objects = new Set(others.map(({ object }) => object));
+  const unmatched = own.filter((it) =>
+    !it.isImplied && objects.has(it.object) && !granted.has(keyOf(it))
+  );
+  return Array.from(Map.groupBy(unmatched, (it) => it.role), ([role, [first, ...more]]) => {
+    const rest = more.length === 0 ? "" : `, and ${more.length} more`;
+    return [role, `${first?.privilege} on ${first?.object}${rest}`];
+  });
 }
 
 function compareLargeObjects(draft: Draft): void {

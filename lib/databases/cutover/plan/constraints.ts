@@ -116,6 +116,7 @@ export function planForeignKeys(
       needsRepair,
       subject: `foreign key ${name} of ${pair.label}`,
       tables: [pair.from.id, parent.from.id],
+      reference: { columns, parentColumns },
       violations: key.isValidated || present?.isValidated
         ? selectOrphans(pair.sqlName, columns, parent.sqlName, parentColumns)
         : undefined,

@@ -36,6 +36,13 @@ export type PlanStep = {
   readonly isInstant?: boolean;
   /** Selects the rows that make it fail. */
   readonly violations?: string | undefined;
+  /** The columns of a foreign key in the target. Its `violations` can be extended by a condition on the child `c`. */
+  readonly reference?: {
+    readonly columns: readonly string[];
+    readonly parentColumns: readonly string[];
+  };
+  /** Selects as `reason` why the statements would fail, if they cannot be tried. */
+  readonly refusal?: string;
   /** The target can have such rows until the last step has repaired its tables. */
   readonly needsRepair?: boolean;
   /** What to do about such rows, if they are not wrong. */
@@ -54,6 +61,12 @@ export type Copy = {
   readonly isAnalyzed: boolean;
   /** Foreign keys of the source change its rows without the log. */
   readonly missesCascades: boolean;
+  /** Its rows can change without a record of the mirror: by those keys, or by keys and triggers of the target. */
+  readonly changesUnseen: boolean;
+  /** The columns of both tables, as JSON. */
+  readonly definition: string;
+  /** The types of its columns. */
+  readonly types: ReadonlyMap<string, string | undefined>;
   /** The columns that have the sink's comment. */
   readonly createdColumns: readonly string[];
 };

@@ -51,6 +51,12 @@ export function planCutover(input: PlanInput): Plan {
     draft.differ("downtime", "foreign keys", reason);
   }
   const leftOut = sortByWeight([...draft.leftOut, ...source.leftOut]);
+  const isMuted = target.whyTriggersFire === undefined;
+  // A trigger can write to any table.
+  const hasFiringTrigger = target.objects.some(({ id, topic, state = "enabled" }) =>
+    topic === "triggers" && !id.startsWith("event trigger ") && state !== "disabled" &&
+    (!isMuted || state !== "enabled")
+  );
   return {
     steps: draft.steps,
     rechecks: draft.rechecks,
@@ -72,6 +78,10 @@ export function planCutover(input: PlanInput): Plan {
       isOwn: pair.isOwn,
       isAnalyzed: pair.to.isAnalyzed ?? false,
       missesCascades: missesCascades(pair),
+      changesUnseen: missesCascades(pair) || hasFiringTrigger ||
+        (!isMuted && pair.to.foreignKeys.some(({ suffix }) => /cascade|set /i.test(suffix))),
+      definition: JSON.stringify([pair.from.columns, pair.to.columns]),
+      types: new Map(pair.to.columns.map(({ name, type }) => [name, type?.text])),
       createdColumns: pair.to.columns.flatMap((it) => it.isCreated ? it.name : []),
     })),
   };

@@ -4,6 +4,7 @@ import { planSchema } from "./objects.ts";
 import { columnOf, type Pair } from "./pair.ts";
 import type { Column, Sequence } from "../../../steps/capabilities/cutover/schema.ts";
 import { qualify, quoteName, quoteText } from "./sql.ts";
+import { findUnset, isNamedAfter, UNSET_COUNTER } from "./unowned_sequences.ts";
 
 const MAX_COUNTER = 2n ** 63n - 1n;
 
@@ -40,6 +41,7 @@ export function planSequences(draft: Draft): void {
         subject: `counter of ${id}`,
         tables: [],
         statements: [`select setval(${reference}, ${counter.value}, ${counter.isUsed})`],
+        refusal: selectRefusal(reference, String(counter.value)),
       });
     }
   }
@@ -50,38 +52,49 @@ export function planSequences(draft: Draft): void {
 /** The application's migrations have made such a sequence, and nothing tells which ids it must avoid. */
 function findUnsetCounters(draft: Draft): void {
   const counted = new Set(draft.sequences.values());
-  const schemas = new Set(draft.pairs.values().map(({ to }) => to.schema));
-  for (const sequence of draft.input.target.sequences) {
-    const { id, owner, schema, counter } = sequence;
-    const isUnused = typeof counter !== "string" && !counter.isUsed;
-    if (
-      owner !== undefined || !isUnused || !schemas.has(schema) || counted.has(qualify(sequence))
-    ) continue;
-    const reason =
-      "the source has no counter for it; if it makes the ids of copied rows, run `setval`";
-    draft.leftOut.push({ topic: "sequences", name: `counter of ${id}`, reason });
+  const unmatched = draft.input.target.sequences
+    .filter((it) => it.owner === undefined && !counted.has(qualify(it)))
+    .map((it) => ({ ...it, isUsed: typeof it.counter === "string" || it.counter.isUsed }));
+  for (const { id } of findUnset(unmatched, Array.from(draft.pairs.values(), ({ to }) => to))) {
+    draft.leftOut.push({ topic: "sequences", name: `counter of ${id}`, reason: UNSET_COUNTER });
   }
+}
+
+/** Returns a query for the reason why `setval` would fail. Both arguments are expressions. */
+function selectRefusal(reference: string, value: string): string {
+  return `select case when not has_sequence_privilege(seqrelid, 'update')
+      then format('the role may not set it; run \`grant select, update on sequence %s to %I\`', seqrelid::regclass, current_user)
+    when wanted not between seqmin and seqmax
+      then format('%s is outside of its range; widen that with \`alter sequence %s\`', wanted, seqrelid::regclass) end as reason
+    from pg_sequence, (select (${value})::numeric as wanted) given where seqrelid = to_regclass(${reference}) and wanted is not null`;
 }
 
 /** A sequence that only the target has would return the values of copied rows. */
 function planOwnCounters(draft: Draft, pair: Pair): void {
   const { source, target } = draft.input;
   const counted = new Set(draft.sequences.values());
-  for (const sequence of target.sequences.filter((it) => it.owner?.table === pair.to.id)) {
+  for (const sequence of target.sequences) {
     const { owner, increment } = sequence;
-    const [name = ""] = pair.names.entries().find(([, own]) => own === owner?.column) ?? [];
+    if (owner === undefined ? !source.isForeign : owner.table !== pair.to.id) continue;
+    const [name = ""] = pair.names.entries().find(([, own]) =>
+      owner === undefined ? isNamedAfter(sequence, pair.to, own) : own === owner.column
+    ) ?? [];
     const column = columnOf(pair, name);
     const hasCounter = counted.has(qualify(sequence)) ||
-      source.sequences.some((it) => it.owner?.table === pair.from.id && it.owner.column === name);
+      source.sequences.some((it) =>
+        it.owner?.table === pair.from.id && it.owner.column === name
+      );
     if (hasCounter || !/^(smallint|integer|bigint|numeric)/.test(column?.type?.text ?? "")) {
       continue;
     }
     const [extreme, reaches] = increment > 0n ? ["max", ">="] : ["min", "<="];
     const last = `${extreme}(${quoteName(column?.name ?? "")})`;
+    const reference = quoteText(qualify(sequence));
+    const rows = `from ${pair.sqlName} having ${last} ${reaches} ${nextOf(sequence) ?? 1n}`;
+    if (owner === undefined) draft.sequences.set(qualify(sequence), qualify(sequence));
     draft.add("counter", pair, `counter of column ${column?.name}`, [
-      `select setval(${quoteText(qualify(sequence))}, ${last}::bigint) from ${pair.sqlName} ` +
-      `having ${last} ${reaches} ${nextOf(sequence) ?? 1n}`,
-    ]);
+      `select setval(${reference}, ${last}::bigint) ${rows}`,
+    ], { refusal: selectRefusal(reference, `select ${last} ${rows}`) });
   }
 }
 

@@ -1,12 +1,17 @@
 /** The sink of a mirror mutes triggers, and so the checks of foreign keys and deferrable keys. */
-import type { Draft } from "./draft.ts";
+import type { Draft, PlanStep } from "./draft.ts";
 import { missesCascades, type Pair } from "./pair.ts";
 import { quoteName, quoteNames } from "./sql.ts";
 
 /** Has the rows checked for such keys that only the target has. Call after the others have found their matches. */
 export function planUncheckedKeys(draft: Draft, pair: Pair): void {
   const { from, to, matched, label, sqlName } = pair;
-  const recheck = (what: string, parent: Pair | undefined, violations: string): void => {
+  const recheck = (
+    what: string,
+    parent: Pair | undefined,
+    violations: string,
+    more: Partial<PlanStep> = {},
+  ): void => {
     draft.rechecks.push({
       phase: "final",
       needsRepair: missesCascades(pair),
@@ -15,6 +20,7 @@ export function planUncheckedKeys(draft: Draft, pair: Pair): void {
       statements: [],
       violations,
       remedy: "the source lacks this constraint; correct the rows there, or drop it in the target",
+      ...more,
     });
   };
   for (const key of to.foreignKeys.filter((it) => it.isValidated && !matched.has(it.name))) {
@@ -26,7 +32,7 @@ export function planUncheckedKeys(draft: Draft, pair: Pair): void {
       parent?.sqlName ?? key.parent,
       key.parentColumns,
     );
-    recheck(`foreign key ${key.name}`, parent, orphans);
+    recheck(`foreign key ${key.name}`, parent, orphans, { reference: key });
   }
   for (const { name, key } of to.constraints) {
     if (key === undefined || matched.has(name)) continue;

@@ -184,6 +184,10 @@ export class JobTables<C extends Column> implements JobOutput {
     for (const name of this.#written.union(this.#counters)) {
       await this.connection.finishLoad?.(name, this.#counters.get(name));
     }
+    if (this.replacement === undefined) return;
+    for (const text of await this.connection.findUnsetCounters?.([...this.#claimed]) ?? []) {
+      this.status.report({ kind: "note", text: `warning: ${text}` });
+    }
   }
 
   async close(): Promise<void> {

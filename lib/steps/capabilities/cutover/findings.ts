@@ -30,6 +30,7 @@ const HARMLESS_TOPICS = ["indexes", "statistics", "unenforced constraints", "com
 /** The worst come first. */
 const DIFFERENCE_TOPICS = [
   "definitions",
+  "surplus privileges",
   "time zones",
   "booleans",
   "names in mixed case",

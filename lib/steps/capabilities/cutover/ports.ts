@@ -22,8 +22,26 @@ export class StatementError extends Error {
   }
 }
 
+/** A table that `--prepare` has found equal, with a digest of all that this result depends on. */
+export type Baseline = { readonly digest: string; readonly rows: number };
+
+/** The keys that a mirror's sink has got since `--prepare`. The target stores them, so they survive a restart. */
+export interface ChangeJournal {
+  /** Empties it. Resolves when every later call of the sink adds its keys. Throws StatementError. */
+  start(): Promise<void>;
+  /** Both take the `sqlName` of a table as the key. */
+  saveBaselines(baselines: ReadonlyMap<string, Baseline>): Promise<void>;
+  readBaselines(): Promise<ReadonlyMap<string, Baseline>>;
+  /** Returns the keys as records have them; undefined if there are more, or if any row can have changed. */
+  readKeys(table: SourceTable, limit: number): Promise<readonly string[] | undefined>;
+  /** Returns a query for the same keys, as JSON in the column `key`. */
+  selectKeys(table: SourceTable): string;
+  remove(): Promise<void>;
+}
+
 /** One session of the database that an application moves to. Its end rolls back, and frees the lock. */
 export interface Destination {
+  readonly journal: ChangeJournal;
   /** `tables`: as the sink names them. Those that do not exist are absent. */
   read(tables: readonly string[]): Promise<TargetSchema>;
   /** False while another cut-over has this database, or a statement of one still runs. */

@@ -159,7 +159,13 @@ export type MaterializedView = {
   readonly mayRefresh: boolean;
 };
 
-export type Grant = { readonly role: string; readonly object: string; readonly privilege: string };
+export type Grant = {
+  readonly role: string;
+  readonly object: string;
+  readonly privilege: string;
+  /** The role owns the object, or is that of the mirror. */
+  readonly isImplied: boolean;
+};
 
 export type IdRange = readonly [first: number, last: number];
 

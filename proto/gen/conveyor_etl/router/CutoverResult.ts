@@ -31,7 +31,7 @@ export interface CutoverResult {
    */
   "differences"?: (string)[];
   /**
-   * Of FinishCutover.
+   * Of PrepareCutover and FinishCutover. Their rows are those that were compared.
    */
   "tables"?: (_conveyor_etl_router_VerifiedTable)[];
   /**
@@ -56,7 +56,7 @@ export interface CutoverResult {
    */
   "notes"?: (string)[];
   /**
-   * Of FinishCutover: "all" rows were compared, or the "changes" since PrepareCutover. Empty from a node of 0.6.0.
+   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were, and from a node of 0.6.0.
    */
   "compared"?: string;
   /**
@@ -83,7 +83,7 @@ export interface CutoverResult__Output {
    */
   "differences": (string)[];
   /**
-   * Of FinishCutover.
+   * Of PrepareCutover and FinishCutover. Their rows are those that were compared.
    */
   "tables": (_conveyor_etl_router_VerifiedTable__Output)[];
   /**
@@ -108,7 +108,7 @@ export interface CutoverResult__Output {
    */
   "notes": (string)[];
   /**
-   * Of FinishCutover: "all" rows were compared, or the "changes" since PrepareCutover. Empty from a node of 0.6.0.
+   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were, and from a node of 0.6.0.
    */
   "compared": string;
   /**

@@ -6,6 +6,7 @@ type CutoverRoute = `POST /api/pipelines/{id}/cutover${"" | "/plan" | "/prepare"
 type Input = {
   readonly id: string;
   readonly strict?: boolean | undefined;
+  readonly incremental?: boolean | undefined;
   readonly accept?: string[] | undefined;
 };
 
@@ -18,11 +19,15 @@ export const CUTOVER_HANDLERS: Handlers<CutoverRoute> = {
 
 async function call(
   method: `${"Plan" | "Prepare" | "Finish"}Cutover`,
-  { id, strict = false, accept = [] }: Input,
+  { id, strict = false, accept = [], incremental = false }: Input,
   grpc: ApiCaller,
 ): Promise<Cutover & { readonly sql: string }> {
   const result = await readCutover((onEvent) =>
-    grpc.stream(loadProtos().admin[method], { pipeline_id: id, strict, accept }, onEvent)
+    grpc.stream(
+      loadProtos().admin[method],
+      { pipeline_id: id, strict, accept, incremental },
+      onEvent,
+    )
   );
   return { ...result, sql: formatPlan(result) };
 }

@@ -32,7 +32,7 @@ export const cutover = z.object({
   left_out: z.array(z.string()).describe("What the source has and the target does not get"),
   differences: z.array(z.string()).describe("What behaves differently in the target"),
   sql: z.string().describe("All of the above as a script"),
-  tables: verification.shape.tables.describe("As the last step has compared them"),
+  tables: verification.shape.tables.describe("As they were compared"),
   advice: z.string().describe("After the last step: how to free the source"),
   missing: z.array(z.object({
     name: z.string().describe("For `accept`"),
@@ -45,4 +45,8 @@ export const cutover = z.object({
     "`source` (both are PostgreSQL), `own` (you have created all tables), `translated` (from MySQL) or `unknown`",
   ),
   notes: z.array(z.string()).describe("Failures that have not stopped it"),
+  compared: z.string().describe(
+    "`all` rows, or the `changes` since `prepare`; empty if none were compared",
+  ),
+  whole_tables: z.array(z.string()).describe("With `changes`: the tables that were compared whole"),
 });

@@ -18,6 +18,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const request = {
     pipeline_id,
     strict: flagValues.has("strict"),
+    incremental: flagValues.has("incremental"),
     accept: [...flagValues.get("accept") ?? []],
   };
   const result = await withClient(servers, io, async (client) => {
