@@ -83,7 +83,8 @@ export class Preparation<C extends Column> {
     const isSameSource = this.#shape === undefined ||
       definitionOf(this.#shape) === this.known?.definition;
     if (table === previous?.table && isSameSource) return;
-    const key = findUniqueKey(table, this.#shape?.key ?? previous?.key ?? [], options) ??
+    const wanted = this.#shape?.table === undefined ? previous?.key ?? [] : this.#shape.key;
+    const key = findUniqueKey(table, wanted, options) ??
       options.key;
     const seen = after === "followed" ? undefined : previous;
     this.#table = new TableShape(dialect, { ...options, key, table: name }, table, seen);
