@@ -1,4 +1,4 @@
-// An application in Python, which judges a move. harness.py is the other side.
+// An application that judges a move. harness.py or manage.rb is the other side.
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
@@ -20,12 +20,12 @@ export class Application implements AsyncDisposable {
   /** `folder` has the files of the application, which stay where they are in a move. */
   private constructor(private readonly name: string, readonly folder: string) {}
 
-  static async create(name: "cms" | "jobs"): Promise<Application> {
-    await needs("applications");
+  static async create(name: "cms" | "jobs" | "redmine"): Promise<Application> {
+    await needs(name === "redmine" ? name : "applications");
     return new Application(name, await Deno.makeTempDir({ prefix: "conveyor-application-" }));
   }
 
-  /** Runs a command of its manage.py on the database at `url`, and returns the output. */
+  /** Runs a command of its manage script on the database at `url`, and returns the output. */
   async manage(url: string, ...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await runCommand(this.#command(args), this.#options(url));
     assert.equal(code, 0, `${args.join(" ")}: ${stderr}`);
@@ -87,6 +87,7 @@ export class Application implements AsyncDisposable {
   }
 
   #command(args: readonly string[]): string[] {
+    if (this.name === "redmine") return ["/usr/bin/ruby", join(HERE, "redmine/manage.rb"), ...args];
     return [toolPath("applications/bin/python"), "-B", join(HERE, this.name, "manage.py"), ...args];
   }
 

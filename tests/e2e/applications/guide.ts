@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import pg from "pg";
+import type { TestMysql } from "../../support/mysql/start.ts";
 import { needs, toolPath } from "../../support/needs/mod.ts";
 import { type CommandResult, runProgram, TestNode } from "../../support/nodes.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
@@ -17,6 +18,14 @@ export async function startTarget(): Promise<TestPostgres> {
   await needs("postgres-18");
   const settings = ["timezone = 'America/Los_Angeles'"];
   return await TestPostgres.start("server", { programs: POSTGRES_18, settings });
+}
+
+/** Creates the database `shop`, and the user `conveyor` with the grants of the manual. */
+export async function createSource(source: TestMysql): Promise<void> {
+  await source.run(`create database shop character set utf8mb4; create user conveyor;
+    grant replication slave, replication client, process on *.* to conveyor;
+    grant select, lock tables, trigger, execute, event on shop.* to conveyor;
+    grant create, insert, delete on shop.conveyor_requests to conveyor`);
 }
 
 export function urlOf({ port }: TestPostgres, role: string, database: string): string {

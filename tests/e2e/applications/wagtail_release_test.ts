@@ -8,7 +8,7 @@ import { type Flavor, FLAVORS, TestMysql } from "../../support/mysql/start.ts";
 import { runProgram } from "../../support/nodes.ts";
 import type { TestPostgres } from "../../support/postgres/start.ts";
 import { Application } from "./application.ts";
-import { administer, Move, outputOf, startTarget, urlOf } from "./guide.ts";
+import { administer, createSource, Move, outputOf, startTarget, urlOf } from "./guide.ts";
 
 const SOURCES = ["SQLite", ...FLAVORS] as const;
 /** The tables and columns of the search index differ by database, and `update_index` fills it again. */
@@ -31,10 +31,7 @@ function mirrorWith(targetRows: string, more: object = {}): object {
 /** Starts with the manifest of the guide, and adds what `describe` asks for. */
 async function moveFromMysql(site: Application, flavor: Flavor, to: string): Promise<void> {
   await using source = await TestMysql.start(flavor);
-  await source.run(`create database shop character set utf8mb4; create user conveyor;
-    grant replication slave, replication client, process on *.* to conveyor;
-    grant select, lock tables, trigger, execute, event on shop.* to conveyor;
-    grant create, insert, delete on shop.conveyor_requests to conveyor`);
+  await createSource(source);
   const from = source.urlOf("shop");
   await site.manage(from, "install");
   await using writer = site.startWriter(from);
@@ -54,10 +51,10 @@ async function moveFromMysql(site: Application, flavor: Flavor, to: string): Pro
   await move.waitForFirstRead();
   await writer.advance();
   const accepted = ["--accept", `table shop.${SEARCH_INDEX}`];
-  await move.run("cutover move --prepare --strict", ...accepted);
+  await move.run("cutover move --prepare --strict --incremental", ...accepted);
   await writer.advance();
   await writer.stop();
-  await move.run("cutover move --strict", ...accepted);
+  await move.run("cutover move --strict --incremental", ...accepted);
   await move.run("delete pipeline move");
   await site.assertSameRows(from, to);
 }

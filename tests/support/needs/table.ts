@@ -177,6 +177,14 @@ ${APPLICATIONS}END
 bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
     ),
   },
+  redmine: {
+    description: "Redmine, with its drivers for MariaDB and PostgreSQL",
+    isForRelease: true,
+    debian: ["redmine", "redmine-sqlite", "ruby-mysql2", "ruby-pg"],
+    isMet: async () =>
+      existsSync("/usr/share/redmine/Gemfile") &&
+      await succeeds("/usr/bin/ruby", "-rmysql2", "-rpg", "-e", ""),
+  },
   spreadsheets: {
     description: "LibreOffice Calc and openpyxl",
     isForRelease: true,
