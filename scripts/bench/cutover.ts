@@ -1,56 +1,147 @@
-/** The last step of `cutover` beside `verify`, for a mirror that is prepared. */
+/** A move from MariaDB to PostgreSQL: `verify` beside a checksum query, and the last step of `cutover` at two sizes. */
+import { MysqlMirror } from "../../tests/support/mysql/mirror.ts";
+import { TestMysql } from "../../tests/support/mysql/start.ts";
 import { isMet } from "../../tests/support/needs/mod.ts";
 import { withMirrors } from "../../tests/support/postgres/mirror.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { expectCount } from "./pipelines/job.ts";
 import { MissingTool } from "./support/tools.ts";
 
-const ROWS = 1_000_000;
-const SCHEMA = `
-  create table customers (id serial primary key, name varchar(50) not null);
-  create table orders (id bigserial primary key, customer_id int not null references customers,
-    code text not null unique, total int not null check (total >= 0), placed timestamptz not null default now());
-  create index on orders (customer_id, placed);
-  insert into customers (name) select 'customer ' || i from generate_series(1, 100) i`;
+const SMALL_ROWS = 200_000;
+const VERIFIED_ROWS = 1_000_000;
+const LARGE_ROWS = 2_000_000;
+const CHANGES = 1_000;
+const INSERTED_ROWS = 50_000;
+
+/** The key of the row with the number `seq`, by the key's type. A text key rises, which only shortens the load. */
+const KEYS = { bigint: "seq", "char(32)": "concat(lpad(hex(seq), 8, '0'), left(md5(seq), 24))" };
+const HASH = "left(md5(concat_ws('|', id, customer_id, code, total, quantity, placed, note)), 15)";
+
+type KeyType = keyof typeof KEYS;
+
+class Shop {
+  #rows = 0;
+
+  constructor(private readonly mirror: MysqlMirror, private readonly key: KeyType) {}
+
+  /** Grows the source to `rows`, and waits until the target has them. */
+  async load(rows: number): Promise<void> {
+    const { mirror, key } = this;
+    const schemaOf = (time: string): string =>
+      `create table customers (id int primary key);
+      create table orders (id ${key} primary key, customer_id int not null, code varchar(32), total decimal(12,2),
+        quantity int, placed ${time}, note text, foreign key (customer_id) references customers (id))`;
+    if (this.#rows === 0) {
+      await mirror.from(
+        `${schemaOf("datetime")}; insert into customers select seq from seq_0_to_99`,
+      );
+      await mirror.to(schemaOf("timestamp"));
+    }
+    while (this.#rows < rows) {
+      const last = Math.min(rows, this.#rows + INSERTED_ROWS);
+      await mirror.from(`insert into orders select ${KEYS[key]}, seq % 100, md5(seq), seq / 100, 0,
+        '2026-01-01' + interval seq second, concat('note ', seq) from seq_${
+        this.#rows + 1
+      }_to_${last}`);
+      this.#rows = last;
+    }
+    await mirror.apply({ tables: undefined }, { create: false });
+    await this.#post("cutover/prepare", rows);
+    await mirror.to("vacuum orders");
+  }
+
+  /** Returns the seconds of the slower server. */
+  async timeChecksum(): Promise<number> {
+    const { from, to } = this.mirror;
+    return Math.max(
+      await secondsOf(() =>
+        from(`select sum(cast(conv(${HASH}, 16, 10) as unsigned)) from orders`)
+      ),
+      await secondsOf(() => to(`select sum(('x' || ${HASH})::bit(60)::bigint) from orders`)),
+    );
+  }
+
+  timeVerify(): Promise<number> {
+    return secondsOf(() => this.#post("verify", this.#rows));
+  }
+
+  async timeLastStep(changes: number): Promise<number> {
+    const { mirror, key } = this;
+    const step = Math.floor(this.#rows / changes);
+    await this.#post("cutover/prepare", this.#rows, { incremental: true });
+    await mirror.from(`update seq_1_to_${step * changes}_step_${step} straight_join orders
+      on id = convert(${KEYS[key]} using utf8mb4) set quantity = quantity + 1`);
+    const seconds = await secondsOf(() => this.#post("cutover", changes, { incremental: true }));
+    await mirror.post("enable");
+    return seconds;
+  }
+
+  async #post(action: string, comparedRows: number, body = {}): Promise<void> {
+    const { ok, equal, problems, tables } = await this.mirror.post(action, body);
+    if (!ok && !equal) throw new Error(`${action} has failed: ${problems}`);
+    expectCount(action, tables.at(-1).rows, comparedRows);
+  }
+}
 
 export const cutover: Bench = {
   name: "cutover",
   title:
-    "cutover of a table with a sequence, two indexes, a check and a foreign key; medians of alternating runs",
+    "a move of 7 columns and a foreign key from MariaDB to PostgreSQL; medians of alternating runs",
   async run({ scale, rounds }) {
-    if (!await isMet("postgres")) throw new MissingTool("on Debian: apt-get install postgresql");
-    const rows = Math.ceil(ROWS * scale);
-    const verifies: number[] = [];
-    const cutovers: number[] = [];
+    if (!await isMet("postgres") || !await isMet("mariadb")) {
+      throw new MissingTool("deno task test:install postgres mariadb");
+    }
+    const scaled = (count: number): number => Math.ceil(count * scale);
+    const lines = [["key", "work", "s", "beside", "s", "ratio"]];
+    await using server = await TestMysql.start("MariaDB");
     await withMirrors("installed", async (mirrors) => {
-      const mirror = await mirrors.create("move");
-      const secondsOf = async (action: string) => {
-        const start = performance.now();
-        const { ok, equal, problems, tables } = await mirror.post(action);
-        if (!ok && !equal) throw new Error(`${action} has failed: ${problems}`);
-        if (tables.length > 0) expectCount(action, tables.at(-1).rows, rows);
-        return (performance.now() - start) / 1_000;
-      };
-      await mirror.from(`${SCHEMA}; insert into orders (customer_id, code, total)
-        select 1 + i % 100, md5(i::text), i from generate_series(1, ${rows}) i`);
-      await mirror.apply({ tables: ["customers", "orders"] });
-      await secondsOf("cutover/prepare");
-      for (const run of [mirror.from, mirror.to]) await run("vacuum analyze");
-      for (let round = 0; round < rounds; round++) {
-        verifies.push(await secondsOf("verify"));
-        cutovers.push(await secondsOf("cutover"));
-        await mirror.to(
-          "alter table orders alter id drop default, alter placed drop default; select setval('orders_id_seq', 1)",
+      for (const [i, key] of (Object.keys(KEYS) as KeyType[]).entries()) {
+        const compare = async (
+          ...works: (readonly [string, () => Promise<number>])[]
+        ): Promise<void> => {
+          const times = works.map((): number[] => []);
+          for (let round = 0; round < rounds; round++) {
+            for (const [at, [, time]] of works.entries()) times[at]?.push(await time());
+          }
+          const medians = times.map((it) => percentile(it, 0.5));
+          const cells = works.flatMap(([name], at) => [name, format(medians[at]!, 2)]);
+          lines.push([key, ...cells, format(medians[0]! / medians[1]!, 2)]);
+        };
+        await using first = await MysqlMirror.create(
+          mirrors,
+          server,
+          `large${i}`,
+          "mysql",
+          "postgres",
         );
-        await mirror.post("enable");
-        await secondsOf("cutover/prepare");
+        await using second = await MysqlMirror.create(
+          mirrors,
+          server,
+          `small${i}`,
+          "mysql",
+          "postgres",
+        );
+        const large = new Shop(first, key);
+        const small = new Shop(second, key);
+        await large.load(scaled(VERIFIED_ROWS));
+        await compare([`verify of ${scaled(VERIFIED_ROWS)}`, () => large.timeVerify()], [
+          "checksum query",
+          () => large.timeChecksum(),
+        ]);
+        await large.load(scaled(LARGE_ROWS));
+        await small.load(scaled(SMALL_ROWS));
+        await compare(
+          [`last step at ${scaled(LARGE_ROWS)}`, () => large.timeLastStep(scaled(CHANGES))],
+          [`at ${scaled(SMALL_ROWS)}`, () => small.timeLastStep(scaled(CHANGES))],
+        );
       }
     });
-    const verify = percentile(verifies, 0.5);
-    const last = percentile(cutovers, 0.5);
-    return [
-      ["rows", "cutover s", "verify s", "ratio"],
-      [rows, last, verify, last / verify].map((value, i) => format(value, i === 0 ? 0 : 2)),
-    ];
+    return lines;
   },
 };
+
+async function secondsOf(task: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await task();
+  return (performance.now() - start) / 1_000;
+}

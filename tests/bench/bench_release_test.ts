@@ -96,6 +96,7 @@ Deno.test("task bench compares following with loading, and shows the cost of qui
 
 Deno.test("task bench compares a mirror with a subscription", async () => {
   await needs("postgres");
+  await needs("mariadb");
   const { code, stdout, stderr } = await runDeno([
     "task",
     "--quiet",
@@ -110,7 +111,8 @@ Deno.test("task bench compares a mirror with a subscription", async () => {
   assert.match(stdout, /^conveyor +[1-9]\d* +1\.00 x +\d+\.\d +\d+\.\d +[1-9]\d*$/m);
   assert.match(stdout, /^subscription +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^2000( +\d+\.\d+){3} +[1-9]\d*$/m);
-  assert.match(stdout, /^rows +cutover s.*\n2000( +\d+\.\d+){3}$/m);
+  assert.match(stdout, /^bigint +verify of 2000 +\d+\.\d+ +checksum query( +\d+\.\d+){2}$/m);
+  assert.match(stdout, /^char\(32\) +last step at 4000 +\d+\.\d+ +at 400( +\d+\.\d+){2}$/m);
 });
 
 Deno.test("task bench loads a file and exports a table", async () => {
