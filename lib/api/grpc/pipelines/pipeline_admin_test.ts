@@ -19,7 +19,7 @@ function withoutOneofNames(value: unknown): unknown {
 
 async function create(grpc: TestGrpcServer, config: PipelineConfig): Promise<void> {
   const answer = await grpc.call(grpc.protos.admin.CreatePipeline, { config });
-  assert.deepEqual(answer, { success: true, pipeline_id: config.id, error: "" });
+  assert.deepEqual(answer, { success: true, pipeline_id: config.id, error: "", obstacles: [] });
 }
 
 Deno.test("a created pipeline is returned with all its fields and its status", () =>
@@ -74,6 +74,7 @@ Deno.test("an update replaces the pipeline if its version matches", () =>
       success: true,
       version: "2",
       error: "",
+      obstacles: [],
     });
     const { config, status } = await grpc.call(GetPipeline, { pipeline_id: "orders" });
     assert.deepEqual([config?.id, config?.name, status?.version], ["orders", "New", "2"]);
