@@ -1,6 +1,6 @@
 import type { Buffer } from "node:buffer";
 import { isIP } from "node:net";
-import { createClient, ErrorReply, type TypeMapping } from "@redis/client";
+import { ErrorReply, RedisClient, type TypeMapping } from "@redis/client";
 import { splitUrl, STEP_LIMITS } from "../../base/mod.ts";
 import { loginOf, type ServerOptions, tlsOf } from "../../steps/servers/options.ts";
 import { ServerLink } from "../../steps/servers/server_link.ts";
@@ -13,6 +13,10 @@ export type Client = {
   readonly isReady: boolean;
   sendCommand<T>(args: readonly Argument[], options?: { typeMapping: TypeMapping }): Promise<T>;
 };
+
+const PROTOCOL = { RESP: 2 } as const;
+/** The library's own `createClient` builds a class with all commands for each new set of options, which takes 90 ms. */
+const createClient = RedisClient.factory(PROTOCOL);
 
 /** The remedies for lasting errors, by their first word. */
 const REMEDIES: Readonly<Record<string, string>> = {
@@ -51,7 +55,7 @@ async function open(options: ServerOptions, closed: AbortSignal): Promise<Client
     reconnectStrategy: false,
   } as const;
   const client = createClient({
-    RESP: 2,
+    ...PROTOCOL,
     socket: tls === undefined
       ? socket
       : { ...isIP(host) === 0 && { servername: host }, ...tls, ...socket, tls: true },
