@@ -25,6 +25,8 @@ export type {
 export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { Slices } from "./in_slices.ts";
+export * from "./loads.ts";
+export * from "./ranges.ts";
 export { keepState } from "./keep_state.ts";
 export { KEY_BYTES, restartRemedy } from "./job.ts";
 export {

@@ -2,6 +2,7 @@
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
 import type { JobOutput, JobSink } from "./capabilities/target.ts";
+import type { Increment } from "./increment.ts";
 import type { InputStream } from "./input_stream.ts";
 import type { Notice } from "./notice.ts";
 import type { DeclaredTables } from "./plan/facts.ts";
@@ -14,7 +15,7 @@ export type Mode =
   | { readonly kind: "trial"; readonly job?: never }
   /** A job with a data directory runs it. The next run continues where this one ends. */
   | { readonly kind: "continuing_job"; readonly job: JobContext }
-  /** A job without a data directory runs it. Every run reads the whole input. */
+  /** A job in memory runs it. Every run reads the whole input, or what its `increment` leaves of it. */
   | { readonly kind: "whole_job"; readonly job: JobContext };
 
 export const ON_NODE: Mode = { kind: "node" };
@@ -23,6 +24,11 @@ export const IN_TRIAL: Mode = { kind: "trial" };
 /** Whether a source stops at the current end of its input, instead of waiting for more. */
 export function endsWithInput(mode: Mode): boolean {
   return mode.kind !== "node";
+}
+
+/** Whether no run of the job continues the work of an earlier one. */
+export function startsAfresh(mode: Mode): boolean {
+  return mode.kind === "whole_job" && mode.job.increment === undefined;
 }
 
 /** A text that a stage keeps in the data directory of a job. */
@@ -42,7 +48,7 @@ export type JobContext = {
   readonly keptTypes?: (pipelineId: string, stageId: string) => KeptText | undefined;
   /** Whether a sink of the pipeline replaces rows by their key, so that the order of files decides which row stays. */
   readonly hasKey?: (pipelineId: string) => boolean;
-  /** Set for `copy --data-dir`. After its first run, a pattern that matches no file is no error. */
+  /** Set for `copy --data-dir`. */
   readonly increment?: Increment | undefined;
   /** The engine calls it before it sends records to a stage or a dead-letter sink. */
   readonly onCall?: (serviceName: string, records: RecordList) => void;
@@ -61,11 +67,6 @@ export type JobContext = {
   ) => Promise<readonly TablePlan[]>;
   /** A source calls it after `declare`, before it reads records. In a dry run, it throws when the job has ended. */
   readonly waitForStart?: () => Promise<void>;
-  /**
-   * The engine calls it before it sends records to a step, since those of an earlier run could hide what the target has lost.
-   * Returns undefined if they need not wait. Throws StepUnavailableError when the job has ended.
-   */
-  readonly waitForPlan?: () => Promise<void> | undefined;
   /** Whether the job delivers dead letters again. No source then declares its tables. */
   readonly isReplay?: boolean;
   /** Whether the job ends with its plans. No sink may then get a record. */
@@ -74,24 +75,4 @@ export type JobContext = {
   readonly onNotice?: (pipelineId: string, stageId: string, notice: Notice) => void;
   /** Reports that a transform or sink has thrown PermanentError. */
   readonly onPermanentError?: (pipelineId: string, stageId: string, message: string) => void;
-};
-
-/** What a source knows of a copy that continues. The checks throw PermanentError if the target would get rows twice. */
-export type Increment = {
-  readonly readsFiles: boolean;
-  /** A source calls it before it reads a file from its start, whose earlier content was loaded. */
-  readonly checkReplaced: (name: string) => void;
-  /** A source whose position has no names calls it before `declare`, with the version of each input by its name. */
-  readonly checkVersions: (versions: ReadonlyMap<string, number>) => void;
-  /** A source calls it before `declare`, for each new or changed input. */
-  readonly addContent: (input: InputContent) => void;
-  /** Returns the name of an earlier input with the same content; undefined if there is none, or the target has a key. */
-  readonly findOriginal: (name: string) => string | undefined;
-};
-
-export type InputContent = {
-  readonly name: string;
-  /** Set if the source reads a name again whenever it is written. */
-  readonly version?: number | undefined;
-  readonly digest: string;
 };

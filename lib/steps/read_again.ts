@@ -1,4 +1,4 @@
-import type { NoticeKey, StepContext, StepStatus } from "./step.ts";
+import type { NoticeKey, Reporter } from "./step.ts";
 
 /** The decision of a source to give up its position in an input. */
 export type ReadAgain = {
@@ -15,7 +15,7 @@ export type ReadAgain = {
  * `undefined` withdraws the warning.
  */
 export function reportReadAgain(
-  status: StepStatus,
+  status: Reporter,
   key: Exclude<NoticeKey, symbol>,
   decision: ReadAgain | undefined,
 ): void {
@@ -29,13 +29,4 @@ export function reportReadAgain(
     text:
       `${decision.input} is read from its start, since ${decision.reason}; records can arrive again${effect}`,
   });
-}
-
-/** A source calls it at the first record of an input, since equal files without rows repeat nothing. */
-export function reportEqualContent({ mode, status }: StepContext, name: string): void {
-  const original = mode.job?.increment?.findOriginal(name);
-  if (original === undefined) return;
-  const earlier = original === name ? "its earlier upload" : original;
-  const text = `${name} has the same content as ${earlier}, so its rows arrive twice`;
-  status.report({ kind: "warning", key: `copy ${name}`, text });
 }

@@ -12,6 +12,7 @@ import type { InputKind, PartitionRead } from "./source_run.ts";
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 export type * from "./capabilities/capabilities.ts";
 export type * from "./context.ts";
+export type * from "./increment.ts";
 export * from "./mode.ts";
 export * from "./notice.ts";
 export type * from "./options/written.ts";

@@ -16,9 +16,14 @@ export const COPY_FLAGS = {
   query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
   cursor: {
     name: "cursor",
-    value: "COLUMN,...",
+    value: "[TABLE=]COLUMN",
     isRepeatable: true,
-    help: "With --data-dir: columns that rise with every new or changed row, such as updated_at",
+    help: "With --data-dir: column that rises with every new or changed row; can be repeated",
+  },
+  overlap: {
+    name: "overlap",
+    value: "DURATION",
+    help: "With --cursor: time before its last value that is read again, such as 1h",
   },
   into: {
     name: "into",

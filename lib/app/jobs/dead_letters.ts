@@ -10,6 +10,9 @@ export type JobDeadLetter = RejectPlace & {
   readonly encoded: Uint8Array;
   /** Its `common.Record`; undefined if that is damaged. */
   readonly record: Uint8Array | undefined;
+  readonly error: string;
+  /** Is added to that of the record. */
+  readonly metadata?: Readonly<Record<string, string>>;
 };
 
 /** They are all in memory at the same time. */
@@ -27,6 +30,7 @@ export async function drainDeadLetters(
       await take(page.map((letter) => ({
         ...{ encoded: encodeDeadRecord(letter, nodeId), record: letter.payload },
         ...{ stageId: letter.stageId, place: decodeDeadLetterInfo(letter.info).place },
+        error: decodeDeadLetterInfo(letter.info).error,
         sinks: sinkKeysFor(identities, letter.stageId),
       })));
       const removedDeadLetters = page.map(({ pipelineId, stageId, position }) => {

@@ -1,17 +1,15 @@
-/** What `copy --data-dir` adds to a job: it compares the targets with those of its earlier runs. */
+/** What `copy --data-dir` adds to a job, which then has one pipeline with one sink. */
 import type {
   DeclaredTables,
-  JobContext,
+  Increment,
+  JobSink,
+  KeptText,
   LoadPlan,
-  RunCountRequest,
   TablePlan,
 } from "../../steps/mod.ts";
 
-/** Asks the sink about its targets; see `JobSink`. */
-export type TargetProbe = {
-  readonly measure: (name: string) => Promise<number | undefined>;
-  readonly countRuns: (request: RunCountRequest) => Promise<number | undefined>;
-};
+/** Waits while the system behind the sink is unavailable. After the end of the job, it tries once. */
+export type UseSink = <T>(task: (sink: JobSink, signal: AbortSignal) => Promise<T>) => Promise<T>;
 
 export type GuardedTarget = Pick<TablePlan, "name" | "hasData">;
 
@@ -19,18 +17,16 @@ export type GuardedTarget = Pick<TablePlan, "name" | "hasData">;
 export type Findings = Pick<LoadPlan, "refusals" | "warnings">;
 
 export interface JobGuard {
-  /** The data directory with the types of earlier runs. A dry run reads them too, although it keeps its state in memory. */
-  readonly typesDir: string | undefined;
-  readonly increment: NonNullable<JobContext["increment"]>;
+  readonly increment: Increment;
+  readonly keptTypes?: KeptText;
   /** Applies to all that the sources declare. */
   readonly inputTraits: Pick<DeclaredTables, "widensToText" | "asksForData">;
-  /** The job has its storage, and has changed no offset yet. Throws FatalError. */
-  onOpened(): Promise<void>;
+  onStarted?(useSink: UseSink): void;
   /** Returns the targets of earlier runs, for a replay, which makes no plan. */
-  listTargets(probe: TargetProbe): Promise<readonly GuardedTarget[]>;
-  check(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<Findings>;
-  /** The targets are about to get their first row. Throws FatalError. */
-  onPlanned(targets: readonly GuardedTarget[], probe: TargetProbe): Promise<void>;
-  /** The job has ended. `probe` is undefined if it has delivered no record. Throws FatalError. */
-  onEnded(probe: TargetProbe | undefined): Promise<void>;
+  listTargets?(): Promise<readonly GuardedTarget[]>;
+  check(targets: readonly GuardedTarget[]): Promise<Findings>;
+  /** The targets are about to get their first row. */
+  onPlanned(targets: readonly GuardedTarget[]): Promise<void>;
+  /** The records up to this number are delivered, or the listener has their dead letters. */
+  onFinished(offset: bigint): Promise<void>;
 }

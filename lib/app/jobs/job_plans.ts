@@ -9,10 +9,9 @@ import {
   type LoadPlan,
   NO_PLAN,
   PermanentError,
-  StepUnavailableError,
   type TablePlan,
 } from "../../steps/mod.ts";
-import type { JobGuard, TargetProbe } from "./job_guard.ts";
+import type { JobGuard, UseSink } from "./job_guard.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -41,14 +40,12 @@ export class JobPlans {
   readonly #blockages = new Map<string, Blockage>();
   /** Aborted when the job has ended. */
   readonly #ended = new AbortController();
-  /** Set while the guard has not seen the targets. It resolves with whether records may be delivered. */
-  #hold: PromiseWithResolvers<boolean> | undefined;
 
   constructor(
     private readonly specs: readonly PipelineSpec[],
     private readonly options: PlanOptions,
   ) {
-    this.#hold = options.guard && Promise.withResolvers();
+    options.guard?.onStarted?.(this.#useSink);
   }
 
   addSink(pipelineId: string, stageId: string, sink: JobSink): void {
@@ -77,7 +74,7 @@ export class JobPlans {
         stageId,
         (sink, signal) => sink.plan(traced, signal),
       );
-      const found = await guard?.check(plan.tables, this.#probeOf(pipelineId, stageId));
+      const found = await guard?.check(plan.tables);
       const refusals = [...plan.refusals, ...found?.refusals ?? []];
       const warnings = [...plan.warnings, ...found?.warnings ?? []];
       plans.push({ ...plan, refusals, warnings, pipelineId, stageId });
@@ -85,48 +82,30 @@ export class JobPlans {
     this.plans.push(...plans);
     this.#report(plans);
     for (const { stageId, tables } of isDryRun ? [] : plans) {
-      await guard?.onPlanned(tables, this.#probeOf(pipelineId, stageId)).catch(
+      await guard?.onPlanned(tables).catch(
         (error: unknown) => {
           throw new PermanentError(messageOf(error));
         },
       );
       await this.#call(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
     }
-    this.releaseRecords();
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
   }
 
-  /** Has the guard check its targets before a replay. A failure is reported as a refusal. */
-  async checkReplay(): Promise<void> {
+  /** Has the guard check its targets. Returns false after a failure, which is reported as a refusal. */
+  async checkReplay(): Promise<boolean> {
     const { guard, onRefusal } = this.options;
-    if (guard === undefined) return;
+    if (guard?.listTargets === undefined) return true;
     const { pipelineId, stageId } = this.#guardedSink;
-    const probe = this.#probeOf(pipelineId, stageId);
     try {
-      const targets = await guard.listTargets(probe);
-      this.#report([{ ...NO_PLAN, ...await guard.check(targets, probe), pipelineId, stageId }]);
-      await guard.onPlanned(targets, probe);
-      this.releaseRecords();
+      const targets = await guard.listTargets();
+      this.#report([{ ...NO_PLAN, ...await guard.check(targets), pipelineId, stageId }]);
+      await guard.onPlanned(targets);
+      return true;
     } catch (error) {
-      const isReported = error instanceof PermanentError || this.#ended.signal.aborted;
-      if (!isReported) onRefusal(`${pipelineId}/${stageId}`, [messageOf(error)]);
+      if (!this.#ended.signal.aborted) onRefusal(`${pipelineId}/${stageId}`, [messageOf(error)]);
+      return false;
     }
-  }
-
-  /** See `JobContext.waitForPlan`. */
-  waitForPlan(): Promise<void> | undefined {
-    return this.#hold?.promise.then((isReleased) => {
-      if (!isReleased) throw new StepUnavailableError("the job has ended before its plan");
-    });
-  }
-
-  get holdsRecords(): boolean {
-    return this.#hold !== undefined;
-  }
-
-  releaseRecords(): void {
-    this.#hold?.resolve(true);
-    this.#hold = undefined;
   }
 
   /** See `JobContext.waitForStart`. */
@@ -140,33 +119,14 @@ export class JobPlans {
     await sink.expect([], new AbortController().signal).finally(sink.close);
   }
 
-  /** Call when the job has written its outputs. It does not wait for the sink. */
-  async reportEnd(hasDelivered: boolean, notify: (text: string) => void): Promise<void> {
-    const { guard } = this.options;
-    if (guard === undefined || this.holdsRecords) return;
-    const { pipelineId, stageId } = this.#guardedSink;
-    const stage = `${pipelineId}/${stageId}`;
-    const sink = await this.#sinkOf(stage).promise;
-    const { signal } = new AbortController();
-    const warn = (error: unknown): undefined => {
-      notify(`${stage}: the end of this run is not noted in its target: ${messageOf(error)}`);
-    };
-    const probe: TargetProbe = {
-      measure: (name) => sink.measure(name, signal).catch(warn),
-      countRuns: (request) => sink.countRuns(request, signal).catch(warn),
-    };
-    await guard.onEnded(hasDelivered ? probe : undefined).finally(sink.close);
-  }
-
   /** Sinks that keep a source waiting in `declare`. */
   get blockages(): Blockage[] {
     return [...this.#blockages.values()];
   }
 
-  /** Ends the waits of `declare` and `waitForPlan`. */
+  /** Ends the waits of `declare`. */
   stop(): void {
     this.#ended.abort();
-    this.#hold?.resolve(false);
   }
 
   /** A job with a guard has one pipeline with one sink. */
@@ -192,14 +152,12 @@ export class JobPlans {
     }
   }
 
-  #probeOf(pipelineId: string, stageId: string): TargetProbe {
-    return {
-      measure: (name) =>
-        this.#call(pipelineId, stageId, (sink, signal) => sink.measure(name, signal)),
-      countRuns: (request) =>
-        this.#call(pipelineId, stageId, (sink, signal) => sink.countRuns(request, signal)),
-    };
-  }
+  readonly #useSink: UseSink = async (task) => {
+    const { pipelineId, stageId } = this.#guardedSink;
+    if (!this.#ended.signal.aborted) return await this.#call(pipelineId, stageId, task);
+    const sink = await this.#sinkOf(`${pipelineId}/${stageId}`).promise;
+    return await task(sink, new AbortController().signal).finally(sink.close);
+  };
 
   /** Waits while the system behind the sink is unavailable. */
   async #call<T>(

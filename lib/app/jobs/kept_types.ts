@@ -9,11 +9,10 @@ import { type KeptText, PermanentError } from "../../steps/mod.ts";
 
 const FOLDER = "types";
 
-/** Returns the stores by `PIPELINE/STAGE`. `isReadOnly`: for a dry run. Throws FatalError. */
+/** Returns the stores by `PIPELINE/STAGE`. Throws FatalError. */
 export async function openKeptTypes(
   dataDir: string,
   specs: readonly PipelineSpec[],
-  isReadOnly: boolean,
 ): Promise<ReadonlyMap<string, KeptText>> {
   const writing = new Semaphore(1);
   const stores = new Map<string, KeptText>();
@@ -24,7 +23,7 @@ export async function openKeptTypes(
       const store = {
         earlier: await readIfPresent(path),
         async save(text: string): Promise<void> {
-          if (isReadOnly || text === store.earlier) return;
+          if (text === store.earlier) return;
           await writing.run(() => write(dataDir, folder, path, text)).catch((error: unknown) => {
             throw new PermanentError(`cannot keep the types in ${dataDir}: ${messageOf(error)}`);
           });

@@ -8,9 +8,9 @@
  */
 export { findNodeNeeds, standardInputOf } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
-export type { Findings, GuardedTarget, JobGuard, TargetProbe } from "./job_guard.ts";
-export { createJobMemory } from "./job_node.ts";
-export type { JobProgress } from "./job_state.ts";
+export type { Findings, GuardedTarget, JobGuard, UseSink } from "./job_guard.ts";
+export { createJobMemory, markDirectory } from "./job_node.ts";
+export type { JobProgress, Ledger } from "./job_state.ts";
 export { readIfPresent } from "./kept_types.ts";
 export type { RejectedRecord } from "./replay.ts";
 export {
@@ -21,5 +21,6 @@ export {
   runJob,
 } from "./run_job.ts";
 export { findRejectsConflict } from "./shared_files.ts";
+export { readStoredJob, type StoredJob } from "./stored_job.ts";
 export { findReplaceConflict } from "./job_outputs.ts";
 export { dismissVanished } from "./vanished_input.ts";

@@ -3,7 +3,13 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { type JobContext, type KeptText, type Mode, StageNotices } from "../../steps/mod.ts";
+import {
+  type JobContext,
+  type KeptText,
+  type LoadResult,
+  type Mode,
+  StageNotices,
+} from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -45,6 +51,8 @@ export interface JobListener {
 /** What a run reads. */
 export type JobInput =
   | { readonly kind: "continue" | "from_start" }
+  /** Nothing. The records that wait in the data directory are delivered. */
+  | { readonly kind: "waiting" }
   /** Only as much as the plans need. Nothing is written. */
   | { readonly kind: "dry_run" }
   /** In place of the sources. `remove` gets the number of those that need not be kept any more. */
@@ -79,6 +87,8 @@ export type JobResult = Outcome & {
   /** The number of rows that had the key of an earlier row, by pipeline. */
   readonly repeatedKeys: ReadonlyMap<string, number>;
   readonly plans: readonly SinkPlan[];
+  /** The files or tables of `copy --data-dir`. */
+  readonly loads?: readonly LoadResult[] | undefined;
   /** They are among the errors, also of later runs until they are dismissed. */
   readonly vanished: readonly PipelineNotices[];
 };
@@ -90,12 +100,11 @@ const NOTICE_MS: Millis = 2_000;
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(options: JobOptions): Promise<JobResult> {
-  const { input, listener, guard } = options;
+  const { input, listener } = options;
   const notices = new StageNotices(options.clock, { onWarning: (text) => listener.onNotice(text) });
   const notify = (text: string): void => void notices.report({ kind: "warning", key: text, text });
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
     const { dataDir } = node;
-    await guard?.onOpened();
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, notify);
     if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
     if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
@@ -105,10 +114,7 @@ export async function runJob(options: JobOptions): Promise<JobResult> {
     const keys = dataDir === undefined
       ? undefined
       : await JobKeys.open(dataDir, node.specs, notify);
-    const typesDir = guard?.typesDir ?? dataDir;
-    const types = typesDir === undefined
-      ? undefined
-      : await openKeptTypes(typesDir, node.specs, input.kind === "dry_run");
+    const types = dataDir === undefined ? undefined : await openKeptTypes(dataDir, node.specs);
     const result = await new Job(node, { ...options, notify, keys, types, replay }).run()
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
@@ -199,7 +205,8 @@ class Job {
       kind: node.dataDir === undefined ? "whole_job" : "continuing_job",
       job: this.#context(outputs),
     };
-    const delivery = node.start(mode, { readsSources: replay === undefined });
+    const readsSources = replay === undefined && this.parts.input.kind !== "waiting";
+    const delivery = node.start(mode, { readsSources });
     const finish = async (ending: Ending): Promise<string[]> => {
       if (this.parts.input.kind === "dry_run") return await outputs.close().then(() => []);
       return await outputs.finish(ending, new Set(this.#permanentErrors.keys()), notify);
@@ -220,7 +227,6 @@ class Job {
     const repeatedKeys = new Map(
       node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
     );
-    await this.#plans.reportEnd(ledgers.values().some(({ delivered }) => delivered > 0), notify);
     const { plans } = this.#plans;
     const { discarding } = outputs;
     return {
@@ -250,9 +256,10 @@ class Job {
   async #watch(delivery: Delivery): Promise<Outcome> {
     const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
     const { specs } = node;
-    if (replay !== undefined) void this.#plans.checkReplay();
+    let isChecked = replay === undefined;
+    if (!isChecked) void this.#plans.checkReplay().then((hasPassed) => isChecked = hasPassed);
     for (let pauseMs = FIRST_CHECK_MS;; pauseMs = Math.min(LAST_CHECK_MS, 1.1 * pauseMs)) {
-      if (!this.#plans.holdsRecords) await replay?.feed();
+      if (isChecked) await replay?.feed();
       await sleep(timers, pauseMs);
       await this.#storeResults(false);
       const stats = specs.map(({ id }) => delivery.stats.of(id));
@@ -288,13 +295,8 @@ class Job {
       }
       const isPlanned = this.parts.input.kind === "dry_run" && this.#plans.plans.length > 0;
       if (isPlanned && this.#permanentErrors.size === 0) return { kind: "finished", errors: [] };
-      const lacksPlan = this.#plans.holdsRecords && running.every(({ hasEnded }) => hasEnded);
-      if (lacksPlan && replay === undefined && this.#permanentErrors.size === 0) {
-        if (failures.length > 0) return { kind: "failed", errors: failures };
-        this.#plans.releaseRecords();
-      }
       const hasEnded = (): boolean =>
-        specs.every(isDone) && replay?.hasEnded !== false && !this.#plans.holdsRecords;
+        specs.every(isDone) && replay?.hasEnded !== false && isChecked;
       // It can take a source back, also in a run without new records.
       if (hasEnded()) await delivery.audit();
       if (hasEnded() && this.#permanentErrors.size === 0) {
@@ -320,7 +322,8 @@ class Job {
     return {
       standardInput: this.node.standardInput,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
-      keptTypes: (pipelineId, stageId) => types?.get(`${pipelineId}/${stageId}`),
+      keptTypes: (pipelineId, stageId) =>
+        guard?.keptTypes ?? types?.get(`${pipelineId}/${stageId}`),
       hasKey: (pipelineId) => this.node.specs.some((it) => it.id === pipelineId && hasKey(it)),
       increment: guard?.increment,
       addSink: (...it) => this.#plans.addSink(...it),
@@ -330,7 +333,6 @@ class Job {
         return this.#plans.declare(pipelineId, stageId, input);
       },
       waitForStart: () => this.#plans.waitForStart(),
-      waitForPlan: () => this.#plans.waitForPlan(),
       isReplay: this.parts.input.kind === "replay",
       isDryRun: this.parts.input.kind === "dry_run",
       onNotice: (_, stageId, { kind, text, ...data }) => {
@@ -349,12 +351,15 @@ class Job {
 
   /** Passes dead letters on, then keeps the keys of the other records that had finished before. */
   async #storeResults(isLast: boolean): Promise<void> {
-    const { keys, listener } = this.parts;
+    const { keys, listener, guard } = this.parts;
+    const [source] = this.node.records.buffer.sources();
+    const [{ committedOffset = 0n } = {}] = source?.partitions() ?? [];
     const isFinished = keys && this.#findFinished(isLast);
     await drainDeadLetters(this.node, (letters) => {
       for (const { record } of letters) if (record) keys?.onDeadLetter(new StepRecord(record));
       return listener.onDeadLetters(letters);
     });
+    await guard?.onFinished(committedOffset);
     if (!isFinished) return;
     await keys.save(isFinished);
     if (isLast) await keys.close();

@@ -31,7 +31,7 @@ export type ReadingOptions = ReadOptions & {
 };
 
 /** A change within this time of the last one may leave the times of a file as they are. */
-const SETTLE_MS: Millis = 50;
+export const SETTLE_MS: Millis = 50;
 
 /** One pass through one file: its records, their numbers, and whether it is still the same file. */
 export class FileReading {

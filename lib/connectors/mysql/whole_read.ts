@@ -6,7 +6,7 @@ import type { SourceOptions } from "../../databases/polling/options.ts";
 import { findCursor, refuseSkipped, type WholeTable } from "../../databases/whole/read_whole.ts";
 import { numberRepeated } from "../../databases/whole/statement.ts";
 import { PermanentError, type StepStatus } from "../../steps/step.ts";
-import { readCatalog, type Table } from "./binlog/catalog.ts";
+import { type Catalog, readCatalog, type Table } from "./binlog/catalog.ts";
 import { MysqlScanner } from "./binlog/logged_database.ts";
 import { formatOf } from "./binlog/logged_tables.ts";
 import { takeSnapshot } from "./binlog/server.ts";
@@ -31,7 +31,7 @@ export async function openWhole(
   run: Run,
   cleanUp: AsyncDisposableStack,
 ): Promise<WholeTable[]> {
-  const { query, table, cursor } = options;
+  const { query, cursor } = options;
   const { signal, context: { status } } = run;
   const link = cleanUp.use(await database.connect(signal));
   const client = new Client(link, { signal, limitMs: readMs });
@@ -41,6 +41,34 @@ export async function openWhole(
   if (query !== undefined) {
     return [await openQuery(patient, query, options, status).catch(refuseQuery)];
   }
+  const { tables, skipped } = await findTables(client, options, status);
+  refuseSkipped(skipped);
+  const scanner = new MysqlScanner(client, database);
+  for (const it of tables) await scanner.lock(it);
+  return tables.map((found) => {
+    const it = { ...found, columns: withZeroDates(found.columns, found.key, options) };
+    const key = [...new Set([...findCursor(cursor, it.columns, foldCase), ...it.key])];
+    const reader = it.facts.isView || cursor.length > 0
+      ? new MysqlScanner(patient, database)
+      : scanner;
+    return {
+      name: it,
+      format: formatOf(it.columns, it.key, undefined),
+      scan: () =>
+        it.facts.isView
+          ? scanView(reader, { ...it, key }, options, status)
+          : reader.scan({ ...it, key }, [], Infinity),
+    };
+  });
+}
+
+/** Returns the tables that the options select, in the order in which they are read, and those that cannot be read. */
+export async function findTables(
+  client: Client,
+  options: SourceOptions,
+  status: StepStatus,
+): Promise<Pick<Catalog, "tables" | "skipped">> {
+  const { table } = options;
   const selection = table === undefined ? options : { tables: [table] };
   const catalog = await readCatalog(client, selection, [], undefined, "rows");
   // `table` takes no pattern.
@@ -50,7 +78,7 @@ export async function openWhole(
   if (table !== undefined && isMissing) {
     throw new PermanentError(`there is no table ${table}`);
   }
-  refuseSkipped(catalog.skipped);
+  if (table !== undefined || catalog.tables.length === 0) refuseSkipped(catalog.skipped);
   if (catalog.tables.length === 0) throw new PermanentError("exclude leaves no table; correct it");
   for (const grant of catalog.missingGrants) {
     status.report({
@@ -68,23 +96,7 @@ export async function openWhole(
       text: `no transactions in ${names}: rows can be newer than the snapshot`,
     });
   }
-  const scanner = new MysqlScanner(client, database);
-  for (const it of catalog.tables) await scanner.lock(it);
-  return inOrder(catalog.tables, link).map((found) => {
-    const it = { ...found, columns: withZeroDates(found.columns, found.key, options) };
-    const key = [...new Set([...findCursor(cursor, it.columns, foldCase), ...it.key])];
-    const reader = it.facts.isView || cursor.length > 0
-      ? new MysqlScanner(patient, database)
-      : scanner;
-    return {
-      name: it,
-      format: formatOf(it.columns, it.key, undefined),
-      scan: () =>
-        it.facts.isView
-          ? scanView(reader, { ...it, key }, options, status)
-          : reader.scan({ ...it, key }, [], Infinity),
-    };
-  });
+  return { tables: inOrder(catalog.tables, client.link), skipped: catalog.skipped };
 }
 
 /** The tables after it are read in UTC again. */

@@ -4,23 +4,38 @@ import { checkPolled, type SourceOptions } from "../../databases/polling/options
 import { Reader } from "../../databases/polling/reader.ts";
 import { Database, type Query } from "./connection/database.ts";
 import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./connection/errors.ts";
-import { READER_NAME } from "./connection/open_transactions.ts";
+import { READER_NAME, waitForTransactions } from "./connection/open_transactions.ts";
 import { PostgresPolled } from "./read/polled.ts";
 import { readRelation } from "./read/relation.ts";
 import { needsServerZone } from "./read/zone_of_rows.ts";
+import { copyTables } from "../../databases/nightly/copy_tables.ts";
+import { openSnapshot } from "./night_snapshot.ts";
 import { openWhole } from "./whole_read.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 import type { Run } from "../../databases/changes/ports.ts";
 
 export async function readTables(options: SourceOptions, run: Run): Promise<void> {
   const { context, signal } = run;
+  const connect = (): Database =>
+    new Database({ url: options.url, connections: 1, applicationName: READER_NAME }, context);
+  if (context.mode.job?.increment !== undefined) {
+    return await copyTables({
+      open: (rules, cleanUp) => openSnapshot(options, rules, run, cleanUp),
+      waitForTransactions() {
+        const database = connect();
+        return waitForTransactions(createQuery(database, signal, false), context, signal).finally(
+          () => database.close(),
+        );
+      },
+      toError: unavailable,
+    }, run);
+  }
   if (context.mode.kind === "whole_job") {
     const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
     return await readWhole({ open, toError: unavailable }, run);
   }
   checkPolled(options);
-  const { url } = options;
-  const database = new Database({ url, connections: 1, applicationName: READER_NAME }, context);
+  const database = connect();
   try {
     const isInZone = await needsServerZone(
       createQuery(database, signal, false),

@@ -5,6 +5,7 @@ import {
   parentsFirst,
   select,
   type Selection,
+  type SkippedTable,
 } from "../../databases/changes/selection.ts";
 import type { SourceOptions } from "../../databases/polling/options.ts";
 import { quoteTable } from "../../databases/sql/column_types.ts";
@@ -18,7 +19,7 @@ import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE, readServerZone } from "./connection/server_zone.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
 import { parseQuery } from "./read/relation.ts";
-import { Link } from "./replication/link.ts";
+import { Link, type Wait } from "./replication/link.ts";
 import { loadFormat } from "./replication/published_tables.ts";
 import { copyRows, PostgresScanner } from "./replication/snapshot.ts";
 import {
@@ -29,8 +30,10 @@ import {
   whyRowsAreHidden,
 } from "./replication/tables.ts";
 
+type FoundTables = { readonly tables: readonly Table[]; readonly skipped: readonly SkippedTable[] };
+
 /** The server can compute for long between two rows, which is no outage. */
-const COMPUTES = { limitMs: POSTGRES_LIMITS.readMs, slowMs: POSTGRES_LIMITS.readMs };
+export const COMPUTES: Wait = { limitMs: POSTGRES_LIMITS.readMs, slowMs: POSTGRES_LIMITS.readMs };
 
 export async function openWhole(
   options: SourceOptions,
@@ -44,15 +47,8 @@ export async function openWhole(
 }
 
 async function openTables(link: Link, options: SourceOptions, run: Run): Promise<WholeTable[]> {
-  const { table } = options;
-  const tables = table === undefined
-    ? await findSelected(queryOf(link), options)
-    : [{ ...await findNamed(queryOf(link), table), includesChildTables: true }];
-  refuseSkipped(tables.flatMap((it) => {
-    const problem = whyUnreadable(it, table === undefined);
-    return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
-  }));
-  await refuseHiddenColumns(link, tables);
+  const { tables, skipped } = await findTables(link, options);
+  refuseSkipped(skipped);
   const opened: WholeTable[] = [];
   for (const [i, it] of tables.entries()) {
     opened.push(await openTable(link, it, options, i < POSTGRES_LIMITS.lockedTables, run));
@@ -60,7 +56,52 @@ async function openTables(link: Link, options: SourceOptions, run: Run): Promise
   return opened;
 }
 
-function queryOf(link: Link): Query {
+/** Returns the tables that the options select, and those of them that cannot be read. */
+export async function findTables(link: Link, options: SourceOptions): Promise<FoundTables> {
+  const { table } = options;
+  const found = table === undefined ? await findSelected(queryOf(link), options) : {
+    tables: [{ ...await findNamed(queryOf(link), table), includesChildTables: true }],
+    skipped: [],
+  };
+  const unreadable = found.tables.flatMap((it) => {
+    const problem = whyUnreadable(it, table === undefined);
+    return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
+  });
+  const without = (skipped: readonly SkippedTable[]): Table[] =>
+    found.tables.filter(({ sqlName }) => !skipped.some((it) => it.sqlName === sqlName));
+  const skipped = [
+    ...found.skipped,
+    ...unreadable,
+    ...await findHiddenColumns(link, without(unreadable)),
+  ];
+  if (table !== undefined) refuseSkipped(skipped);
+  return { tables: without(skipped), skipped };
+}
+
+/** A key is not unique across inheriting tables. */
+export function uniqueKeyOf(
+  { key, deferredKey, includesChildTables, childTables }: Table,
+): readonly string[] {
+  if (includesChildTables && childTables.length > 0) return [];
+  return key.length > 0 ? key : deferredKey;
+}
+
+/** Warns of policies, and returns whether the table is a view that needs the server's zone. */
+export async function checkView(
+  link: Link,
+  table: Table,
+  options: SourceOptions,
+  run: Run,
+): Promise<boolean> {
+  const isView = table.kind === "v";
+  const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
+  if (isView || table.isHidden) {
+    await warnOfPolicies((it) => link.query(it), subject, table.sqlName, run.context.status);
+  }
+  return isView && await needsServerZone(link, subject, options, run);
+}
+
+export function queryOf(link: Link): Query {
   return (statement, parameters) => link.query(statement, {}, parameters);
 }
 
@@ -74,23 +115,17 @@ async function openTable(
 ): Promise<WholeTable> {
   const { cursor } = options;
   const isView = table.kind === "v";
-  const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
-  if (isView || table.isHidden) {
-    await warnOfPolicies((it) => link.query(it), subject, table.sqlName, run.context.status);
-  }
-  const isInZone = isView && await needsServerZone(link, subject, options, run);
+  const isInZone = await checkView(link, table, options, run);
   const key = table.key.length > 0 ? table.key : table.deferredKey;
   const ordered = { ...table, key: [...new Set([...findCursor(cursor, table.columns), ...key])] };
   const scanner = new PostgresScanner(link, isView || cursor.length > 0 ? COMPUTES : undefined);
   if (locksNow) await scanner.lock(table);
-  // A key is not unique across inheriting tables.
-  const isUnique = !table.includesChildTables || table.childTables.length === 0;
   return {
     name: table,
     format: await loadFormat(
       queryOf(link),
       table.columns,
-      isUnique ? key : [],
+      uniqueKeyOf(table),
       undefined,
       isInZone,
     ),
@@ -130,7 +165,7 @@ async function openQuery(
 }
 
 /** Whether a query or view must be read in another zone than UTC. The rows of a table are the same in all. */
-async function needsServerZone(
+export async function needsServerZone(
   link: Link,
   subject: string,
   { serverSettings }: SourceOptions,
@@ -142,23 +177,23 @@ async function needsServerZone(
 }
 
 /** The role may read some columns of each table, as `isReadable` says. It needs all. */
-async function refuseHiddenColumns(link: Link, tables: readonly Table[]): Promise<void> {
+async function findHiddenColumns(link: Link, tables: readonly Table[]): Promise<SkippedTable[]> {
   const hidden = await link.query<{ readonly oid: number; readonly names: string }>(
     `select attrelid as oid, string_agg(quote_ident(attname), ', ' order by attnum) as names from pg_attribute
     where attrelid = any('{${tables.map(({ oid }) => oid)}}') and attnum > 0 and not attisdropped
       and not has_column_privilege(attrelid, attnum, 'select') group by 1`,
   );
-  refuseSkipped(tables.flatMap(({ oid, sqlName, role }) => {
+  return tables.flatMap(({ oid, sqlName, role }) => {
     const names = hidden.find((it) => it.oid === oid)?.names;
     const problem =
       `the role may not read ${names} of table ${sqlName}; run \`grant select on ${sqlName} to ${role}\`, ` +
       "or select the other columns with a query";
     return names === undefined ? [] : { sqlName, problem, isNamed: true };
-  }));
+  });
 }
 
 /** No retry corrects an invalid value, or fills a materialized view. */
-function explain(error: unknown): never {
+export function explain(error: unknown): never {
   if (/data-modifying/.test(messageOf(error))) {
     throw new PermanentError("the query must only read; remove its insert, update or delete");
   }
@@ -179,18 +214,20 @@ async function findNamed(query: Query, name: string): Promise<Table> {
   return table;
 }
 
-async function findSelected(query: Query, selection: Selection): Promise<Table[]> {
+async function findSelected(query: Query, selection: Selection): Promise<FoundTables> {
   const all = needsListing(selection) ? await listTables(query) : [];
   const { names, matched, unmatched, isExcluded } = select(selection, all);
-  refuseSkipped(unmatched);
   const quoted = [...names.map(quoteTable), ...matched.map(quotedNameOf)];
   const found = await lookUp(query, quoted, "all");
-  const missing = names.find((_, i) => found[i] === undefined);
-  if (missing !== undefined) {
-    throw new PermanentError(`there is no table ${missing}; correct it, or remove it from tables`);
-  }
+  const missing = names.filter((_, i) => found[i] === undefined).map((sqlName) => {
+    const problem = `there is no table ${sqlName}; correct it, or remove it from tables`;
+    return { sqlName, problem, isNamed: true };
+  });
+  const skipped = [...unmatched, ...missing];
   const selected = parentsFirst(found).filter((it) => !isExcluded(it));
-  if (selected.length === 0) throw new PermanentError("exclude leaves no table; correct it");
+  if (selected.length + skipped.length === 0) {
+    throw new PermanentError("exclude leaves no table; correct it");
+  }
   const oids = new Set(selected.map(({ oid }) => oid));
   const isListed = (it: Table): boolean => oids.has(it.oid) || isExcluded(it);
   const tables: Table[] = [];
@@ -208,7 +245,7 @@ async function findSelected(query: Query, selection: Selection): Promise<Table[]
     }
     tables.push({ ...table, includesChildTables });
   }
-  return tables;
+  return { tables, skipped };
 }
 
 /** Of all generations. */

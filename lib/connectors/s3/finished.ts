@@ -200,3 +200,7 @@ export function needOf(pass: Pass, object: Listed): "nothing" | "reading" | "dig
   if (pass.known.has(digest) || pass.aging.has(digest)) return "nothing";
   return object.timeMs > pass.upToMs ? "digest" : "reading";
 }
+
+export function finishedBy({ upToMs, sketch, known, match, excluded }: Pass): Finished {
+  return { upToMs, sketch, known: [...known], match, excluded };
+}

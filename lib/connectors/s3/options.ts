@@ -2,7 +2,7 @@
 import { Minimatch } from "minimatch";
 import * as z from "zod";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
-import type { Finding } from "../../steps/step.ts";
+import { type Finding, type StepStatus } from "../../steps/step.ts";
 import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
 
 export const BUCKET_OPTIONS = {
@@ -114,4 +114,21 @@ export function findHiddenRows(prefix: string, key: string): string | undefined 
   const isMarked = /^_.*\.([ct]sv|xlsx?)(\.gz|\.zstd?)?$/i.test(parts.at(-1) ?? "");
   const isWork = parts.some(isWorkFolder) || isLockFile(parts.at(-1) ?? "");
   return (isData || isMarked) && !isWork ? key : undefined;
+}
+
+/** `key` is a result of `findHiddenRows`. */
+export function warnOfHidden(status: StepStatus, key: string | undefined): void {
+  status.report({
+    kind: "warning",
+    key: "hidden",
+    text: key &&
+      `objects such as ${key} are not read, since a part of the key starts with _ or a dot; set match to choose them`,
+    options: [["match"]],
+  });
+}
+
+export function hasContent(
+  { key, size }: { readonly key: string; readonly size: number },
+): boolean {
+  return size > 0 && !key.endsWith("/");
 }

@@ -10,7 +10,7 @@ import { noticesFor } from "../../formats/read_options.ts";
 import { PathColumns } from "../../formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
 import { hasTyping, type Typing } from "../../formats/typing/typing.ts";
-import { reportEqualContent, reportReadAgain } from "../../steps/read_again.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
@@ -18,6 +18,7 @@ import { ObjectError } from "./errors.ts";
 import {
   digestOf,
   type Finished,
+  finishedBy,
   needOf,
   NOTHING_FINISHED,
   type Pass,
@@ -27,7 +28,7 @@ import { TableWarnings } from "./find_tables.ts";
 import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
 import { encodePosition, type ListingCursor, type Position } from "./position.ts";
-import { findHiddenRows, keyFilter } from "./options.ts";
+import { findHiddenRows, hasContent, keyFilter, warnOfHidden } from "./options.ts";
 import { ReadKeys } from "./read_keys.ts";
 import { S3_LIMITS } from "./limits.ts";
 
@@ -132,16 +133,10 @@ export class PrefixReader {
     const isFinished = (it: Listed): boolean =>
       hasEnded && (it.timeMs <= from.pass.upToMs || from.pass.known.has(digestOf(it)));
     this.#surveyed = hasEnded ? new Set() : undefined;
-    const increment = this.run.context.mode.job?.increment;
-    const versions = new Map<string, number>();
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
       for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
-        if (increment !== undefined) versions.set(object.key, digestOf(object));
         if (isFinished(object)) continue;
-        const file = this.#toInputFile(object);
-        files.push(file);
-        const { timeMs: version, etag: digest } = object;
-        if (digest !== "") increment?.addContent({ name: file.name, version, digest });
+        files.push(this.#toInputFile(object));
         this.#surveyed?.add(object.key);
       }
     }
@@ -151,7 +146,6 @@ export class PrefixReader {
         `s3://${options.bucket}/${options.prefix} has no objects that match`,
       );
     }
-    increment?.checkVersions(versions);
     await this.#inputs.survey(files, signal);
   }
 
@@ -220,13 +214,7 @@ export class PrefixReader {
     }
     this.#readKeys?.endListing();
     this.#tables.report();
-    context.status.report({
-      kind: "warning",
-      key: "hidden",
-      text: skipped &&
-        `objects such as ${skipped} are not read, since a part of the key starts with _ or a dot; set match to choose them`,
-      options: [["match"]],
-    });
+    warnOfHidden(context.status, skipped);
     return { survey: survey as Survey, nowMs, pageCount, count };
   }
 
@@ -343,7 +331,6 @@ export class PrefixReader {
   /** Call at the first record of an object. */
   #reportRepeat({ late }: Pass, object: Listed, name: string): void {
     const { context } = this.run;
-    reportEqualContent(context, name);
     if (!this.#readKeys?.onRead(object.key) || late.has(digestOf(object))) return;
     // The status names the last such object, and the log all of them.
     reportReadAgain(context.status, "object", { input: name, reason: "it was overwritten" });
@@ -407,14 +394,6 @@ function positionsIn(
   knownCount: number,
 ): FileOrigin["positionAt"] {
   return ({ offset }) => encodePosition({ ...position, place: { ...place, offset } }, knownCount);
-}
-
-function hasContent({ key, size }: Listed): boolean {
-  return size > 0 && !key.endsWith("/");
-}
-
-function finishedBy({ upToMs, sketch, known, match, excluded }: Pass): Finished {
-  return { upToMs, sketch, known: [...known], match, excluded };
 }
 
 function isSame(a: Finished, b: Finished): boolean {

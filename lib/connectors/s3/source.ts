@@ -110,6 +110,11 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
     async run(read) {
+      const { increment } = context.mode.job ?? {};
+      if (increment?.kind === "files") {
+        const { readNewObjects } = await import("./new_objects.ts");
+        return await readNewObjects(options, increment.night, context, read);
+      }
       const { from, signal, progress } = read;
       const { bucket: name, prefix, follow, interval } = options;
       const scope = hash("sha256", `${name}/${prefix}`, "hex").slice(0, 16);

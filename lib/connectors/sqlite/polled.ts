@@ -1,10 +1,8 @@
-/** The statements of a job that continues by a cursor. The values of a cursor are SQL literals, which keep their types. */
-import { crc32 } from "node:zlib";
+/** The statements of a job that continues by a cursor. */
 import type { Shape } from "../../model/record/mod.ts";
 import type { Run } from "../../databases/changes/ports.ts";
 import type { Cursor } from "../../databases/polling/cursor.ts";
 import { nameOf } from "../../databases/polling/cursor_warnings.ts";
-import { waitUntilEnded } from "../../databases/polling/open_transactions.ts";
 import { lacksCursor } from "../../databases/polling/options.ts";
 import type {
   Facts,
@@ -17,8 +15,8 @@ import type {
 } from "../../databases/polling/polled.ts";
 import { findCursor } from "../../databases/whole/read_whole.ts";
 import { Slices } from "../../steps/in_slices.ts";
-import { PermanentError } from "../../steps/step.ts";
 import { ColumnProfile } from "./column_profile.ts";
+import { compareCursor, factsOf, isPlainRowId, waitForWriter } from "./cursor_facts.ts";
 import { CursorNotation } from "./cursor_notation.ts";
 import { beginReading, type ReadOnlyFile } from "./read_only_file.ts";
 import { findTables, type SourceTable } from "./source_tables.ts";
@@ -54,19 +52,15 @@ export class SqlitePolled implements Polled {
   }
 
   async readFacts(): Promise<Facts> {
-    const { name, select } = this.#table;
+    const { name } = this.#table;
     const plan = await this.#select(`explain query plan ${this.#ordered("*", "true", "asc")}`);
     const isSorted = plan.some(({ detail }) => /TEMP B-TREE FOR ORDER BY/.test(String(detail)));
     return {
-      name: `main.${name?.name ?? `query ${crc32(select).toString(16)}`}`,
-      table: name && [name.schema, name.name],
-      oid: name?.name ?? null,
-      files: [null, null],
-      isStandby: false,
-      isRandom: false,
-      reusesValues: await this.#isPlainRowId(),
+      ...factsOf(this.#table),
+      reusesValues: await this.#inTransaction(() =>
+        isPlainRowId(this.file.database, this.#table, this.relation.columns[0])
+      ),
       lacksIndex: name !== undefined && isSorted && this.#rowCount > MANY_ROWS,
-      sequence: null,
     };
   }
 
@@ -88,13 +82,8 @@ export class SqlitePolled implements Polled {
     return { nullCount: Number(row?.nulls), isHeld: Number(row?.held) > 0, isAhead: false };
   }
 
-  /** SQLite has one writer at a time, so only a row with the same first column can still arrive before the newest. */
   async waitForTransactions(): Promise<void> {
-    if (this.#cursor.length === 1) return;
-    const { context, signal } = this.run;
-    const writer = { id: "", name: "the transaction that writes to the file" };
-    const list = () => Promise.resolve(this.file.hasWriter() ? [writer] : []);
-    await waitUntilEnded({ product: "SQLite", step: "sqlite" }, [list], context, signal);
+    if (this.#cursor.length > 1) await waitForWriter(this.file, this.run);
   }
 
   readRows(last: Cursor | undefined, end: Cursor, limit: number): Promise<readonly PolledRow[]> {
@@ -152,17 +141,6 @@ export class SqlitePolled implements Polled {
     };
   }
 
-  async #isPlainRowId(): Promise<boolean> {
-    const { name, key, columns } = this.#table;
-    const [first] = this.relation.columns;
-    const isInteger = columns.some((it) => it.name === first && it.type === "integer");
-    if (key.length !== 1 || key[0] !== first || !isInteger) return false;
-    const counted = await this.#select(
-      "select name from sqlite_schema where sql like '%autoincrement%'",
-    );
-    return !counted.some((it) => it.name === name?.name);
-  }
-
   #addToProfiles(row: readonly (Stored | Oversized)[]): void {
     for (let i = 0; i < this.#profiles.length; i++) {
       const value = row[i] as Stored | Oversized;
@@ -193,11 +171,7 @@ export class SqlitePolled implements Polled {
   }
 
   #compare(operator: ">" | ">=" | "<=", cursor: Cursor | undefined): string {
-    if (cursor === undefined) return "true";
-    if (!cursor.every(isLiteral)) {
-      throw new PermanentError("the position is not one of SQLite; run with --from-start");
-    }
-    return `(${this.#cursor.slice(0, cursor.length)}) ${operator} (${cursor})`;
+    return cursor === undefined ? "true" : compareCursor(this.#cursor, operator, cursor);
   }
 
   #select(statement: string): Promise<readonly Readonly<Record<string, unknown>>[]> {
@@ -213,9 +187,4 @@ export class SqlitePolled implements Polled {
     this.file.checkUnchanged();
     return result;
   }
-}
-
-/** Whether the text is a number, string or blob as `quote` writes it. */
-function isLiteral(text: string): boolean {
-  return /^(-?\d[\d.e+-]*|X?'([^']|'')*')$/.test(text);
 }

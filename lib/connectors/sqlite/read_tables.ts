@@ -4,6 +4,9 @@ import { readWhole } from "../../databases/whole/read_whole.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
 import { SqlitePolled } from "./polled.ts";
 import { openSourceFile } from "./source_file.ts";
+import { copyTables } from "../../databases/nightly/copy_tables.ts";
+import { openSnapshot } from "./night_snapshot.ts";
+import { waitForWriter } from "./cursor_facts.ts";
 import { openWhole } from "./whole_read.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { WholeOptions } from "../../databases/whole/options.ts";
@@ -15,7 +18,17 @@ type Options = WholeOptions & {
 };
 
 export async function readTables(options: Options, run: Run): Promise<void> {
-  const { kind } = run.context.mode;
+  const { kind, job } = run.context.mode;
+  if (job?.increment !== undefined) {
+    return await copyTables({
+      open: (_, cleanUp) => openSnapshot(options, run, cleanUp),
+      async waitForTransactions(hasTies) {
+        using file = await openSourceFile(options.path, run);
+        if (hasTies) await waitForWriter(file, run);
+      },
+      toError,
+    }, run);
+  }
   if (kind === "continuing_job") return await readNewRows(options, run);
   if (kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
   const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);

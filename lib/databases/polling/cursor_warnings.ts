@@ -22,7 +22,7 @@ export function warnByCatalog(
         "committed out of order are not read; connect to the primary"
       : undefined,
     index: facts.lacksIndex
-      ? `${column} has no index, so each batch scans the table; create an index on (${
+      ? `${column} has no index, so each read scans the table; create an index on (${
         relation.columns.join(", ")
       })`
       : undefined,

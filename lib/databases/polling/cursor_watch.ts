@@ -1,4 +1,4 @@
-import { PermanentError, type StepContext } from "../../steps/step.ts";
+import { PermanentError, type Reporter, type StepContext } from "../../steps/step.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import {
   compareOrigins,
@@ -29,8 +29,8 @@ export class CursorWatch {
 
   constructor(
     private readonly options: ReadOptions,
-    private readonly polled: Polled,
-    private readonly context: StepContext,
+    private readonly polled: Pick<Polled, "relation" | "inspect">,
+    private readonly context: Pick<StepContext, "mode" | "clock"> & { readonly status: Reporter },
     from: Position | undefined,
   ) {
     this.#origin = from?.origin;

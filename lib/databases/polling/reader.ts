@@ -48,23 +48,12 @@ export class Reader {
   /** Ends only if the source does not follow. */
   async poll(): Promise<void> {
     const { options: { follow, intervalMs }, context } = this;
-    await this.#declare();
     for (;;) {
       await this.#readNew();
       if (context.mode.job !== undefined) this.#watch.throwIfSkipped();
       if (!follow || endsWithInput(context.mode)) return;
       await sleep(context.timers, intervalMs, this.run.signal);
     }
-  }
-
-  /** Has the sink of a copy make its plan. `once` makes none, since a refusal would end jobs that run every night. */
-  async #declare(): Promise<void> {
-    const { mode: { job }, pipelineId, stageId } = this.context;
-    if (job?.increment === undefined || job.declare === undefined) return;
-    const metadata = metadataOf(await this.polled.readFacts()) ?? new Map();
-    const shape = await this.polled.readShape();
-    await job.declare(pipelineId, stageId, { tables: [{ metadata, shape }] });
-    await job.waitForStart?.();
   }
 
   /** Reads the rows that are there now. */
@@ -151,7 +140,7 @@ function metadataOf({ table }: Facts): ReadonlyMap<string, string> | undefined {
  * How long other rows can still get the time in `cursor`. Its digits tell, since writers also round
  * times themselves. Ten digits are taken for seconds since 1970.
  */
-function tickOf({ clock }: Relation, [first = "", ...rest]: Cursor): number {
+export function tickOf({ clock }: Relation, [first = "", ...rest]: Cursor): number {
   if (clock === undefined) return rest.length > 0 && /^[12]\d{9}$/.test(first) ? 1_000 : 0;
   if (clock === "date") return 0;
   const digits = /\.(\d+)/.exec(first)?.[1]?.length ?? 0;

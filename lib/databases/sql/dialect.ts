@@ -260,6 +260,7 @@ export interface Session<C extends Column> {
 }
 
 export const NOTES_TABLE = "conveyor_tables";
+export const LOADS_TABLE = "conveyor_loads";
 export const PROGRESS_TABLE = "conveyor_progress";
 
 /** The database has refused a statement that changes a table, with `cause`. */

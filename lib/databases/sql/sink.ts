@@ -7,8 +7,8 @@ import {
   type DeclaredTables,
   DONE,
   type LoadPlan,
+  type LoadTable,
   PermanentError,
-  type RunCountRequest,
   type SinkContext,
   type Step,
   type StepResult,
@@ -21,7 +21,7 @@ import { Bulk } from "./write/bulk.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { writeUnlessExcluded } from "./write/excluded_tables.ts";
 import { countKeptColumns } from "./write/kept_columns.ts";
-import { countRows, countRuns } from "./job/target_counts.ts";
+import { SqlLoadTable } from "./job/load_table.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch } from "./refusals/refusal_search.ts";
 import { findRefusal } from "./refusals/refusals.ts";
@@ -75,7 +75,11 @@ export class SqlSink<C extends Column> implements Step {
       }
       await progress?.prepare(connection, signal);
       if (options.deletes) await connection.noteChanges?.(records, signal);
-      if (await this.#writeBulk(records, signal)) return records.indexes.map(() => DONE);
+      const table = new SqlLoadTable(this.#target, signal);
+      const known = await this.#target.loads?.admit(records, (body) => table.transaction(body));
+      if (known === undefined && await this.#writeBulk(records, signal)) {
+        return records.indexes.map(() => DONE);
+      }
       const read = () =>
         inSlices(
           context,
@@ -83,6 +87,7 @@ export class SqlSink<C extends Column> implements Step {
         );
       let found = await read();
       if (await names.learn(found, signal)) found = await read();
+      known?.forEach((result, i) => found.results[i] = result ?? found.results[i]);
       await job?.admit(tablesOf(found), signal);
       if (options.deletes) await source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
@@ -113,11 +118,13 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   measure(name: string, signal: AbortSignal): Promise<number | undefined> {
-    return this.#target.connection.inTurn(() => countRows(this.#target, name, signal));
+    return this.#target.connection.inTurn(() =>
+      new SqlLoadTable(this.#target, signal).countRows(name)
+    );
   }
 
-  countRuns(request: RunCountRequest, signal: AbortSignal): Promise<number | undefined> {
-    return this.#target.connection.inTurn(() => countRuns(this.#target, request, signal));
+  withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T> {
+    return this.#target.connection.inTurn(() => task(new SqlLoadTable(this.#target, signal)));
   }
 
   audit(signal: AbortSignal): Promise<void> {
@@ -188,7 +195,9 @@ export class SqlSink<C extends Column> implements Step {
       try {
         return await writeTransactions(found.results, transactions, {
           maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
-          targets: targetsOf(options, found),
+          targets: context.mode.job?.increment?.kind === "table"
+            ? undefined
+            : targetsOf(options, found),
           isStopping: context.isStopping,
           write: (part) => search.write(last = part.map((i) => found.rows[i] as Row)),
           writeNothing: () => rehearse(this.#target, last, signal),

@@ -1,5 +1,10 @@
 /** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
-import { PermanentError, type SinkContext, StepUnavailableError } from "../../steps/step.ts";
+import {
+  type LoadWrites,
+  PermanentError,
+  type SinkContext,
+  StepUnavailableError,
+} from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { CheckedCells } from "./write/cells.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
@@ -47,6 +52,12 @@ export class SqlTarget<C extends Column> {
     this.progress = keep("progress", () => new Progress(dialect, options, context, memory));
   }
 
+  /** Set if each transaction also writes to the list of loads. */
+  get loads(): LoadWrites | undefined {
+    const writes = this.context.mode.job?.increment?.writes;
+    return writes?.isInTarget ? writes : undefined;
+  }
+
   /** Runs a transaction that writes `count` rows, and reports a commit with an unknown outcome. */
   async commit<T>(
     count: number,
@@ -72,7 +83,7 @@ export class SqlTarget<C extends Column> {
   #reportUnanswered(count: number): void {
     const { options: { key, deletes, exactlyOnce }, context: { status } } = this;
     // With these options, a repeat adds no row.
-    if (key.length > 0 || deletes || exactlyOnce) return;
+    if (key.length > 0 || deletes || exactlyOnce || this.loads) return;
     if (this.job === undefined) return void status.report({ kind: "unanswered" });
     const text = `a commit got no answer, so ${count} rows can be written twice; ` +
       "to rule that out, run the job again with replace or key";
@@ -108,10 +119,14 @@ export class SqlTarget<C extends Column> {
         throw isKnown ? error : this.dialect.toTableError(error);
       },
     );
-    for (const [name, { table: { lacksTransactions } }] of this.options.exactlyOnce ? tables : []) {
+    const { exactlyOnce, key } = this.options;
+    const user = exactlyOnce
+      ? "exactlyOnce"
+      : this.loads && key.length === 0 && "a copy without a key";
+    for (const [name, { table: { lacksTransactions } }] of user ? tables : []) {
       if (!lacksTransactions) continue;
       throw new PermanentError(
-        `exactlyOnce needs transactions, but table ${name} ${lacksTransactions}`,
+        `${user} needs transactions, but table ${name} ${lacksTransactions}`,
       );
     }
     return tables;

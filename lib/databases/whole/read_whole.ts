@@ -73,7 +73,7 @@ export async function readWhole(
 }
 
 /** Rows with a long value become lists, which are checked for the limit of a record. */
-function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceRecords> {
+export function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceRecords> {
   const { format, metadata } = origin;
   const lines = linesOf(rows, format);
   if (lines !== undefined) return yield toLineBatch(lines, origin);
@@ -83,7 +83,13 @@ function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceReco
   for (const row of rows) {
     const payload = Buffer.from(format.payloadOf(row));
     const shape = format.shapeOf(row);
-    records.push({ sequence: ++sequence, position: NO_BYTES, payload, shape, metadata });
+    records.push({
+      sequence: ++sequence,
+      position: origin.positionAfter(row),
+      payload,
+      shape,
+      metadata,
+    });
     bytes += payload.length;
     if (bytes < STEP_LIMITS.pushBytes && records.length < STEP_LIMITS.pushRecords) continue;
     yield records;
@@ -113,6 +119,6 @@ export function findCursor(
   });
 }
 
-function metadataOf({ name }: WholeTable): ReadonlyMap<string, string> {
+export function metadataOf({ name }: Pick<WholeTable, "name">): ReadonlyMap<string, string> {
   return new Map(name && [["schema", name.schema], ["table", name.name]]);
 }

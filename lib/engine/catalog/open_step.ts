@@ -61,8 +61,6 @@ export function openStep(
     call: (records, signal) =>
       opener.use(async (step) => {
         if (context.mode.job?.isDryRun && records.length > 0) throw new PermanentError(NOT_PLANNED);
-        const planning = records.length > 0 && context.mode.job?.waitForPlan?.();
-        if (planning) await planning;
         const results = await step.call(records, signal);
         return results.map((result) => opener.redactResult(result));
       }),
@@ -75,8 +73,7 @@ export function openStep(
       opener.use(async (step) => opener.redactPlan(await step.plan?.(input, signal) ?? NO_PLAN)),
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
     measure: (name, signal) => opener.use(async (step) => await step.measure?.(name, signal)),
-    countRuns: (request, signal) =>
-      opener.use(async (step) => await step.countRuns?.(request, signal)),
+    withLoads: (task, signal) => opener.use(async (step) => await step.withLoads?.(task, signal)),
     use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };

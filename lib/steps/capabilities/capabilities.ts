@@ -23,7 +23,7 @@ export type { Backlog, KeptKeys } from "./keys.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse, HttpRoutes } from "./push.ts";
 export type { RequestScope } from "./requests.ts";
-export type { JobOutput, JobSink, RunCountRequest } from "./target.ts";
+export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable } from "./target.ts";
 
 export type SourceCapabilities = {
   changes: Changes;

@@ -17,17 +17,37 @@ export type Target = {
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
   };
-  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure" | "countRuns">>;
+  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure" | "withLoads">>;
 };
 
-export type RunCountRequest = {
-  /** A target of the plan. */
-  readonly name: string;
-  /** Counts with different ids cannot be compared. */
-  readonly id: string;
-  /** Whether the sink adds 1 to the count. */
-  readonly isRaised: boolean;
-};
+/** An entry of a list of loads. Only `content` is read again; the other fields are for the user's queries. */
+export type LoadRow =
+  & Readonly<
+    Record<"id" | "target" | "kind" | "name" | "sha256" | "cursor" | "time" | "content", string>
+  >
+  & { readonly rowCount: number };
+
+/** One transaction on the lists of loads. */
+export interface LoadSession {
+  /** Returns the content of an entry. Other writers of it wait until the transaction ends. */
+  lock(list: string, id: string): Promise<string | undefined>;
+  update(list: string, id: string, content: string): Promise<void>;
+  write(list: string, rows: readonly LoadRow[]): Promise<void>;
+  clear(list: string): Promise<void>;
+}
+
+/** What `copy --data-dir` needs of a database. The methods fail as `call` does. */
+export interface LoadTable {
+  /** Returns the content of each entry by its id. */
+  read(list: string): Promise<ReadonlyMap<string, string>>;
+  /** Returns the heads and the counts of runs that copies of 0.6.0 have written. */
+  readProgress(): Promise<ReadonlyMap<string, string>>;
+  create(): Promise<void>;
+  transaction(body: (session: LoadSession) => Promise<void>): Promise<void>;
+  readColumns(table: string): Promise<readonly string[]>;
+  /** Returns those of the tables that are missing or have no rows. */
+  findEmpty(tables: readonly string[]): Promise<readonly string[]>;
+}
 
 /** A sink as a job uses it, apart from delivery. */
 export interface JobSink {
@@ -37,8 +57,8 @@ export interface JobSink {
   expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
   /** Returns the rows of a table, or the bytes of files; undefined if the sink cannot tell. Fails as `call` does. */
   measure(name: string, signal: AbortSignal): Promise<number | undefined>;
-  /** Returns a count that a restore of the database takes back; undefined if the sink keeps none. Fails as `call` does. */
-  countRuns(request: RunCountRequest, signal: AbortSignal): Promise<number | undefined>;
+  /** Returns undefined, without running the task, if the target is no database. */
+  withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T | undefined>;
   close(): Promise<void>;
 }
 

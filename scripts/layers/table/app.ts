@@ -38,6 +38,11 @@ export const APP: Layers = {
     ],
     packages: ["@std/path"],
   }),
+  "app/nightly": impure({
+    purpose: "The list of loads of `copy --data-dir`, and the jobs that keep it",
+    folders: ["base", "model/manifest", "model/record", "cluster/storage", "steps", "app/jobs"],
+    packages: ["@std/path", "zod"],
+  }),
   "app/jobs": impure({
     purpose: "Runs pipelines on a node without ports until their sources end",
     folders: [
@@ -87,6 +92,7 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
       "app/jobs",
+      "app/nightly",
       "app/restore",
     ],
     packages: [

@@ -15,6 +15,10 @@ export const DATABASES: Layers = {
         purpose: "Reading a table in the order of a cursor",
         folders: ["whole", "steps/options"],
       },
+      nightly: {
+        purpose: "Which rows `copy --data-dir` has yet to copy, from one snapshot",
+        folders: ["changes", "polling", "whole"],
+      },
       whole: { purpose: "Reading tables or a query once, for a job", folders: ["changes"] },
       changes: {
         purpose: "What the sources of changes share: records, first reads, rereads",

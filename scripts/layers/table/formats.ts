@@ -46,6 +46,10 @@ export const FORMATS: Layers = {
         purpose: "Which files a step may use; opening and appending; standard input",
         folders: ["typing", "zip"],
       },
+      loads: {
+        purpose: "Which files and lines `copy --data-dir` has yet to load",
+        folders: ["files", "typing"],
+      },
       objects: {
         purpose: "Sinks that collect records for whole objects or files",
         folders: ["files", "xlsx", "steps/options", "steps/plan"],

@@ -73,7 +73,7 @@ export class FlagHints {
     const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
     if (this.#readsDatabase) return replay;
     return this.continues
-      ? `${replay}; for new --read, --type or --null, see "help nightly-loads dead-letters"`
+      ? `${replay}; with new --read, --type or --null, run without it`
       : `${replay}; --read, --type and --null apply only to a new copy`;
   }
 

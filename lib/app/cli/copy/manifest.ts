@@ -89,8 +89,9 @@ function planTables(target: Target, { query, tables, exclude, into }: CopyReques
 }
 
 /** The key tells apart rows with the same cursor, also those of a query or a table without a primary key. */
-function withCursor(reading: Reading, { cursor, existing }: CopyRequest): Reading {
-  if (cursor.length === 0) return reading;
+function withCursor(reading: Reading, { cursors, existing }: CopyRequest): Reading {
+  const cursor = cursors.flatMap(({ columns }) => columns);
+  if (cursor.length === 0 || "tables" in reading.options) return reading;
   const given = new Set(cursor.map((name) => name.toLowerCase()));
   const key = existing.kind === "update" ? existing.key : [];
   const columns = [...cursor, ...key.filter((name) => !given.has(name.toLowerCase()))];

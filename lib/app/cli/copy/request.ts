@@ -1,9 +1,10 @@
 /** The flags of `copy`. */
 import { parse } from "@std/yaml";
-import type { Existing, WrittenStep } from "../../../steps/mod.ts";
+import type { Existing, NightRules, WrittenStep } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { FlagName } from "../flags.ts";
+import { parseSeconds } from "../parse_seconds.ts";
 
 type Options = WrittenStep["options"];
 
@@ -12,7 +13,9 @@ export type CopyRequest = {
   readonly tables: readonly string[];
   readonly exclude: readonly string[];
   readonly query: string | undefined;
-  readonly cursor: readonly string[];
+  readonly cursors: NightRules["cursors"];
+  readonly overlapMs: number;
+  readonly hasAppend: boolean;
   /** Whether the copy has `--data-dir`. */
   readonly continues: boolean;
   readonly existing: Existing;
@@ -22,7 +25,13 @@ export type CopyRequest = {
 };
 
 /** Flags for a source that is a database, and for one that is files. */
-export const DATABASE_FLAGS: readonly FlagName[] = ["table", "query", "cursor", "convert"];
+export const DATABASE_FLAGS: readonly FlagName[] = [
+  "table",
+  "query",
+  "cursor",
+  "overlap",
+  "convert",
+];
 export const FILE_FLAGS: readonly FlagName[] = [
   "sheet",
   "type",
@@ -54,9 +63,8 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   for (const name of ["into", "query", "file-column"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
-  const columnsOf = (flag: "key" | "cursor"): string[] =>
-    all(flag).flatMap((list) => list.split(",")).map((name) => name.trim());
-  const key = columnsOf("key");
+  const key = all("key").flatMap(columnsOf);
+  const selection = { tables: all("table"), exclude: all("exclude"), query: all("query")[0] };
   const kind = (["append", "replace"] as const).find((name) => flagValues.has(name)) ?? "refuse";
   if (flagValues.has("replay") && kind !== "append" && key.length === 0 && !continues) {
     const remedy = kind === "replace" ? "copy again without --replay" : "add --append or --key";
@@ -69,10 +77,10 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     toOptions(all(flag).map((text) => splitAt(flag, text, text.indexOf("="))));
   return {
     into: all("into")[0],
-    tables: all("table"),
-    exclude: all("exclude"),
-    query: all("query")[0],
-    cursor: columnsOf("cursor"),
+    ...selection,
+    cursors: all("cursor").map((text) => parseCursor(text, selection)),
+    overlapMs: parseSeconds("overlap", all("overlap").at(-1) ?? "0s") * 1_000,
+    hasAppend: flagValues.has("append"),
     continues,
     existing: key.length > 0 ? { kind: "update", key } : { kind: continues ? "continue" : kind },
     read: {
@@ -90,6 +98,26 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
       ...optionsOf("write"),
     },
   };
+}
+
+type Selection = Pick<CopyRequest, "tables" | "exclude" | "query">;
+
+export function hasSeveralTables(
+  { query, tables: [table = "*", ...others], exclude }: Selection,
+): boolean {
+  return query === undefined && (/[*?]/.test(table) || others.length + exclude.length > 0);
+}
+
+/** In the only table of a copy, the name of a column can have the sign. */
+function parseCursor(text: string, selection: Selection): NightRules["cursors"][number] {
+  const [, table, columns = ""] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
+  const isNamed = table !== undefined &&
+    (hasSeveralTables(selection) || table === selection.tables[0]);
+  return isNamed ? { table, columns: columnsOf(columns) } : { columns: columnsOf(text) };
+}
+
+function columnsOf(list: string): string[] {
+  return list.split(",").map((name) => name.trim());
 }
 
 /** `tls.ca=FILE` and the like set one field of `tls`. */
@@ -136,7 +164,7 @@ function refuseReplace(given: Invocation["flagValues"]): void {
 }
 
 function refuseWithoutDataDir(given: Invocation["flagValues"]): void {
-  const flag = (["cursor", "from-start"] as const).find((name) => given.has(name));
+  const flag = (["cursor", "overlap", "from-start"] as const).find((name) => given.has(name));
   if (flag === undefined) return;
   throw new UsageError(`--${flag}: needs --data-dir DIR, which keeps the position between runs`);
 }

@@ -27,6 +27,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "replace",
       "data-dir",
       "cursor",
+      "overlap",
       "from-start",
       "sheet",
       "type",
@@ -54,8 +55,8 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       ],
       ["Load only new files", "copy 'in/*.csv' env:SHOP --into sales --data-dir state"],
       [
-        "Load only new and changed rows",
-        "copy env:SHOP lake.db --table orders --cursor updated_at --key id --data-dir state",
+        "Load only new and changed rows of all tables",
+        "copy env:SHOP lake.db --cursor updated_at --cursor events=id --data-dir state",
       ],
       [
         "Show the tables and columns, and write nothing",

@@ -32,11 +32,12 @@ const LINE = EXPORTED_RECORD.extend({
 
 export function formatReject(
   letter: DeadRecord__Output,
-  { place, sinks, record }: JobDeadLetter,
+  { place, sinks, record, metadata }: JobDeadLetter,
 ): string {
   const shape = record && splitAnnotation(record).shape;
   const id = record && findDeliveryId(record);
   const forReplay = {
+    ...metadata && { metadata: { ...letter.record?.metadata, ...metadata } },
     place,
     sinks,
     types: shape && withoutLiterals(shape),
@@ -99,7 +100,7 @@ function writeTime(writer: ProtobufWriter, time: string): void {
   });
 }
 
-function parseOrUndefined(text: string): unknown {
+export function parseOrUndefined(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -5,7 +5,7 @@ import type { RejectedRecord } from "../../jobs/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { parseReject } from "./reject_line.ts";
+import { parseOrUndefined, parseReject } from "./reject_line.ts";
 
 const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
 
@@ -72,15 +72,32 @@ export class RejectsFile implements Disposable {
     }
   }
 
-  /** Removes the first `count` of those that `read` returns. Returns how many dead letters stay. */
-  async remove(pipelineIds: ReadonlySet<string>, count: number): Promise<number> {
-    let [removedCount, keptCount] = [0, 0];
+  /** Returns one entry of the metadata of the same dead letters. It ignores invalid lines. */
+  async readMetadata(
+    pipelineIds: ReadonlySet<string>,
+    name: string,
+  ): Promise<(string | undefined)[]> {
+    const values: (string | undefined)[] = [];
+    for await (const { text, isOld } of this.oldBytes > 0 ? this.#lines() : []) {
+      const { pipeline_id: id, metadata } = Object(parseOrUndefined(text));
+      if (isOld && pipelineIds.has(id)) values.push(metadata?.[name]);
+    }
+    return values;
+  }
+
+  /** Removes some of those that `read` returns. Returns how many dead letters stay. */
+  async remove(
+    pipelineIds: ReadonlySet<string>,
+    isRemoved: (index: number) => boolean,
+  ): Promise<number> {
+    let [index, keptCount] = [0, 0];
     const lines = this.#lines();
     async function* keptLines(): AsyncGenerator<Uint8Array> {
       let chunk = "";
       for await (const { text } of lines) {
-        if (removedCount < count && pipelineIds.has(JSON.parse(text).pipeline_id)) removedCount++;
-        else [chunk, keptCount] = [`${chunk}${text}\n`, keptCount + 1];
+        const isOwn = pipelineIds.has(Object(parseOrUndefined(text)).pipeline_id);
+        if (isOwn && isRemoved(index++)) continue;
+        [chunk, keptCount] = [`${chunk}${text}\n`, keptCount + 1];
         if (chunk.length < CHUNK_BYTES) continue;
         yield Buffer.from(chunk);
         chunk = "";

@@ -17,12 +17,14 @@ import {
 } from "../../jobs/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { silentLogger } from "../../../base/telemetry/mod.ts";
-import { fromStageConfig } from "../../../steps/mod.ts";
+import { fromStageConfig, STAMP_KEY } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { checkStdinReaders, isStdout, withoutStdout } from "../standard_streams.ts";
+import type { Rejects } from "../../nightly/mod.ts";
+import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
 import { JobReport, type JobWording } from "./job_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
@@ -38,7 +40,11 @@ const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
-type RunOptions = JobWording & Pick<JobOptions, "batchLimits" | "guard"> & {
+export type RunOptions = JobWording & Pick<JobOptions, "batchLimits"> & {
+  /** Runs the job in place of `runJob`, for `copy --data-dir`. */
+  readonly runNight?: (options: JobOptions, rejects: Rejects | undefined) => Promise<JobResult>;
+  /** Whether the result has a line for each table. */
+  readonly listsLoads?: boolean;
   /** Whether the job could be run with `--data-dir`. */
   readonly canContinue: boolean;
 };
@@ -48,7 +54,7 @@ export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,
   io: Io,
-  { canContinue, batchLimits, guard, ...wording }: RunOptions,
+  { canContinue, batchLimits, runNight, listsLoads = false, ...wording }: RunOptions,
 ): Promise<number> {
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
@@ -92,7 +98,6 @@ export async function runPipelines(
       storage: invocation.dataDir ?? await createJobMemory(),
       config,
       batchLimits,
-      guard,
       timeoutMs,
       clock,
       timers,
@@ -101,17 +106,19 @@ export async function runPipelines(
       onFatal: failure.reject,
       certificates: credentials.tls.grpc,
     };
-    const result = await Promise.race([failure.promise, runJob(options)]);
+    const running = runNight?.(options, rejects && oldLettersOf(rejects, specs, input, report)) ??
+      runJob(options);
+    const result = await Promise.race([failure.promise, running]);
     report.end();
     const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
     if (isDryRun) printPlan(result, invocation, io);
-    else printOutcome(result, specs, invocation, outcomeIo, canContinue);
+    else printOutcome(result, specs, invocation, outcomeIo, { canContinue, listsLoads });
     if (result.kind === "interrupted") return signals.signal.reason as number;
     if (invocation.dataDir !== undefined) {
       await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
     }
     if (result.kind === "failed") return EXIT.failure;
-    const hasDead = report.deadLetterCount > 0 ||
+    const hasDead = report.deadLetterCount > 0 || (runNight && report.remainingCount) ||
       result.ledgers.values().some(({ dead }) => dead > 0);
     return hasDead ? EXIT.deadLetters : EXIT.ok;
   } catch (error) {
@@ -164,10 +171,14 @@ function inputOf(
   if (rejects !== undefined && flagValues.has("replay")) {
     const ids = new Set(specs.map(({ id }) => id));
     const remove = async (count: number) => {
-      report.remainingCount = await rejects.remove(ids, count);
+      report.remainingCount = await rejects.remove(ids, (index) => index < count);
     };
     const warn = (text: string) => report.onNotice(text);
-    for (const warning of specs.flatMap((spec) => findReplayWarning(spec) ?? [])) warn(warning);
+    // With a cursor, a replay reads its keys again.
+    for (const spec of flagValues.has("cursor") ? [] : specs) {
+      const warning = findReplayWarning(spec);
+      if (warning !== undefined) warn(warning);
+    }
     return { kind: "replay", read: () => rejects.read(ids, warn), remove };
   }
   if (flagValues.has("dry-run")) return { kind: "dry_run" };
@@ -175,10 +186,26 @@ function inputOf(
   if (rejects?.oldBytes) {
     report.onNotice(
       `${rejects.path} has dead letters of earlier runs; their rows are read again, so a replay ` +
-        "would deliver them twice",
+        "can deliver them twice",
     );
   }
   return { kind: "from_start" };
+}
+
+function oldLettersOf(
+  rejects: RejectsFile,
+  specs: readonly PipelineSpec[],
+  input: JobInput,
+  report: JobReport,
+): Rejects {
+  const ids = new Set(specs.map(({ id }) => id));
+  return {
+    readStamps: () => rejects.readMetadata(ids, STAMP_KEY),
+    async remove(isRemoved) {
+      const count = await rejects.remove(ids, isRemoved);
+      if (input.kind === "replay") report.remainingCount = count;
+    },
+  };
 }
 
 function readConfig({ config }: Invocation, { env, readFile }: Io): Config {
@@ -213,14 +240,18 @@ function listenForSignals(
   return { signal: abort.signal, [Symbol.dispose]: () => listeners.forEach((remove) => remove()) };
 }
 
-function printPlan({ kind, errors, plans }: JobResult, invocation: Invocation, io: Io): void {
+function printPlan(
+  { kind, errors, plans, loads }: JobResult,
+  invocation: Invocation,
+  io: Io,
+): void {
   for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
   const tables = plannedTables(plans);
   const last = kind === "finished"
     ? "dry run: nothing was written"
     : "dry run: the copy would fail";
-  const format = () => [...formatPlan(tables), last].join("\n");
-  printResult(io, invocation, { outcome: kind, errors, tables }, format);
+  const format = () => [...formatPlan(tables), ...formatLoads(loads), last].join("\n");
+  printResult(io, invocation, { outcome: kind, errors, tables, ...loads && { loads } }, format);
 }
 
 function printOutcome(
@@ -228,9 +259,9 @@ function printOutcome(
   specs: readonly PipelineSpec[],
   invocation: Invocation,
   io: Io,
-  canContinue: boolean,
+  { canContinue, listsLoads }: Pick<RunOptions, "canContinue" | "listsLoads">,
 ): void {
-  const { errors } = result;
+  const { errors, loads } = result;
   for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
   const waiting = result.ledgers.values().reduce((sum, { waiting }) => sum + waiting, 0);
   if (result.kind === "interrupted" || waiting > 0) {
@@ -256,11 +287,14 @@ function printOutcome(
   printResult(
     specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
-    { outcome: result.kind, errors, pipelines },
+    { outcome: result.kind, errors, pipelines, ...loads && { loads } },
     () =>
-      pipelines.map(({ id, accepted, delivered, filtered, dead, waiting, discarded }) =>
-        `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
-        `${waiting} waiting${discarded ? `, ${discarded} discarded` : ""}`
-      ).join("\n"),
+      [
+        ...formatLoads(listsLoads ? loads : []),
+        ...pipelines.map(({ id, accepted, delivered, filtered, dead, waiting, discarded }) =>
+          `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
+          `${waiting} waiting${discarded ? `, ${discarded} discarded` : ""}`
+        ),
+      ].join("\n"),
   );
 }

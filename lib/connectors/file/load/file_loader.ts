@@ -25,7 +25,7 @@ import { findCandidates, findSiblings } from "../moved_file.ts";
 import { BrokenCompressionError } from "../../../formats/compression.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
-import { reportEqualContent, reportReadAgain } from "../../../steps/read_again.ts";
+import { reportReadAgain } from "../../../steps/read_again.ts";
 import { isRepair, READ_AGAIN } from "../repair.ts";
 import { skipExisting } from "../resume_reader.ts";
 import type { UnreadInput } from "./unread_input.ts";
@@ -308,9 +308,7 @@ export class FileLoader {
   }
 
   async #start(file: OpenFile, pendingBase: bigint | undefined): Promise<FileReading> {
-    const { name, existing, unread } = this.options;
-    const isReplaced = this.#reason === "changed" && this.#sequence > 0n;
-    if (isReplaced) this.context.mode.job?.increment?.checkReplaced(name);
+    const { existing, unread } = this.options;
     const base = this.#newBase(file.openedState, pendingBase);
     const reading = await FileReading.start(this.options, file, base);
     const isExisting = !this.#hasOpened && existing?.inode === file.inode && existing.size > 0;
@@ -355,9 +353,7 @@ export class FileLoader {
     const resume = (file: OpenFile) => FileReading.resume(this.options, file, position);
     const before = "mark" in position ? position.file : { inode: position.inode, modifiedMs: 0 };
     const now = await readState(path);
-    // For a copy, a file that `rsync` has delivered again has only its added lines as new ones.
-    const goesByContent = this.context.mode.job?.increment !== undefined;
-    const isAtPath = goesByContent || now?.inode === before.inode ||
+    const isAtPath = now?.inode === before.inode ||
       ("mark" in position && isCopyOf(now, position.file));
     const atPath = isAtPath ? await this.#tryFile(path, resume) : undefined;
     // The next read opens it again.
@@ -429,7 +425,6 @@ export class FileLoader {
 
   async #push(records: SourceRecords): Promise<void> {
     this.#report(undefined);
-    if (this.#sequence === 0n) reportEqualContent(this.context, this.options.name);
     if (this.#hasNewBase) this.options.progress?.rebase();
     this.#hasNewBase = false;
     await this.push(records);

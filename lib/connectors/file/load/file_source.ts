@@ -11,7 +11,6 @@ import { FileTurns } from "./file_turns.ts";
 import { FileWatcher } from "../file_watcher.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
-import { checkNewFiles } from "./new_files.ts";
 import { FileLoader } from "./file_loader.ts";
 import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";
 import { checksumOfOptions } from "../repair.ts";
@@ -129,8 +128,7 @@ export class FileSource implements SourceStep {
     const shared = this.#shared;
     if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
     const { mode, status } = this.context;
-    const expectsMore = !endsWithInput(mode) || skipsExisting ||
-      (mode.job?.increment !== undefined && this.#inputs?.hasKeptTypes);
+    const expectsMore = !endsWithInput(mode) || skipsExisting;
     const canBeEmpty = expectsMore && this.#pattern.changedMs !== undefined;
     if (shared.matchedPattern !== this.options.path && unfinished.size === 0 && !canBeEmpty) {
       throw new PermanentError(`${this.options.path} matches no file`);
@@ -291,10 +289,6 @@ export class FileSource implements SourceStep {
       if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
     }
     const unread = names.filter((name) => !this.#finished.has(name));
-    if (this.context.mode.job?.increment !== undefined) {
-      const files = new Map(unread.map((name) => [name, this.#partitionOf(name)]));
-      await checkNewFiles(files, positions ?? new Map(), this.context, signal);
-    }
     await this.#inputs?.survey(await findInputFiles(unread, this.context.files), signal);
   }
 

@@ -11,7 +11,7 @@ import {
 } from "../../../formats/files/line_file.ts";
 import type { CsvOutput } from "../../../formats/csv/csv_output.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
-import type { SinkContext, StepResult } from "../../../steps/step.ts";
+import { type SinkContext, startsAfresh, type StepResult } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import { columnsOf, type CsvDialect, detectDialect, REMEDY } from "./csv_dialect.ts";
 import { addColumns, findLastRow, hasOlderEncoding } from "./csv_rows.ts";
@@ -51,7 +51,7 @@ export class CsvFile {
     const { delimiter = this.own.delimiter, headerStart = 0, lineEnd = "\n" } = dialect ?? {};
     const findLast = () => findLastRow(file, { delimiter, headerStart });
     // Such a job does not write a row of an earlier run again.
-    const keepsLast = this.context.mode.kind === "whole_job";
+    const keepsLast = startsAfresh(this.context.mode);
     const findEnd = async () => {
       const last = await findLast();
       return keepsLast && !last.isInQuotes ? { ...last, state: "kept" as const } : last;
@@ -123,7 +123,7 @@ export class CsvFile {
 
   /** On a node, records of any kind can follow each other. */
   #refuseUnmatched(header: readonly string[], fields: readonly string[]): void {
-    if (this.writers.hasRows || this.context.mode.kind !== "whole_job") return;
+    if (this.writers.hasRows || !startsAfresh(this.context.mode)) return;
     throw new TargetError(
       `has the columns ${listOf(header)}, but the input has only others: ${listOf(fields)}; ` +
         `rename them in one of the two, ${REMEDY}`,

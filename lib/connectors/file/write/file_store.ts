@@ -12,7 +12,7 @@ import {
 import { OpenFile } from "../../../formats/files/open_file.ts";
 import type { ReadFile } from "../../../formats/objects/encoders.ts";
 import { targetHasData } from "../../../steps/options/job_target.ts";
-import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { startsAfresh, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../../formats/objects/object_sink.ts";
 import type { Content } from "../../../formats/objects/content.ts";
@@ -112,7 +112,7 @@ export class FileStore implements ObjectStore {
   /** With a data directory, the next run uses the same name, and so removes what a crash has left. */
   async #writeBeside(path: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
     const { pipelineId, stageId, mode } = this.context;
-    const writer = mode.kind === "whole_job" ? randomHex(8) : "";
+    const writer = startsAfresh(mode) ? randomHex(8) : "";
     const id = hash("sha256", `${basename(path)}/${pipelineId}/${stageId}/${writer}`, "hex");
     const temporary = join(dirname(path), `.${id.slice(0, 16)}.tmp`);
     await Deno.mkdir(dirname(path), { recursive: true });

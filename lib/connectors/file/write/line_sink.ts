@@ -25,6 +25,7 @@ import {
   type InputTable,
   type LoadPlan,
   type SinkContext,
+  startsAfresh,
   type Step,
   type StepResult,
   StepUnavailableError,
@@ -116,7 +117,7 @@ export class LineSink implements Step {
 
   /** Throws PermanentError for a CSV file that a job cannot append to. */
   async #check(name: string, table: InputTable | undefined): Promise<void> {
-    if (this.#csv === undefined || this.context.mode.kind !== "whole_job") return;
+    if (this.#csv === undefined || !startsAfresh(this.context.mode)) return;
     const path = await this.#resolve(name);
     if (!(await Deno.stat(path).catch(() => undefined))?.isFile) return;
     const fields = table?.isTransformed ? [] : table?.shape.fields.map((it) => it.name) ?? [];

@@ -155,6 +155,10 @@ export class MysqlScanner implements Scanner<Table> {
       ${key.length > 0 ? `order by ${key.map(columnOf)}` : ""} ${
       limit < Infinity ? `limit ${limit}` : ""
     }`;
+    yield* this.stream(select);
+  }
+
+  async *stream(select: string): AsyncGenerator<ScannedRows> {
     try {
       const { link, wait } = this.client;
       const rows = new TextRows();

@@ -1,5 +1,4 @@
 /** The statements of the source that polls. */
-import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
 import { RowFormat } from "../../../databases/changes/row_format.ts";
@@ -16,7 +15,6 @@ import type {
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { TimeLimitError } from "../../../steps/time_limit.ts";
 import type { Client, Database } from "../connection/database.ts";
-import { DENIED, errorNumber, messageOf } from "../connection/errors.ts";
 import type { Link, Server } from "../connection/link.ts";
 import { applyServerSettings, passOnWarnings } from "../connection/session_settings.ts";
 import { compareKey } from "../columns/key_order.ts";
@@ -25,24 +23,25 @@ import { lacksCursor } from "../../../databases/polling/options.ts";
 import { parseQuery, partsOf, quoteTable, quoteText } from "../connection/quote.ts";
 import { converterOf, ROW_TRAITS } from "../columns/read_values.ts";
 import { type NamedColumn, toColumn } from "../columns/result_columns.ts";
-import { losesRepeatedHours, warnOfRepeatedHours } from "./repeated_hours.ts";
+import {
+  checkRepeatedHours,
+  CLOCKS,
+  explainRepeatedName,
+  factsOfQuery,
+  factsOfTable,
+  readFiles,
+} from "./cursor_facts.ts";
 import { columnOf, listOf } from "./row_reader.ts";
 import { isTable, type MysqlTable, readTable } from "../columns/table.ts";
 import { toField } from "../columns/types.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 
-const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
-  timestamp: "instant",
-  datetime: "local",
-  date: "date",
-};
 const NOW = "utc_timestamp(6)";
 /** Local times are at most 14 hours ahead of UTC. */
 const LATEST_LOCAL = "utc_timestamp(6) + interval 14 hour";
 const CLOCK_SKEW = "interval 1 minute";
 /** A scan of fewer costs little. */
 const MANY_ROWS = 10_000;
-const REPEATED_NAME = 1060;
 
 export class MysqlPolled implements Polled {
   relation!: Relation;
@@ -86,31 +85,19 @@ export class MysqlPolled implements Polled {
     return this.#use(async (client) => {
       await this.#readColumns(client);
       const { options: { table, query = "" }, relation: { columns: [first] } } = this;
-      const facts = {
-        isStandby: client.server.isReadOnly,
-        isRandom: false,
-        lacksIndex: false,
-        sequence: null,
-      };
-      if (table === undefined) {
-        const name = `${client.server.database}.query ${crc32(query).toString(16)}`;
-        return { ...facts, name, oid: null, files: [null, null] };
-      }
-      const [name, database = client.server.database] = partsOf(table);
+      if (table === undefined) return factsOfQuery(client.server, query);
+      const [name, schema = client.server.database ?? ""] = partsOf(table);
       const isRising = this.#table?.columns.some((it) => it.name === first && it.isAutoIncrement);
       const hasIndex = this.#table?.indexes.some(({ columns }) => columns[0] === first);
       const count = `select table_rows from information_schema.tables where ${isTable(table)}`;
-      const file = isRising ? await readFile(client, `${database}/${name}`) : null;
+      const [file = null] = await readFiles(client, isRising ? [{ schema, name }] : []);
       return {
-        ...{
-          ...facts,
-          name: `${database}.${name}`,
-          table: [database ?? "", name],
-          oid: name,
-          files: [file, file],
-        },
+        ...factsOfTable(
+          client.server,
+          { schema, name },
+          isRising ? { column: first, file } : undefined,
+        ),
         lacksIndex: !hasIndex && Number((await client.rows(count))[0]?.[0]) > MANY_ROWS,
-        sequence: isRising ? { name: first, cache: 1, rises: true } : null,
       };
     });
   }
@@ -235,18 +222,8 @@ export class MysqlPolled implements Polled {
   }
 
   #checkRepeatedHours(server: Server): void {
-    const isTime = ({ family }: NamedColumn): boolean => family === "timestamp";
-    if (!this.#isInZone || !losesRepeatedHours(server) || !this.#columns.some(isTime)) return;
-    const zone = server.zone?.name ?? "";
-    if (this.#cursor.some(isTime)) {
-      throw new PermanentError({
-        text:
-          `a timestamp as the cursor of ${this.#subject} would miss rows in an hour that repeats in ${zone}; ` +
-          "make its unix_timestamp() the cursor, or set serverSettings: false to read in UTC",
-        options: [["serverSettings", "false"]],
-      });
-    }
-    warnOfRepeatedHours(this.context.status, `rows of ${this.#subject} can have`, zone);
+    const read = { subject: this.#subject, columns: this.#columns, cursor: this.#cursor };
+    if (this.#isInZone) checkRepeatedHours(read, server, this.context.status);
   }
 
   #find(name: string): NamedColumn {
@@ -296,27 +273,6 @@ export class MysqlPolled implements Polled {
   }
 }
 
-function explainRepeatedName(error: unknown): never {
-  if (errorNumber(error) !== REPEATED_NAME) throw error;
-  throw new PermanentError(
-    `${messageOf(error)} in the query; give each column its own with \`as\``,
-  );
-}
-
 function isTrue(value: unknown): boolean {
   return String(value) === "1";
-}
-
-/** Changes when the table is truncated or rebuilt; null if that cannot be known. */
-async function readFile({ rows, server }: Client, path: string): Promise<string | null> {
-  const view = server.isMariaDb ? "innodb_sys_tables" : "innodb_tables";
-  try {
-    const [[id] = []] = await rows(
-      `select table_id from information_schema.${view} where name = ${quoteText(path)}`,
-    );
-    return id === undefined ? null : String(id);
-  } catch (error) {
-    if (DENIED.includes(errorNumber(error))) return null;
-    throw error;
-  }
 }

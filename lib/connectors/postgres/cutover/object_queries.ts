@@ -147,7 +147,7 @@ export const OTHER_TABLES = `
   select c.oid::regclass::text as id, nspname as schema, relname as name
   from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind in ('r', 'p') and ${IS_USER_SCHEMA} and c.oid <> all($1::oid[])
-    and relname !~ '^conveyor_(tables|progress|cutover)$'
+    and relname !~ '^conveyor_(tables|progress|cutover|loads)$'
     and not exists (select from pg_partition_ancestors(c.oid) where relid = any($1::oid[]))
     and not ${isInExtension("c.tableoid", "c.oid")}
   order by 1`;

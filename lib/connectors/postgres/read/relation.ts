@@ -34,7 +34,7 @@ const PRIMARY_KEY = `
   where named.oid is not null order by position`;
 
 const TABLE_FACTS = `
-  select concat_ws('.', current_database(), nspname, relname) as name, c.oid::text as oid,
+  select distinct on (position) concat_ws('.', current_database(), nspname, relname) as name, c.oid::text as oid,
     array[pg_relation_filenode(c.oid)::text, pg_relation_filenode(seqrelid)::text] as files,
     json_build_array(nspname, relname) as table, pg_is_in_recovery() as "isStandby",
     pg_get_expr(adbin, adrelid) ~ 'random|uuid_generate_v4|uuidv4' as "isRandom",
@@ -42,15 +42,16 @@ const TABLE_FACTS = `
       select from pg_index where indrelid = c.oid and indkey[0] = attnum) as "lacksIndex",
     case when seqrelid is not null then json_build_object('name', seqrelid::regclass::text,
       'cache', seqcache, 'rises', seqincrement > 0 and not seqcycle) end as sequence
-  from pg_class c join pg_namespace n on n.oid = relnamespace
-  left join pg_attribute on attrelid = c.oid and attname = $2
+  from json_array_elements($1) with ordinality listed (names, position)
+  left join pg_class c on c.oid = to_regclass(names->>0) left join pg_namespace n on n.oid = relnamespace
+  left join pg_attribute on attrelid = c.oid and attname = (names->>1)::name
   left join pg_attrdef d on adrelid = c.oid and adnum = attnum
-  left join pg_sequence on seqrelid in (
+  left join pg_sequence on seqrelid = any(array(
     select refobjid from pg_depend where classid = 'pg_attrdef'::regclass and objid = d.oid
     union all
     select objid from pg_depend where refclassid = 'pg_class'::regclass and refobjid = c.oid
-      and refobjsubid = attnum and deptype = 'i')
-  where c.oid = to_regclass($1)`;
+      and refobjsubid = attnum and deptype = 'i'))
+  order by position`;
 
 const QUERY_FACTS = `
   select current_database() || '.query ' || left(encode(sha256(convert_to($1, 'UTF8')), 'hex'), 8) as name,
@@ -102,11 +103,22 @@ export async function readFacts(
   { table, query: text = "" }: ReadOptions,
   { columns }: Relation,
 ): Promise<Facts> {
-  const [facts] = table === undefined
-    ? await query<Facts>(QUERY_FACTS, [text])
-    : await query<Facts>(TABLE_FACTS, [quoteTable(table), columns[0]]);
-  if (facts === undefined) throw noTable(table);
+  if (table === undefined) return await readFactsOfQuery(query, text);
+  const [facts] = await readFactsOfTables(query, [[quoteTable(table), columns[0]]]);
+  if (!facts?.oid) throw noTable(table);
   return facts;
+}
+
+export async function readFactsOfQuery(query: Query, text: string): Promise<Facts> {
+  return (await query<Facts>(QUERY_FACTS, [text]))[0] as Facts;
+}
+
+/** The facts of a table that does not exist have no `oid`. */
+export function readFactsOfTables(
+  query: Query,
+  columns: readonly (readonly [quotedTable: string, column: string])[],
+): Promise<readonly Facts[]> {
+  return query<Facts>(TABLE_FACTS, [JSON.stringify(columns)]);
 }
 
 function noTable(table: string | undefined): PermanentError {

@@ -10,6 +10,7 @@ import {
   type Session,
   type TextRow,
 } from "../dialect.ts";
+import { createOwnTable } from "../own_table.ts";
 import type { Column } from "../table_shape.ts";
 import { HEAD, type Head } from "./head.ts";
 import { encodeIds, type Id, type IdRange, rangeOf, WrittenIds } from "./id_list.ts";
@@ -24,31 +25,17 @@ function padded(number: bigint | number | string): string {
   return String(number).padStart(20, "0");
 }
 
-/** `subject`: what needs the table, for the message. */
 export async function createProgressTable<C extends Column>(
   dialect: Dialect<C>,
   connection: Connection<C>,
   signal: AbortSignal,
-  subject = "exactlyOnce",
 ): Promise<void> {
   const { textType: text, tableOptions } = dialect.progress;
   const create =
     `create table if not exists ${TABLE} (list varchar(32), last_number varchar(20), ` +
     `write_number varchar(20), first_number varchar(20), pipeline ${text}, content ${text}, ` +
     `warning ${text}, primary key (list, last_number, write_number))${tableOptions}`;
-  const run = (statement: string) =>
-    connection.transaction(signal, (session) => session.execute(statement, []));
-  const read = () => run(`select list from ${TABLE} where 1 = 0`);
-  // Creating needs a privilege, even if the table exists. It fails if another sink does it at the same time.
-  await read().catch(() => run(create)).catch(async (thrown) => {
-    if (await read().then(() => true, () => false)) return;
-    await run("select 1").catch((error: unknown) => Promise.reject(dialect.toTableError(error)));
-    const error = dialect.toTableError(thrown);
-    if (!(error instanceof PermanentError)) throw error;
-    throw new PermanentError(
-      `${error.message}; ${subject} needs to read and write a table: \`${create}\``,
-    );
-  });
+  await createOwnTable(dialect, connection, signal, { name: TABLE, create, user: "exactlyOnce" });
 }
 
 /** Reads and writes the table within one transaction. An error here never makes a dead letter. */

@@ -15,6 +15,7 @@ import {
   type LoadPlan,
   PermanentError,
   type SinkContext,
+  startsAfresh,
   type StepStatus,
   type TablePlan,
 } from "../../../steps/step.ts";
@@ -312,7 +313,7 @@ export function openJob<C extends Column>(
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
   // Only a source that reads each row once shows which keys the input repeats.
-  const readsOnce = mode.kind === "whole_job" || mode.job?.increment?.readsFiles === true;
+  const readsOnce = startsAfresh(mode) || mode.job?.increment?.kind === "files";
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
   const tables = new JobTables(dialect, connect(), options, context.status, keys);

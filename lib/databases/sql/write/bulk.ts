@@ -18,7 +18,7 @@ export class Bulk implements Disposable {
   #cells: CellRows | undefined;
 
   /** `first`: the row of the first record. Lines and cells of one shape have its table, fields and types. */
-  private constructor(private readonly records: RecordList, readonly first: Row) {}
+  private constructor(readonly records: RecordList, readonly first: Row) {}
 
   /** Undefined if the records can go to several tables, or the first one is no row. */
   static find(

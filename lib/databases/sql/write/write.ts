@@ -6,6 +6,7 @@ import type { CheckedCells } from "./cells.ts";
 import { RepeatWrite, type Session } from "../dialect.ts";
 import type { Admitted } from "../exactly_once/progress.ts";
 import { warnOfTimes } from "./guessed_times.ts";
+import { toLoadSession } from "../job/load_table.ts";
 import type { Known } from "../preparation.ts";
 import type { Row } from "../rows.ts";
 import type { Column, TableShape } from "../table_shape.ts";
@@ -46,6 +47,7 @@ export class Write<C extends Column> {
   /** What the current attempt has learned, and has admitted with `exactlyOnce`. */
   readonly #prepared = new Map<string, Known<C>>();
   #admitted: Admitted[] = [];
+  #onLoaded: (() => void) | undefined;
 
   constructor(
     private readonly target: SqlTarget<C>,
@@ -106,6 +108,7 @@ export class Write<C extends Column> {
         this.#prepared.clear();
         this.#admitted = [];
         if (!await body(session, cells)) throw new RollBack();
+        this.#onLoaded = await this.#noteLoads(session);
         return cells;
       });
       this.#onCommitted(cells);
@@ -170,6 +173,17 @@ export class Write<C extends Column> {
     };
   }
 
+  #noteLoads(session: Session<C>): Promise<() => void> | undefined {
+    const { loads, dialect } = this.target;
+    const rows = this.#rows;
+    const bulk = this.#bulk;
+    return loads?.note(toLoadSession(dialect, session), {
+      count: bulk?.count ?? rows.length,
+      recordAt: (index) => bulk?.records.at(index) ?? (rows[index] as Row).record,
+      tables: [...new Set(rows.map(({ table }) => table))],
+    });
+  }
+
   async #requestLostRows(): Promise<void> {
     const { source, context } = this.target;
     const lost = [...this.#prepared].filter(([, it]) => it.hasLostRows)
@@ -206,6 +220,7 @@ export class Write<C extends Column> {
   #onCommitted({ changed, skipped }: CheckedCells<C>): void {
     const { dialect, context, job, tables: { known } } = this.target;
     for (const { onCommitted } of this.#admitted) onCommitted();
+    this.#onLoaded?.();
     changed.report(context.status);
     countSkippedRows(skipped, context.status);
     for (const table of skipped.keys()) job?.proof.noteSkipped(table);

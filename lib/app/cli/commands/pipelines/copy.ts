@@ -1,19 +1,38 @@
-import { COPY_BATCH_LIMITS } from "../../../../base/mod.ts";
-import { randomHex } from "../../../../base/system.ts";
+import { COPY_BATCH_LIMITS, FatalError } from "../../../../base/mod.ts";
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
+import type { Origin, Target } from "../../../../steps/mod.ts";
+import { readNightState, runNight } from "../../../nightly/mod.ts";
 import type { Invocation } from "../../command.ts";
 import { FlagHints } from "../../copy/flag_hints.ts";
-import { findEarlierPattern, type RunCopy, runIncrement } from "../../copy/increment.ts";
-import { checkIncrement, routeOf } from "../../copy/increment_rules.ts";
+import {
+  checkIncrement,
+  checkPrintable,
+  checkRoute,
+  routeOf,
+  rulesOf,
+} from "../../copy/increment_rules.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";
-import { manifestOf, planCopy } from "../../copy/manifest.ts";
-import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
-import { EXIT, UsageError } from "../../errors.ts";
+import { type CopySteps, manifestOf, planCopy } from "../../copy/manifest.ts";
+import {
+  type CopyRequest,
+  DATABASE_FLAGS,
+  FILE_FLAGS,
+  hasSeveralTables,
+  parseRequest,
+} from "../../copy/request.ts";
+import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { escapeControlCharacters } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
-import { runPipelines } from "../../jobs/run_pipelines.ts";
+import { type RunOptions, runPipelines } from "../../jobs/run_pipelines.ts";
+
+type Copy = {
+  readonly origin: Origin;
+  readonly target: Target;
+  readonly request: CopyRequest;
+  readonly steps: CopySteps;
+};
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [from = "", to = ""], flagValues, dataDir } = invocation;
@@ -32,45 +51,86 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;
   if (warning) io.err(`warning: FROM: ${escapeControlCharacters(warning)}\n`);
-  const content = formatYaml(manifestOf(steps));
-  const pipelines = await compile(content, io);
-  const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
-  if (flagValues.has("print")) {
-    for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
-    io.out(content);
-    return EXIT.ok;
-  }
-  for (const [name, value] of secrets) Deno.env.set(name, value);
-  const runCopy: RunCopy = (invocation, io, guard) => {
-    const hints = new FlagHints(steps, request.continues);
-    const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
-    return runPipelines(pipelines, invocation, hinting, {
-      canContinue: false,
-      batchLimits: COPY_BATCH_LIMITS,
-      guard,
-      replayRemedy: hints.replayRemedy,
-      onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
-    });
-  };
-  if (dataDir === undefined) return await runCopy(invocation, io);
-  const options = {
-    dataDir,
-    route: routeOf(origin.place, steps),
-    runId: randomHex(16),
-    readsFiles: !isDatabase,
-    isDatabase: target.place.kind === "database",
-    hasAppend: flagValues.has("append"),
-    hasKey: flagValues.has("key"),
-  };
-  return await runIncrement(invocation, io, options, runCopy);
-}
-
-async function compile(content: string, io: Io): Promise<readonly CompiledPipeline[]> {
-  const { pipelines, errors } = await loadPipelines([{ name: "copy", content }]);
-  if (errors.length > 0) throw new UsageError(errors.map(describe).join("\n"));
+  const isPrinted = flagValues.has("print");
+  const pipelines = await compile(isPrinted || dataDir === undefined ? steps : forNight(steps));
   for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
     io.err(`warning: ${escapeControlCharacters(describe(warning))}\n`);
   }
+  const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
+  const listsLoads = isDatabase && dataDir !== undefined && hasSeveralTables(request);
+  if (isPrinted) {
+    if (isDatabase && dataDir !== undefined) checkPrintable(target.place, request);
+    for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
+    io.out(formatYaml(manifestOf(steps)));
+    return EXIT.ok;
+  }
+  for (const [name, value] of secrets) Deno.env.set(name, value);
+  const hints = new FlagHints(steps, request.continues);
+  const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
+  const copy = { origin: origin.place, target: target.place, request, steps };
+  return await runPipelines(pipelines, invocation, hinting, {
+    canContinue: false,
+    batchLimits: COPY_BATCH_LIMITS,
+    replayRemedy: hints.replayRemedy,
+    onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
+    listsLoads,
+    ...dataDir !== undefined && { runNight: nightOf(copy, dataDir, flagValues.has("from-start")) },
+  });
+}
+
+function nightOf(
+  { origin, target, request, steps }: Copy,
+  dataDir: string,
+  isFromStart: boolean,
+): NonNullable<RunOptions["runNight"]> {
+  const route = routeOf(origin, steps);
+  const { path: _, ...read } = steps.source.options;
+  const { table = "" } = steps.sink.options;
+  return (job, rejects) =>
+    runNight(job, {
+      dataDir,
+      route,
+      checkRoute: (earlier) => checkRoute(earlier, route, dataDir),
+      command: JSON.stringify([
+        Deno.hostname(),
+        route.resolved?.from,
+        origin.kind === "files" && origin.name,
+        read,
+        table,
+      ]),
+      target: String(table).replaceAll("${record.metadata.table}", "*"),
+      rules: rulesOf(origin, target, request, job.timeoutMs),
+      readsFiles: origin.kind === "files",
+      isFromStart,
+      rejects,
+      compileFor: (existing) =>
+        compile(forNight(planCopy(origin, target, { ...request, existing }))),
+      compilePrinted: () => compile(steps),
+    });
+}
+
+/** The list of loads does for `copy` what `exactlyOnce` does for the printed manifest. */
+function forNight({ source, sink }: CopySteps): CopySteps {
+  const { exactlyOnce: _, ...options } = sink.options;
+  return { source, sink: { ...sink, options } };
+}
+
+/** Returns the pattern by which an earlier run has read its folder. */
+async function findEarlierPattern(
+  { dataDir, flagValues }: Invocation,
+): Promise<string | undefined> {
+  if (dataDir === undefined || flagValues.has("from-start")) return undefined;
+  try {
+    return (await readNightState(dataDir))?.pattern;
+  } catch (error) {
+    throw error instanceof FatalError ? new CommandError(error.message) : error;
+  }
+}
+
+async function compile(steps: CopySteps): Promise<readonly CompiledPipeline[]> {
+  const content = formatYaml(manifestOf(steps));
+  const { pipelines, errors } = await loadPipelines([{ name: "copy", content }]);
+  if (errors.length > 0) throw new UsageError(errors.map(describe).join("\n"));
   return pipelines;
 }
 

@@ -1,12 +1,12 @@
 /** Compares a target of a copy that continues with what the last run has left. */
-import type { KnownTarget } from "./increment_state.ts";
+import type { TargetLoad } from "../../steps/mod.ts";
 
 export type TargetRules = {
   readonly dataDir: string;
   readonly isDatabase: boolean;
   readonly hasKey: boolean;
-  /** The user accepts a target that has lost data, and takes all rows of a replaced file for new ones. */
-  readonly hasAppend: boolean;
+  /** Whether an empty target gets all rows of its source again. */
+  readonly readsAgain: boolean;
   readonly isFromStart: boolean;
 };
 
@@ -15,7 +15,6 @@ export type SeenTarget = {
   readonly name: string;
   readonly hasData: boolean | undefined;
   readonly size: number | undefined;
-  readonly runCount: number | undefined;
 };
 
 export type Verdict = { readonly kind: "refusal" | "warning"; readonly text: string };
@@ -27,7 +26,7 @@ const REBUILD = "to rebuild it from the input that is still there, empty it and 
 /** Returns undefined if the copy can continue without a message. */
 export function judgeTarget(
   seen: SeenTarget,
-  known: KnownTarget | undefined,
+  known: TargetLoad | undefined,
   rules: TargetRules,
 ): Verdict | undefined {
   const verdict = known === undefined ? judgeNew(seen, rules) : judgeKnown(seen, known, rules);
@@ -48,8 +47,9 @@ function judgeNew(
   return refuse(`has data that is not from the runs in ${dataDir}; ${remedy}`);
 }
 
-function judgeKnown(seen: SeenTarget, known: KnownTarget, rules: TargetRules): Verdict | undefined {
+function judgeKnown(seen: SeenTarget, known: TargetLoad, rules: TargetRules): Verdict | undefined {
   if (known.isFilled && seen.hasData === false) {
+    if (rules.readsAgain) return undefined;
     const problem = "is missing or empty, although earlier runs have written to it";
     return refuse(`${problem}; add ${START_OR_APPEND}`);
   }
@@ -58,16 +58,12 @@ function judgeKnown(seen: SeenTarget, known: KnownTarget, rules: TargetRules): V
 
 function judgeTable(
   seen: SeenTarget,
-  known: KnownTarget,
+  known: TargetLoad,
   rules: TargetRules,
 ): Verdict | undefined {
-  const { dataDir, hasKey } = rules;
-  if (differenceOf(seen.runCount, known.runs?.written) < 0) return judgeRestored(seen, rules);
-  if (differenceOf(seen.runCount, known.runs?.count) > 0 && !hasKey && !known.isRunning) {
-    return refuse(
-      "has had later runs, so the data directory is an older copy, and rows could arrive twice; " +
-        `restore the newest ${dataDir}, or empty the table and add --from-start`,
-    );
+  const { hasKey } = rules;
+  if (known.isRunning && !hasKey && differenceOf(seen.size, known.size) > 0) {
+    return judgeFile(seen, known, rules);
   }
   if (differenceOf(seen.size, known.size) >= 0) return undefined;
   // Deleting rows is often intended, as for retention.
@@ -77,24 +73,9 @@ function judgeTable(
   );
 }
 
-function judgeRestored({ runCount }: SeenTarget, { hasKey, hasAppend }: TargetRules): Verdict {
-  const problem =
-    "is in a database that lacks the last run, such as an older backup or another database";
-  if (hasKey) {
-    const text = `${problem}, so rows can be missing`;
-    return hasAppend ? warn(text) : refuse(`${text}; add ${START_OR_APPEND}`);
-  }
-  // `exactlyOnce` has the lost rows read again. In a backup from before `--from-start`, it recognizes no row.
-  if (runCount !== 0) {
-    return warn(`${problem}; lost rows come back only from files that are still there`);
-  }
-  const text = `${problem}, so rows can be missing or arrive twice; ${REBUILD}`;
-  return hasAppend ? warn(text) : refuse(text);
-}
-
 function judgeFile(
   seen: SeenTarget,
-  known: KnownTarget,
+  known: TargetLoad,
   { dataDir }: TargetRules,
 ): Verdict | undefined {
   const growth = differenceOf(seen.size, known.size);

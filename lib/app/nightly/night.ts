@@ -1,0 +1,139 @@
+/** What the jobs of one run share: the list of loads, where it is kept, and their results. */
+import { Semaphore } from "../../base/concurrency.ts";
+import { messageOf } from "../../base/mod.ts";
+import type { CompiledPipeline } from "../../model/manifest/mod.ts";
+import {
+  type Existing,
+  type LoadResult,
+  type LoadTable,
+  type NightRules,
+  PermanentError,
+} from "../../steps/mod.ts";
+import type { JobOptions, JobResult, UseSink } from "../jobs/mod.ts";
+import type { LoadList } from "./load_list.ts";
+import { type EarlierState, type NightState, type Route, writeNightState } from "./night_state.ts";
+
+/** The dead letters that the file had before this run. */
+export type Rejects = {
+  /** Returns the metadata `load` of each. */
+  readStamps(): Promise<readonly (string | undefined)[]>;
+  remove(isRemoved: (index: number) => boolean): Promise<void>;
+};
+
+export type NightOptions = {
+  readonly dataDir: string;
+  readonly route: Route;
+  /** Throws FatalError if the directory has continued another copy. */
+  readonly checkRoute: (earlier: Route) => void;
+  /** The same for all runs of this command on this machine. With it, a new directory finds the list of its files. */
+  readonly command: string;
+  /** See `ListOptions.target`. */
+  readonly target: string;
+  readonly rules: NightRules;
+  readonly readsFiles: boolean;
+  readonly isFromStart: boolean;
+  readonly rejects: Rejects | undefined;
+  /** Returns the pipeline of one table. */
+  readonly compileFor: (existing: Existing) => Promise<readonly CompiledPipeline[]>;
+  /** The pipeline as `once` runs it, and as 0.6.0 has stored it. */
+  readonly compilePrinted: () => Promise<readonly CompiledPipeline[]>;
+};
+
+/** So many characters of a digest tell the files of one list apart. */
+const DIGEST_CHARS = 12;
+
+export class Night {
+  /** The sink of the first job. */
+  useSink!: UseSink;
+  list!: LoadList;
+  /** Whether the target keeps the list. Otherwise the data directory does. */
+  isInTarget = false;
+  /** Whether a plan has passed. Before that, nothing is stored. */
+  isStarted = false;
+  readonly results: Map<string, LoadResult> = new Map();
+  readonly errors: Set<string> = new Set();
+  /** The jobs beside the first one. */
+  readonly jobs: Promise<JobResult>[] = [];
+  readonly #saving = new Semaphore(1);
+  #files: NightState["files"];
+  #savedState: string;
+
+  constructor(
+    readonly options: NightOptions,
+    readonly job: JobOptions,
+    readonly state: NightState | EarlierState | undefined,
+  ) {
+    this.#files = state?.v === 2 && !options.isFromStart ? state.files : [];
+    this.#savedState = JSON.stringify(state);
+  }
+
+  get isDryRun(): boolean {
+    return this.job.input.kind === "dry_run";
+  }
+
+  get lastFiles(): NightState["files"] {
+    return this.#files;
+  }
+
+  /** Returns undefined if the target is no database. */
+  withTable<T>(task: (table: LoadTable) => Promise<T>): Promise<T | undefined> {
+    return this.useSink((sink, signal) => sink.withLoads(task, signal));
+  }
+
+  /** Call it when a plan has passed, before its entries are put. A role that may create no table keeps working. */
+  async start(): Promise<void> {
+    if (this.isStarted) return;
+    const wasInTarget = this.isInTarget;
+    const create = (table: LoadTable): Promise<boolean> =>
+      table.create().then(() => true, (error: unknown) => {
+        if (wasInTarget || !(error instanceof PermanentError)) throw error;
+        this.job.listener.onNotice(
+          `the list of loads is kept in ${this.options.dataDir}, so a restore of the target is not ` +
+            `noticed, and a run that is killed can repeat rows without a key: ${error.message}`,
+        );
+        return false;
+      });
+    this.isInTarget = await this.withTable(create) ?? false;
+    this.isStarted = true;
+  }
+
+  /** Throws FatalError, and the errors of the sink. */
+  save(): Promise<void> {
+    return this.#saving.run(async () => {
+      const { list } = this;
+      if (!this.isInTarget) list.markSaved();
+      else if (!list.isSaved) {
+        await this.withTable(async (table) => {
+          let confirm = (): void => {};
+          await table.transaction(async (session) => void (confirm = await list.write(session)));
+          confirm();
+        });
+      }
+      await this.#saveState();
+    });
+  }
+
+  /** A list in the target has all rows already. */
+  reportUnsaved(error: unknown): void {
+    const text = `the end of this run is not noted: ${messageOf(error)}`;
+    if (this.isInTarget) this.job.listener.onNotice(text);
+    else this.errors.add(text);
+  }
+
+  /** Call it at the end of a run that has compared the files with the list. */
+  noteFiles(): void {
+    const loads = this.isInTarget ? this.list.ofKind("file").filter(({ rows }) => rows > 0) : [];
+    this.#files = loads.flatMap(({ name, digest }) =>
+      digest ? [[name, digest.slice(0, DIGEST_CHARS)] as const] : []
+    );
+  }
+
+  async #saveState(): Promise<void> {
+    const { options: { dataDir, route }, list } = this;
+    const loads = this.isInTarget ? undefined : list.all();
+    const state = { ...route, v: 2 as const, list: list.options.id, loads, files: this.#files };
+    const text = JSON.stringify(state);
+    if (text !== this.#savedState) await writeNightState(dataDir, state);
+    this.#savedState = text;
+  }
+}

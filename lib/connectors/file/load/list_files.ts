@@ -1,0 +1,152 @@
+/** Lists the local files of `copy --data-dir`. */
+import { basename, join, relative } from "@std/path";
+import { sleep } from "../../../base/wait.ts";
+import { withoutCompression } from "../../../formats/compression.ts";
+import { FileError } from "../../../formats/file_text.ts";
+import { isWrittenBy } from "../../../formats/files/line_file.ts";
+import {
+  type FileInfo,
+  isSameState,
+  OpenFile,
+  readState,
+} from "../../../formats/files/open_file.ts";
+import { type ListedFile, loadedUpTo, newFileLoad } from "../../../formats/loads/listed_file.ts";
+import type { Listing } from "../../../formats/loads/new_files.ts";
+import { FileChangedError } from "../../../formats/text_stream.ts";
+import type { FileLoad } from "../../../steps/loads.ts";
+import { type EarlierProgress, PermanentError, type StepContext } from "../../../steps/step.ts";
+import { isPattern, patternOf } from "../file_pattern.ts";
+import { decodeFilePosition, decodePending, decodeUnread, isUnfinished } from "../file_position.ts";
+import { SETTLE_MS } from "../file_reading.ts";
+import { TableWarnings } from "../find_tables.ts";
+import { FILE_LIMITS } from "../limits.ts";
+import { partitionOf } from "../path_partitions.ts";
+import { QuickStat } from "../quick_stat.ts";
+import { checksumOfOptions } from "../repair.ts";
+import type { LoadOptions } from "../source_options.ts";
+
+/** Reading such a file shows whether it is complete. */
+const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
+
+/** Throws PermanentError. */
+export async function listFiles(
+  options: LoadOptions,
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<Listing> {
+  const pattern = patternOf(options, context);
+  const paths = await pattern?.match() ?? [options.path];
+  const onEmpty = (): never => {
+    throw new PermanentError(`${options.path} ${pattern ? "matches no file" : "does not exist"}`);
+  };
+  await new TableWarnings(context).check(paths);
+  const stat = new QuickStat();
+  const folder = folderOf(options.path);
+  const files: ListedFile[] = [];
+  let state: FileInfo | undefined;
+  for (const path of paths) {
+    state = await stat.read(path, state);
+    if (state === undefined) continue;
+    files.push(toListed(path, pattern ? nameIn(folder, path) : basename(path), state, context));
+    if (!HAS_OWN_END.test(path)) await waitForLastLine(path, state, context, signal);
+  }
+  if (files.length === 0 && pattern?.changedMs === undefined) onEmpty();
+  const optionsChecksum = checksumOfOptions(options);
+  return { files, optionsChecksum, onEmpty, convert: (earlier) => convert(earlier, files) };
+}
+
+/** Returns the folders before the first wildcard, as the matches of the pattern have them. */
+function folderOf(pattern: string): string {
+  return join(/^(?:[^*?[{/]*\/)*/.exec(pattern)?.[0] || ".");
+}
+
+function nameIn(folder: string, path: string): string {
+  return folder.endsWith("/") && path.startsWith(folder)
+    ? path.slice(folder.length)
+    : relative(folder, path);
+}
+
+function toListed(path: string, name: string, state: FileInfo, context: StepContext): ListedFile {
+  const { inode, size, modifiedMs, changedMs } = state;
+  const isSettled = context.clock.wall() - changedMs > SETTLE_MS;
+  const checkUnchanged = (now: FileInfo): void => {
+    const isKept = now.size > size || (now.size === size && now.modifiedMs === modifiedMs);
+    if (now.inode !== inode || !isKept) throw new FileChangedError();
+  };
+  return {
+    path,
+    name,
+    size,
+    modifiedMs,
+    version: isSettled ? `${inode} ${size} ${modifiedMs} ${changedMs}` : undefined,
+    async use(read) {
+      const resolved = await context.files.resolve(path);
+      if (isWrittenBy(resolved, context.pipelineId)) {
+        throw new FileError("is written by a sink of the same pipeline; move one of them");
+      }
+      const file = await OpenFile.open(resolved);
+      if (file === undefined) throw new FileError("was removed before it was read");
+      try {
+        checkUnchanged(file.openedState);
+        // Lines that were added since the listing wait for the next run.
+        return await read({
+          read: (at, count) => file.read(at, Math.max(0, Math.min(count, size - at))),
+          readSize: () => Promise.resolve(size),
+        });
+      } finally {
+        file.release();
+      }
+    },
+  };
+}
+
+/** A last line without a line break is complete only if the file has stopped changing. */
+async function waitForLastLine(
+  name: string,
+  state: FileInfo,
+  { clock, timers, files }: StepContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { restMs } = FILE_LIMITS;
+  const waitMs = Math.min(
+    restMs,
+    state.changedMs + restMs - clock.wall(),
+    state.modifiedMs + restMs - clock.wall(),
+  );
+  if (waitMs <= 0 || state.size === 0) return;
+  const file = await OpenFile.open(await files.resolve(name));
+  const end = await file?.read(Math.max(0, state.size - 2), 2).finally(() => file.release());
+  // In UTF-16, a NUL follows the line break.
+  if (end === undefined || /[\r\n]\0?$/.test(end.toString("latin1"))) return;
+  await sleep(timers, waitMs, signal);
+  if (isSameState(state, await readState(name))) return;
+  throw new PermanentError(`${name} is being written; run the copy again when it is complete`);
+}
+
+/** 0.6.0 has a position for the hash of each path. */
+function convert(earlier: EarlierProgress, files: readonly ListedFile[]): FileLoad[] {
+  const folder = folderOf(earlier.from);
+  const names = [
+    ...earlier.files.map(({ name }) => nameIn(folder, name)),
+    ...files.flatMap(({ name }) => [name, withoutCompression(name)]),
+  ];
+  const byPartition = new Map(
+    names.map((name) => [isPattern(earlier.from) ? partitionOf(join(folder, name)) : 0, name]),
+  );
+  return [...earlier.points].flatMap(([partition, point]) => {
+    const position = decodeFilePosition(point);
+    const known = position ?? decodePending(point);
+    if (known === undefined || !("mark" in known)) return [];
+    const { base, mark: { offset, checksum }, file, openBytes, detected, failedOptions } = known;
+    const name = byPartition.get(partition) ?? decodeUnread(point.position).name ?? "";
+    const settled = Math.max(position ? offset : 0, Number((point.written ?? base) - base));
+    return {
+      ...loadedUpTo(newFileLoad(`partition ${partition}`, name, file.modifiedMs), settled),
+      order: Math.floor(file.changedMs),
+      mark: { offset, checksum, openBytes },
+      detected,
+      isComplete: !isUnfinished(point.position),
+      failedOptions: failedOptions || undefined,
+    };
+  });
+}

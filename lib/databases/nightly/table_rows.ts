@@ -1,0 +1,113 @@
+/** Pushes the rows of a table as parts of its load. */
+import { hash } from "node:crypto";
+import { NO_BYTES } from "../../base/mod.ts";
+import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
+import type { TableLoad } from "../../steps/loads.ts";
+import type { AddPart, InputTable, LoadPart, Push } from "../../steps/step.ts";
+import { RecentPages } from "../changes/line_batch.ts";
+import type { Tuple } from "../changes/ports.ts";
+import type { Cursor } from "../polling/cursor.ts";
+import { metadataOf, toRecords } from "../whole/read_whole.ts";
+import type { OrderedRows, PreparedTable, Scan, SnapshotTable } from "./snapshot.ts";
+
+type CursorAt = (index: number) => Cursor;
+
+export type Output = {
+  readonly id: string;
+  readonly push: Push;
+  readonly addPart: AddPart<TableLoad>;
+};
+
+/** `isUnique`: no two rows have the same cursor. */
+export type Positions = { readonly isUnique: boolean };
+
+export class TableRows {
+  readonly input: InputTable;
+  readonly #recent = new RecentPages();
+  #open: AsyncIterator<OrderedRows> | undefined;
+
+  constructor(private readonly table: SnapshotTable, private readonly prepared: PreparedTable) {
+    this.input = {
+      metadata: metadataOf(table),
+      shape: prepared.format.shape,
+      lastId: prepared.lastId,
+    };
+  }
+
+  /** With `positions`, the entry follows the rows, so that the next run continues after a failure. */
+  async push(scan: Scan, positions: Positions | undefined, output: Output): Promise<void> {
+    let before: { next?: Cursor } = {};
+    for await (const { records, cursorAt } of this.read(scan)) {
+      const own: typeof before = {};
+      if (positions?.isUnique === false) before.next = cursorAt(0);
+      before = own;
+      await pushPart(records, output, (load, count) => {
+        if (positions === undefined) return load;
+        const position = cursorAt(count - 1);
+        const next = count < records.length ? cursorAt(count) : own.next;
+        // A position among equal cursors would skip the rest of them.
+        return positions.isUnique || (next !== undefined && `${next}` !== `${position}`)
+          ? { ...load, position }
+          : load;
+      });
+    }
+  }
+
+  async *read(
+    scan: Scan,
+  ): AsyncGenerator<{ readonly records: SourceRecords; readonly cursorAt: CursorAt }> {
+    const places = scan.order.map((column) => this.table.columns.indexOf(column));
+    const origin = {
+      format: this.prepared.format,
+      metadata: this.input.metadata,
+      recent: this.#recent,
+      hasKeys: false,
+      base: 0n,
+      positionAfter: (row: Tuple) =>
+        new TextEncoder().encode(JSON.stringify(places.map((i) => row[i]))),
+    };
+    const open = this.#open = this.prepared.read(scan)[Symbol.asyncIterator]();
+    for (let next; !(next = await open.next()).done;) {
+      const { rows, cursorAt: ownCursorAt } = next.value;
+      for (const records of toRecords(rows, origin)) {
+        const cursorAt: CursorAt = (index) => {
+          const record = records.at(index);
+          return ownCursorAt?.(Number(record?.sequence) - 1) ??
+            JSON.parse(new TextDecoder().decode(record?.position));
+        };
+        if (records.length > 0) yield { records, cursorAt };
+      }
+    }
+  }
+
+  /** After a failure, the connection is free for the next table only at the end of these rows. */
+  async skipRest(): Promise<void> {
+    while ((await this.#open?.next().catch(() => undefined))?.done === false);
+  }
+}
+
+export async function pushPart(
+  records: SourceRecords,
+  { id, push, addPart }: Output,
+  onSettled: LoadPart<TableLoad>["onSettled"] = (load) => load,
+): Promise<void> {
+  const base = addPart({
+    id,
+    count: records.length,
+    onSettled,
+    stampOf: (_, payload) => stampOf(payload),
+  });
+  await push(
+    records instanceof SourceBatch
+      ? new SourceBatch({ ...records.parts, base, positionAt: () => NO_BYTES })
+      : records.map((it, i) => ({ ...it, sequence: base + BigInt(i + 1), position: NO_BYTES })),
+  );
+}
+
+/** Identifies a version of a row. It survives a tool that formats the file of dead letters. */
+export function stampOf(payload: Uint8Array): string {
+  return hash("sha256", new TextDecoder().decode(payload).replaceAll(/\s/g, ""), "hex").slice(
+    0,
+    16,
+  );
+}

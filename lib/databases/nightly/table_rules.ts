@@ -1,0 +1,141 @@
+/** Decides how a table is copied, from its columns, the flags and its last load. */
+import type { Millis } from "../../base/mod.ts";
+import type { TableLoad } from "../../steps/loads.ts";
+import { inAnyCase } from "../../steps/names.ts";
+import { type NightRules, PermanentError } from "../../steps/step.ts";
+import type { SnapshotColumn, SnapshotTable } from "./snapshot.ts";
+
+type Table = Pick<SnapshotTable, "name" | "columns" | "key">;
+
+/** `key` is empty if the target is a file. */
+export type Method =
+  | {
+    readonly kind: "cursor";
+    readonly key: readonly string[];
+    /** The columns of `--cursor`. */
+    readonly given: readonly SnapshotColumn[];
+    /** The same, followed by those of the keys. */
+    readonly cursor: readonly SnapshotColumn[];
+  }
+  | {
+    readonly kind: "update" | "replace";
+    readonly key: readonly string[];
+    readonly reason: string;
+  };
+
+const TIME = /^('?)(\d{4}-\d\d-\d\d)(?:([ T])(\d\d:\d\d(?::\d\d)?))?/;
+/** Seconds since 1970, or their thousandths, millionths or billionths. */
+const EPOCH = /^[12]\d{9}((?:\d{3}){0,3})(\.\d+)?$/;
+
+export function hasName({ name }: Pick<Table, "name">, given: string): boolean {
+  const names = name === undefined ? [] : [name.name, `${name.schema}.${name.name}`];
+  return names.some((it) => it.toLowerCase() === given.toLowerCase());
+}
+
+/** Undefined if the table lacks one. */
+export function findColumns(
+  { columns }: Table,
+  wanted: readonly string[],
+): SnapshotColumn[] | undefined {
+  const names = columns.map(({ name }) => name);
+  const found = wanted.flatMap((it) =>
+    columns[names.indexOf(names.includes(it) ? it : inAnyCase(names, it))] ?? []
+  );
+  return found.length === wanted.length ? found : undefined;
+}
+
+/** Throws PermanentError. */
+export function chooseMethod(
+  table: Table,
+  rules: NightRules,
+  earlier: TableLoad | undefined,
+): Method {
+  const given = chooseCursor(table, rules);
+  const key = chooseKey(table, rules);
+  if (given !== undefined && (key.length > 0 || !rules.isDatabase)) {
+    const cursor = [...new Set([...given, ...findColumns(table, [...key, ...table.key]) ?? []])];
+    return { kind: "cursor", key, given, cursor };
+  }
+  if (!rules.hasSeveralTables) {
+    throw new PermanentError(
+      "there is no primary key; add --key COLUMNS, so that a row which has changed or is read " +
+        "again is not written twice",
+    );
+  }
+  const reason = given === undefined ? "it has no cursor" : "it has no primary key";
+  // Its target can have rows that the source has deleted since.
+  const keepsRows = rules.hasAppend || Boolean(earlier?.cursor.length);
+  if (!keepsRows) return { kind: "replace", key: [], reason };
+  if (key.length > 0) return { kind: "update", key, reason };
+  const remedy = rules.hasAppend ? "remove --append" : "add --from-start";
+  throw new PermanentError(
+    `${reason}; to replace its target, ${remedy}; or leave it out with --exclude`,
+  );
+}
+
+function chooseCursor(
+  table: Table,
+  { cursors, hasSeveralTables }: NightRules,
+): SnapshotColumn[] | undefined {
+  const named = cursors.filter((it) => !hasSeveralTables || hasName(table, it.table ?? ""));
+  if (named.length > 0) {
+    return requireColumns(
+      table,
+      named.flatMap(({ columns }) => columns),
+      "--cursor",
+    );
+  }
+  return cursors.filter((it) => it.table === undefined)
+    .map(({ columns }) => findColumns(table, columns)).find((it) => it !== undefined);
+}
+
+function chooseKey(
+  table: Table,
+  { key, isDatabase, hasSeveralTables }: NightRules,
+): readonly string[] {
+  if (!isDatabase) return [];
+  if (key.length === 0 || (hasSeveralTables && table.key.length > 0)) return table.key;
+  const columns = hasSeveralTables ? findColumns(table, key) : requireColumns(table, key, "--key");
+  return columns?.map(({ name }) => name) ?? [];
+}
+
+function requireColumns(table: Table, names: readonly string[], flag: string): SnapshotColumn[] {
+  const missing = names.find((name) => findColumns(table, [name]) === undefined);
+  if (missing === undefined) return findColumns(table, names) ?? [];
+  throw new PermanentError(`there is no column "${missing}"; correct ${flag}`);
+}
+
+export function compareColumns(
+  before: NonNullable<TableLoad["columns"]>,
+  now: readonly SnapshotColumn[],
+): { readonly changed: readonly string[]; readonly dropped: readonly string[] } {
+  const types = new Map(before);
+  const names = new Set(now.map(({ name }) => name));
+  return {
+    changed: now.filter(({ name, type }) => types.get(name) !== type).map(({ name }) => name),
+    dropped: [...types.keys()].filter((name) => !names.has(name)),
+  };
+}
+
+export function isTime(value: string): boolean {
+  return TIME.test(value);
+}
+
+/** Whether a row can still get this value long after another one has: a day, or the number of a batch. */
+export function isCoarse(value: string): boolean {
+  return TIME.exec(value)?.[4] === undefined && !EPOCH.test(value);
+}
+
+/** Returns the value of a cursor that long before this one, in its notation. Undefined if it is no time. */
+export function subtract(value: string, durationMs: Millis): string | undefined {
+  const [, fraction] = EPOCH.exec(value) ?? [];
+  if (fraction !== undefined) {
+    return `${Number(value.slice(0, 10)) - Math.ceil(durationMs / 1_000)}${fraction}`;
+  }
+  const [found, quote, date, separator = "", time = ""] = TIME.exec(value) ?? [];
+  const timeMs = Date.parse(`${date}T${time || "00:00"}Z`) - durationMs;
+  if (found === undefined || Number.isNaN(timeMs)) return undefined;
+  const earlier = new Date(Math.max(timeMs, Date.parse("0001-01-01"))).toISOString();
+  const clock = earlier.slice(11, 11 + time.length);
+  return `${quote}${earlier.slice(0, 10)}${separator}${clock}${value.slice(found.length)}`;
+}

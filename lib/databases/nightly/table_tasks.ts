@@ -1,0 +1,105 @@
+/** What a run does with one table: its scans, and how they change its entry. */
+import type { StepRecord } from "../../model/record/mod.ts";
+import type { TableLoad } from "../../steps/loads.ts";
+import type { LoadResult, TableNight } from "../../steps/step.ts";
+import type { Cursor } from "../polling/cursor.ts";
+import { ReplayedKeys } from "./replayed_keys.ts";
+import { type Scan, type SnapshotTable, subjectOf } from "./snapshot.ts";
+import type { Change, TableFacts } from "./table_change.ts";
+import type { Output, TableRows } from "./table_rows.ts";
+import { findColumns, type Method } from "./table_rules.ts";
+
+export type TableTask = {
+  readonly action: LoadResult["action"];
+  readonly notes: readonly string[];
+  /** The entry before the first row. */
+  readonly load: TableLoad;
+  readonly scans: readonly Scan[];
+  push(rows: TableRows, output: Output): Promise<void>;
+  /** Is called if the job has succeeded. Throws PermanentError. */
+  readonly onEnded?: (() => void | Promise<void>) | undefined;
+};
+
+/**
+ * `safe` is a position before which no transaction can still add a row. With a key, the rows beyond it are copied too, so
+ * that all tables are those of one snapshot; the next run reads them again.
+ */
+export async function cursorTask(
+  { table, method: { key, cursor }, queries, facts: { name, oid, files }, earlier }: TableFacts,
+  { last, hasDoubt, notes, check }: Change,
+  safe: Cursor | undefined,
+  entry: TableLoad,
+): Promise<TableTask> {
+  const hasKey = key.length > 0;
+  const end = safe ?? last;
+  const start = hasDoubt && last !== undefined ? queries.sinceDoubt(last) : queries.after(last);
+  const ordered = end &&
+    {
+      where: `${queries.hasCursor} and ${start} and ${queries.order.compare("<=", end)}`,
+      order: cursor,
+    };
+  const rest = hasKey ? { where: queries.beyond(end), order: cursor } : undefined;
+  const recent = hasKey && end !== undefined ? await queries.readRecent(end) : undefined;
+  return {
+    action: last !== undefined ? "continued" : earlier?.rows ? "reread" : "new",
+    notes,
+    load: {
+      ...entry,
+      columns: table.columns.map(({ name, type }) => [name, type]),
+      cursor: cursor.map(({ name }) => name),
+      position: last,
+      origin: { name, oid, files },
+      recent: last && entry.recent,
+    },
+    scans: [ordered ?? [], rest ?? []].flat(),
+    async push(rows, output) {
+      if (ordered) await rows.push(ordered, { isUnique: hasKey || table.key.length > 0 }, output);
+      if (rest) await rows.push(rest, undefined, output);
+      output.addPart({
+        id: output.id,
+        count: 0,
+        onSettled: (it) => ({ ...it, position: end, recent }),
+      });
+    },
+    onEnded: check,
+  };
+}
+
+export function wholeTask(
+  table: SnapshotTable,
+  { kind, reason }: Exclude<Method, { kind: "cursor" }>,
+  entry: TableLoad,
+): TableTask {
+  const scan = { where: "true", order: findColumns(table, table.key) ?? [] };
+  return {
+    action: kind === "replace" ? "replaced" : "reread",
+    notes: [
+      `${subjectOf(table)} is ${kind === "replace" ? "replaced" : "read whole"}, since ${reason}`,
+    ],
+    load: { ...entry, position: undefined, recent: undefined },
+    scans: [scan],
+    push: (rows, output) => rows.push(scan, undefined, output),
+  };
+}
+
+/** Returns undefined if the table has no dead letters. */
+export function replayTask(
+  table: SnapshotTable,
+  { key }: Method,
+  entry: TableLoad,
+  replay: NonNullable<TableNight["replay"]>,
+): TableTask | undefined {
+  const isOwn = ({ metadata }: StepRecord): boolean =>
+    metadata.get("table") === table.name?.name && metadata.get("schema") === table.name?.schema;
+  const letters = replay.letters.filter(isOwn);
+  if (letters.length === 0 || key.length === 0) return undefined;
+  const keys = new ReplayedKeys(table, key, entry.cursor, letters);
+  return {
+    action: "replayed",
+    notes: [],
+    load: entry,
+    scans: [keys.scan],
+    push: (rows, output) => keys.push(rows, output),
+    onEnded: () => replay.remove(keys.letters, keys.deleted),
+  };
+}

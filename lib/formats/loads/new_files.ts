@@ -1,0 +1,169 @@
+/** Reads what the list of loads lacks of the files or objects of a source. */
+import type { FileLoad } from "../../steps/loads.ts";
+import {
+  type EarlierProgress,
+  type FileNight,
+  type PartitionRead,
+  PermanentError,
+  type StepContext,
+} from "../../steps/step.ts";
+import { ContentError } from "../file_text.ts";
+import { explainingFile, type WholeOptions } from "../files/whole_files.ts";
+import { columnsInPath } from "../hive_paths.ts";
+import type { ReadableFile } from "../input.ts";
+import { PathColumns } from "../path_columns.ts";
+import { noticesFor } from "../read_options.ts";
+import { openReader } from "../record_reader.ts";
+import { FileChangedError } from "../text_stream.ts";
+import { type InputFile, InputTables } from "../typing/input_tables.ts";
+import { tableNameOf } from "../typing/names.ts";
+import { findMarks, readContent } from "./content.ts";
+import { addFilePart, encodeMark } from "./file_parts.ts";
+import type { ListedFile } from "./listed_file.ts";
+import { matchFiles } from "./match_files.ts";
+import { planFiles, type PlannedFile } from "./plan_files.ts";
+
+export type Listing = {
+  /** In the order of their names. */
+  readonly files: readonly ListedFile[];
+  /** The checksum of the options that decide which lines are dead letters. */
+  readonly optionsChecksum: number;
+  /** Is called if there are no files, and no run has loaded any. */
+  onEmpty(): void;
+  convert(earlier: EarlierProgress): readonly FileLoad[];
+};
+
+/** It outlives a run of its source, so that reading continues after an outage. */
+export class NewFiles {
+  readonly #inputs: InputTables;
+  readonly #pathColumns: PathColumns;
+  /** The files that are not read to their end yet, the next one last. */
+  #queue: PlannedFile[] | undefined;
+  /** The end of the last record that was pushed of the next file. */
+  #pushed: number | undefined;
+  #optionsChecksum = 0;
+  #doneBytes = 0;
+  #totalBytes = 0;
+
+  constructor(
+    private readonly options: WholeOptions,
+    private readonly context: StepContext,
+    private readonly night: FileNight,
+  ) {
+    this.#inputs = new InputTables(options, context);
+    this.#pathColumns = new PathColumns(options.partitions, context.status);
+  }
+
+  async read(list: () => Promise<Listing>, read: PartitionRead): Promise<void> {
+    const queue = this.#queue ??= (await this.#plan(await list(), read.signal)).reverse();
+    for (let next; (next = queue.at(-1)) !== undefined; queue.pop()) {
+      await this.#load(next, read);
+      this.#pushed = undefined;
+    }
+  }
+
+  async #plan(listing: Listing, signal: AbortSignal): Promise<PlannedFile[]> {
+    const { options, night, context: { status } } = this;
+    const loads = await night.open(listing.convert);
+    if (listing.files.length === 0 && loads.length === 0) listing.onEmpty();
+    const { empty = [], filled = [] } = Object.groupBy(
+      listing.files,
+      (it) => it.size ? "filled" : "empty",
+    );
+    const rules = {
+      hasKey: night.rules.key.length > 0,
+      hasAppend: night.rules.hasAppend,
+      hasFileColumn: Boolean(options.fileColumn),
+      scopeOf: (name: string) => scopeOf(name, options),
+    };
+    const optionsOf = ({ path }: ListedFile) => ({ ...options, name: path, signal });
+    const matches = await matchFiles(filled, loads, rules, {
+      readContent: (file) => useFile(file, (it) => readContent(it, optionsOf(file))),
+      findMarks: (file, marks) => useFile(file, (it) => findMarks(it, optionsOf(file), marks)),
+    });
+    const optionsChecksum = this.#optionsChecksum = listing.optionsChecksum;
+    const planned = await planFiles({ matches, loads, optionsChecksum }, night, status);
+    const due = planned.filter(({ load }) => !load.isComplete);
+    for (const { file, load, start } of due) {
+      const action = start > 0 ? "continued" : load.rows > 0 ? "reread" : "new";
+      night.addResult({ name: file.path, action });
+    }
+    this.#totalBytes = due.reduce((sum, { file }) => sum + file.size, 0);
+    for (const { path } of filled) this.#pathColumns.note(path);
+    await this.#declare([...due.map(({ file }) => file), ...empty], signal);
+    return planned;
+  }
+
+  async #declare(files: readonly ListedFile[], signal: AbortSignal): Promise<void> {
+    const { mode: { job }, pipelineId, stageId } = this.context;
+    const inputs = files.map((file): InputFile => {
+      return { name: file.path, version: "", use: (read) => useFile(file, read) };
+    });
+    if (inputs.length > 0) return await this.#inputs.survey(inputs, signal);
+    // A run without new files still has the sink look at its target.
+    await job?.declare?.(pipelineId, stageId, { tables: [] });
+    await job?.waitForStart?.();
+  }
+
+  async #load(planned: PlannedFile, read: PartitionRead): Promise<void> {
+    const { night } = this;
+    const { file, load } = planned;
+    const { id } = load;
+    if (load.isComplete) return void night.addPart({ id, count: 0, onSettled: () => load });
+    if (this.#pushed === undefined) night.put(load, planned.start);
+    this.#pushed ??= planned.start;
+    await useFile(file, (content) => this.#push(planned, content, read));
+    night.addPart({ id, count: 0, onSettled: (it) => ({ ...it, isComplete: true }) });
+    this.#doneBytes += file.size;
+  }
+
+  async #push(
+    { file: { path: name, metadata }, load, skipped }: PlannedFile,
+    content: ReadableFile,
+    { push, signal }: PartitionRead,
+  ): Promise<void> {
+    const { status } = this.context;
+    const typing = this.#inputs.typingOf(name);
+    const notices = noticesFor(status, name);
+    const options = { ...this.options, name, typing, notices, offersItems: true };
+    const reader = await openReader(content, options, load.detected || undefined);
+    const extend = this.#pathColumns.open(name, reader.pathTypes);
+    let start = this.#pushed ?? 0;
+    await reader.skipTo(start);
+    for (let found; (found = await reader.read("final")).length > 0;) {
+      const { detected = "", mark, isPlain } = reader;
+      const origin = {
+        name,
+        ...metadata && { metadata },
+        base: 0n,
+        detected,
+        positionAt: encodeMark,
+      };
+      const records = extend(found.toSourceRecords(origin));
+      const optionsChecksum = this.#optionsChecksum;
+      const part = { id: load.id, records, start, skipped, detected, optionsChecksum };
+      await push(addFilePart(part, this.night.addPart));
+      start = this.#pushed = Number(records.at(-1)?.sequence);
+      signal.throwIfAborted();
+      status.setProgress(0, this.#doneBytes + (isPlain ? mark.offset : 0), this.#totalBytes);
+    }
+    const { waitsFor, mark } = reader;
+    if (waitsFor !== "") throw new ContentError(`line ${mark.lineBreaks + 1} lacks ${waitsFor}`);
+  }
+}
+
+/** Throws PermanentError if the file is damaged or gone. */
+function useFile<T>(file: ListedFile, read: (content: ReadableFile) => Promise<T>): Promise<T> {
+  return explainingFile(file.path, () => file.use(read)).catch((error: unknown) => {
+    if (!(error instanceof FileChangedError)) throw error;
+    throw new PermanentError(`${file.path} has changed while it was read; run the copy again`);
+  });
+}
+
+/** The tables of a workbook have the names of its sheets. */
+function scopeOf(name: string, { tables, partitions }: WholeOptions): string {
+  const table = tables && !/\.xls.$/i.test(name) ? tableNameOf(name) : "";
+  return partitions === false || !name.includes("=")
+    ? table
+    : `${table} ${[...columnsInPath(name)]}`;
+}

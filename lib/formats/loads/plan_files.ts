@@ -1,0 +1,165 @@
+/** Decides what a run of `copy --data-dir` reads of its files, and says why. */
+import type { FileLoad } from "../../steps/loads.ts";
+import { addRanges, gapsOf, type Ranges } from "../../steps/ranges.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
+import type { FileNight, StepStatus } from "../../steps/step.ts";
+import { withoutCompression } from "../compression.ts";
+import { listNames } from "../known_names.ts";
+import { type ListedFile, loadedUpTo } from "./listed_file.ts";
+import type { Match } from "./match_files.ts";
+
+export type PlannedFile = {
+  readonly file: ListedFile;
+  readonly load: FileLoad;
+  /** The offset at which reading starts. */
+  readonly start: number;
+  readonly skipped: Ranges;
+};
+
+export type PlanFacts = {
+  readonly matches: readonly Match[];
+  readonly loads: readonly FileLoad[];
+  readonly optionsChecksum: number;
+};
+
+/** Returns the files to read, in order. A skipped copy comes last, so that the list never has it without its original. */
+export async function planFiles(
+  facts: PlanFacts,
+  night: FileNight,
+  status: StepStatus,
+): Promise<PlannedFile[]> {
+  const stored = new Map(facts.loads.map((load) => [load.id, load]));
+  const planned: PlannedFile[] = [];
+  for (const match of facts.matches) {
+    const { file, load, finding } = match;
+    report(match, night, status);
+    if (finding.kind === "refused") continue;
+    const repair = await planRepair(match, facts.optionsChecksum, night, status);
+    if (repair !== undefined) planned.push(repair);
+    else if (!load.isComplete || !stored.has(load.id)) {
+      planned.push({ file, load, start: load.settled, skipped: load.written });
+    } else if (load !== stored.get(load.id)) night.put(load);
+  }
+  reportUnfinished(facts, night);
+  reportLost(facts, night, status);
+  const rankOf = ({ load }: PlannedFile): number =>
+    load.isComplete ? 2 : stored.get(load.id)?.isComplete === false ? 0 : 1;
+  const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
+  return planned.sort((a, b) => rankOf(a) - rankOf(b))
+    .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
+}
+
+/** New options are meant to repair the dead letters of a file. */
+async function planRepair(
+  { file, load: earlier }: Match,
+  optionsChecksum: number,
+  night: FileNight,
+  status: StepStatus,
+): Promise<PlannedFile | undefined> {
+  if ([undefined, optionsChecksum].includes(earlier.failedOptions)) return undefined;
+  const load = { ...earlier, detected: undefined, isComplete: false };
+  if (night.rules.key.length > 0) {
+    const reason = "the options of the source have changed after it had unreadable lines";
+    reportReadAgain(status, file.path, { input: file.path, reason, hasKey: true });
+    const again = { ...loadedUpTo(load, 0), mark: undefined, failedOptions: undefined };
+    return { file, load: again, start: 0, skipped: [] };
+  }
+  const letters = await night.findDeadLetters(load.id);
+  // Other options can move the rows of a workbook, but not the bytes of a line.
+  if (letters.length > 0 && load.head !== undefined) {
+    const skipped = addRanges(load.written, gapsOf(letters, load.settled));
+    const text = `${file.path}: its dead letters are read again with the new options`;
+    status.report({ kind: "note", text });
+    return { file, load, start: 0, skipped };
+  }
+  if (letters.length === 0 && load.rows > 0) return undefined;
+  const text =
+    `${file.path} is not read again with the new options, since its other rows would be ` +
+    "written twice; put the lines that have failed into a new file, and move this one away";
+  status.report({ kind: "warning", key: `repair ${file.path}`, text });
+  return undefined;
+}
+
+function report(
+  { file: { path }, load, finding }: Match,
+  night: FileNight,
+  status: StepStatus,
+): void {
+  const hasKey = night.rules.key.length > 0;
+  const other = ("other" in finding && finding.other) || "a loaded file";
+  const note = (text: string): void => void status.report({ kind: "note", text });
+  const warn = (text: string): void => void status.report({ kind: "warning", key: text, text });
+  switch (finding.kind) {
+    case "same":
+    case "new":
+      return;
+    case "copy":
+    case "longer": {
+      if (!load.isComplete) {
+        return note(`${path} starts with the rows of ${other}, which are skipped`);
+      }
+      const remedy = load.copyOf === undefined || night.rules.hasAppend
+        ? ""
+        : "; --append loads it";
+      return note(`${path} has the same content as ${other}, and is skipped${remedy}`);
+    }
+    case "later":
+      return note(
+        `${path} has the same content as ${other}, and is loaded since the last file wins`,
+      );
+    case "repeat":
+      return hasKey ? undefined : warn(`${path} has all rows of ${other}, so they arrive twice`);
+    case "continued_line":
+      return warn(
+        `${path}: a last line was continued after it was read, so its first part can have arrived ` +
+          "as a record too; remove that, and give files their name only when they are complete",
+      );
+    case "replaced": {
+      const reason = "it differs from the file that was read before";
+      return reportReadAgain(status, path, { input: path, reason, hasKey });
+    }
+    case "refused":
+      return night.addError(
+        `${path} was replaced after it was loaded, so its rows could arrive twice; if they are all ` +
+          "new, give it another name or add --append; otherwise move it away",
+      );
+  }
+}
+
+/** Such a file fails one run. Without its digest and version, the entry continues if the file comes back. */
+function reportUnfinished({ matches, loads }: PlanFacts, night: FileNight): void {
+  const listed = new Set(matches.map(({ load }) => load.id));
+  const names = new Set(matches.map(({ file }) => file.name));
+  for (const load of loads.filter(({ id, isComplete }) => !isComplete && !listed.has(id))) {
+    night.put({ ...load, isComplete: true, digest: undefined, version: undefined });
+    if (names.has(load.name) && load.settled === 0) continue;
+    night.addError(
+      `${load.name || "a file"} was removed or replaced before its end was loaded; put it there ` +
+        "again to load the rest",
+    );
+  }
+}
+
+/** A restored target is behind. It catches up only with the files that are still there. */
+function reportLost({ matches, loads }: PlanFacts, night: FileNight, status: StepStatus): void {
+  const last = night.listLastFiles();
+  const length = last[0]?.[1].length;
+  const digestsOf = (all: readonly FileLoad[]): Set<string | undefined> =>
+    new Set(all.flatMap((it) => [it.digest, ...it.otherDigests]).map((it) => it?.slice(0, length)));
+  const stored = digestsOf(loads);
+  const missing = last.filter(([, digest]) => !stored.has(digest));
+  if (missing.length === 0) return;
+  const text =
+    "the target is behind the last run, as after a restore; the files that it lacks are loaded again";
+  status.report({ kind: "note", text });
+  const listed = digestsOf(matches.map(({ load }) => load));
+  const names = new Set(matches.map(({ file }) => withoutCompression(file.name)));
+  const lost = missing
+    .filter(([name, digest]) => !listed.has(digest) && !names.has(withoutCompression(name)));
+  if (lost.length === 0) return;
+  const problem = `the target has lost rows of files that are gone: ${
+    listNames(lost.map(([name]) => name))
+  }; put them there again`;
+  if (night.rules.hasAppend) status.report({ kind: "warning", key: "lost files", text: problem });
+  else night.addError(problem);
+}

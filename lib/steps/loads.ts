@@ -1,0 +1,108 @@
+/** The entries in the list of loads, which says what the target of `copy --data-dir` has. */
+import { hash } from "node:crypto";
+import * as z from "zod";
+import type { Range } from "./ranges.ts";
+
+const MARK = z.object({
+  offset: z.number(),
+  checksum: z.number(),
+  /** The length of a last record that has no line break. */
+  openBytes: z.number(),
+});
+
+const COMMON = {
+  id: z.string(),
+  name: z.string(),
+  /** The rows that all runs have written. */
+  rows: z.number(),
+};
+
+/** Offsets count bytes of text, or rows of a block format. */
+const FILE = z.object({
+  ...COMMON,
+  kind: z.literal("file"),
+  /** A file that was read later has a higher number. */
+  order: z.number(),
+  /** While the listing shows this version, the file is not opened. */
+  version: z.string().optional(),
+  modifiedMs: z.number(),
+  /** The SHA-256 of the decompressed content. A directory of 0.6.0 has none. */
+  digest: z.string().optional(),
+  /** The digests from before the file grew, and the ETag of an object. */
+  otherDigests: z.array(z.string()).readonly(),
+  /** The checksum of the first lines. */
+  head: z.number().optional(),
+  /** The name of the file that had this content first. */
+  copyOf: z.string().optional(),
+  /** The end of the last record that was loaded. A file that has grown still reaches it. */
+  mark: MARK.optional(),
+  /** See `RecordReader.detected`. */
+  detected: z.string().optional(),
+  /** The records that are in the target. */
+  written: z.array(z.tuple([z.number(), z.number()]).readonly()).readonly(),
+  /** Each record up to this offset is written or a dead letter. */
+  settled: z.number(),
+  isComplete: z.boolean(),
+  /** The checksum of the options that have made dead letters. */
+  failedOptions: z.number().optional(),
+});
+
+const TABLE = z.object({
+  ...COMMON,
+  kind: z.literal("table"),
+  target: z.string().optional(),
+  /** Names and types. A directory of 0.6.0 has none. */
+  columns: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly().optional(),
+  /** The columns that order the rows; none if the table is replaced. */
+  cursor: z.array(z.string()).readonly(),
+  /** Each row up to these values of the cursor is written or a dead letter. */
+  position: z.array(z.string()).readonly().optional(),
+  origin: z.object({
+    name: z.string(),
+    oid: z.string().nullable(),
+    files: z.tuple([z.string().nullable(), z.string().nullable()]).readonly(),
+  }).optional(),
+  /** The hashes of the rows around the position, if they are few. */
+  recent: z.array(z.string()).readonly().optional(),
+});
+
+const TARGET = z.object({
+  ...COMMON,
+  kind: z.literal("target"),
+  /** Whether the table or file is known to have had rows. */
+  isFilled: z.boolean(),
+  /** The last result of `JobSink.measure`. */
+  size: z.number().optional(),
+  /** Set while the target can have rows that a list in the data directory lacks. */
+  isRunning: z.literal(true).optional(),
+});
+
+const TYPES = z.object({ ...COMMON, kind: z.literal("types"), text: z.string() });
+
+export const LOAD = z.discriminatedUnion("kind", [FILE, TABLE, TARGET, TYPES]);
+
+export type LoadMark = Readonly<z.output<typeof MARK>>;
+export type FileLoad = Readonly<z.output<typeof FILE>>;
+export type TableLoad = Readonly<z.output<typeof TABLE>>;
+export type TargetLoad = Readonly<z.output<typeof TARGET>>;
+export type Load = Readonly<z.output<typeof LOAD>>;
+
+/** Returns the id of the entry that `subject` names. */
+export function loadIdOf(kind: Load["kind"] | "list", subject: string): string {
+  return hash("sha256", `${kind} ${subject}`, "hex").slice(0, 32);
+}
+
+/** The metadata that links a dead letter to its load. */
+export const STAMP_KEY = "load";
+
+/** The place of a dead letter in a file. */
+export type Stamp = { readonly id: string; readonly range: Range };
+
+export function formatStamp({ id, range: [start, end] }: Stamp): string {
+  return `${id} ${start}-${end}`;
+}
+
+export function parseStamp(text = ""): Stamp | undefined {
+  const [, id, start, end] = /^(\w+) (\d+)-(\d+)$/.exec(text) ?? [];
+  return id === undefined ? undefined : { id, range: [Number(start), Number(end)] };
+}
