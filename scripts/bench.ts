@@ -19,6 +19,7 @@ import { logs } from "./bench/logs.ts";
 import { copy, pipelineJobs, pipelines } from "./bench/pipelines.ts";
 import { records } from "./bench/records.ts";
 import { registry } from "./bench/registry.ts";
+import { nightly } from "./bench/nightly.ts";
 import { restart } from "./bench/restart.ts";
 import { scaleParts, scaling } from "./bench/scale.ts";
 import { start } from "./bench/start.ts";
@@ -46,6 +47,7 @@ const BENCHES: readonly Bench[] = [
   delivery,
   steps,
   start,
+  nightly,
   pipelines,
   logs,
   copy,

@@ -15,6 +15,8 @@ const COMMON = {
   name: z.string(),
   /** The rows that all runs have written. */
   rows: z.number(),
+  /** Rises with each replay of its dead letters. */
+  replays: z.number().optional(),
 };
 
 /** Offsets count bytes of text, or rows of a block format. */

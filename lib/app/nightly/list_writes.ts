@@ -86,6 +86,7 @@ export class ListWrites implements LoadWrites {
       return {
         ...load,
         rows: load.rows + own.length,
+        replays: (load.replays ?? 0) + 1,
         written: addRanges(load.written, own.map(({ range }) => range)),
       };
     });

@@ -131,7 +131,17 @@ export class Night {
   async #saveState(): Promise<void> {
     const { options: { dataDir, route }, list } = this;
     const loads = this.isInTarget ? undefined : list.all();
-    const state = { ...route, v: 2 as const, list: list.options.id, loads, files: this.#files };
+    const replays = Object.fromEntries(
+      list.all().flatMap((it) => it.replays ? [[it.id, it.replays]] : []),
+    );
+    const state = {
+      ...route,
+      v: 2 as const,
+      list: list.options.id,
+      loads,
+      files: this.#files,
+      replays,
+    };
     const text = JSON.stringify(state);
     if (text !== this.#savedState) await writeNightState(dataDir, state);
     this.#savedState = text;

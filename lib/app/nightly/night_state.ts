@@ -42,6 +42,8 @@ const VERSION_2 = ROUTE.extend({
   loads: z.array(LOAD).readonly().optional(),
   /** See `FileNight.listLastFiles`. It decides nothing, and only names what a restore has lost. */
   files: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
+  /** The `replays` of the entries that have some. A backup from before a replay lacks rows, whose dead letters are gone. */
+  replays: z.record(z.string(), z.number()),
 });
 
 const STATE = z.discriminatedUnion("v", [VERSION_1, VERSION_2]);

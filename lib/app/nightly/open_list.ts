@@ -36,6 +36,13 @@ export async function openList(
     for (const load of converted ?? (state?.v === 2 ? state.loads : undefined) ?? []) {
       list.put(load);
     }
+  } else if (state?.v === 2) {
+    for (const [id, replays] of Object.entries(state.replays)) {
+      const load = list.get(id);
+      if (load !== undefined && (load.replays ?? 0) < replays) {
+        list.put({ ...reopen(load), replays });
+      }
+    }
   } else if (state === undefined) {
     const names = list.ofKind("target").map(({ name }) => name);
     const empty = await night.withTable((table) => table.findEmpty(names));
@@ -57,6 +64,12 @@ function idOf(
     "list",
     earlier?.clusterId ?? (readsFiles && !rules.hasAppend ? command : randomHex(16)),
   );
+}
+
+/** Has the rows read again that the entry takes for dead letters. */
+function reopen(load: Load): Load {
+  if (load.kind === "file") return { ...load, settled: 0, isComplete: false };
+  return load.kind === "table" ? { ...load, position: undefined } : load;
 }
 
 function asPermanent(error: unknown): never {

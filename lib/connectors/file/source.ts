@@ -2,8 +2,6 @@ import { source } from "../../steps/define_step.ts";
 import { decodeFilePosition, withPending } from "./file_position.ts";
 import { checkFileDialect, newerFormat } from "../../formats/options/format_options.ts";
 import { checkTyping } from "../../formats/options/typing_options.ts";
-import { NewFiles } from "../../formats/loads/new_files.ts";
-import { listFiles } from "./load/list_files.ts";
 import { readArchives } from "./load/read_archives.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
 import { type SourceEdit } from "../../steps/step.ts";
@@ -53,10 +51,11 @@ export const FILE_SOURCE = source({
     const { path, follow, unzip, format } = options;
     const { increment } = context.mode.job ?? {};
     if (increment?.kind === "files" && format !== "container") {
-      const own = { ...options, format };
-      const files = context.keep("new files", () => new NewFiles(own, context, increment.night));
       return {
-        run: (read) => files.read(() => listFiles(own, context, read.signal), read),
+        async run(read) {
+          const { readNewFiles } = await import("./load/new_files.ts");
+          await readNewFiles({ ...options, format }, increment.night, context, read);
+        },
         findGone: () => Promise.resolve(new Set()),
       };
     }

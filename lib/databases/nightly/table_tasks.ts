@@ -97,7 +97,7 @@ export function replayTask(
   return {
     action: "replayed",
     notes: [],
-    load: entry,
+    load: { ...entry, replays: (entry.replays ?? 0) + 1 },
     scans: [keys.scan],
     push: (rows, output) => keys.push(rows, output),
     onEnded: () => replay.remove(keys.letters, keys.deleted),

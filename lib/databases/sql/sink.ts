@@ -115,6 +115,8 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
+    if (this.context.mode.job?.increment?.kind !== "table") return;
+    for (const table of tables) await this.#target.job?.addColumns(table, signal);
   }
 
   measure(name: string, signal: AbortSignal): Promise<number | undefined> {

@@ -111,12 +111,10 @@ export async function testCursor(t: Deno.TestContext, source: Target): Promise<v
     await assertCopied();
   });
 
-  await t.step("a row without a cursor fails the run, and one in the future waits", async () => {
+  await t.step("rows without a cursor or in the future are copied, and hide no other", async () => {
     await run("insert into orders values (4, 'd', null), (5, 'e', '2037-01-01 00:00:00')");
-    const failed = await load();
-    assert.equal(failed.code, 1);
-    assert.match(failed.err, /1 rows of table orders with null in a cursor column/);
-    assert.match(failed.err, /has times in the future/);
+    assert.equal((await load()).code, 0);
+    await assertCopied();
     await run("update orders set updated_at = '2026-03-03 00:00:00' where id > 3");
     assert.match((await load()).out, /^copy: 2 accepted: 2 delivered/);
     await assertCopied();
@@ -129,17 +127,18 @@ export async function testCursor(t: Deno.TestContext, source: Target): Promise<v
     assert.match(err, /table copied has shrunk from 5 to 3 rows/);
   });
 
-  await t.step("a database that lacks the note of the last run is refused", async () => {
-    await run("update conveyor_progress set content = '1' where pipeline = 'copy runs'");
-    const refused = await load();
-    assert.equal(refused.code, 1);
-    assert.match(refused.err, /table copied is in a database that lacks the last run/);
+  await t.step("a target that was dropped gets all rows again", async () => {
+    await run("drop table copied");
+    assert.match((await load()).err, /read again, since its target is missing or empty/);
+    await assertCopied();
   });
 
-  await t.step("a target that was dropped is refused", async () => {
-    await run("drop table copied");
-    const refused = await load();
-    assert.equal(refused.code, 1);
-    assert.match(refused.err, /table copied is missing or empty/);
+  await t.step("a query finds a late row with the last time and a lower key", async () => {
+    const query = ["--query", "select * from orders", ...args.slice(2), "--data-dir", "query"];
+    await copy(folder.path, [location, location, ...query]);
+    await run("insert into orders values (0, 'late', '2026-03-03 00:00:00')");
+    const { out, err } = await copy(folder.path, [location, location, ...query]);
+    assert.match(out, /^copy: 3 accepted/, err);
+    await assertCopied();
   });
 }

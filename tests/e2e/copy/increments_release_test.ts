@@ -26,11 +26,11 @@ Deno.test("a file as the target keeps its types, and must be that of the first r
   assert.equal((await load("in/*.csv", "all.jsonl")).code, 0);
   await Deno.writeTextFile(join(folder.path, "in/b.csv"), 'zip,n\n10115,"1,250"\n');
   assert.match(
-    (await load("./in/*.csv", "all.jsonl")).err,
-    /copy from in\/\*, not from \.\/in\/\*/,
+    (await load("other/*.csv", "all.jsonl")).err,
+    /copy from in\/\*, not from other\/\*/,
   );
   assert.match((await load("in/*.csv", "new.jsonl")).err, /copy to all.jsonl, not to new.jsonl/);
-  assert.equal((await load("in/*.csv", "all.jsonl")).code, 0);
+  assert.equal((await load("./in/*.csv", join(folder.path, "all.jsonl"))).code, 0);
   const expected = '{"zip":"01067","n":1.5}\n{"zip":"10115","n":1.250}\n';
   assert.equal(await read(folder.path, "all.jsonl"), expected);
   await Deno.remove(join(folder.path, "in"), { recursive: true });
@@ -98,7 +98,7 @@ Deno.test("in S3, an overwritten input and a lost output are refused", async () 
     assert.equal(code, 0, err);
     assert.doesNotMatch(err, /warning/);
   }
-  s3.put("in/a.csv", "id\na\nc\n");
+  s3.put("in/a.csv", "id\nc\na\n");
   assert.match((await load()).err, /in\/a.csv was replaced after it was loaded/);
   assert.equal(outputs().length, 2);
   s3.objects.delete("in/a.csv");
@@ -106,7 +106,7 @@ Deno.test("in S3, an overwritten input and a lost output are refused", async () 
   assert.match((await load()).err, /out\/t\/ is smaller than after the last run/);
 });
 
-Deno.test("in S3, a copied object and one that comes back get a warning", async () => {
+Deno.test("in S3, a copied object and one that comes back are skipped", async () => {
   await using s3 = new MockS3();
   await using folder = await jobFolder();
   const env = { AWS_ENDPOINT_URL: s3.options.endpoint };
@@ -116,12 +116,12 @@ Deno.test("in S3, a copied object and one that comes back get a warning", async 
   assert.doesNotMatch(await load(), /warning/);
   s3.objects.delete("in/a.csv");
   s3.put("in/b.csv", "id\n1\n");
-  assert.match(await load(), /b.csv has the same content as s3:\/\/lake\/in\/a.csv/);
+  assert.match(await load(), /b.csv has the same content as in\/a.csv, and is skipped/);
   assert.doesNotMatch(await load(), /warning/);
   s3.put("in/a.csv", "id\n1\n");
-  assert.match(await load(), /a.csv has the same content as its earlier upload/);
+  assert.match(await load(), /a.csv has the same content as in\/b.csv/);
   const { run } = sqliteTarget(join(folder.path, "shop.db"));
-  assert.deepEqual(await run("select id from t"), ["1", "1", "1"]);
+  assert.deepEqual(await run("select id from t"), ["1"]);
 });
 
 Deno.test("a cursor of SQLite that can miss rows gets a warning", async () => {

@@ -51,7 +51,7 @@ Deno.test("a finished file that is delivered again, renamed or moved adds no row
   await Deno.rename(inbox.path("again"), inbox.path("in/a.csv"));
   assert.equal((await inbox.load()).code, 0);
   await Deno.rename(inbox.path("in/a.csv"), inbox.path("in/b.csv"));
-  assert.match((await inbox.load()).err, /b.csv was read under another name/);
+  assert.match((await inbox.load()).err, /b.csv has the same content as a.csv, and is skipped/);
   await Deno.mkdir(inbox.path("in/done"));
   await Deno.rename(inbox.path("in/b.csv"), inbox.path("in/done/b.csv"));
   assert.equal((await inbox.load()).code, 0);
@@ -68,7 +68,7 @@ Deno.test("a sheet keeps its table when a later workbook has no other", async ()
   assert.deepEqual(await inbox.run("select id from Orders"), ["1", "1"]);
 });
 
-Deno.test("a data directory from a backup is refused, and repeats no row", async () => {
+Deno.test("a data directory from a backup, or a new one, repeats no row", async () => {
   await using inbox = await openInbox({ "in/1.csv": "id\n1\n" }, "--into", "t");
   await inbox.load();
   await new Deno.Command("cp", { args: ["-a", inbox.path("state"), inbox.path("old")] }).output();
@@ -78,25 +78,47 @@ Deno.test("a data directory from a backup is refused, and repeats no row", async
   }
   await Deno.remove(inbox.path("state"), { recursive: true });
   await Deno.rename(inbox.path("old"), inbox.path("state"));
-  assert.match((await inbox.load()).err, /the data directory is an older copy/);
+  assert.equal((await inbox.load()).code, 0);
+  await Deno.remove(inbox.path("state"), { recursive: true });
+  assert.match((await inbox.load()).err, /continues with the list of loads in the target/);
+  await Deno.remove(inbox.path("state"), { recursive: true });
+  await inbox.run("drop table t");
+  assert.equal((await inbox.load()).code, 0);
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "3"]);
 });
 
-Deno.test("a data directory that lacks one run is refused, also if its file was delivered again", async () => {
+Deno.test("a restore fails one run if it has lost a file that is gone", async () => {
   await using inbox = await openInbox({ "in/1.csv": "id\n1\n" }, "--into", "t");
   await inbox.load();
-  await new Deno.Command("cp", { args: ["-a", inbox.path("state"), inbox.path("old")] }).output();
+  await inbox.run(`vacuum into '${inbox.path("backup.db")}'`);
   await inbox.append("in/2.csv", "id\n2\n");
   await inbox.load();
-  await Deno.rename(inbox.path("in/2.csv"), inbox.path("in/2-again.csv"));
-  await Deno.remove(inbox.path("state"), { recursive: true });
-  await Deno.rename(inbox.path("old"), inbox.path("state"));
-  assert.match((await inbox.load()).err, /the data directory is an older copy/);
-  assert.match((await inbox.load("--append")).err, /the data directory is an older copy/);
-  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"]);
+  await Deno.remove(inbox.path("in/2.csv"));
+  await Deno.rename(inbox.path("backup.db"), inbox.path("shop.db"));
+  const { code, err } = await inbox.load();
+  assert.match(err, /has lost rows of files that are gone: .?2.csv/);
+  assert.deepEqual([code, (await inbox.load()).code], [1, 0]);
 });
 
-Deno.test("a replay counts as a run, and a run without rows does not", async () => {
+Deno.test("new options load only the dead letters of a file, and no replay repeats them", async () => {
+  await using inbox = await openInbox(
+    { "in/a.csv": "id,n\n1,1\n2,NA\n3,3\n" },
+    "--into",
+    "t",
+    "--type",
+    "n=int64",
+  );
+  const rejects = inbox.path("state/rejects.jsonl");
+  assert.equal((await inbox.load()).code, 3);
+  const letter = JSON.parse(await Deno.readTextFile(rejects));
+  assert.match((await inbox.load("--null", "NA")).out, /1 accepted: 1 delivered/);
+  assert.equal(await Deno.readTextFile(rejects), "");
+  await Deno.writeTextFile(rejects, JSON.stringify({ ...letter, payload: { id: 2 } }));
+  assert.equal((await inbox.load("--replay")).code, 0);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "3"]);
+});
+
+Deno.test("a backup from before a replay gets its rows again", async () => {
   await using inbox = await openInbox({ "in/1.csv": "id\n1\n2\n" }, "--into", "t", "--key", "id");
   const restore = () => Deno.copyFile(inbox.path("backup.db"), inbox.path("shop.db"));
   await inbox.run(`create table t (id int primary key);
@@ -110,7 +132,8 @@ Deno.test("a replay counts as a run, and a run without rows does not", async () 
   const replayed = await inbox.load("--replay");
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"], replayed.err);
   await restore();
-  assert.match((await inbox.load()).err, /lacks the last run/);
+  assert.equal((await inbox.load()).code, 0);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2"]);
 });
 
 Deno.test("a replaced file is loaded only with --append, and holds up no other", async () => {
@@ -169,7 +192,7 @@ Deno.test("flattened columns keep their fields, and an update clears those that 
   assert.match((await inbox.load()).err, /"a"."b" and "a_b" both become the column/);
 });
 
-Deno.test("a copy of a loaded file gets a warning, also if it has grown", async () => {
+Deno.test("a copy of a loaded file is skipped, until --append asks for it", async () => {
   await using inbox = await openInbox(
     { "in/a.csv": "id\n111\n", "in/b.csv": "id\n2\n" },
     "--into",
@@ -179,11 +202,17 @@ Deno.test("a copy of a loaded file gets a warning, also if it has grown", async 
   await inbox.append("in/copy.csv", "id\n2\n");
   await inbox.append("in/grown.csv", "id\n111\n3\n");
   await inbox.append("in/new.csv", "id\n444\n");
-  const { err } = await inbox.load();
-  assert.deepEqual(err.match(/\w+(?=.csv starts with all rows)/g), ["copy", "grown"]);
+  assert.match(
+    (await inbox.load("--dry-run")).out,
+    /\nin\/grown.csv: continued\nin\/new.csv: new\ndry run/,
+  );
+  assert.match((await inbox.load()).err, /copy.csv has the same content as b.csv, and is skipped/);
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["2", "3", "111", "444"]);
+  await inbox.load("--append");
+  assert.deepEqual(await inbox.run("select id from t order by id"), ["2", "2", "3", "111", "444"]);
 });
 
-Deno.test("equal files get a warning in any format, unless they have no rows", async () => {
+Deno.test("equal files are skipped in any format", async () => {
   await using folder = await jobFolder({ "rows.csv": "id\n1\n", "more.csv": "id\n2\n" });
   const path = (name: string) => join(folder.path, name);
   const load = async (ending: string) => {
@@ -202,7 +231,6 @@ Deno.test("equal files get a warning in any format, unless they have no rows", a
     assert.equal(await load(ending), null);
   }
   for (const name of ["a", "b"]) await Deno.copyFile(path("rows.csv"), path(`in-${name}.csv`));
-  for (const name of ["c", "d"]) await Deno.writeTextFile(path(`in-${name}.csv`), "id\n");
   assert.deepEqual(await load("csv"), ["in-b.csv has the same content as in-a.csv"]);
 });
 
@@ -212,6 +240,6 @@ Deno.test("a copy of a file that has replaced a loaded one gets a warning", asyn
   await Deno.writeTextFile(inbox.path("in/a.json"), '[{"id":2}]');
   assert.doesNotMatch((await inbox.load()).err, /same content/);
   await inbox.append("in/b.json", '[{"id":2}]');
-  assert.match((await inbox.load()).err, /b.json has the same content as in\/a.json/);
+  assert.match((await inbox.load()).err, /b.json has all rows of a.json, so they arrive twice/);
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "2"]);
 });

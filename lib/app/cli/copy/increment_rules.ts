@@ -18,6 +18,11 @@ export function checkIncrement(origin: Origin, target: Target, request: CopyRequ
     );
   }
   if (origin.kind === "files") {
+    if (read.format === "container" || read.since === "latest") {
+      throw new UsageError(
+        "--data-dir: format=container and since=latest are for logs; read those with a pipeline",
+      );
+    }
     if (origin.readWholeAs === undefined) return;
     throw new UsageError(
       `--data-dir: ${origin.readWholeAs} is always read whole; remove the flag and use --key, or ` +

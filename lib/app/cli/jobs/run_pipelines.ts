@@ -74,6 +74,7 @@ export async function runPipelines(
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
   if (conflict !== undefined) throw new UsageError(conflict);
+  if (runNight === undefined && !readsAll) await refuseCopyDirectory(invocation, specs);
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
   using rejects = rejectsPath === undefined
@@ -147,6 +148,20 @@ function checkRejects(specs: readonly PipelineSpec[], path: string): void {
     ? "a sink writes to standard output"
     : undefined;
   if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
+}
+
+/** The printed manifest of a copy would find no offsets there, and repeat all rows. */
+async function refuseCopyDirectory(
+  { dataDir }: Invocation,
+  specs: readonly PipelineSpec[],
+): Promise<void> {
+  if (dataDir === undefined || !specs.some(({ id }) => id === "copy")) return;
+  const { readNightState } = await import("../../nightly/mod.ts");
+  if ((await readNightState(dataDir).catch(() => undefined))?.v !== 2) return;
+  throw new CommandError(
+    `${dataDir} belongs to a copy, whose list of loads once does not read; give the job its own ` +
+      "--data-dir, and move the loaded files away",
+  );
 }
 
 async function checkReplay({ flagValues }: Invocation, path: string | undefined): Promise<void> {

@@ -21,12 +21,12 @@ import {
 } from "../../../steps/step.ts";
 import type { Bulk } from "../write/bulk.ts";
 import { type Route, routeOf, sourceColumnsOf } from "../conversions.ts";
-import type { Connection, Counter, Dialect, Replacement, Session } from "../dialect.ts";
+import type { Connection, Counter, Dialect, NewColumn, Replacement, Session } from "../dialect.ts";
 import type { SqlOptions } from "../options.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
 import { ReplaceProof } from "./replace_proof.ts";
 import type { Row } from "../rows.ts";
-import type { Column, TableShape } from "../table_shape.ts";
+import { type Column, TableShape } from "../table_shape.ts";
 import { TargetReader } from "./target_facts.ts";
 import { narrowed } from "../widening.ts";
 
@@ -97,6 +97,26 @@ export class JobTables<C extends Column> implements JobOutput {
       const route = routeOf(table.input?.metadata ?? new Map(), table.name);
       if (this.options.create && shape) this.#declared.set(table.name, { shape, route });
     }
+  }
+
+  /** A row adds a column only for a value, but the copy of a table needs also those that have only nulls. */
+  async addColumns(table: TablePlan, signal: AbortSignal): Promise<void> {
+    const { shape, route } = this.#declared.get(table.name) ?? {};
+    const isDue = table.action !== "create" &&
+      table.columns.some(({ target }) => target.kind === "new");
+    if (!isDue || shape === undefined || route === undefined) return;
+    await this.#run(signal, async (session) => {
+      await session.lock(table.name);
+      const found = await session.readTable(table.name, undefined, false);
+      const present = new TableShape(this.dialect, { ...this.options, table: table.name }, found)
+        .columnsFor(shape);
+      const columns = (await this.#columnsOf(session, route, shape)).filter(({ name }) =>
+        !present.has(name)
+      );
+      if (columns.length > 0) {
+        await session.alter(table.name, found, { kind: "add", columns }, false);
+      }
+    });
   }
 
   /** Finds the tables that the plan of an earlier run has chosen, for its dead letters. */
@@ -292,12 +312,16 @@ export class JobTables<C extends Column> implements JobOutput {
     await session.lock(name);
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length > 0) return;
-    const types = await session.typesOf(fields.map(narrowed));
-    const columns = sourceColumnsOf(route, shape).map((it, i) => ({
+    const columns = await this.#columnsOf(session, route, shape);
+    await session.alter(name, table, { kind: "create", columns, key }, false);
+  }
+
+  async #columnsOf(session: Session<C>, route: Route, shape: Shape): Promise<NewColumn[]> {
+    const types = await session.typesOf(shape.fields.map(narrowed));
+    return sourceColumnsOf(route, shape).map((it, i) => ({
       name: it.name,
       type: this.dialect.conversions?.forNewColumn(it)?.type ?? types[i] as string,
     }));
-    await session.alter(name, table, { kind: "create", columns, key }, false);
   }
 }
 

@@ -1,4 +1,4 @@
-/** Lists the local files of `copy --data-dir`. */
+/** Reads the local files of `copy --data-dir`. */
 import { basename, join, relative } from "@std/path";
 import { sleep } from "../../../base/wait.ts";
 import { withoutCompression } from "../../../formats/compression.ts";
@@ -11,10 +11,16 @@ import {
   readState,
 } from "../../../formats/files/open_file.ts";
 import { type ListedFile, loadedUpTo, newFileLoad } from "../../../formats/loads/listed_file.ts";
-import type { Listing } from "../../../formats/loads/new_files.ts";
+import { type Listing, NewFiles } from "../../../formats/loads/new_files.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
 import type { FileLoad } from "../../../steps/loads.ts";
-import { type EarlierProgress, PermanentError, type StepContext } from "../../../steps/step.ts";
+import {
+  type EarlierProgress,
+  type FileNight,
+  type PartitionRead,
+  PermanentError,
+  type StepContext,
+} from "../../../steps/step.ts";
 import { isPattern, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodePending, decodeUnread, isUnfinished } from "../file_position.ts";
 import { SETTLE_MS } from "../file_reading.ts";
@@ -28,8 +34,18 @@ import type { LoadOptions } from "../source_options.ts";
 /** Reading such a file shows whether it is complete. */
 const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
 
+export function readNewFiles(
+  options: LoadOptions,
+  night: FileNight,
+  context: StepContext,
+  read: PartitionRead,
+): Promise<void> {
+  return context.keep("new files", () => new NewFiles(options, context, night))
+    .read(() => listFiles(options, context, read.signal), read);
+}
+
 /** Throws PermanentError. */
-export async function listFiles(
+async function listFiles(
   options: LoadOptions,
   context: StepContext,
   signal: AbortSignal,

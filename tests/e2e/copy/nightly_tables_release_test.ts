@@ -1,0 +1,160 @@
+// What `copy --data-dir` does with the tables of a database.
+
+import assert from "node:assert/strict";
+import { join } from "@std/path";
+import postgres from "postgres";
+import { copy, jobFolder, read } from "../../support/jobs.ts";
+import { uniqueName } from "../../support/shared_servers.ts";
+import { openTarget } from "./postgres_target.ts";
+import { sqliteTarget } from "./sqlite_target.ts";
+
+async function openShop(statements: string, ...flags: string[]) {
+  const stack = new AsyncDisposableStack();
+  const folder = stack.use(await jobFolder()).path;
+  const { run, location } = stack.use(await openTarget());
+  await run(statements);
+  const loadTo = async (to: string, code: number, ...more: string[]) => {
+    const ended = await copy(folder, [location, to, "--data-dir", "state", ...flags, ...more]);
+    assert.equal(ended.code, code, ended.err);
+    return ended;
+  };
+  return {
+    folder,
+    location,
+    run,
+    lake: sqliteTarget(join(folder, "lake.db")).run,
+    loadTo,
+    load: (code = 0, ...more: string[]) => loadTo("lake.db", code, ...more),
+    [Symbol.asyncDispose]: () => stack.disposeAsync(),
+  };
+}
+
+const table = (name: string) =>
+  `create table ${name} (id int primary key, v int, note text); insert into ${name} values (1, 1, 'a');`;
+
+Deno.test("a table that fails stops no other, and catches up in the next run", async () => {
+  await using shop = await openShop(
+    `${["a", "b", "c"].map(table).join("")} create table d (x int)`,
+    "--cursor",
+    "v",
+  );
+  assert.match(
+    (await shop.load(1, "--cursor", "typo")).err,
+    /no table of this copy has the column typo/,
+  );
+  assert.match(
+    (await shop.load(0, "--dry-run")).out,
+    /^a: new, 1 row\n.*\n.*\nd: replaced, 0 rows\n/m,
+  );
+  assert.deepEqual(await Array.fromAsync(Deno.readDir(shop.folder), (it) => it.name), ["state"]);
+  assert.match((await shop.load()).err, /table d is replaced, since it has no cursor/);
+  await shop.lake("create trigger broken before insert on a begin delete from absent; end");
+  await shop.run(["a", "b", "c"].map((it) => `insert into ${it} values (2, 2)`).join(";"));
+  const holder = postgres(shop.location, { max: 1 });
+  // The name makes it a transaction that no copy waits for.
+  await holder.unsafe("set application_name = pg_dump; begin; lock table b");
+  const { out } = await shop.load(1, "--timeout", "2s").finally(() => holder.end());
+  assert.match(out, /^a: failed\nb: failed\nc: continued, 1 row\nd: replaced, 0 rows\n/);
+  await shop.lake("drop trigger broken");
+  const { loads } = JSON.parse((await shop.load(0, "-o", "json")).out);
+  assert.deepEqual(loads[2], { name: "c", action: "unchanged", rows: 0, dead: 0 });
+  assert.deepEqual(await shop.lake("select count(*) from a, b, c"), ["8"]);
+});
+
+Deno.test("all tables come from one snapshot", async () => {
+  await using shop = await openShop(`${table("a")} ${table("b")}
+    create function late() returns trigger language plpgsql as $$ begin update b set note = 'late', v = 2; return null; end $$;
+    create table to_a (like a including all); create trigger late after insert on to_a execute function late()`);
+  const flags = [
+    "--table",
+    "a",
+    "--table",
+    "b",
+    "--cursor",
+    "v",
+    "--into",
+    "to_${record.metadata.table}",
+  ];
+  await shop.loadTo(shop.location, 0, ...flags);
+  assert.deepEqual(await shop.run("select b.note, to_b.note from b, to_b"), ["late,a"]);
+});
+
+Deno.test("a replay delivers the current row of each key, or a corrected one", async () => {
+  await using shop = await openShop(
+    `${table("t")} insert into t select n, n, 'bad' from generate_series(2, 5) n`,
+    "--cursor",
+    "v",
+  );
+  await shop.lake(`create table t (id int primary key, v int, note text);
+    create trigger bad before insert on t when new.note = 'bad' begin select raise(abort, 'no'); end`);
+  await shop.load(3);
+  await shop.run("update t set note = 'tuesday', v = 6 where id = 2; delete from t where id = 3");
+  await shop.load();
+  const letters = await read(shop.folder, "state/rejects.jsonl");
+  await Deno.writeTextFile(
+    join(shop.folder, "state/rejects.jsonl"),
+    letters.replace('4,"note":"bad"', '4,"note":"edited"'),
+  );
+  await shop.lake(`drop trigger bad; vacuum into '${shop.folder}/backup.db'`);
+  assert.match((await shop.load(0, "--replay")).err, /0 dead letters left/);
+  assert.deepEqual(await shop.lake("select id, note from t order by id"), [
+    "1,a",
+    "2,tuesday",
+    "4,edited",
+    "5,bad",
+  ]);
+  assert.equal(await read(shop.folder, "state/deleted.jsonl"), '{"id":3,"v":3,"note":"bad"}\n');
+  await Deno.rename(join(shop.folder, "backup.db"), join(shop.folder, "lake.db"));
+  await shop.load();
+  assert.deepEqual(await shop.lake("select id from t order by id"), ["1", "2", "4", "5"]);
+});
+
+Deno.test("a second time in a cursor gets a warning, and a dropped column a note", async () => {
+  await using shop = await openShop(
+    `create table t (id int primary key, created timestamptz, updated timestamptz, old int); insert into t values (1, now(), now())`,
+    ..."--table t --cursor created,updated".split(" "),
+  );
+  assert.match((await shop.load()).err, /greatest\(created, updated\)/);
+  await shop.run("alter table t drop column old");
+  assert.match((await shop.load()).err, /table t no longer has the column "old"/);
+});
+
+Deno.test("a folder gets the new rows of each table, and fails for a row without a cursor", async () => {
+  await using shop = await openShop(
+    `${table("a")} create table b (x int); insert into b values (1)`,
+    "--cursor",
+    "v",
+  );
+  await shop.loadTo("out/*.csv", 0);
+  await shop.run("insert into a values (2, 2, 'b'), (3, null, 'c'); update b set x = 2");
+  assert.match(
+    (await shop.loadTo("out/*.csv", 1)).err,
+    /1 rows of table a with null in a cursor column/,
+  );
+  await shop.run("update a set v = 3 where id = 3");
+  await shop.loadTo("out/*.csv", 0);
+  assert.equal(await read(shop.folder, "out/a.csv"), "id,v,note\n1,1,a\n2,2,b\n3,3,c\n");
+  assert.equal(await read(shop.folder, "out/b.csv"), "x\n2\n");
+});
+
+Deno.test("a role that may create no table keeps its list in the directory, until it may", async () => {
+  const role = uniqueName();
+  await using shop = await openShop(
+    `create role ${role} login; create table t (id int); grant all on t to ${role}`,
+  );
+  const load = async (id: number) => {
+    await Deno.writeTextFile(join(shop.folder, `${id}.csv`), `id\n${id}\n`);
+    const to = shop.location.replace("//postgres@", `//${role}@`);
+    return (await copy(shop.folder, ["*.csv", to, "--into", "t", "--data-dir", "state"])).err;
+  };
+  for (const id of [1, 2]) {
+    assert.match(await load(id), /kept in state.*create table if not exists conveyor_loads/);
+  }
+  await shop.run(`grant create on schema public to ${role}`);
+  assert.doesNotMatch(await load(3), /warning/);
+  assert.deepEqual(await shop.run("select id from t order by id"), ["1", "2", "3"]);
+  const files = await shop.run(
+    "select name, row_count from conveyor_loads where kind = 'file' order by 1",
+  );
+  assert.deepEqual(files, ["1.csv,1", "2.csv,1", "3.csv,1"]);
+});
