@@ -15,6 +15,7 @@ import { SAMPLES_FILE } from "./formats.ts";
 import { DIR, programIn, runIn, unpack } from "./release.ts";
 import { COPIES_ARCHIVE, saveCopies } from "./released_copies.ts";
 import { fillJobs, JOBS_ARCHIVE } from "./released_jobs.ts";
+import { fillNights, NIGHTS_ARCHIVE } from "./released_nights.ts";
 import { POSITIONS_FILE } from "./released_positions.ts";
 import { fillNode, readNode } from "./released_node.ts";
 import { fillRecords, startBuiltInSource } from "./released_records.ts";
@@ -87,6 +88,13 @@ await save(JOBS_ARCHIVE, async (path, dir) => {
   await fillJobs(programIn(dir, checkout), name !== "0.5.0");
   await run("tar", "-czf", path, "-C", dir, ".");
 });
+
+if (name !== "0.5.0") {
+  await save(NIGHTS_ARCHIVE, async (path, dir) => {
+    await fillNights(programIn(dir, checkout));
+    await run("tar", "-czf", path, "-C", dir, ".");
+  });
+}
 
 await save(COPIES_ARCHIVE, (path, dir) => saveCopies(programIn(dir, checkout), path));
 await save(POSITIONS_FILE, (path, dir) => savePositions(programIn(dir, checkout), path));

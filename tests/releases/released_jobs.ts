@@ -22,7 +22,13 @@ const SPEC = `source: { file: { path: "in/*.csv", detectTypes: true } },
     { sqlite: { path: lake.db, table: second, create: true, exactlyOnce: true } }
   ]`;
 
-function openFolder(program: Program) {
+type Folder = Record<"shop" | "lake", (statements: string) => Promise<string[]>> & {
+  path(name: string): string;
+  addFile(name: string, rows: string): Promise<void>;
+  expect(code: number, command: string): Promise<string>;
+};
+
+export function openFolder(program: Program): Folder {
   const path = (name: string) => join(program.cwd, name);
   return {
     path,

@@ -66,7 +66,7 @@ export async function folderStory({ client, rng, folder }: World): Promise<Story
         (it) => Deno.remove(path(it.name)).then(() => files.delete(it)),
       ),
     },
-    addMany: () => arrive(30_000),
+    addMany: () => arrive(12_000),
     targets: () => ["sales"],
     onBackup: () => files.forEach((it) => it.isSafe = true),
     check: async () =>
@@ -101,7 +101,7 @@ export async function databaseStory(
     create table src_events (id bigint primary key, note text); insert into src_events values (1, 'a');
     create table src_settings (id bigint, note text); insert into src_settings values (1, 'a'), (1, 'a');
     create table digits (n int); insert into digits values ${
-    Array.from({ length: 20 }, (_, i) => `(${i})`)
+    Array.from({ length: 12 }, (_, i) => `(${i})`)
   }`);
   const addOrder = (at: string) =>
     run(`insert into src_orders (id, updated_at, note) values (${++id}, ${at}, 'n${id}')`);

@@ -84,7 +84,10 @@ function nameIn(folder: string, path: string): string {
 
 function toListed(path: string, name: string, state: FileInfo, context: StepContext): ListedFile {
   const { inode, size, modifiedMs, changedMs } = state;
-  const isSettled = context.clock.wall() - changedMs > SETTLE_MS;
+  // Deno gives the time of the change in whole seconds.
+  const isSettled = [modifiedMs, changedMs].every((it) =>
+    Math.abs(context.clock.wall() - it) > SETTLE_MS
+  );
   const checkUnchanged = (now: FileInfo): void => {
     const isKept = now.size > size || (now.size === size && now.modifiedMs === modifiedMs);
     if (now.inode !== inode || !isKept) throw new FileChangedError();
@@ -126,7 +129,6 @@ async function waitForLastLine(
   const { restMs } = FILE_LIMITS;
   const waitMs = Math.min(
     restMs,
-    state.changedMs + restMs - clock.wall(),
     state.modifiedMs + restMs - clock.wall(),
   );
   if (waitMs <= 0 || state.size === 0) return;
