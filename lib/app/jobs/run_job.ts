@@ -82,8 +82,8 @@ type Outcome = {
 export type JobResult = Outcome & {
   /** Of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
-  /** The pipelines whose delivered records are in no target, since nothing was committed. */
-  readonly discarding?: ReadonlySet<string>;
+  /** The number of delivered records that are in no target, since nothing was committed; by pipeline. */
+  readonly discarded: ReadonlyMap<string, number>;
   /** The number of rows that had the key of an earlier row, by pipeline. */
   readonly repeatedKeys: ReadonlyMap<string, number>;
   readonly plans: readonly SinkPlan[];
@@ -228,12 +228,14 @@ class Job {
       node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
     );
     const { plans } = this.#plans;
-    const { discarding } = outputs;
+    const discarded = new Map(
+      [...outputs.discarding].map((id) => [id, ledgers.get(id)?.delivered ?? 0]),
+    );
     return {
       kind,
       errors: [...outcome.errors, ...errors],
       ledgers,
-      discarding,
+      discarded,
       repeatedKeys,
       plans,
       vanished,

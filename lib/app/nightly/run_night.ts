@@ -106,6 +106,8 @@ function combine(night: Night, first: JobResult, others: readonly JobResult[]): 
       waiting: sum("waiting"),
     };
   };
+  const discardedOf = (id: string): number =>
+    all.reduce((total, it) => total + (it.discarded.get(id) ?? 0), 0);
   // A file is listed before it is read.
   const isKnown = !night.options.readsFiles || first.kind === "finished";
   return {
@@ -113,6 +115,7 @@ function combine(night: Night, first: JobResult, others: readonly JobResult[]): 
     kind: first.kind === "finished" && errors.length > 0 ? "failed" : first.kind,
     errors,
     ledgers: new Map(first.ledgers.keys().map((id) => [id, totalOf(id)])),
+    discarded: new Map(first.ledgers.keys().map((id) => [id, discardedOf(id)])),
     plans: all.flatMap(({ plans }) => plans),
     loads: isKnown
       ? [...night.results.values()].sort((a, b) => a.name < b.name ? -1 : 1)

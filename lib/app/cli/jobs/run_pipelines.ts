@@ -291,11 +291,11 @@ function printOutcome(
   }
   const pipelines = Array.from(result.ledgers, ([id, ledger]) => {
     const repeatedKeys = result.repeatedKeys.get(id);
-    const discarded = result.discarding?.has(id) ? ledger.delivered : 0;
+    const discarded = result.discarded.get(id) ?? 0;
     return {
       id,
       ...ledger,
-      ...discarded > 0 ? { delivered: 0, discarded } : {},
+      ...discarded > 0 ? { delivered: ledger.delivered - discarded, discarded } : {},
       ...repeatedKeys ? { repeatedKeys } : {},
     };
   });
