@@ -34,7 +34,7 @@ export async function openList(
     const converted = earlier &&
       await convertEarlierRuns(night, earlier, convert).catch(asPermanent);
     for (const load of converted ?? (state?.v === 2 ? state.loads : undefined) ?? []) {
-      list.put(load);
+      list.put(respell(load, night));
     }
   } else if (state?.v === 2) {
     for (const [id, replays] of Object.entries(state.replays)) {
@@ -64,6 +64,20 @@ function idOf(
     "list",
     earlier?.clusterId ?? (readsFiles && !rules.hasAppend ? command : randomHex(16)),
   );
+}
+
+/** The names of files begin with the folder of TO, which a later run can write in another way. */
+function respell(load: Load, { state, options: { route, rules } }: Night): Load {
+  if (rules.isDatabase || state === undefined) return load;
+  const [before = "", now = ""] = [state.to, route.to].map((to) =>
+    to.replace(/[^/]*(\$\{.*)?$/s, "")
+  );
+  const rename = (name: string): string =>
+    name.startsWith(before) ? now + name.slice(before.length) : name;
+  if (load.kind === "table") return { ...load, target: load.target && rename(load.target) };
+  return load.kind === "target"
+    ? { ...load, id: loadIdOf("target", rename(load.name)), name: rename(load.name) }
+    : load;
 }
 
 /** Has the rows read again that the entry takes for dead letters. */

@@ -122,7 +122,7 @@ export function checkRoute(earlier: Route, now: Route, dataDir: string): void {
     const resolved = earlier.resolved?.[it] ??
       earlier[it].replace(
         /^(table .+? of )?(.*)$/s,
-        (_, table = "", path) => table + resolve(path),
+        (_, table, path) => (table ?? "") + resolve(path),
       );
     return earlier[it] !== now[it] && resolved !== now.resolved?.[it];
   });
