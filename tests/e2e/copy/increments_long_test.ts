@@ -1,14 +1,8 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { copy, jobFolder, once, writeManifest } from "../../support/jobs.ts";
-import { testCursor, testNewFiles } from "./increments.ts";
-import { openTarget } from "./postgres_target.ts";
+import { testCursor } from "./increments.ts";
 import { sqliteTarget } from "./sqlite_target.ts";
-
-Deno.test("copy continues with the new files of a folder, into PostgreSQL", async (t) => {
-  await using target = await openTarget();
-  await testNewFiles(t, target);
-});
 
 Deno.test("copy continues after a cursor of SQLite", async (t) => {
   await using folder = await jobFolder();

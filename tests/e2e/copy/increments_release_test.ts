@@ -7,6 +7,11 @@ import { testCursor, testNewFiles } from "./increments.ts";
 import { openTarget } from "./postgres_target.ts";
 import { sqliteTarget } from "./sqlite_target.ts";
 
+Deno.test("copy continues with the new files of a folder, into PostgreSQL", async (t) => {
+  await using target = await openTarget();
+  await testNewFiles(t, target);
+});
+
 Deno.test("copy continues with the new files of a folder, into SQLite", async (t) => {
   await using folder = await jobFolder();
   await testNewFiles(t, sqliteTarget(join(folder.path, "shop.db")));

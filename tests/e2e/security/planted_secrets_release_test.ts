@@ -177,7 +177,8 @@ function casesOf(kind: StepKind, places: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { registry, signature, cursor, body } = Object(options);
+  const { registry, signature, cursor, body, exclude, path } = Object(options);
+  if (exclude && path) yield { ...options as object, path: `${path}*` };
   if (body?.action) yield { ...options as object, batch: "lines" };
   if (body?.envelope) yield { ...options as object, batch: "json" };
   if (cursor?.parameter) yield { ...options as object, cursor: { field: "next", ...cursor } };
