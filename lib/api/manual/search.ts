@@ -36,7 +36,7 @@ const OVERVIEWS: readonly string[] = [CONTENTS, "changelog"];
 
 export async function buildIndex(topics: readonly Topic[]): Promise<SearchIndex> {
   const entries: Entry[] = [];
-  // One page at a time, so that a node does its other work in between.
+  // The search reads one page at a time, so that a node does its other work in between.
   for (const topic of topics) {
     const page = await readPage(topic);
     for (const { heading, depth, anchor, blocks } of page.sections) {

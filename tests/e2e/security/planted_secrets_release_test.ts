@@ -178,7 +178,7 @@ function casesOf(kind: StepKind, places: Places): Case[] {
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
   const { registry, signature, cursor, body, exclude, path } = Object(options);
-  if (exclude && path) yield { ...options as object, path: `${path}*` };
+  if (exclude && path) yield { ...options as object, path: join(path, "../../*.csv") };
   if (body?.action) yield { ...options as object, batch: "lines" };
   if (body?.envelope) yield { ...options as object, batch: "json" };
   if (cursor?.parameter) yield { ...options as object, cursor: { field: "next", ...cursor } };

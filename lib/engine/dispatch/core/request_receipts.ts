@@ -9,7 +9,7 @@ type Repeat = { readonly reason: RepeatReason; readonly count: number };
 
 export type Resumed = {
   readonly requests: OpenRequests;
-  /** One for each request: its target may have the records already. */
+  /** Each request has an entry, since its target may have the records already. */
   readonly repeats: readonly Repeat[];
 };
 

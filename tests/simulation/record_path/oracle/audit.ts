@@ -64,7 +64,7 @@ export class Audit {
         return outputsOf(id, part)?.every((output) => follow(rest, output)) === true;
       };
       if (passes(part)) return true;
-      // The part can have failed on its way, and been replayed after another edit.
+      // The part may have become a dead letter that was replayed after another edit.
       return this.#pipeline.hasFailedAt(id, part) &&
         this.#isDoneInReplay(record, id, part, passes, [...replayedAt, place]);
     };
@@ -91,7 +91,7 @@ export class Audit {
     return this.#isDoneInReplay(record, stageId, item, isDone) ? undefined : gap;
   }
 
-  /** As `#findGap`, for an item that passes no added step before the stage. */
+  /** Finds the gap of an item that passes no added step before the stage. */
   #findDirectGap(
     record: SentRecord,
     stageId: string,
