@@ -7,6 +7,8 @@ export type NamedOption = readonly [name: string, value?: string | undefined];
 export type MessageCode =
   /** `requireEmpty` refuses the target. */
   | "target_has_data"
+  /** A table cannot be replaced, since the rows of another one refer to it. */
+  | "target_is_referred"
   /** The remedy is a further step. `subject` is the text without it. */
   | "advises_step"
   /** The content is above a limit once it is unpacked. */

@@ -84,7 +84,7 @@ export interface FileNight extends Night<FileLoad> {
   /** The entry is stored with the next rows. `start` is the offset from which its file is read now. */
   put(load: FileLoad, start?: number): void;
   readonly addPart: AddPart<FileLoad>;
-  /** The files that the list had at the end of the last run, with the start of their digests. */
+  /** The files that the list had at the end of the last run, in their order, with the start of their digests. */
   listLastFiles(): readonly (readonly [name: string, digest: string])[];
   /** Returns the records of a file that wait in the file of dead letters. */
   findDeadLetters(id: string): Promise<Ranges>;
@@ -100,6 +100,8 @@ export type TableJob = {
 };
 
 export type TableOutcome = {
+  /** Whether the target cannot be replaced, since another table refers to it. No row was read then. */
+  readonly isReferred: boolean;
   readonly errors: readonly string[];
   readonly rows: number;
   readonly dead: number;

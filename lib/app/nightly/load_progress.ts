@@ -33,6 +33,10 @@ export class LoadProgress {
     return BigInt(base);
   }
 
+  get isEmpty(): boolean {
+    return this.#last === 0;
+  }
+
   hasDone(range: Range): boolean {
     return overlaps(this.#done, range);
   }

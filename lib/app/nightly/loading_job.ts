@@ -33,6 +33,8 @@ export class LoadingJob {
   readonly writes: ListWrites;
   /** The reason of the first dead letter. */
   firstError: string | undefined;
+  /** Whether a foreign key has refused the replacement before its first row. */
+  isReferred = false;
   readonly #progress = new LoadProgress((id) => this.night.list.get(id));
   /** The targets of the plan, once it has passed. */
   #names: readonly string[] | undefined;
@@ -66,9 +68,12 @@ export class LoadingJob {
       listener: {
         onProgress: (progress) =>
           own.increment.kind === "tables" ? undefined : listener.onProgress(progress),
-        onNotice: (text) => listener.onNotice(text),
+        onNotice: (text) => this.isReferred ? undefined : listener.onNotice(text),
         onNote: (text) => listener.onNote(text),
-        onMessage: (...it) => listener.onMessage?.(...it),
+        onMessage: (stageId, message) => {
+          this.isReferred ||= message.code === "target_is_referred" && this.#progress.isEmpty;
+          listener.onMessage?.(stageId, message);
+        },
         onDeadLetters: (letters) => this.#onDeadLetters(letters),
       },
       guard: {

@@ -123,7 +123,7 @@ export class Night {
   /** Call it at the end of a run that has compared the files with the list. */
   noteFiles(): void {
     const loads = this.isInTarget ? this.list.ofKind("file").filter(({ rows }) => rows > 0) : [];
-    this.#files = loads.flatMap(({ name, digest }) =>
+    this.#files = loads.sort((a, b) => a.order - b.order).flatMap(({ name, digest }) =>
       digest ? [[name, digest.slice(0, DIGEST_CHARS)] as const] : []
     );
   }

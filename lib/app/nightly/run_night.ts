@@ -43,6 +43,10 @@ export async function runNight(job: JobOptions, options: NightOptions): Promise<
   const open: Open = (convert) => opened ??= openList(night, earlier, convert);
   const first =
     await (readsFiles || replaysLetters ? runFiles(night, open) : runTables(night, open));
+  const waiting = job.input.kind === "continue" ? await options.rejects?.readStamps() : undefined;
+  if (waiting?.length) {
+    job.listener.onNote(`dead letters of earlier runs wait for --replay: ${waiting.length}`);
+  }
   return combine(night, first, await Promise.all(night.jobs));
 }
 

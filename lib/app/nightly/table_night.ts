@@ -78,11 +78,12 @@ export class NightOfTables implements TableNight {
       await night.withTable((it) => it.readColumns(table.load.name));
     }
     const [{ delivered = 0, dead = 0 } = {}] = ledgers.values();
-    if (!table.replaces) return { errors, rows: delivered, dead };
+    if (!table.replaces) return { errors, rows: delivered, dead, isReferred: false };
     const refused = dead === 0
       ? []
       : [`it is not replaced, since ${dead} of its rows were refused: ${job.firstError}`];
     return {
+      isReferred: job.isReferred,
       errors: [...errors, ...refused],
       rows: kind === "finished" && dead === 0 ? delivered : 0,
       dead,

@@ -102,5 +102,5 @@ function describeSkipped(pattern: string, names: readonly string[]): string | un
   return `only ${pattern} of the folder is read, not ${
     listNames(names)
   }; save any data in them in ` +
-    "that format";
+    "that format, or add a pattern such as '*' to the path";
 }

@@ -92,7 +92,7 @@ class TablesCopy {
   async #survey(snapshot: Snapshot): Promise<Surveyed[]> {
     const { night, run: { context } } = this;
     const chosen = this.#chooseMethods(snapshot);
-    if (night.replay !== undefined) return chosen;
+    if (night.replay !== undefined) return chosen.map(withoutReplace);
     const ordered = chosen.flatMap(({ table, method }) =>
       method.kind === "cursor" ? { table, method } : []
     );
@@ -236,12 +236,11 @@ class TablesCopy {
 
   async #runTask(
     snapshot: Snapshot,
-    { table, method, task, rows, count }: Prepared,
+    prepared: Prepared,
     isLast: boolean,
   ): Promise<void> {
     const { night, run: { context, signal } } = this;
-    const { load, action } = task;
-    for (const text of task.notes) context.status.report({ kind: "note", text });
+    const { table, method, task, task: { load, action }, rows, count } = prepared;
     let hasReadFailed = false;
     const read: TableJob["read"] = (own, addPart) =>
       task.push(rows, { id: load.id, push: own.push, addPart }).catch((error: unknown) => {
@@ -257,7 +256,13 @@ class TablesCopy {
       replaces: method.kind === "replace",
       read,
     };
-    const { errors: jobErrors, ...counts } = await night.runTable(job, signal);
+    const { errors: jobErrors, isReferred, ...counts } = await night.runTable(job, signal);
+    if (isReferred && table.key.length > 0) {
+      return await this.#runTask(snapshot, asUpdate(prepared), isLast);
+    }
+    for (const text of jobErrors.length === 0 ? task.notes : []) {
+      context.status.report({ kind: "note", text });
+    }
     if (!isLast) await rows.skipRest();
     if (hasReadFailed) await snapshot.reset();
     const errors = [...jobErrors];
@@ -314,6 +319,25 @@ class TablesCopy {
     if (name === undefined) return "query";
     return this.night.rules.namesSchemas ? `${name.schema}.${name.name}` : name.name;
   }
+}
+
+/** A replay delivers only some rows. */
+function withoutReplace({ table, method }: Surveyed): Surveyed {
+  return {
+    table,
+    method: method.kind === "replace" ? { ...method, kind: "update", key: table.key } : method,
+  };
+}
+
+function asUpdate(prepared: Prepared): Prepared {
+  const { table, task } = prepared;
+  const reason = "it has no cursor, and another table of the target refers to it";
+  const notes = [`${subjectOf(table)} is read whole and keeps its deleted rows, since ${reason}`];
+  return {
+    ...prepared,
+    method: { kind: "update", key: table.key, reason },
+    task: { ...task, action: "reread", notes },
+  };
 }
 
 /** A position holds in the second snapshot only if none of this has changed. */

@@ -91,6 +91,10 @@ async function findWithKey(
   const hasDoubt = recent === undefined
     ? isLikely
     : (await queries.readDoubtful(last))?.some((it) => !recent.includes(it)) ?? true;
+  // The table may have been emptied and filled again.
+  if (hasDoubt && method.cursor.length === 1 && subtract(value, 0) === undefined) {
+    return await readAll("the row at its last position has changed");
+  }
   const hasRows = hasDoubt || newest?.isNew || await queries.exists(queries.beyond(last));
   if (!hasRows && isCurrent(known)) return undefined;
   return { last, newest: newest?.isNew ? newest.cursor : undefined, hasDoubt, notes };

@@ -120,10 +120,13 @@ class Matcher {
     if (start !== undefined) this.#continue(changed, start.load, start, { kind: "same" });
   }
 
-  /** Finds the entry of a file that was renamed. If a copy would be loaded, only an equal time proves that. */
+  /** Finds the entry of a file that was renamed. A file that could also be a new export needs an equal time. */
   async matchMoved(changed: Changed): Promise<void> {
     const { file, content } = changed;
-    const isMoved = (load: FileLoad): boolean => this.#skipsKnown || hasTime(file, load);
+    const { hasKey, hasAppend, hasFileColumn } = this.rules;
+    const canBeNew = hasAppend || hasFileColumn ||
+      (hasKey && (this.#isLast(file) || this.#named(file).length > 0));
+    const isMoved = (load: FileLoad): boolean => !canBeNew || hasTime(file, load);
     const same = this.#unclaimed(this.#withContent(changed)).filter(isMoved)
       .findLast(({ digest = content.digest }) => digest === content.digest);
     if (same !== undefined) {
@@ -171,9 +174,8 @@ class Matcher {
     else this.#add(file, before, { kind: "refused" });
   }
 
-  get #skipsKnown(): boolean {
-    const { hasKey, hasAppend, hasFileColumn } = this.rules;
-    return !hasKey && !hasAppend && !hasFileColumn;
+  #isLast({ name }: ListedFile): boolean {
+    return name > (this.#latest?.name ?? "");
   }
 
   /** With a key, the last file wins: Wednesday's export can undo Tuesday's, and so equal Monday's. */
@@ -185,9 +187,8 @@ class Matcher {
     const { hasKey, hasAppend, hasFileColumn } = this.rules;
     if (hasName(file, original.name) && !isReplaced) return "copy";
     if (hasAppend || hasFileColumn) return "repeat";
-    const isLast = file.name > (this.#latest?.name ?? "");
     const isFirstSince = original.id === this.#latest?.id && this.#changedCount === 1;
-    return hasKey && isLast && !isFirstSince ? "later" : "copy";
+    return hasKey && this.#isLast(file) && !isFirstSince ? "later" : "copy";
   }
 
   #continue(

@@ -84,6 +84,7 @@ Deno.test("with a key, an export that undoes the last one is loaded, and an old 
   assert.equal(await load(["a=1", "b=2", "c=1"], { hasKey: true }), "121");
   assert.equal(await load(["a=1", "a=1 b=2 c=1"], { hasKey: true }), "121");
   assert.equal(await load(["a=1 b=2", "a.gz=1 a2=1 b=2"], { hasKey: true }), "12");
+  assert.equal(await load(["a=1", "a=1 b=2", "a=3 a1=14 b=2"], { hasKey: true }), "1234");
 });
 
 Deno.test("equal files are loaded with --append, or if their names add to their rows", async () => {

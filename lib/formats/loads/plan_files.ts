@@ -30,40 +30,70 @@ export async function planFiles(
 ): Promise<PlannedFile[]> {
   const stored = new Map(facts.loads.map((load) => [load.id, load]));
   const planned: PlannedFile[] = [];
+  const hasKey = night.rules.key.length > 0;
+  // With a key, the last file wins, so the files after a repaired one are read again too.
+  const firstRepaired = facts.matches.filter(({ load }) => hasKey && needsRepair(load, facts))
+    .reduce((first, { load }) => Math.min(first, load.order), Infinity);
   for (const match of facts.matches) {
     const { file, load, finding } = match;
     report(match, night, status);
     if (finding.kind === "refused") continue;
-    const repair = await planRepair(match, facts.optionsChecksum, night, status);
-    if (repair !== undefined) planned.push(repair);
-    else if (!load.isComplete || !stored.has(load.id)) {
+    const repair = !hasKey && needsRepair(load, facts) && await planRepair(match, night, status);
+    if (repair) planned.push(repair);
+    else if (load.order >= firstRepaired && load.copyOf === undefined) {
+      const again = planAgain(match, facts, status);
+      // A run that is killed before this file must leave it to the next one.
+      night.put(again.load);
+      planned.push(again);
+    } else if (!load.isComplete || !stored.has(load.id)) {
       planned.push({ file, load, start: load.settled, skipped: load.written });
     } else if (load !== stored.get(load.id)) night.put(load);
   }
   reportUnfinished(facts, night);
   reportLost(facts, night, status);
-  const rankOf = ({ load }: PlannedFile): number =>
-    load.isComplete ? 2 : stored.get(load.id)?.isComplete === false ? 0 : 1;
   const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
+  const last = night.listLastFiles();
+  const earlier = new Map(last.map(([, digest], i) => [digest, order + i + 1]));
+  // What an earlier run has read keeps its order, also after a restore and a rename.
+  const rankOf = ({ load, start }: PlannedFile): number => {
+    const before = stored.get(load.id);
+    if (before !== undefined && (!before.isComplete || start === 0)) return before.order;
+    const newRank = order + last.length + 1;
+    return load.isComplete
+      ? newRank + 1
+      : earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ?? newRank;
+  };
   return planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
 }
 
 /** New options are meant to repair the dead letters of a file. */
+function needsRepair({ failedOptions }: FileLoad, { optionsChecksum }: PlanFacts): boolean {
+  return failedOptions !== undefined && failedOptions !== optionsChecksum;
+}
+
+function planAgain({ file, load }: Match, facts: PlanFacts, status: StepStatus): PlannedFile {
+  if (needsRepair(load, facts)) {
+    const text = `${file.path} is read again with the new options, and so are the later files; ` +
+      "its rows overwrite those of later files that are gone";
+    status.report({ kind: "warning", key: text, text });
+  }
+  const unread = {
+    mark: undefined,
+    detected: undefined,
+    failedOptions: undefined,
+    isComplete: false,
+  };
+  return { file, load: { ...loadedUpTo(load, 0), ...unread }, start: 0, skipped: [] };
+}
+
+/** Without a key, only the dead letters are read again. */
 async function planRepair(
   { file, load: earlier }: Match,
-  optionsChecksum: number,
   night: FileNight,
   status: StepStatus,
 ): Promise<PlannedFile | undefined> {
-  if ([undefined, optionsChecksum].includes(earlier.failedOptions)) return undefined;
   const load = { ...earlier, detected: undefined, isComplete: false };
-  if (night.rules.key.length > 0) {
-    const reason = "the options of the source have changed after it had unreadable lines";
-    reportReadAgain(status, file.path, { input: file.path, reason, hasKey: true });
-    const again = { ...loadedUpTo(load, 0), mark: undefined, failedOptions: undefined };
-    return { file, load: again, start: 0, skipped: [] };
-  }
   const letters = await night.findDeadLetters(load.id);
   // Other options can move the rows of a workbook, but not the bytes of a line.
   if (letters.length > 0 && load.head !== undefined) {

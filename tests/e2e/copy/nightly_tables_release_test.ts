@@ -158,3 +158,25 @@ Deno.test("a role that may create no table keeps its list in the directory, unti
   );
   assert.deepEqual(files, ["1.csv,1", "2.csv,1", "3.csv,1"]);
 });
+
+Deno.test("a table that others refer to is updated, and one that was filled anew is read again", async () => {
+  await using shop = await openShop(
+    `create table parent (p int primary key); insert into parent values (1); ${table("child")}`,
+    "--cursor",
+    "id",
+  );
+  await using target = await openTarget();
+  await target.run(
+    "create table parent (p int primary key); create table child (id int primary key, v int references parent)",
+  );
+  await shop.loadTo(target.location, 0, "--table", "parent", "--table", "child");
+  await shop.run(
+    `alter table child add foreign key (v) references parent; insert into parent values (2);
+    truncate child; insert into child select n, 2 from generate_series(0, 2) n`,
+  );
+  assert.match(
+    (await shop.loadTo(target.location, 0)).err,
+    /table parent is read whole and keeps its deleted rows/,
+  );
+  assert.deepEqual(await target.run("select id, v from child order by id"), ["0,2", "1,2", "2,2"]);
+});

@@ -243,3 +243,22 @@ Deno.test("a copy of a file that has replaced a loaded one gets a warning", asyn
   assert.match((await inbox.load()).err, /b.json has all rows of a.json, so they arrive twice/);
   assert.deepEqual(await inbox.run("select id from t order by id"), ["1", "2", "2"]);
 });
+
+Deno.test("the last file still wins after a restore with a rename, and after a repair", async () => {
+  await using inbox = await openInbox(
+    { "in/0.csv": "id,n\n0,0\n" },
+    ..."--into t --key id --type n=int64".split(" "),
+  );
+  await inbox.load();
+  await inbox.run(`vacuum into '${inbox.path("backup.db")}'`);
+  await inbox.append("in/1.csv", "id,n\n1,1\n2,NA\n");
+  await inbox.append("in/2.csv", "id,n\n1,50\n");
+  await inbox.load();
+  await Deno.rename(inbox.path("in/1.csv"), inbox.path("in/done.csv"));
+  await Deno.rename(inbox.path("backup.db"), inbox.path("shop.db"));
+  await inbox.load();
+  assert.deepEqual(await inbox.run("select * from t order by id"), ["0,0", "1,50"]);
+  assert.match((await inbox.load()).err, /wait for --replay: 1\n/);
+  assert.doesNotMatch((await inbox.load("--null", "NA")).err, /--replay/);
+  assert.deepEqual(await inbox.run("select * from t order by id"), ["0,0", "1,50", "2,"]);
+});

@@ -21,7 +21,7 @@ export class RejectsFile implements Disposable {
     readonly path: string,
     private file: Output | undefined,
     readonly isRegular: boolean,
-    readonly oldBytes: number,
+    public oldBytes: number,
   ) {}
 
   static onStdout({ outBytes }: Io): RejectsFile {
@@ -91,12 +91,14 @@ export class RejectsFile implements Disposable {
     isRemoved: (index: number) => boolean,
   ): Promise<number> {
     let [index, keptCount] = [0, 0];
+    let oldBytes = 0;
     const lines = this.#lines();
     async function* keptLines(): AsyncGenerator<Uint8Array> {
       let chunk = "";
-      for await (const { text } of lines) {
+      for await (const { text, isOld } of lines) {
         const isOwn = pipelineIds.has(Object(parseOrUndefined(text)).pipeline_id);
         if (isOwn && isRemoved(index++)) continue;
+        if (isOld) oldBytes += Buffer.byteLength(text) + 1;
         [chunk, keptCount] = [`${chunk}${text}\n`, keptCount + 1];
         if (chunk.length < CHUNK_BYTES) continue;
         yield Buffer.from(chunk);
@@ -110,6 +112,7 @@ export class RejectsFile implements Disposable {
         saveUserFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777))
       )
       .catch(cannotWrite(this.path));
+    this.oldBytes = oldBytes;
     return keptCount;
   }
 

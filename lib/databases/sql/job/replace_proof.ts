@@ -95,8 +95,10 @@ export function lacksParent(table: string, constraint: string, value: string): P
 
 /** Emptying `table` would break or delete rows that the job does not replace. */
 export function referredTo(table: string, referrer: string): PermanentError {
-  return new PermanentError(
-    `table ${table} cannot be replaced, since table ${referrer} has rows and a foreign key to it; ` +
+  return new PermanentError({
+    code: "target_is_referred",
+    text:
+      `table ${table} cannot be replaced, since table ${referrer} has rows and a foreign key to it; ` +
       "replace both in one job, or update its rows by key",
-  );
+  });
 }

@@ -6,7 +6,7 @@ import { decimalStyle, STYLES } from "./styles.ts";
 /** Each text follows "3 values were" in a warning. */
 const CHANGES = {
   digits: "written as text, since Excel would round a number of more than 15 digits",
-  rounded: "rounded to the 15 digits that Excel shows",
+  rounded: "rounded to a number of Excel, which shows 15 digits",
   notNumber: "written as text, since Excel has no such number",
   notTime:
     "written as text, since Excel has only the dates from March 1900 to 9999, and times of day",
