@@ -92,8 +92,13 @@ async function findWithKey(
     ? isLikely
     : (await queries.readDoubtful(last))?.some((it) => !recent.includes(it)) ?? true;
   // The table may have been emptied and filled again.
-  if (hasDoubt && method.cursor.length === 1 && subtract(value, 0) === undefined) {
-    return await readAll("the row at its last position has changed");
+  const isRewritten = earlier?.origin?.files[0] !== known.facts.files[0];
+  if (
+    hasDoubt && (isRewritten || (method.cursor.length === 1 && subtract(value, 0) === undefined))
+  ) {
+    return await readAll(
+      isRewritten ? "it was truncated or rewritten" : "the row at its last position has changed",
+    );
   }
   const hasRows = hasDoubt || newest?.isNew || await queries.exists(queries.beyond(last));
   if (!hasRows && isCurrent(known)) return undefined;

@@ -41,10 +41,7 @@ export async function planFiles(
     const repair = !hasKey && needsRepair(load, facts) && await planRepair(match, night, status);
     if (repair) planned.push(repair);
     else if (load.order >= firstRepaired && load.copyOf === undefined) {
-      const again = planAgain(match, facts, status);
-      // A run that is killed before this file must leave it to the next one.
-      night.put(again.load);
-      planned.push(again);
+      planned.push(planAgain(match, facts, status));
     } else if (!load.isComplete || !stored.has(load.id)) {
       planned.push({ file, load, start: load.settled, skipped: load.written });
     } else if (load !== stored.get(load.id)) night.put(load);
@@ -63,8 +60,11 @@ export async function planFiles(
       ? newRank + 1
       : earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ?? newRank;
   };
-  return planned.sort((a, b) => rankOf(a) - rankOf(b))
+  const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
+  // If this run is killed, the next one must know of all files that are to be read again.
+  for (const { load } of ordered) if (stored.has(load.id)) night.put(load);
+  return ordered;
 }
 
 /** New options are meant to repair the dead letters of a file. */
