@@ -43,7 +43,7 @@ docs/guarantees.md:
     The record files come back older:
       - file: lib/engine/sources/bad_disks_test.ts
         name: "the records and the position of a built-in source outlive an older disk of the ${role}"
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: owner and holder come back with an older disk, and then the owner is lost
       - file: lib/engine/copies/bad_disks_test.ts
         name: the gap of an owner with an older disk waits for a holder that is slow
@@ -51,19 +51,19 @@ docs/guarantees.md:
         name: lost dead letters come back from a holder that was absent at the start
     The record files are cut, or do not open:
       # Not asserted: pushed records with numbers, and files that do not open.
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: a node with a cut database is refilled with records, dead letters, keys and counts
     A record or its copy is damaged:
       # Not asserted: numbered records.
       - file: lib/engine/sources/bad_disks_test.ts
         name: "a dead letter that is damaged on its ${role} is replaced from the other disk"
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: a damaged record is read from its copy, and a damaged copy is made again
       - file: lib/engine/dispatch/dispatcher_test.ts
         name: a record that is damaged on disk becomes a dead letter
     A node is lost while the other disks are full:
       # Not asserted: dead letters with full disks.
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: a takeover on disks that are 90 % full delivers everything
       - file: lib/engine/copies/bad_disks_test.ts
         name: copies that are spread over two full disks are delivered piece by piece
@@ -99,7 +99,7 @@ docs/guarantees.md:
       - file: tests/cluster/losses_long_test.ts
         name: the failure of one node, of most nodes and of one disk cost what the page says
     The record files of one node:
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: a node with a cut database is refilled with records, dead letters, keys and counts
     Most nodes stop or crash:
       - file: tests/cluster/losses_long_test.ts
@@ -107,7 +107,7 @@ docs/guarantees.md:
     The disks of most nodes:
       - file: lib/app/restore/restore_test.ts
         name: a stopped node is restored with entries that only it may have
-      - file: tests/cluster/repaired_disks_release_test.ts
+      - file: tests/cluster/bad_disks_long_test.ts
         name: a cluster that is restored from a holder delivers the copies
     All disks, with a backup:
       - file: tests/cluster/backup_long_test.ts
