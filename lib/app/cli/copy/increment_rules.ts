@@ -62,7 +62,7 @@ export function checkPrintable(target: Target, request: CopyRequest): void {
   const lacksKey = target.kind === "database" && request.existing.kind !== "update";
   if (!hasSeveralTables(request) && request.overlapMs === 0 && !lacksKey) return;
   throw new UsageError(
-    "--print: a manifest continues one --table or --query, with --key and without --overlap",
+    "--print: a manifest continues one table or query, has no --overlap, and needs --key COLUMNS for a database",
   );
 }
 

@@ -52,6 +52,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const warning = origin.place.kind === "files" && origin.place.warning;
   if (warning) io.err(`warning: FROM: ${escapeControlCharacters(warning)}\n`);
   const isPrinted = flagValues.has("print");
+  if (isPrinted && isDatabase && dataDir !== undefined) checkPrintable(target.place, request);
   const pipelines = await compile(isPrinted || dataDir === undefined ? steps : forNight(steps));
   for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
     io.err(`warning: ${escapeControlCharacters(describe(warning))}\n`);
@@ -59,7 +60,6 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
   const listsLoads = isDatabase && dataDir !== undefined && hasSeveralTables(request);
   if (isPrinted) {
-    if (isDatabase && dataDir !== undefined) checkPrintable(target.place, request);
     for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
     io.out(formatYaml(manifestOf(steps)));
     return EXIT.ok;

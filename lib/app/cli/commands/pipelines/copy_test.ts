@@ -187,6 +187,11 @@ Deno.test("a copy that continues writes no row twice, or says which flag it need
     [[...table, "--cursor", "at", ...state], /needs --key COLUMNS/],
     [[...table, "--cursor", "at"], /needs --data-dir/],
     [[URL, "a.db", "--cursor", "at", ...state], /continues one table or query/],
+    [[URL, "a.csv", "--table", "t", "--cursor", "at", "--overlap", "1h", ...state], /rows twice/],
+    [
+      [URL, "a.db", "--table", "t*", "--into", "t", "--cursor", "at", ...state],
+      /target of its own/,
+    ],
     [["a.csv", "a.db", "--cursor", "at", ...state], /needs a database as FROM/],
     [["a.csv", "a.db", "--replace", ...state], /cannot be combined with --data-dir/],
     [["-", "a.db", "--into", "t", ...state], /standard input is always read whole/],
