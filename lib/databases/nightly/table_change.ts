@@ -86,7 +86,9 @@ async function findWithKey(
     return await readAll("it ends before its last position");
   }
   const [value = ""] = last;
-  const isLikely = (method.cursor.length > 1 && isCoarse(value)) ||
+  // An entry without hashes had many rows with that value, unless it is from 0.6.0.
+  const isShared = method.cursor.length > 1 && (earlier?.columns !== undefined || isTime(value));
+  const isLikely = (isShared && isCoarse(value)) ||
     (rules.overlapMs > 0 && subtract(value, 0) !== undefined);
   const hasDoubt = recent === undefined
     ? isLikely

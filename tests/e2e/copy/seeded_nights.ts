@@ -94,9 +94,11 @@ async function run(
   const ended = job.child.status.then(() => hasEnded = true);
   while (!hasEnded && seen.add(await readHead()).size < 2 + writes) await delay(10);
   await delay(delayMs);
-  if (!hasEnded) job.child.kill(signal);
+  // The run can have ended by itself.
+  const send = (name: Deno.Signal) => Promise.try(() => job.child.kill(name)).catch(() => {});
+  await send(signal);
   await Promise.race([ended, delay(signal === "SIGSTOP" ? 1_000 : 0)]);
-  if (!hasEnded && signal === "SIGSTOP") job.child.kill("SIGCONT");
+  if (signal === "SIGSTOP") await send("SIGCONT");
   return await job.ended;
 }
 
