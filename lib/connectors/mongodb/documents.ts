@@ -9,7 +9,8 @@ import {
   RecordError,
 } from "../../model/record/mod.ts";
 import {
-  isExactFloat,
+  floatText,
+  isSameNumber,
   parseBytes,
   parseInteger,
   parseTime,
@@ -86,7 +87,8 @@ export class Documents {
     if (type?.kind === "float") return new Double(Number(json));
     if (type?.kind === "decimal" && type.start === undefined) return this.#toDecimal(json);
     if (!INTEGER.test(json)) {
-      return isExactFloat(json, 64) ? new Double(Number(json)) : this.#toDecimal(json);
+      const float = Number(json);
+      return isSameNumber(json, floatText(float, 64)) ? new Double(float) : this.#toDecimal(json);
     }
     const value = parseInteger(json, 64, true);
     if (value === undefined) return this.#toDecimal(json);
