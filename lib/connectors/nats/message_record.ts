@@ -1,3 +1,4 @@
+import { Buffer, isUtf8 } from "node:buffer";
 import { messageOf } from "../../base/mod.ts";
 import { encodePosition } from "../../steps/servers/stream_progress.ts";
 import type { SourceRecord } from "../../steps/step.ts";
@@ -26,6 +27,7 @@ export class MessageRecord implements SourceRecord {
       const { headers } = message;
       this.metadata = headers &&
         new Map(Array.from(headers, ([name, values]) => [name, values.join(", ")]));
+      if (headers) checkHeaderBytes(message);
     } catch (error) {
       this.error = `message ${sequence} of ${before.stream}: ${
         messageOf(error)
@@ -37,4 +39,15 @@ export class MessageRecord implements SourceRecord {
     const after = Number(this.sequence) - this.#before.base;
     return encodePosition({ ...this.#before, after, timeNs: this.#timeNs });
   }
+}
+
+/** The client replaces bytes that are not UTF-8, and has the original ones only in a field of its own. */
+function checkHeaderBytes(message: Pulled["message"]): void {
+  const whole: Uint8Array = Reflect.get(message, "_rdata");
+  const bytes = whole.subarray(0, whole.length - message.data.length);
+  if (isUtf8(bytes)) return;
+  const lines = Buffer.from(bytes).toString("latin1").split("\r\n");
+  const shown = lines.filter((line) => !isUtf8(Buffer.from(line, "latin1"))).join(", ")
+    .replaceAll(/[\x80-\xff]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16)}`);
+  throw new Error(`a header is not UTF-8 (${shown})`);
 }

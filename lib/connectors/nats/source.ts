@@ -9,7 +9,7 @@ export const NATS_SOURCE = source({
   summary: "Reads a stream of NATS JetStream",
   details:
     `The data of a message becomes the payload, its subject \`record.type\`, and its time the event time. Headers become
-metadata; commas join the values of a repeated one.
+metadata; commas join the values of a repeated one. A message with a header that is not UTF-8 becomes a dead letter.
 
 One node reads the stream, in order. The cluster stores the sequence number as the offset, so [\`exactlyOnce\`](../exactly-once.md)
 works. \`describe\` shows the lag. The source uses a temporary consumer without acks, and needs NATS 2.9 and a stream with the

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { cp } from "node:fs/promises";
 import { headers } from "@nats-io/transport-node";
 import { record } from "../../../lib/steps/fixtures_test.ts";
@@ -29,6 +30,23 @@ Deno.test("the nats source", async (t) => {
     await streams.purge(stream);
     await nats.add(`${stream}.eu.fr`, [""]);
     assert.deepEqual([await job.read(), job.notices], [[""], []]);
+  });
+
+  await t.step("refuses a header that is not UTF-8", async () => {
+    const stream = await nats.createStream();
+    for (const bytes of [[0xe9], [0xef, 0xbf, 0xbd]]) {
+      const block = Buffer.from(
+        `NATS/1.0\r\na: caf${String.fromCharCode(...bytes)}\r\n\r\n`,
+        "latin1",
+      );
+      const head = Object.assign(headers(), { encode: () => block });
+      await nats.manager.jetstream().publish(`${stream}.a`, "1", { headers: head });
+    }
+    const job = new StreamJob("nats", { url, stream });
+    await job.read();
+    const [invalid, valid] = job.records;
+    assert.match(invalid?.error ?? "", /a header is not UTF-8 \(a: caf\\xe9\)/);
+    assert.deepEqual([valid?.error, valid?.metadata?.get("a")], [undefined, "caf\ufffd"]);
   });
 
   await t.step("reads messages of every size up to the server's limit", async () => {
