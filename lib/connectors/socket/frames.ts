@@ -4,6 +4,7 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 /** `bytes` are valid only until the next frame. With `error`, they are the start of the message. */
 export type Frame = { readonly bytes: Buffer; readonly error?: string };
 
+const NULL = 0x00;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 const EMPTY = Buffer.alloc(0);
@@ -17,12 +18,12 @@ export class Framer {
   #buffer: Buffer = EMPTY;
   #start = 0;
   #end = 0;
-  /** So many bytes from `#start` on have no newline. */
+  /** So many bytes from `#start` on have no end of a message. */
   #searchedBytes = 0;
-  /** The rest of a message that is too long: a count of bytes, or all up to the next newline. */
+  /** The rest of a message that is too long: a count of bytes, or all up to its end. */
   #skip: number | "line" = 0;
 
-  constructor(private readonly maxBytes: number, private readonly hasLengths: boolean) {}
+  constructor(private readonly maxBytes: number, private readonly isSyslog: boolean) {}
 
   *add(chunk: Uint8Array): Generator<Frame> {
     this.#append(chunk);
@@ -58,7 +59,7 @@ export class Framer {
   /** Returns whether a new message follows. */
   #skipRest(): boolean {
     if (this.#skip === "line") {
-      const at = this.#buffer.subarray(this.#start, this.#end).indexOf(NEWLINE);
+      const at = this.#findEnd(this.#buffer.subarray(this.#start, this.#end), 0);
       this.#start = at < 0 ? this.#end : this.#start + at + 1;
       if (at >= 0) this.#skip = 0;
     } else {
@@ -81,16 +82,25 @@ export class Framer {
       this.#skip = digits.length + 1 + length;
       return toFrame(bytes, this.maxBytes);
     }
-    const at = rest.indexOf(NEWLINE, this.#searchedBytes);
+    const at = this.#findEnd(rest, this.#searchedBytes);
     const isOpen = at < 0 && rest.length <= this.maxBytes + "\r".length;
     this.#searchedBytes = isOpen ? rest.length : 0;
     if (isOpen) return undefined;
     this.#skip = at < 0 ? "line" : at + 1;
-    return toFrame(at < 0 ? rest : rest.subarray(0, at + 1), this.maxBytes);
+    if (at < 0) return toFrame(rest, this.maxBytes);
+    return toFrame(rest.subarray(0, rest[at] === NULL ? at : at + 1), this.maxBytes);
+  }
+
+  /** Python and glibc end a syslog message with a null character. */
+  #findEnd(bytes: Buffer, from: number): number {
+    const newlineAt = bytes.indexOf(NEWLINE, from);
+    if (!this.isSyslog) return newlineAt;
+    const nullAt = (newlineAt < 0 ? bytes : bytes.subarray(0, newlineAt)).indexOf(NULL, from);
+    return nullAt < 0 ? newlineAt : nullAt;
   }
 
   #headOf(bytes: Buffer): string {
-    return this.hasLengths ? bytes.toString("latin1", 0, LENGTH_BYTES) : "";
+    return this.isSyslog ? bytes.toString("latin1", 0, LENGTH_BYTES) : "";
   }
 }
 

@@ -4,8 +4,8 @@ import fc from "fast-check";
 import { type Frame, Framer } from "./frames.ts";
 
 /** A frame with an error starts with `!`. The limit is 8 bytes. */
-function cut(chunks: Iterable<string>, hasLengths = true, isOrderly = true): string[] {
-  const framer = new Framer(8, hasLengths);
+function cut(chunks: Iterable<string>, isSyslog = true, isOrderly = true): string[] {
+  const framer = new Framer(8, isSyslog);
   const show = ({ bytes, error }: Frame): string => `${error ? "!" : ""}${bytes}`;
   const frames = [...chunks].flatMap((it) => Array.from(framer.add(Buffer.from(it)), show));
   return [...frames, ...framer.end(isOrderly).map(show)];
@@ -29,13 +29,19 @@ Deno.test("a message that is cut off is an error", () => {
 });
 
 Deno.test("the frames do not depend on the chunks", () => {
-  const token = fc.constantFrom("1", "9", "0", " ", "<", "3 <", "12 <", "\n", "\r", "abcd");
+  const token = fc.constantFrom("1", "9", "0", " ", "<", "3 <", "12 <", "\n", "\r", "\0", "abcd");
   fc.assert(
-    fc.property(fc.array(token, { size: "medium" }), fc.boolean(), (tokens, hasLengths) => {
-      const whole = cut([tokens.join("")], hasLengths);
-      assert.deepEqual(cut(tokens, hasLengths), whole);
-      assert.deepEqual(cut(tokens.join(""), hasLengths), whole);
+    fc.property(fc.array(token, { size: "medium" }), fc.boolean(), (tokens, isSyslog) => {
+      const whole = cut([tokens.join("")], isSyslog);
+      assert.deepEqual(cut(tokens, isSyslog), whole);
+      assert.deepEqual(cut(tokens.join(""), isSyslog), whole);
     }),
     { numRuns: 300 },
   );
+});
+
+Deno.test("a null character ends a syslog message without a length", () => {
+  const input = "<1>a\0<1>b\n\0<1>far too long\0" + "6 <1>c\0d";
+  assert.deepEqual(cut(input), ["<1>a", "<1>b", "!<1>far t", "<1>c\0d"]);
+  assert.deepEqual(cut("a\0b\n", false), ["a\0b"]);
 });

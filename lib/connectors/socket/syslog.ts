@@ -32,15 +32,15 @@ const PARAMETER = / ([^ =\]"]+)="([^"\\]*(?:\\.[^"\\]*)*)"/sy;
 const OLD_TIME = new RegExp(
   String.raw`^(?:(${ISO_TIME})|(${
     MONTHS.join("|")
-  }) {1,2}(\d\d?) ([01]\d|2[0-3]):([0-5]\d):([0-5]\d)) `,
+  }) {1,2}(\d\d?) ([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?: (19[7-9]\d|20\d\d))?) `,
 );
-/** A word that ends with a colon is the tag of a message without a host. */
-const HOST = /^([\w.:%-]{0,254}\w) /;
+/** A word that ends with a colon is the tag of a message without a host, unless it is an IPv6 address. */
+const HOST = /^([\w.:%-]{0,254}\w|[\da-f:]{0,34}::) /i;
 /** rsyslog writes no colon when it forwards a message of RFC 5424. */
 const TAG = /^([^\s:[\]]{1,128})(?:\[([^\s\]]{1,128})\]:?|:)(?: |$)/;
 const INSTANT = { kind: "timestamp", hasZone: true, precision: 9 } as const;
 
-/** A time of RFC 3164 has no zone and no year. It gets `zone`, and the last year in which it is past. */
+/** A time of RFC 3164 gets `zone`, and without a year the last one in which it is past. */
 export function parseSyslog(text: string, zone: string | undefined, nowMs: Millis): SyslogMessage {
   const [prefix = "", digits] = PRIORITY.exec(text) ?? [];
   const facility = FACILITIES[Math.floor(Number(digits) / 8)] ?? null;
@@ -122,11 +122,12 @@ function parseRfc3164(text: string, zone: string | undefined, nowMs: Millis): Pa
 }
 
 function toIsoTime(
-  [, , month = "", day, hour, minute, second]: RegExpExecArray,
+  [, , month = "", day, hour, minute, second, year]: RegExpExecArray,
   zone: string | undefined,
   nowMs: Millis,
 ): string | undefined {
   const parts = {
+    ...year !== undefined && { year: Number(year) },
     month: MONTHS.indexOf(month) + 1,
     day: Number(day),
     hour: Number(hour),
@@ -137,9 +138,10 @@ function toIsoTime(
     const ms = toEpochMs(parts, zone, nowMs);
     return Number.isNaN(ms) ? undefined : new Date(ms).toISOString().replace(".000", "");
   } catch (error) {
-    // The clocks of the zone skip this time.
-    if (error instanceof EvaluationError) return undefined;
-    throw error;
+    if (!(error instanceof EvaluationError) || zone === undefined) throw error;
+    // The clocks of the zone skip this time, so it gets the offset from before their change.
+    const local = new Date(toEpochMs(parts, undefined, nowMs)).toISOString().slice(0, -1);
+    return Temporal.PlainDateTime.from(local).toZonedDateTime(zone).toInstant().toString();
   }
 }
 

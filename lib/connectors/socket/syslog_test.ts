@@ -38,3 +38,12 @@ Deno.test("what fits no RFC stays in the message", () => {
   }
   assert.equal(parse("<13>1 - web - - - [a b] c"), '["user","notice","web","[a b] c"]');
 });
+
+Deno.test("a year, an IPv6 host and a time that the clocks skip keep the header whole", () => {
+  assert.equal(parse("Nov  5 14:01:20 2025 h a: b"), '["2025-11-05T14:01:20Z","h","a","b"]');
+  assert.equal(parse("Nov  5 14:01:20 fe80:: a: b"), '["2026-11-05T14:01:20Z","fe80::","a","b"]');
+  assert.equal(
+    parse("Mar 29 02:30:20 h a: b", "Europe/Berlin"),
+    '["2026-03-29T01:30:20Z","h","a","b"]',
+  );
+});
