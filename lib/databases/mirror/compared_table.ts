@@ -1,6 +1,5 @@
 /** What is compared of a table and its copy, and the digests by which their rows are equal. */
 import type { FieldType } from "../../model/record/mod.ts";
-import { isBareCount } from "../../model/values/mod.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { findCommonTexts, type TextPair } from "./common_texts.ts";
 import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
@@ -11,7 +10,7 @@ import type {
   RowReader,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
-import { ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
+import { isChangedByParser, ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
 
 /** `isOfSchema`: the sink may be about to follow a migration. */
 export type Obstacle = { readonly problem: string; readonly isOfSchema?: true };
@@ -23,6 +22,7 @@ type Pair = {
   readonly column: CopyColumn;
   readonly isSameType: boolean;
   readonly rule: ValueRule;
+  readonly hasJsonNull?: boolean;
   readonly texts?: TextPair | undefined;
 };
 
@@ -68,7 +68,7 @@ export async function pairUp(
     copy,
     [...types.keys()],
     (name, { typeName }) => dialect === reader.dialect && types.get(name) === typeName,
-  );
+  ).map((it) => ({ ...it, hasJsonNull: dialect !== "sqlite" && isJsonInBoth(it) }));
   const needsValues = dialect !== reader.dialect || pairs.some(isConverted);
   if (needsValues && shape.key.length === 0 && !scans) return { problem: "it has no key" };
   const hashed = pairs.map((it) => ({
@@ -110,6 +110,10 @@ function isConverted({ column, isSameType, type }: Pair): boolean {
   return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
 }
 
+function isJsonInBoth({ type, column }: Pair): boolean {
+  return type?.kind === "json" && column.type?.kind === "json";
+}
+
 function holdsAllIntegers({ type: own, column: { type: other, conversion } }: Pair): boolean {
   if (own?.kind !== "integer" || conversion !== undefined) return false;
   if (other?.kind !== "integer") return other?.kind === "decimal";
@@ -135,11 +139,13 @@ export class ComparedTable {
     const hashed = pairs.flatMap(({ name, column, texts }) => texts ? { name, column, texts } : []);
     const columnsBy = (nameOf: (pair: Pair) => string): View["columns"] =>
       pairs.map((it) => ({ name: nameOf(it), isConverted: !it.isSameType }));
+    const wrapped = pairs.filter((it) => it.hasJsonNull);
     this.own = {
       table: sqlName,
       key,
       columns: columnsBy((it) => it.name),
       givesValues,
+      wrapped: new Set(wrapped.map((it) => it.name)),
       texts: new Map(hashed.map(({ name, texts }) => [name, texts.own])),
     };
     this.other = {
@@ -148,6 +154,7 @@ export class ComparedTable {
       columns: columnsBy((it) => it.column.name),
       conversions: conversionsOf(copy),
       givesValues,
+      wrapped: new Set(wrapped.map((it) => it.column.name)),
       texts: new Map(hashed.map(({ column, texts }) => [column.name, texts.other])),
     };
     this.isPlain = pairs.every(({ rule }) => rule.ofSource === rule.ofCopy);
@@ -197,9 +204,8 @@ export class ComparedTable {
         await it.parse?.(this.copy.table, column.name, texts)
       );
       for (const [i, json] of parsed?.entries() ?? []) {
-        // The parser would guess the unit, as it has for the sink.
-        const isGuess = column.typeName.startsWith("interval") && isBareCount(texts[i] as string);
-        if (!isGuess) (values[i] as string[])[at] = json;
+        if (isChangedByParser(column, texts[i] as string, json)) continue;
+        (values[i] as string[])[at] = json;
       }
     }
     return values.map((it) => this.#formsOf(it, "ofSource"));

@@ -6,6 +6,7 @@ import { Buffer } from "node:buffer";
 import { type FieldType, isJson, itemsOf, membersOf } from "../../model/record/mod.ts";
 import {
   clockText,
+  isBareCount,
   isCode,
   isHexText,
   nearestFloat,
@@ -29,6 +30,9 @@ export type ValueRule = {
 };
 
 const MIDNIGHT = { seconds: 0, fraction: "" };
+const CLOCK = /\d\d?:\d[\d:.]*|(?<=\dT)[\d.]+/;
+const DATE = /\d[-/]\d\d?[-/]\d/;
+const BELOW_MICROSECOND = /:\d\d\.\d{6}0*[1-9]/;
 const TRUTHS: ReadonlyMap<string, string> = new Map([["true", "1"], ["false", "0"]]);
 const NUMBERS: readonly FieldType["kind"][] = ["integer", "decimal", "float"];
 const NESTED: readonly FieldType["kind"][] = ["json", "list", "object"];
@@ -64,11 +68,41 @@ export function ruleFor(source: FieldType | undefined, column: CopyColumn): Valu
   if (NESTED.includes(source.kind)) {
     return both(type !== undefined && NESTED.includes(type.kind) ? canonicalJson : jsonOrText);
   }
+  const isText = type?.kind === "string" || column.typeName.endsWith("text");
+  if (NUMBERS.includes(source.kind) && isText) return ruleForNumberAsText(source);
   const isTime = type?.kind === "date" || type?.kind === "time" || type?.kind === "timestamp";
   const changesZone = source.kind === "timestamp" && source.hasZone && column.hasOtherZone;
   const needsParser = type === undefined || changesZone ||
     (isTime && NUMBERS.includes(source.kind));
   return { ...both(formOf(source)), needsParser };
+}
+
+/** As text, `042` is not `42`. A fraction has several notations, and `char(n)` pads its values. */
+function ruleForNumberAsText(source: FieldType): ValueRule {
+  if (source.kind === "integer") return both((json) => text(json).trimEnd());
+  const form = formOf(source);
+  return both((json) => isCode(json) ? text(json) : form(json));
+}
+
+/** Whether the copy's parser has rounded, cut or guessed a value, as it has for the sink. Both values are JSON. */
+export function isChangedByParser(
+  { type, typeName }: Pick<CopyColumn, "type" | "typeName">,
+  given: string,
+  parsed: string,
+): boolean {
+  const written = text(given);
+  if (typeName === "money") return significantDigits(written) !== significantDigits(text(parsed));
+  if (typeName === "name" || typeName === '"char"') return written !== text(parsed);
+  if (type?.kind === "date") return /[1-9]/.test(CLOCK.exec(written)?.[0] ?? "");
+  const isTime = type?.kind === "time" || /^time\b/.test(typeName);
+  const isInterval = typeName.startsWith("interval");
+  if ((isTime && DATE.test(written)) || (isInterval && isBareCount(given))) return true;
+  return (isTime || isInterval || type?.kind === "timestamp") && BELOW_MICROSECOND.test(written);
+}
+
+function significantDigits(amount: string): string {
+  const digits = parseDecimal(amount)?.digits ?? amount.replaceAll(/\D/g, "");
+  return digits.replaceAll(/^0+|0+$/g, "");
 }
 
 function ruleForText({ type, typeName }: CopyColumn): ValueRule {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { ruleFor } from "./value_forms.ts";
+import { isChangedByParser, ruleFor } from "./value_forms.ts";
 
 const INTEGER = { kind: "integer", bits: 64, isSigned: true } as const;
 const FLOAT = { kind: "float", bits: 64 } as const;
@@ -14,6 +14,9 @@ const CASES = [
   [INTEGER, FLOAT, "9007199254740993", "9.007199254740993e15", "9007199254740992"],
   [INTEGER, { kind: "boolean" }, "1", "true", "false"],
   [{ kind: "decimal" }, STRING, "12.50", '"12.5"', '"12.49"'],
+  [{ kind: "decimal" }, STRING, "0.5", '"0.50"', '"00.5"'],
+  [INTEGER, STRING, "42", '"42"', '"042"'],
+  [INTEGER, STRING, "42", '"42"', '"4.2e1"'],
   [FLOAT, { kind: "decimal" }, "1.2345", "1.23450", "1.23"],
   [{ kind: "float", bits: 32 }, FLOAT, "0.1", "0.10000000149011612", "0.1001"],
   [
@@ -51,5 +54,22 @@ Deno.test("a value of a copy equals that of its source only with the same meanin
     });
     assert.equal(ofCopy(equal), ofSource(own), `${own} and ${equal}`);
     assert.notEqual(ofCopy(other), ofSource(own), `${own} and ${other}`);
+  }
+});
+
+Deno.test("a value that the copy's parser rounds or cuts is changed", () => {
+  const second = "2020-01-02T10:30:00";
+  const cases = [
+    ["money", undefined, "$1,000.20", "1000.2000", "1000.2045"],
+    ["money", undefined, "$0.00", "0", "0.001"],
+    ["name", undefined, "x".repeat(63), "x".repeat(63), "x".repeat(70)],
+    ["date", { kind: "date" }, "2020-01-02", "2020-01-02 00:00:00+01:00", second],
+    ["time with time zone", undefined, "10:30:00-01", "10:30-01", second],
+    ["timestamp", LOCAL, second, `${second}.0000000`, `${second}.0000001`],
+    ["interval", undefined, "00:00:05", "5 s", "5"],
+  ] as const;
+  for (const [typeName, type, parsed, kept, changed] of cases) {
+    const judge = (it: string) => isChangedByParser({ type, typeName }, `"${it}"`, `"${parsed}"`);
+    assert.deepEqual([judge(kept), judge(changed)], [false, true], typeName);
   }
 });

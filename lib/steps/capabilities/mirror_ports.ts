@@ -41,6 +41,8 @@ export type View = {
   readonly columns: readonly { readonly name: string; readonly isConverted: boolean }[];
   /** The digest of a row is the JSON list of its values. */
   readonly givesValues?: boolean;
+  /** A value of these columns is put into a list, which tells JSON null from SQL null. */
+  readonly wrapped?: ReadonlySet<string>;
   /** The conversions by column. A reader returns these keys and values in the terms of the source. */
   readonly conversions?: ReadonlyMap<string, ColumnConversion>;
   /** The columns that the server hashes, in the same order for both tables. They include the key. */

@@ -34,6 +34,7 @@ const HASHED: readonly Column[] = [
   ["bigint", "interval", "90000000", "'90.000001 s'"],
 ];
 const STREAMED: readonly Column[] = [
+  ["int", "text", "42", "'042'"],
   ["double", "float8", "0.1", "0.10000000000000002"],
   ["json", "jsonb", `'{"b": 1.0, "a": [2]}'`, `'{"b": 1, "a": ["2"]}'`],
 ];
@@ -126,6 +127,23 @@ async function testPadding(m: MysqlMirror): Promise<void> {
   await equal();
 }
 
+async function testLookalikes(m: MysqlMirror): Promise<void> {
+  await m.from(`create table t (id int primary key, j json, p decimal(19,4), d text, n text);
+    insert into t (id, j) values (1, 'null'), (2, null);
+    insert into t (id, p, d, n) values (3, 1000.2, '2020-01-02 00:00:00', 'x'), (4, 1.2345, null, null),
+      (5, null, '2020-01-02 10:30:00', null), (6, null, null, repeat('x', 70))`);
+  await m.to("create table t (id int primary key, j jsonb, p money, d date, n name)");
+  await m.apply({}, { create: false });
+  await m.equal("select count(*) from t");
+  await waitForEndOfRead(m);
+  const cut = ["changed 4", "changed 5", "changed 6"];
+  assert.deepEqual((await verify(m)).found, cut);
+  await m.to("update t set j = case id when 2 then 'null'::jsonb end");
+  assert.deepEqual((await verify(m)).found, ["changed 1", "changed 2", ...cut]);
+  await m.post("verify", { repair: true });
+  assert.deepEqual((await verify(m)).found, cut);
+}
+
 testWithMysql(
   "verify compares by the sums of both servers",
   (t, server) =>
@@ -142,6 +160,7 @@ testWithMysql(
           );
           await body(m);
         });
+      await step("the two nulls differ, as do values that a column has cut", testLookalikes);
       for (const key of ["int", "varchar(9)"] as const) {
         await step(`${key}: hashed columns`, (m) => testPlanted(m, key, HASHED, 2_500));
         await step(

@@ -247,11 +247,15 @@ function within({ table }: View, key: readonly MysqlColumn[], { after, upTo }: K
 }
 
 function digester(
-  { givesValues }: View,
+  { givesValues, columns, wrapped }: View,
   key: readonly MysqlColumn[],
   compared: readonly MysqlColumn[],
 ): (row: TextRow) => RowDigest {
-  const converters = [...key, ...compared].map(converterOf);
+  const converters = [...key, ...compared].map((column, i) => {
+    const convert = converterOf(column);
+    const isWrapped = wrapped?.has(columns[i - key.length]?.name ?? "");
+    return isWrapped ? (text: string) => `[${convert(text)}]` : convert;
+  });
   return (row) => {
     const json = converters.map((convert, i) => row[i] === null ? "null" : convert(row[i] ?? ""));
     const values = json.splice(key.length);

@@ -253,12 +253,17 @@ function hashOfColumns(view: View, isHashed: (name: string) => boolean, digits: 
   return hashOf(texts.map(([name, text]) => ({ sql: readBack(view, name), text })), digits);
 }
 
-function textOf({ columns }: View): string {
+function wrap({ wrapped }: View, name: string, value: string): string {
+  if (!wrapped?.has(name)) return value;
+  return `case when num_nulls(${value}) = 0 then json_build_array(${value}) end`;
+}
+
+function textOf(view: View): string {
   // Without quotes and the offset of UTC, a value is the same in most columns that can hold it.
-  const values = columns.map(({ name, isConverted }) =>
+  const values = view.columns.map(({ name, isConverted }) =>
     isConverted
       ? `regexp_replace(to_jsonb(${
-        columnOf(name)
+        wrap(view, name, columnOf(name))
       }) #>> '{}', '(?<=:\\d\\d|\\.\\d{1,6})\\+00:00$', '')`
       : columnOf(name)
   );
@@ -266,7 +271,9 @@ function textOf({ columns }: View): string {
 }
 
 function digestOf(view: View): string {
-  if (view.givesValues) return jsonListOf(view.columns.map(({ name }) => readBack(view, name)));
+  if (view.givesValues) {
+    return jsonListOf(view.columns.map(({ name }) => wrap(view, name, readBack(view, name))));
+  }
   return view.columns.length === 0
     ? "''"
     : `encode(sha256(convert_to(${textOf(view)}, 'UTF8')), 'base64')`;
