@@ -55,7 +55,13 @@ async function planAlterations<C extends Column>(
   const shape = asRead(sent.shape);
   const types = await typesFor(dialect, session, routeOf(sent.metadata, name), shape, table);
   const describe = (alterations: readonly Alteration[]): string =>
-    describeMisfit(dialect, name, table.table, sent.sqlName, alterations);
+    describeMisfit(
+      dialect,
+      name,
+      table.table,
+      sent.sqlName,
+      foldNewColumns(alterations, shape.fields, table.table),
+    );
   const existing = table.columnsFor(shape);
   const columns = shape.fields.map(({ name }, i) => ({ name, type: types[i] as string })).filter((
     it,
@@ -101,6 +107,26 @@ export async function typesFor<C extends Column>(
       ? conversions?.forNewColumn(source)
       : undefined;
     return conversion?.type ?? types[i] as string;
+  });
+}
+
+/** A table that has the source's names in lower case gets its new columns in lower case too. */
+export function foldNewColumns(
+  alterations: readonly Alteration[],
+  fields: Shape["fields"],
+  table: Pick<Table<Column>, "columns">,
+): readonly Alteration[] {
+  const own = new Set(table.columns.map(({ name }) => name));
+  const names = fields.map(({ name }) => name);
+  const mixed = names.filter((it) => it !== it.toLowerCase());
+  const areDistinct = new Set(names.map((it) => it.toLowerCase())).size === names.length;
+  const isFolded = mixed.some((it) => own.has(it.toLowerCase())) &&
+    !mixed.some((it) => own.has(it));
+  if (!areDistinct || !isFolded) return alterations;
+  return alterations.map((alteration) => {
+    if (alteration.kind !== "add") return alteration;
+    const columns = alteration.columns.map((it) => ({ ...it, name: it.name.toLowerCase() }));
+    return { ...alteration, columns };
   });
 }
 

@@ -25,7 +25,7 @@ import {
   planMigration,
   unsettled,
 } from "./migration.ts";
-import { describeMisfit, typesFor } from "./mirror_plan.ts";
+import { describeMisfit, foldNewColumns, typesFor } from "./mirror_plan.ts";
 import type { SqlOptions } from "./options.ts";
 import type { Row } from "./rows.ts";
 import { type Column, TableShape } from "./table_shape.ts";
@@ -311,9 +311,9 @@ export class Preparation<C extends Column> {
     const { session, dialect, options, name } = this.target;
     const source = this.#shape?.table;
     if (alterations.length > 0 && !options.create) {
-      throw new PermanentError(
-        describeMisfit(dialect, name, this.#table.table, source?.name, alterations),
-      );
+      const { table } = this.#table;
+      const advised = foldNewColumns(alterations, this.#shape?.fields ?? [], table);
+      throw new PermanentError(describeMisfit(dialect, name, table, source?.name, advised));
     }
     for (const alteration of alterations) {
       if (alteration.kind === "add" && source !== undefined) this.#refuseTwins(alteration.columns);

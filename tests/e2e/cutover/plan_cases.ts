@@ -52,6 +52,19 @@ async function changePairs(
 }
 
 export const PLAN_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<void>>> = {
+  async "a remedy has the target's letter case, and several bits need an integer"(m) {
+    await m.from(`create table t (Id int primary key, Fax text, one bit(1), two bit(2));
+      insert into t values (1, 'x', 1, 2)`);
+    await m.to("create table t (id int primary key, one bit(1), two bit(2))");
+    const obstacles = (await dryRun(m, {}, OWN)).join("\n");
+    assert.match(obstacles, /add column "fax" text/);
+    assert.match(obstacles, /"two".* give the column an integer type/);
+    assert.doesNotMatch(obstacles, /"one"/);
+    await m.to("alter table t add fax text, alter two type int using two::int");
+    await m.apply({}, OWN);
+    await m.equal("select Id, Fax, two + 0 from t");
+  },
+
   async "all obstacles are listed before the first row, also by a dry run"(m) {
     const names = [
       "absent",

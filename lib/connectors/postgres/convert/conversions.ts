@@ -40,6 +40,12 @@ type Doubt = {
 
 const PLAIN: Treatment = { kind: "plain" };
 const TEXT_TYPES = /^(text|varchar|bpchar|citext|name)$/;
+const DIGITS_AS_BITS: Doubt = {
+  from: "number",
+  into: /^varbit$/,
+  reason: "its decimal digits would be read as bits",
+  remedy: "give the column an integer type",
+};
 const DOUBTS: readonly Doubt[] = [
   {
     from: "number",
@@ -60,12 +66,7 @@ const DOUBTS: readonly Doubt[] = [
     remedy:
       "make the column an `interval` with a conversion, or declare none if 123456 is 12:34:56",
   },
-  {
-    from: "number",
-    into: /^varbit$/,
-    reason: "its decimal digits would be read as bits",
-    remedy: "give the column an integer type",
-  },
+  DIGITS_AS_BITS,
   { from: "bytes", into: /^text$/, reason: "bytes can be text or not", choices: "utf8 or hex" },
   {
     from: "bytes",
@@ -147,7 +148,12 @@ function treatUndeclared(source: SourceColumn, column: TypedColumn): Treatment {
     if (fits(JSON_OR_STRING.into, column)) return converted("json", JSON_OR_STRING, column);
     if (fits(BYTES_OR_HEX.into, column)) return converted("bytes", BYTES_OR_HEX, column);
   }
-  const doubt = DOUBTS.find((it) => it.from === from && fits(it.into, column));
+  // MySQL's bits arrive as a number, which has the same digits only for a single bit.
+  const isBitField = from === "number" && native?.name.startsWith("bit") &&
+    fits(/^bit$/, column) && column.modifier > 1;
+  const doubt = isBitField
+    ? DIGITS_AS_BITS
+    : DOUBTS.find((it) => it.from === from && fits(it.into, column));
   // A file has a `tsvector` as its text.
   if (doubt === undefined || (from === "string" && !source.isStored)) return PLAIN;
   const key = `${source.table}.${source.name}`;
