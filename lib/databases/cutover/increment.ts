@@ -53,6 +53,12 @@ export async function readChangedKeys(move: Move, plan: Plan): Promise<ChangedKe
   const { destination: { journal }, pipeline } = move;
   const changed = new Map<string, string[]>();
   if (!move.isIncremental) return changed;
+  if (plan.hasFiringTrigger) {
+    move.note(
+      "all rows are compared, since a trigger of the target fires for the mirror, and can write to any table",
+    );
+    return changed;
+  }
   const baselines = await journal.readBaselines();
   const history = await pipeline.history();
   const copies = new Map(plan.copies.map((it) => [it.id, it]));

@@ -23,12 +23,20 @@ export function formatPrepared(
     ...accept.map((it) => `--accept ${quote(it)}`),
   ];
   const command = ["cutover", id, ...flags].join(" ");
-  const count = result.missing.filter((it) => !it.accepted).length;
-  const create = count === 0 ? "" : "create what is missing, ";
   return paragraphs([
     ...findingsOf(result),
-    [`pipeline ${id} is prepared; ${create}stop the application, then run "${command}"`],
+    [`pipeline ${id} is prepared; ${describeNextSteps(result)}, then run "${command}"`],
   ]);
+}
+
+function describeNextSteps(result: Cutover): string {
+  const missing = result.missing.filter((it) => !it.accepted);
+  if (missing.length === 0) return "stop the application";
+  // A result has this topic only if triggers would fire for the mirror.
+  const wouldFire = result.difference_topics.includes("downtime");
+  return wouldFire && missing.some(({ topic }) => topic === "triggers")
+    ? "stop the application, let the mirror catch up, create what is missing"
+    : "create what is missing, stop the application";
 }
 
 export function formatFinished(id: string, result: Cutover): string {

@@ -96,6 +96,8 @@ export type Plan = {
   /** The ids of the source's tables that have no copy yet. */
   readonly absent: readonly string[];
   readonly schemaOrigin: SchemaOrigin;
+  /** A trigger of the target fires for the mirror. */
+  readonly hasFiringTrigger: boolean;
   readonly copies: readonly Copy[];
   readonly computed: readonly Computed[];
 };

@@ -4,7 +4,11 @@ import { compareCatalogs, planRefreshes } from "./catalog.ts";
 import { planDefaults, planTypes, planUpdateTimes } from "./columns.ts";
 import { planConstraints, planForeignKeys } from "./constraints.ts";
 import { Draft, type Plan, type PlanInput } from "./draft.ts";
-import { findMissing, sortByWeight } from "../../../steps/capabilities/cutover/findings.ts";
+import {
+  findMissing,
+  type LeftOut,
+  sortByWeight,
+} from "../../../steps/capabilities/cutover/findings.ts";
 import { findSurplusConstraints, planGaps } from "./gaps.ts";
 import { planGenerated } from "./generated.ts";
 import { planIndexes } from "./indexes.ts";
@@ -43,14 +47,8 @@ export function planCutover(input: PlanInput): Plan {
   planRefreshes(draft);
   compareCatalogs(draft);
   compareSettings(draft);
-  if (
-    target.whyTriggersFire !== undefined && pairs.some(({ from }) => from.foreignKeys.length > 0)
-  ) {
-    const reason =
-      `are added only in the last step, which takes longer, since ${target.whyTriggersFire}`;
-    draft.differ("downtime", "foreign keys", reason);
-  }
   const leftOut = sortByWeight([...draft.leftOut, ...source.leftOut]);
+  reportDelays(draft, leftOut);
   const isMuted = target.whyTriggersFire === undefined;
   // A trigger can write to any table.
   const hasFiringTrigger = target.objects.some(({ id, topic, state = "enabled" }) =>
@@ -71,6 +69,7 @@ export function planCutover(input: PlanInput): Plan {
       : pairs.every(({ isOwn }) => isOwn)
       ? "own"
       : "translated",
+    hasFiringTrigger,
     computed: draft.computed,
     copies: pairs.map((pair) => ({
       id: pair.from.id,
@@ -85,4 +84,19 @@ export function planCutover(input: PlanInput): Plan {
       createdColumns: pair.to.columns.flatMap((it) => it.isCreated ? it.name : []),
     })),
   };
+}
+
+/** Names what has to wait for the application's stop, since it would fire for the mirror. */
+function reportDelays(draft: Draft, leftOut: readonly LeftOut[]): void {
+  const { whyTriggersFire } = draft.input.target;
+  if (whyTriggersFire === undefined) return;
+  if (draft.steps.some(({ reference }) => reference !== undefined)) {
+    const reason = `are added only in the last step, which takes longer, since ${whyTriggersFire}`;
+    draft.differ("downtime", "foreign keys", reason);
+  }
+  if (leftOut.some(({ topic }) => topic === "triggers")) {
+    const reason =
+      `must not be created before the last change has arrived, since ${whyTriggersFire}`;
+    draft.differ("downtime", "triggers", reason);
+  }
 }

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { index, leftOutOf, planOf, sequence, statementsOf, table } from "./fixtures_test.ts";
+import {
+  column,
+  differencesOf,
+  index,
+  leftOutOf,
+  planOf,
+  sequence,
+  statementsOf,
+  table,
+} from "./fixtures_test.ts";
 import { type Index, plainSql, type Sequence } from "../../../steps/capabilities/cutover/schema.ts";
 import { fitName, isSameSql, quoteName, quoteText, rewrite } from "./sql.ts";
 
@@ -118,6 +127,12 @@ Deno.test("a foreign key waits for the last step if it would fire, and needs a u
     planOf(source, { tables, whyTriggersFire }).steps.map((it) => it.phase);
   assert.deepEqual(phasesFor(), ["prepare"]);
   assert.deepEqual(phasesFor("no privilege"), ["final"]);
+  const adviceFor = (foreignKeys: typeof key[]) => {
+    const own = tables.map((it) => ({ ...it, foreignKeys }));
+    return differencesOf(planOf(source, { tables: own, whyTriggersFire: "no privilege" })).join();
+  };
+  assert.match(adviceFor([]), /foreign keys are added/);
+  assert.doesNotMatch(adviceFor([key]), /foreign keys are added/);
   assert.deepEqual(leftOutOf(planOf(source)), [
     "foreign key f of table t: (id) is not unique in table s.t",
   ]);
@@ -131,4 +146,24 @@ Deno.test("an enum gets the labels that the source has added, in their places", 
     "prepare: alter type s.e add value 'a' before 'b'",
     "prepare: alter type s.e add value 'c'",
   ]);
+});
+
+Deno.test("an identity does not replace the target's own default", () => {
+  const sequences = [sequence(2n, { identity: "by default", owner: { table: "t", column: "id" } })];
+  const columns = [
+    column("id", "integer", { default: plainSql("next_id()") }),
+    column("v", "text"),
+  ];
+  const plan = planOf({ sequences }, { tables: [table("t", { columns })] });
+  assert.deepEqual(statementsOf(plan), []);
+  assert.match(differencesOf(plan).join(), /keeps its default next_id/);
+});
+
+Deno.test("a trigger that would fire has to wait, and one that fires can change any table", () => {
+  const objects = [{ id: "trigger g on s.t", topic: "triggers" as const }];
+  const managed = { whyTriggersFire: "no privilege" };
+  assert.match(differencesOf(planOf({ objects }, managed)).join(), /triggers must not be created/);
+  assert.deepEqual(differencesOf(planOf({ objects })), []);
+  assert.equal(planOf({ objects }, { objects, ...managed }).hasFiringTrigger, true);
+  assert.equal(planOf({ objects }, { objects }).hasFiringTrigger, false);
 });

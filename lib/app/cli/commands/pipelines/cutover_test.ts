@@ -9,7 +9,7 @@ async function cutover(
   result: CutoverResult,
   ...flags: string[]
 ): Promise<CommandResult & { readonly calls: readonly string[] }> {
-  const { PlanCutover, FinishCutover } = loadProtos().admin;
+  const { PlanCutover, PrepareCutover, FinishCutover } = loadProtos().admin;
   const calls: string[] = [];
   const answer = (name: string) => (stream: ServerWritableStream<unknown, unknown>) => {
     calls.push(name);
@@ -17,8 +17,9 @@ async function cutover(
     stream.end();
   };
   const server = new Server();
-  server.addService({ PlanCutover, FinishCutover }, {
+  server.addService({ PlanCutover, PrepareCutover, FinishCutover }, {
     PlanCutover: answer("plan"),
+    PrepareCutover: answer("prepare"),
     FinishCutover: answer("finish"),
   });
   const port = await new Promise<number>((resolve, reject) =>
@@ -60,4 +61,11 @@ Deno.test("the result of a cut-over is short, and starts with what is missing", 
     "0 tables with 0 rows verified, and pipeline move disabled\n" +
     "the target lacks 1 object of the source; the application can fail without it\nthen delete it",
   ]);
+});
+
+Deno.test("a trigger that would fire for the mirror is created after the application's stop", async () => {
+  const muted = { missing: [{ name: "trigger t", topic: "triggers" }] };
+  const firing = { ...muted, differences: ["triggers wait"], difference_topics: ["downtime"] };
+  assert.match((await cutover(muted, "--prepare")).out, /create what is missing, stop the/);
+  assert.match((await cutover(firing, "--prepare")).out, /stop the application, .* create what/);
 });
