@@ -68,7 +68,7 @@ export async function pairUp(
     copy,
     [...types.keys()],
     (name, { typeName }) => dialect === reader.dialect && types.get(name) === typeName,
-  ).map((it) => ({ ...it, hasJsonNull: dialect !== "sqlite" && isJsonInBoth(it) }));
+  ).map((it) => ({ ...it, hasJsonNull: hashes && isJsonInBoth(it) }));
   const needsValues = dialect !== reader.dialect || pairs.some(isConverted);
   if (needsValues && shape.key.length === 0 && !scans) return { problem: "it has no key" };
   const hashed = pairs.map((it) => ({
