@@ -34,7 +34,7 @@ The messages of a connection keep their order.
 | \`syslog\`                  | each message of RFC 5424 or 3164, parsed |
 
 Empty lines are left out. Except with \`raw\`, a line that is not UTF-8 becomes a dead letter. A datagram has any number of lines, or one
-syslog message. By TCP, a syslog message ends with a newline or follows its length.
+syslog message. By TCP, a syslog message ends with a newline or a null character, or follows its length.
 
 \`<28>1 2026-12-17T10:00:00Z web-1 backup 4711 - [disk name="sda"] disk is full\` becomes:
 
@@ -53,7 +53,8 @@ syslog message. By TCP, a syslog message ends with a newline or follows its leng
 \`\`\`
 
 A missing part is null, and text that fits neither RFC stays in \`message\`. A repeated parameter becomes a list. \`time\` is also the
-event time. Without a year, it is the last such time that is at most three days ahead.
+event time. Without a year, it is the last such time that is at most three days ahead. A time that the clocks skip gets the offset
+from before their change.
 
 ## What a sender can lose
 
@@ -65,7 +66,8 @@ event time. Without a year, it is the last such time that is at most three days 
   } MiB wait in memory. Then TCP senders
   have to wait. Datagrams are dropped, counted as skipped, and warned of.
 - **A burst of datagrams exceeds the kernel's buffer.** On Linux, these are counted too. Those that the network loses are not.
-- **The node stops, or the source is edited or disabled.** The messages in memory are lost, and the node's log has their count.
+- **The node stops, or the source is edited or disabled.** Its connections are closed; without TLS, a sender's next write fails.
+  The messages in memory are lost, and the node's log has their count.
   Nothing counts those in the buffers of the kernel, those that a sender writes before it notices, or those lost in a crash.
 
 ## Limits
@@ -76,7 +78,7 @@ its connection breaks is a dead letter too.
 A connection above \`maxConnections\` is closed at once, with a warning. So is one that takes all \`socket\` sources above ${
     100 * LIMITS.descriptorShare
   }% of the node's limit
-of open files. Each connection takes at most \`maxLineBytes\` plus 32 KiB for its input.`,
+of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB for its input.`,
   example: `socket:
   listen: 127.0.0.1:5140
   format: syslog`,

@@ -8,12 +8,10 @@ import { toClientTls } from "../../steps/tls_option.ts";
 import { Framer } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
 import { SOCKET_LIMITS } from "./limits.ts";
+import { type Connection, type Handlers, listenPlain, listenTls } from "./listeners.ts";
 import type { Options } from "./options.ts";
 
-const CHUNK_BYTES = 16_384;
 const RETRY_MS = 200;
-
-type Connection = Deno.TcpConn | Deno.TlsConn;
 
 /** Counts the connections of all sources, which share the descriptors of the process. */
 let totalCount = 0;
@@ -33,23 +31,19 @@ export class TcpReceiver {
   }
 
   /** Returns when `signal` is aborted and all connections are closed. */
-  async run({ host: hostname, port }: Address, signal: AbortSignal): Promise<void> {
+  async run(address: Address, signal: AbortSignal): Promise<void> {
     const { tls } = this.options;
     const { cert = "", key = "" } = tls ? toClientTls(tls, "tls") : {};
-    const listener = tls
-      ? Deno.listenTls({ hostname, port, cert, key })
-      : Deno.listen({ hostname, port });
-    signal.addEventListener("abort", () => listener.close());
-    while (!signal.aborted) {
-      try {
-        this.#admit(await listener.accept());
-      } catch (error) {
-        if (signal.aborted) break;
+    const handlers: Handlers = {
+      admit: (connection) => this.#admit(connection),
+      fail: (error) => {
         this.#warn("could not be accepted", messageOf(error));
-        await sleep(this.context.timers, RETRY_MS, signal).catch(() => {});
-      }
-    }
-    this.#connections.keys().forEach(close);
+        return sleep(this.context.timers, RETRY_MS, signal).catch(() => {});
+      },
+    };
+    if (tls) await listenTls(address, { cert, key }, handlers, signal);
+    else await listenPlain(address, handlers, signal);
+    for (const connection of this.#connections.keys()) connection.close();
     await Promise.all(this.#connections.values());
   }
 
@@ -57,32 +51,30 @@ export class TcpReceiver {
     const { maxConnections } = this.options;
     if (this.#connections.size >= maxConnections) {
       this.#warn("were refused", `${maxConnections} are open; raise maxConnections`);
-      return close(connection);
+      return connection.close();
     }
     if (totalCount >= descriptorLimit() * SOCKET_LIMITS.descriptorShare) {
       this.#warn("were refused", `${totalCount} are open; raise the node's limit of open files`);
-      return close(connection);
+      return connection.close();
     }
     totalCount++;
     const reading = this.#read(connection).finally(() => {
       totalCount--;
       this.#connections.delete(connection);
-      close(connection);
+      connection.close();
     });
     this.#connections.set(connection, reading);
   }
 
   async #read(connection: Connection): Promise<void> {
     const { options: { maxLineBytes, format }, inbox } = this;
-    const metadata = new Map([["peer", connection.remoteAddr.hostname]]);
+    const metadata = new Map([["peer", connection.peer]]);
     const framer = new Framer(maxLineBytes, format === "syslog");
-    const chunk = new Uint8Array(CHUNK_BYTES);
     let isOrderly = true;
     try {
-      if ("handshake" in connection) await this.#shakeHands(connection);
-      else connection.setKeepAlive(true);
-      for (let count; (count = await connection.read(chunk)) !== null;) {
-        for (const frame of framer.add(chunk.subarray(0, count))) {
+      if (connection.shakeHands) await this.#shakeHands(connection);
+      for await (const chunk of connection.chunks()) {
+        for (const frame of framer.add(chunk)) {
           while (inbox.isFull) await inbox.freed;
           inbox.add(frame, metadata);
         }
@@ -97,10 +89,13 @@ export class TcpReceiver {
     }
   }
 
-  async #shakeHands(connection: Deno.TlsConn): Promise<void> {
-    const cancel = this.context.timers.after(STEP_LIMITS.connectTimeoutMs, () => close(connection));
+  async #shakeHands(connection: Connection): Promise<void> {
+    const cancel = this.context.timers.after(
+      STEP_LIMITS.connectTimeoutMs,
+      () => connection.close(),
+    );
     try {
-      await connection.handshake();
+      await connection.shakeHands?.();
     } catch (error) {
       // A health check connects and sends nothing.
       const isSilent = error instanceof Deno.errors.UnexpectedEof;
@@ -117,9 +112,4 @@ export class TcpReceiver {
     const text = `connections ${problem} (${count} so far): ${reason}`;
     this.context.status.report({ kind: "warning", key: problem, text });
   }
-}
-
-/** Unlike `close`, this accepts a closed connection. */
-function close(connection: Connection): void {
-  connection[Symbol.dispose]();
 }

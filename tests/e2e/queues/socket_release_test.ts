@@ -118,7 +118,7 @@ Deno.test("an endless line and a connection too many cost no memory and no other
     const first = await connectWhenOpen(port);
     using _second = await connectWhenOpen(port);
     using third = await connectWhenOpen(port);
-    assert.equal(await third.read(new Uint8Array(1)), null);
+    await assert.rejects(third.read(new Uint8Array(1)), Deno.errors.ConnectionReset);
     const { pid } = node.node.process;
     const before = usageOf(pid).peakBytes;
     await send(first, ["a\n", ...Array(500).fill("x".repeat(1 << 20)), "\nb"]);
@@ -195,4 +195,19 @@ Deno.test("with tls, only encrypted lines arrive", () =>
     });
     await connection.write(Buffer.from(rows(2, 2)));
     assert.deepEqual(await waitForLines(node, 1), ['{"id":2}']);
+  }));
+
+Deno.test("an edit resets the connection of an idle sender, and listens again", () =>
+  withNode(async (node, port) => {
+    await node.apply({ lines: toFile(node, port, { format: "raw" }) });
+    using idle = await connectWhenOpen(port);
+    await idle.write(Buffer.from("a\n"));
+    await waitForLines(node, 1);
+    let failure: unknown;
+    void idle.read(new Uint8Array(1)).catch((error) => failure = error);
+    await node.apply({ lines: toFile(node, port, { format: "text" }) });
+    await until("the end of the connection", () => failure);
+    assert(failure instanceof Deno.errors.ConnectionReset);
+    await send(await connectWhenOpen(port), ["b\n"]);
+    assert.deepEqual(await waitForLines(node, 2), ["a", '{"line":"b"}']);
   }));
