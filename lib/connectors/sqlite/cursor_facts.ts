@@ -9,13 +9,14 @@ import { PermanentError } from "../../steps/step.ts";
 import type { ReadOnlyFile } from "./read_only_file.ts";
 import type { SourceTable } from "./source_tables.ts";
 
-export function factsOf({ name, select }: SourceTable): Facts {
+export function factsOf({ name, select, isLimited }: SourceTable): Facts {
   return {
     name: `main.${name?.name ?? `query ${crc32(select).toString(16)}`}`,
     table: name && [name.schema, name.name],
     oid: name?.name ?? null,
     files: [null, null],
     isStandby: false,
+    isLimited,
     isRandom: false,
     lacksIndex: false,
     sequence: null,

@@ -16,6 +16,8 @@ export type SourceTable = {
   readonly select: string;
   readonly columns: readonly SourceColumn[];
   readonly key: readonly string[];
+  /** See `Statement.isLimited`. */
+  readonly isLimited?: boolean;
   /** The counter of `autoincrement`. */
   readonly lastId?: bigint | undefined;
 };
@@ -95,7 +97,7 @@ function readLastId(database: DatabaseSync, table: string): bigint | undefined {
 }
 
 function describeQuery(database: DatabaseSync, query: string): SourceTable {
-  const { text } = parseStatement(query, SYNTAX);
+  const { text, isLimited } = parseStatement(query, SYNTAX);
   const found = database.prepare(text).columns();
   if (found.length === 0) throw new PermanentError("the query must only read; give a `select`");
   const names = numberRepeated(found.map(({ name }) => name));
@@ -106,7 +108,7 @@ function describeQuery(database: DatabaseSync, query: string): SourceTable {
     isCreated: table !== null &&
       columnsOf(database, table).some((it) => it.name === column && it.isCreated),
   }));
-  return { name: undefined, select: text, columns, key: [] };
+  return { name: undefined, select: text, columns, key: [], isLimited };
 }
 
 function columnsOf(database: DatabaseSync, table: string): readonly SqliteColumn[] {

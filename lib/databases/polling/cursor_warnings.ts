@@ -41,8 +41,12 @@ function warnOfOrder(
   column: string,
   { cursor }: ReadOptions,
   { clock, columns }: Relation,
-  { sequence, isRandom }: Facts,
+  { sequence, isRandom, isLimited }: Facts,
 ): string | undefined {
+  if (isLimited) {
+    return "the query has a limit, and the cursor applies to its result, so rows beyond the limit " +
+      "are not read; remove it";
+  }
   const remedy = "set `cursor` to a column that rises with every row, such as a timestamp";
   if (sequence !== null && sequence.cache > 1) {
     return `sequence ${sequence.name} has cache ${sequence.cache}, so ${column} gets values out of ` +

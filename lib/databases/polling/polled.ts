@@ -30,6 +30,8 @@ export type Facts = Origin & {
   /** The schema and name of a table. */
   readonly table?: readonly [string, string] | undefined;
   readonly isStandby: boolean;
+  /** See `Statement.isLimited`. */
+  readonly isLimited?: boolean | undefined;
   readonly isRandom: boolean | null;
   /** Whether a new row gets the highest value plus 1, and so the value of a deleted last row. */
   readonly reusesValues?: boolean;

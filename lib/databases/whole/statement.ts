@@ -13,6 +13,8 @@ export type Statement = {
   readonly text: string;
   /** It ends with `order by`. */
   readonly isOrdered: boolean;
+  /** Whether the statement ends with `limit` or `fetch first`. */
+  readonly isLimited: boolean;
 };
 
 type Token = { readonly text: string; readonly end: number };
@@ -32,7 +34,11 @@ export function parseStatement(query: string, syntax: Syntax): Statement {
   if (hasTarget || !READS.includes(words.find((it) => it !== "(") ?? "")) {
     throw new PermanentError("the query must only read; give a `select` without `into`");
   }
-  return { text: query.slice(0, tokens.at(-1)?.end), isOrdered: hasOrder(words) };
+  return {
+    text: query.slice(0, tokens.at(-1)?.end),
+    isOrdered: hasClause(words, /^order by$/),
+    isLimited: hasClause(words, /^(limit [\d(]|fetch (first|next)$)/),
+  };
 }
 
 /** The second `name` becomes `name_2`, or gets the next number that no column has. */
@@ -47,14 +53,15 @@ export function numberRepeated(names: readonly string[]): string[] {
   });
 }
 
-function hasOrder(words: readonly string[]): boolean {
+/** Whether two words outside of subqueries match `start`. */
+function hasClause(words: readonly string[], start: RegExp): boolean {
   let depth = 0;
   let outermost = Infinity;
   for (const [i, word] of words.entries()) {
     if (word === "(") depth++;
     else if (word === ")") depth--;
     else outermost = Math.min(outermost, depth);
-    if (word === "order" && words[i + 1] === "by" && depth === outermost) return true;
+    if (depth === outermost && start.test(`${word} ${words[i + 1]}`)) return true;
   }
   return false;
 }

@@ -16,6 +16,13 @@ Deno.test("only the outermost order is that of a query", () => {
   assert.ok(!isOrdered("with x as (select a from t order by 1) select * from x"));
 });
 
+Deno.test("only the outermost limit is that of a query", () => {
+  const isLimited = (query: string) => parseStatement(query, SYNTAX).isLimited;
+  assert.ok(isLimited("select a from t order by 1 LIMIT 20;"));
+  assert.ok(isLimited("select a from t fetch first 5 rows only"));
+  assert.ok(!isLimited("select t.limit, (select 1 limit 1) from t limit all"));
+});
+
 Deno.test("what is not one reading statement is refused", () => {
   assert.throws(() => parseStatement("select 1; select 2", SYNTAX), /several statements/);
   assert.throws(() => parseStatement("select 1 /* ", SYNTAX), /has no end/);

@@ -7,7 +7,7 @@ import type { NamedColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber, messageOf } from "../connection/errors.ts";
 import type { Server } from "../connection/link.ts";
-import { quoteText } from "../connection/quote.ts";
+import { parseQuery, quoteText } from "../connection/quote.ts";
 import { losesRepeatedHours, warnOfRepeatedHours } from "./repeated_hours.ts";
 
 export const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
@@ -18,9 +18,17 @@ export const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
 const REPEATED_NAME = 1060;
 const PLAIN = { isRandom: false, lacksIndex: false, sequence: null } as const;
 
-export function factsOfQuery({ database, isReadOnly }: Server, query: string): Facts {
-  const name = `${database}.query ${crc32(query).toString(16)}`;
-  return { ...PLAIN, isStandby: isReadOnly, name, oid: null, files: [null, null] };
+export function factsOfQuery(server: Server, query: string): Facts {
+  const { isLimited } = parseQuery(query, server);
+  const name = `${server.database}.query ${crc32(query).toString(16)}`;
+  return {
+    ...PLAIN,
+    isStandby: server.isReadOnly,
+    isLimited,
+    name,
+    oid: null,
+    files: [null, null],
+  };
 }
 
 /** `counter` is set if the first column of the cursor has `auto_increment`. */

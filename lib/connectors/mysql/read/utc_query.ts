@@ -21,7 +21,7 @@ const HAS_INNER_LIMIT = /\blimit\b[^()]*[)\s]+$/i;
 /** Wraps a query for a session in the server's zone. Undefined if it can run as it is; the session may then be in UTC. */
 export async function toUtcQuery(
   client: Client,
-  { text, isOrdered }: Statement,
+  { text, isOrdered }: Pick<Statement, "text" | "isOrdered">,
   status: StepStatus,
 ): Promise<UtcQuery | undefined> {
   const { link, wait } = client;

@@ -110,7 +110,8 @@ export async function readFacts(
 }
 
 export async function readFactsOfQuery(query: Query, text: string): Promise<Facts> {
-  return (await query<Facts>(QUERY_FACTS, [text]))[0] as Facts;
+  const [facts] = await query<Facts>(QUERY_FACTS, [text]);
+  return { ...facts as Facts, isLimited: parseQuery(text).isLimited };
 }
 
 /** The facts of a table that does not exist have no `oid`. */
