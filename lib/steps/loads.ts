@@ -66,6 +66,8 @@ const TABLE = z.object({
   }).optional(),
   /** The hashes of the rows around the position, if they are few. */
   recent: z.array(z.string()).readonly().optional(),
+  /** Without `recent`: the number of rows up to a position that had its first value. */
+  ties: z.object({ position: z.array(z.string()).readonly(), count: z.number() }).optional(),
 });
 
 const TARGET = z.object({
@@ -81,7 +83,10 @@ const TARGET = z.object({
 
 const TYPES = z.object({ ...COMMON, kind: z.literal("types"), text: z.string() });
 
-export const LOAD = z.discriminatedUnion("kind", [FILE, TABLE, TARGET, TYPES]);
+/** `rows` counts the dead letters of all runs. */
+const REJECTS = z.object({ ...COMMON, kind: z.literal("rejects") });
+
+export const LOAD = z.discriminatedUnion("kind", [FILE, TABLE, TARGET, TYPES, REJECTS]);
 
 export type LoadMark = Readonly<z.output<typeof MARK>>;
 export type FileLoad = Readonly<z.output<typeof FILE>>;

@@ -129,7 +129,10 @@ export class LoadingJob {
       const stamp = record && this.#progress.stampOf(numberOf(record), record.payload);
       return stamp === undefined ? letter : { ...letter, metadata: { [STAMP_KEY]: stamp } };
     });
-    if (loading.kind !== "replace") await listener.onDeadLetters(stamped);
+    if (loading.kind !== "replace") {
+      await listener.onDeadLetters(stamped);
+      await this.night.countDeadLetters(letters.length);
+    }
     this.#progress.addDead(records.flatMap((it) => it ? numberOf(it) : []));
   }
 

@@ -4,6 +4,7 @@ import { messageOf } from "../../base/mod.ts";
 import type { CompiledPipeline } from "../../model/manifest/mod.ts";
 import {
   type Existing,
+  loadIdOf,
   type LoadResult,
   type LoadTable,
   type NightRules,
@@ -56,6 +57,7 @@ export class Night {
   readonly jobs: Promise<JobResult>[] = [];
   readonly #saving = new Semaphore(1);
   #files: NightState["files"];
+  #deadCount: number;
   #savedState: string;
 
   constructor(
@@ -64,6 +66,7 @@ export class Night {
     readonly state: NightState | EarlierState | undefined,
   ) {
     this.#files = state?.v === 2 && !options.isFromStart ? state.files : [];
+    this.#deadCount = state?.v === 2 ? state.deadCount : 0;
     this.#savedState = JSON.stringify(state);
   }
 
@@ -113,6 +116,25 @@ export class Night {
     });
   }
 
+  /** Call it when dead letters are in their file, before the list passes their rows. Throws FatalError. */
+  async countDeadLetters(count: number): Promise<void> {
+    if (!this.isInTarget || !this.isStarted) return;
+    const rows = this.#deadCount += count;
+    await this.#saving.run(() => this.#saveState());
+    this.list.put({ kind: "rejects", id: loadIdOf("rejects", ""), name: "", rows });
+  }
+
+  /** Warns if the list counts more dead letters than the directory. */
+  checkDeadLetters(): void {
+    const lostCount = (this.list.ofKind("rejects")[0]?.rows ?? 0) - this.#deadCount;
+    if (lostCount <= 0) return;
+    this.#deadCount += lostCount;
+    this.job.listener.onNotice(
+      `${this.options.dataDir} was restored or is new, and lacks dead letters of earlier runs: ${lostCount}; ` +
+        "unless they were replayed, or are in another file, add --from-start to get their rows",
+    );
+  }
+
   /** A list in the target has all rows already. */
   reportUnsaved(error: unknown): void {
     const text = `the end of this run is not noted: ${messageOf(error)}`;
@@ -141,6 +163,7 @@ export class Night {
       loads,
       files: this.#files,
       replays,
+      deadCount: this.#deadCount,
     };
     const text = JSON.stringify(state);
     if (text !== this.#savedState) await writeNightState(dataDir, state);

@@ -44,6 +44,8 @@ const VERSION_2 = ROUTE.extend({
   files: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
   /** The `replays` of the entries that have some. A backup from before a replay lacks rows, whose dead letters are gone. */
   replays: z.record(z.string(), z.number()),
+  /** The dead letters that all runs have added. It is below that of the list only after a restore of the directory. */
+  deadCount: z.number().default(0),
 });
 
 const STATE = z.discriminatedUnion("v", [VERSION_1, VERSION_2]);

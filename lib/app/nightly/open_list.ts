@@ -48,10 +48,11 @@ export async function openList(
     const empty = await night.withTable((table) => table.findEmpty(names));
     // Removing both the directory and the rows is a way to start over.
     if (empty?.length === names.length) list.clear();
-    else {listener.onNote(
-        `${dataDir} is new; the copy continues with the list of loads in the target`,
-      );}
+    else {
+      listener.onNote(`${dataDir} is new; the copy continues with the list of loads in the target`);
+    }
   }
+  night.checkDeadLetters();
 }
 
 /** A cursor is not taken over by a new directory: the same command can mean another database, and a key makes reading again safe. */

@@ -82,6 +82,13 @@ export class CursorQueries {
     );
   }
 
+  /** Counts the rows up to a position that have its first value. */
+  countTies(position: Cursor): Promise<number> {
+    const { order, snapshot, table } = this;
+    const since = order.compare(">=", position.slice(0, 1));
+    return countRows(snapshot, table, `${since} and ${order.compare("<=", position)}`);
+  }
+
   async exists(where: string): Promise<boolean> {
     return (await this.snapshot.select(`select 1 from ${this.table.from} where ${where} limit 1`))
       .length > 0;

@@ -91,7 +91,7 @@ async function findWithKey(
   const isLikely = (isShared && isCoarse(value)) ||
     (rules.overlapMs > 0 && subtract(value, 0) !== undefined);
   const hasDoubt = recent === undefined
-    ? isLikely
+    ? isLikely || await countLateRows(known) > 0
     : (await queries.readDoubtful(last))?.some((it) => !recent.includes(it)) ?? true;
   // The table may have been emptied and filled again.
   const isRewritten = earlier?.origin?.files[0] !== known.facts.files[0];
@@ -142,6 +142,16 @@ async function findWithoutKey(
         "to copy them again, empty the target and add --from-start",
     );
   }
+  const lateCount = last === undefined ? 0 : await countLateRows(known);
+  if (lateCount > 0) {
+    warn(
+      context,
+      `${subjectOf(table)} has rows that got the cursor ${
+        last?.[0]
+      } after a run had passed it, and ` +
+        `are not copied: ${lateCount}; empty the target and add --from-start, or copy into a database`,
+    );
+  }
   const check = (): void => watch.throwIfSkipped();
   const isNew = newest !== undefined && (newest.isNew || last === undefined);
   if (!isNew && last === position && isCurrent(known)) return void check();
@@ -152,6 +162,13 @@ async function findWithoutKey(
     notes: describeDropped(known),
     check,
   };
+}
+
+/** Counts the rows that got the last value of the cursor after the last run, and sort before its position. */
+async function countLateRows({ earlier, queries }: TableFacts): Promise<number> {
+  const { ties, position } = earlier ?? {};
+  if (ties === undefined || `${ties.position}` !== `${position}`) return 0;
+  return await queries.countTies(ties.position) - ties.count;
 }
 
 function whyReadAll(known: TableFacts): string | undefined {

@@ -40,6 +40,9 @@ export async function cursorTask(
     };
   const rest = hasKey ? { where: queries.beyond(end), order: cursor } : undefined;
   const recent = hasKey && end !== undefined ? await queries.readRecent(end) : undefined;
+  const ties = end !== undefined && recent === undefined
+    ? { position: end, count: await queries.countTies(end) }
+    : undefined;
   return {
     action: last !== undefined ? "continued" : earlier?.rows ? "reread" : "new",
     notes,
@@ -58,7 +61,7 @@ export async function cursorTask(
       output.addPart({
         id: output.id,
         count: 0,
-        onSettled: (it) => ({ ...it, position: end, recent }),
+        onSettled: (it) => ({ ...it, position: end, recent, ties }),
       });
     },
     onEnded: check,

@@ -180,3 +180,42 @@ Deno.test("a table that others refer to is updated, and one that was filled anew
   );
   assert.deepEqual(await target.run("select id, v from child order by id"), ["0,2", "1,2", "2,2"]);
 });
+
+Deno.test("a late row among many with the last time reaches a database, and a file gets a warning", async () => {
+  const insert = (first: number, last: number) =>
+    `insert into t select n, '2026-03-01 10:00' from generate_series(${first}, ${last}) n`;
+  for (const to of ["lake.db", "out.csv"]) {
+    await using shop = await openShop(
+      `create table t (id int primary key, at timestamp); ${insert(3, 300)}`,
+      ..."--table t --cursor at".split(" "),
+    );
+    await shop.loadTo(to, 0);
+    const unchanged = await shop.loadTo(to, 0);
+    assert.match(unchanged.out, /copy: 0 accepted/);
+    assert.doesNotMatch(unchanged.err, /warning/);
+    await shop.run(insert(1, 2));
+    const { err } = await shop.loadTo(to, 0);
+    if (to === "out.csv") assert.match(err, /got the cursor 2026-03-01 10:00:00 .* not copied: 2;/);
+    else assert.deepEqual(await shop.lake("select count(*) from t"), ["300"]);
+  }
+});
+
+Deno.test("a query with a limit gets a warning, unless a subquery has it", async () => {
+  await using shop = await openShop(table("t"), ..."--cursor v --key id --into t".split(" "));
+  const load = async (query: string) => (await shop.load(0, "--query", query)).err;
+  assert.match(await load("select * from t order by v limit 1000"), /the query has a limit/);
+  assert.doesNotMatch(await load("select id, v, (select 'a' limit 1) as note from t"), /limit/);
+});
+
+Deno.test("a restored directory reports the dead letters that it lacks", async () => {
+  await using shop = await openShop(table("t"), "--cursor", "v");
+  await shop.lake("create table t (id int primary key, v int, note text check (note <> 'bad'))");
+  await shop.load();
+  const backup = await read(shop.folder, "state/copy.json");
+  await shop.run("insert into t values (2, 2, 'bad'), (3, 3, 'bad')");
+  await shop.load(3);
+  assert.doesNotMatch((await shop.load()).err, /lacks dead letters/);
+  await Deno.writeTextFile(join(shop.folder, "state/copy.json"), backup);
+  await Deno.remove(join(shop.folder, "state/rejects.jsonl"));
+  assert.match((await shop.load()).err, /lacks dead letters of earlier runs: 2;/);
+});
