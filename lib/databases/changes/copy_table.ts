@@ -28,7 +28,7 @@ export type Copy<T> = {
   readonly replaces: boolean;
   /** No sink would remove the rows of an interrupted read, so a table without a key notes which were pushed. */
   readonly keepsRows: boolean;
-  /** Those rows have changed, so the next read starts at the beginning. */
+  /** Is called if the rows that were sent have changed, so that the next read starts at the beginning. */
   readonly onRestart?: () => void;
   /** Of a table with a key. */
   readonly maxRows?: number;

@@ -77,7 +77,7 @@ export function ruleFor(source: FieldType | undefined, column: CopyColumn): Valu
   return { ...both(formOf(source)), needsParser };
 }
 
-/** As text, `042` is not `42`. A fraction has several notations, and `char(n)` pads its values. */
+/** Compares an integer as text, so that `042` differs from `42`. A fraction has several notations, and `char(n)` pads its values. */
 function ruleForNumberAsText(source: FieldType): ValueRule {
   if (source.kind === "integer") return both((json) => text(json).trimEnd());
   const form = formOf(source);

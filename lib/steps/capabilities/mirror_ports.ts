@@ -106,7 +106,7 @@ export type SentTable = {
 export type CopyObstacle = {
   /** The problem and its remedy. */
   readonly text: string;
-  /** It stops every record of the table, every row, or the rows with a value in one of these fields. */
+  /** The obstacle stops every record of the table, every row, or the rows with a value in one of these fields. */
   readonly stops: "records" | "rows" | readonly string[];
 };
 

@@ -27,7 +27,7 @@ export type LoadRow =
   >
   & { readonly rowCount: number };
 
-/** One transaction on the lists of loads. */
+/** A transaction that reads and writes the table of loads. */
 export interface LoadSession {
   /** Returns the content of an entry. Other writers of it wait until the transaction ends. */
   lock(list: string, id: string): Promise<string | undefined>;

@@ -159,7 +159,7 @@ Deno.test("a role that may create no table keeps its list in the directory, unti
   assert.deepEqual(files, ["1.csv,1", "2.csv,1", "3.csv,1"]);
 });
 
-Deno.test("a table that others refer to is updated, and one that was filled anew is read again", async () => {
+Deno.test("a table that others refer to is updated, and one that was refilled is read again", async () => {
   await using shop = await openShop(
     `create table parent (p int primary key); insert into parent values (1); ${table("child")}`,
     "--cursor",

@@ -2,7 +2,7 @@ import { BSON, type Db, MongoClient } from "mongodb";
 import { needs, toolPath } from "../needs/mod.ts";
 import { ServerProcess } from "./server_process.ts";
 
-/** One server or a replica set, and a client of the database `shop`. */
+/** A MongoDB server or replica set, with a client for the database `shop`. */
 export class TestMongo {
   readonly database: Db;
 

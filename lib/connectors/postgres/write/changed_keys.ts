@@ -7,7 +7,7 @@ import { unavailable } from "../connection/errors.ts";
 
 /**
  * A pipeline has one row of the kind `watch`, a `baseline` for each equal table, and a `key` for each changed row.
- * The empty key stands for all rows of its table.
+ * An empty key means that any row of its table may have changed.
  */
 export const JOURNAL_TABLE = "conveyor_cutover";
 /** A sink that has found no journal does not look again for so long. */
@@ -34,7 +34,7 @@ export class ChangedKeys {
 
   constructor(private readonly database: Database, private readonly context: StepContext) {}
 
-  /** It commits by itself, so that the key of a change that is refused or skipped is stored too. */
+  /** Stores the keys in a separate transaction, so that refused and skipped changes are listed too. */
   async note(records: RecordList, signal: AbortSignal): Promise<void> {
     const { clock, pipelineId, mode } = this.context;
     const nowMs = clock.monotonic();

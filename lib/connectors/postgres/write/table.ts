@@ -58,7 +58,7 @@ export type PostgresColumn = Column & {
 };
 
 export type PostgresTable = Table<PostgresColumn> & Facts & {
-  /** Those of `uniqueKeys` that `on conflict` cannot use. */
+  /** The unique keys that `on conflict` cannot use. */
   readonly deferrableKeys: readonly (readonly string[])[];
 };
 

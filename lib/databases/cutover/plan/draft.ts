@@ -61,7 +61,7 @@ export type Copy = {
   readonly isAnalyzed: boolean;
   /** Foreign keys of the source change its rows without the log. */
   readonly missesCascades: boolean;
-  /** Its rows can change without a record of the mirror: by those keys, or by keys and triggers of the target. */
+  /** Whether cascades or triggers can change rows of the table without a record of the mirror. */
   readonly changesUnseen: boolean;
   /** The columns of both tables, as JSON. */
   readonly definition: string;
