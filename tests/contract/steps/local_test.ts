@@ -1,4 +1,4 @@
-/** The contract for the steps that need no server. servers_long_test.ts has the others. */
+/** The contract for the steps that need no server. servers_release_test.ts has the others. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../lib/base/mod.ts";

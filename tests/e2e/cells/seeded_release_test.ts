@@ -13,5 +13,5 @@ testWithMysql(
 
 testWithMysql(
   "cells change nothing that copies of plain and awkward values write or report",
-  (t, server) => testSeededPairs(t, server, "0..1"),
+  (t, server) => testSeededPairs(t, server, server.flavor === "MariaDB" ? "0..2" : "0..1"),
 );

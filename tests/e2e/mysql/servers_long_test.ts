@@ -1,27 +1,17 @@
-// All tests of the steps for MySQL and MariaDB share one server of each.
+// These tests of the steps for MySQL and MariaDB share one server of each.
 
 import { testWithMysql } from "../../support/mysql/start.ts";
 import { testChangesSource, testFailover } from "./changes_steps.ts";
-import { testContract } from "./contract_steps.ts";
 import { testExactlyOnce } from "./exactly_once_steps.ts";
-import { testLookups } from "./lookup_steps.ts";
 import { testMirrors } from "./mirror_steps.ts";
 import { testPolling } from "./polling_steps.ts";
-import { testReplaceProof } from "./replace_steps.ts";
 import { testSink } from "./sink_steps.ts";
-import { testWholeReads } from "./whole_steps.ts";
-import { testZones } from "./zone_steps.ts";
 
 testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("the sink", (t) => testSink(t, server));
-  await t.step("replace", (t) => testReplaceProof(t, server));
   await t.step("exactly once", (t) => testExactlyOnce(t, server));
   await t.step("the polling source", (t) => testPolling(t, server));
-  await t.step("whole reads", (t) => testWholeReads(t, server));
-  await t.step("lookups", (t) => testLookups(t, server));
-  await t.step("time zones", (t) => testZones(t, server));
   await t.step("the source of changes", (t) => testChangesSource(t, server));
-  if (server.flavor === "MariaDB") await t.step("the contract", (t) => testContract(t, server));
   await t.step("mirrors", (t) => testMirrors(t, server));
   // It ends the server.
   await t.step("changes continue on a replica that takes over", () => testFailover(server));
