@@ -63,6 +63,7 @@ export type PostgresTable = Table<PostgresColumn> & Facts & {
 };
 
 type Facts = {
+  readonly exists: boolean;
   /** Changes with the definition of the table, and with the other facts. */
   readonly version: string;
   /** Otherwise `delete` empties it. */
@@ -104,7 +105,7 @@ const FACTS = `
     (relkind in ('r', 'p') and not relhastriggers and has_table_privilege(c.oid, 'truncate')) is true as "canTruncate",
     (relkind = 'r' and relhassubclass and not relhasrules and not exists (
       select from pg_trigger where tgrelid = c.oid and not tgisinternal)) is true as "isOnly",
-    relhastriggers is true as "hasTriggers",
+    c.oid is not null as "exists", relhastriggers is true as "hasTriggers",
     (relnamespace = 'pg_catalog'::regnamespace) is true as "isSystem", (relkind = 'S') is true as "isSequence",
     (not indimmediate or indisexclusion) is true as "hasSpecialKey",
     case when indisprimary then (select relname from pg_class where oid = indexrelid) end as constraint,
@@ -168,6 +169,14 @@ const COLUMNS = `
   ) base
   where attrelid = to_regclass($1) and attnum > 0 and not attisdropped order by attnum`;
 
+const NO_TABLE = {
+  columns: [],
+  createdFields: [],
+  primaryKey: [],
+  uniqueKeys: [],
+  deferrableKeys: [],
+} as const;
+
 /** Returns `known` if nothing has changed. `isMuted`: the session acts as a replica. */
 export async function readTable(
   query: Query,
@@ -187,6 +196,8 @@ export async function readTable(
   }
   const version = versionOf(facts, isMuted);
   if (version === known?.version) return known;
+  // The server takes long to plan the query of the columns, and a new mirror asks for each of its tables.
+  if (!facts.exists) return { ...facts, version, ...NO_TABLE };
   const columns = await query<PostgresColumn>(COLUMNS, [name, String(isMuted)]);
   const createdFields = columns.flatMap(({ comment }) =>
     comment?.startsWith(CREATED_FOR) ? [comment.slice(CREATED_FOR.length)] : []
