@@ -64,7 +64,16 @@ async function open(options: Connection, closed: AbortSignal): Promise<Client> {
     const manager = await jetstreamManager(connection, { checkAPI: false, timeout });
     return { connection, manager, listeners };
   }
-  throw errors.at(-1);
+  throw explainClosed(errors.at(-1), options);
+}
+
+/** With TLS 1.3, a refusal of the client's certificate shows only as a failed first write. */
+function explainClosed(error: unknown, options: Connection): unknown {
+  const hasTls = tlsOf(options, options.url.startsWith("tls:")) !== undefined;
+  if (!hasTls || !/^write E/.test(messageOf(error))) return error;
+  return new Error(
+    "the server closed the connection after the handshake; if it verifies clients, check tls.cert and tls.key",
+  );
 }
 
 function toClientOptions(options: Connection, address: string): NodeConnectionOptions {

@@ -33,7 +33,10 @@ Deno.test("the steps log in over TLS, and say why they cannot", async (t) => {
     await assert.rejects(write({ password: "wrong" }), /check username/);
     await assert.rejects(write({ tls: true }), /is not trusted.*tls\.ca/);
     await assert.rejects(write({ tls: { ...tls, serverName: "other" } }), /for another name/);
-    await assert.rejects(write({ tls: { ca: tls.ca } }));
+    // Only some refusals arrive together with the end of the handshake.
+    const refuse = () => assert.rejects(write({ tls: { ca: tls.ca } }));
+    const rounds = name === "mongodb" ? 2 : 30;
+    for (let i = 0; i < rounds; i++) await Promise.all(Array.from({ length: 10 }, refuse));
     const files = { ca: { file: ca }, cert: { file: client.cert }, key: { file: client.key } };
     const sink = JSON.stringify({
       [name]: { ...login, password: { file: "password" }, tls: files },
