@@ -42,7 +42,7 @@ export type Pass = Omit<Finished, "known"> & {
 };
 
 export const CELLS = 256;
-const RANGE = 2 ** 48;
+export const RANGE = 2 ** 48;
 
 export function emptySketch(): Sketch {
   return { counts: new Array(CELLS).fill(0), sums: new Array(CELLS).fill(0) };

@@ -2,7 +2,11 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import type { Listed } from "./bucket.ts";
-import { CELLS, type Digest, emptySketch, type Pass, type Sketch } from "./finished.ts";
+import { CELLS, type Digest, emptySketch, needOf, type Pass, type Sketch } from "./finished.ts";
+import type { KeySums } from "./read_keys.ts";
+
+/** The feature version from which a position has `keys`, and version 2. */
+export const KEYS_SINCE = 7;
 
 /** Where a pass is. */
 export type ListingCursor = {
@@ -18,12 +22,14 @@ export type Position = {
   readonly scope: string;
   readonly pass: Pass;
   readonly place?: ListingCursor;
+  readonly keys?: KeySums | undefined;
 };
 
 const DIGEST_BYTES = 6;
 
 const STORED = z.object({
-  v: z.literal(1),
+  v: z.literal([1, 2]),
+  keys: z.string().optional(),
   scope: z.string(),
   times: z.tuple([z.number(), z.number()]),
   lists: z.tuple([z.string(), z.string(), z.string(), z.string()]),
@@ -39,15 +45,25 @@ const STORED = z.object({
 });
 
 /** `knownCount`: how many of the known digests it had at that place. */
-export function encodePosition({ scope, pass, place }: Position, knownCount: number): Uint8Array {
+export function encodePosition(
+  { scope, pass, place, keys }: Position,
+  knownCount: number,
+): Uint8Array {
   const { fromMs, upToMs, sketch, known, aging, late, match, excluded } = pass;
   const hasSketch = upToMs >= 0;
   const lists = [[...known].slice(0, knownCount), place ? [...aging] : [], place ? [...late] : []];
   return Buffer.from(JSON.stringify({
-    ...{ v: 1, scope, times: [fromMs, upToMs], counts: hasSketch ? sketch.counts : [], place },
+    ...{
+      v: keys ? 2 : 1,
+      scope,
+      times: [fromMs, upToMs],
+      counts: hasSketch ? sketch.counts : [],
+      place,
+    },
     lists: [...lists, hasSketch ? sketch.sums : []].map(pack),
     match: hasSketch ? match : undefined,
     excluded: excluded && [excluded.counts, pack(excluded.sums)],
+    keys: keys && pack(keys),
   }));
 }
 
@@ -70,8 +86,16 @@ export function decodePosition(bytes: Uint8Array): Position | undefined {
       ...match !== undefined && { match },
       ...excluded && { excluded: { counts: excluded[0], sums: unpack(excluded[1]) } },
     },
+    ...stored.keys !== undefined && { keys: unpack(stored.keys) },
     ...place && { place: { ...place, offset: place.offset } },
   };
+}
+
+/** Whether an interrupted pass, or an earlier one, has started the object. */
+export function isBehind(pass: Pass, place: ListingCursor, object: Listed): boolean {
+  const need = needOf(pass, object);
+  const order = Buffer.compare(Buffer.from(object.key), Buffer.from(place.object.key));
+  return need === "nothing" || order === 0 || (need === "reading" && order < 0);
 }
 
 function pack(digests: readonly Digest[]): string {

@@ -27,9 +27,15 @@ import {
 import { TableWarnings } from "./find_tables.ts";
 import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
-import { encodePosition, type ListingCursor, type Position } from "./position.ts";
+import {
+  encodePosition,
+  isBehind,
+  KEYS_SINCE,
+  type ListingCursor,
+  type Position,
+} from "./position.ts";
 import { findHiddenRows, hasContent, keyFilter, warnOfHidden } from "./options.ts";
-import { ReadKeys } from "./read_keys.ts";
+import { type KeySums, ReadKeys } from "./read_keys.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
@@ -68,8 +74,8 @@ export class PrefixReader {
   #bytes = { read: 0, total: 0 };
   readonly #fits: (key: string) => boolean;
   readonly #pathColumns: PathColumns;
-  /** Set if the source follows the prefix. */
-  readonly #readKeys: ReadKeys | undefined;
+  /** A whole job reads each key once, and has none. */
+  #readKeys: ReadKeys | undefined;
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
@@ -84,7 +90,6 @@ export class PrefixReader {
     this.#number = run.firstNumber;
     this.#fits = keyFilter(options.prefix, options.match);
     this.#pathColumns = new PathColumns(options.partitions, run.context.status);
-    this.#readKeys = options.intervalMs === undefined ? undefined : new ReadKeys();
     this.#tables = new TableWarnings(options.bucket, run.context.status);
     this.#inputs = hasTyping(options) ? new InputTables(options, run.context) : undefined;
   }
@@ -94,10 +99,12 @@ export class PrefixReader {
       options: { intervalMs, prefix, bucket },
       run: { context: { timers, status }, signal },
     } = this;
+    if (this.run.context.mode.kind !== "whole_job") this.#readKeys = new ReadKeys(from?.keys);
     await this.#tables.searchAbove(this.bucket, prefix, signal);
     await this.#findTypes(from);
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
     let listed: ListedDigests | undefined;
+    let lacksKeys = from !== undefined && from.keys === undefined;
     for (let endMs = Infinity;;) {
       const { survey, nowMs, pageCount, count } = await this.#survey(finished, listed);
       listed = survey.listed.isComplete ? survey.listed : undefined;
@@ -115,7 +122,9 @@ export class PrefixReader {
       const isDue = survey.dueCount > 0 || pass.late.size > 0;
       const objects = pass.late.size > 0 ? undefined : survey.due;
       const waitingMs = isDue ? await this.#pass(pass, objects, undefined) : Infinity;
-      if (!isDue && !isSame(finished, finishedBy(pass))) this.#mark(pass);
+      const addsKeys = lacksKeys && this.#keysToStore() !== undefined;
+      if (!isDue && (addsKeys || !isSame(finished, finishedBy(pass)))) this.#mark(pass);
+      if (addsKeys) lacksKeys = false;
       finished = finishedBy(pass);
       if (waitingMs <= endMs && waitingMs < Infinity) {
         await sleep(timers, PAGE_PAUSE_MS * pageCount, signal);
@@ -171,9 +180,9 @@ export class PrefixReader {
   /** Ends the pass that was interrupted. */
   async #resume({ pass, place }: Position): Promise<Finished> {
     if (place === undefined) return finishedBy(pass);
-    const { match = "", partitions } = this.options;
-    // The types of the columns depend on all paths.
-    if (partitions) await this.#survey(finishedBy(pass));
+    const { match = "" } = this.options;
+    // The types of the columns and the overwritten keys depend on the whole listing.
+    await this.#survey(finishedBy(pass), undefined, (object) => isBehind(pass, place, object));
     // It has planned objects as finished that it now leaves out.
     const resumed = pass.match === match ? pass : { ...pass, match: undefined };
     await this.#pass(resumed, undefined, place);
@@ -183,6 +192,7 @@ export class PrefixReader {
   async #survey(
     finished: Finished,
     before?: ListedDigests,
+    wasRead?: (object: Listed) => boolean,
   ): Promise<{ survey: Survey; nowMs: Millis; pageCount: number; count: number }> {
     const { options: { prefix, match = "" }, run: { signal, context } } = this;
     const isEdited = finished.match !== undefined && finished.match !== match;
@@ -205,7 +215,8 @@ export class PrefixReader {
           continue;
         }
         survey.add(object, wasWanted);
-        this.#readKeys?.onListed(object.key, () => survey?.countsAsFinished(object) === true);
+        const isFinished = () => wasRead?.(object) ?? survey?.countsAsFinished(object) === true;
+        this.#readKeys?.onListed(object.key, isFinished);
         wanted.push(object);
         this.#pathColumns.note(object.key);
       }
@@ -262,6 +273,8 @@ export class PrefixReader {
     const metadata = [["bucket", bucket], ["key", object.key], ["file", name]] as const;
     const base = this.#number - BigInt(from?.offset ?? 0);
     let isStarted = from !== undefined;
+    const isRepeat = !isStarted && this.#readKeys?.onRead(object.key) === true;
+    const keys = this.#keysToStore();
     let failure: string | undefined;
     try {
       const typing = await this.#findTyping(object);
@@ -275,9 +288,9 @@ export class PrefixReader {
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
       await reader.skipTo(from?.offset ?? 0);
       for (let records; (records = await reader.read("final")).length > 0; isStarted = true) {
-        if (!isStarted) this.#reportRepeat(pass, object, name);
+        if (isRepeat && !isStarted) this.#reportRepeat(pass, object, name);
         const { detected = "", mark } = reader;
-        const positionAt = positionsIn({ scope, pass }, { object, detected }, knownCount);
+        const positionAt = positionsIn({ scope, pass, keys }, { object, detected }, knownCount);
         const read = extend(
           records.toSourceRecords({ name, metadata, base, detected, positionAt }),
         );
@@ -309,7 +322,7 @@ export class PrefixReader {
     const place = { object, offset: undefined, detected: "" };
     const finishedCount = pass.known.size;
     const finishedPosition = (): Uint8Array =>
-      encodePosition({ scope, pass, place }, finishedCount);
+      encodePosition({ scope, pass, place, keys }, finishedCount);
     if (failure !== undefined) {
       this.#gather([{
         sequence: ++this.#number,
@@ -328,10 +341,10 @@ export class PrefixReader {
     if (isFull || clock.monotonic() - this.#pushedAt >= GATHER_MS) await this.#push([]);
   }
 
-  /** Call at the first record of an object. */
+  /** Call at the first record of an object whose key was read before. */
   #reportRepeat({ late }: Pass, object: Listed, name: string): void {
     const { context } = this.run;
-    if (!this.#readKeys?.onRead(object.key) || late.has(digestOf(object))) return;
+    if (late.has(digestOf(object))) return;
     // The status names the last such object, and the log all of them.
     reportReadAgain(context.status, "object", { input: name, reason: "it was overwritten" });
   }
@@ -362,7 +375,13 @@ export class PrefixReader {
   }
 
   #mark(pass: Pass): void {
-    this.run.progress?.mark(encodePosition({ scope: this.options.scope, pass }, pass.known.size));
+    const position = { scope: this.options.scope, pass, keys: this.#keysToStore() };
+    this.run.progress?.mark(encodePosition(position, pass.known.size));
+  }
+
+  #keysToStore(): KeySums | undefined {
+    const version = this.run.context.featureVersion?.() ?? Infinity;
+    return version >= KEYS_SINCE ? this.#readKeys?.copySums() : undefined;
   }
 
   #reportProgress(ofObject: number): void {

@@ -311,3 +311,20 @@ Deno.test("s3 source: a followed object that is overwritten gets a warning, and 
     await run.stop();
   }
 });
+
+Deno.test("s3 source: an object that is overwritten between two runs gets a warning", async () => {
+  await using s3 = new MockS3();
+  for (const name of ["a", "b", "c"]) s3.put(`${name}.jsonl`, "1\n");
+  const first = await read(s3);
+  s3.put("d.jsonl", "2\n");
+  const second = await read(s3, first.point);
+  assert.deepEqual([second.payloads, second.warnings], [["2"], []]);
+  s3.put("b.jsonl", "1\n3\n");
+  s3.put("e.jsonl", "4\n");
+  // The position of a record is that of an interrupted pass.
+  for (const from of [second.point, first.records[1], first.records[2]]) {
+    const { warnings } = await read(s3, from);
+    assert.match(warnings.join(), /b.jsonl (is read .* it was overwritten|was replaced)/);
+    assert.doesNotMatch(warnings.join(), /[acde].jsonl/);
+  }
+});

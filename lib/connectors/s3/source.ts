@@ -46,7 +46,7 @@ export const S3_SOURCE = source({
   summary: "Reads the objects in a bucket of S3 or a compatible store",
   details:
     `Each object is read once, in any [format](../formats.md) that a file can have. One that is overwritten is read
-again; a running source with \`follow\` warns of that. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
+again, with a warning. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
 with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are. A source that would read the objects of its own
 pipeline is refused.
 
@@ -79,7 +79,7 @@ memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directory
 
 ### Many objects
 
-The position is at most 40 KB, however many objects are finished. It knows the newest ${
+The position is at most 42 KB, however many objects are finished. It knows the newest ${
       S3_LIMITS.knownObjects / 2
     } to ${S3_LIMITS.knownObjects} objects one by
 one, and the others by their time. A slow upload can appear with an older time, and is still found. If many
