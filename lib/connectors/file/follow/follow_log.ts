@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { resolve } from "@std/path";
 import type { Semaphore } from "../../../base/concurrency.ts";
 import { MIB } from "../../../base/mod.ts";
+import { extensionOf } from "../../../formats/formats.ts";
 import type { PathColumns } from "../../../formats/path_columns.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { openReader } from "../../../formats/record_reader.ts";
@@ -90,7 +91,10 @@ export async function followLog(run: LogRun): Promise<void> {
     existing: read.from === undefined ? run.firstRun.findExisting(name) : undefined,
     isOfOtherPath,
   });
-  const onStored = (stored: LogState): void => logs.onStored(known, stored);
+  const onStored = (stored: LogState): void => {
+    logs.onStored(known, stored);
+    if (stored.isTruncated) warnOfHeader(run);
+  };
   const pusher = new LogPusher({ ...run, log, folder, reading, container, onStored });
   const slots = run.readSlots;
   const follower = new LogFollower({
@@ -114,6 +118,16 @@ export async function followLog(run: LogRun): Promise<void> {
     read.signal.removeEventListener("abort", stop);
     known.requestSearch = settings.lifetime === "endless" ? undefined : searchNothing;
   }
+}
+
+/** A program does not notice `copytruncate`, so it writes no new header. A row of text can look like one. */
+function warnOfHeader({ name, options, context: { status } }: LogRun): void {
+  const format = options.format ?? extensionOf(name);
+  if (format !== "csv" && format !== "tsv") return;
+  if (options.columns !== undefined || options.header !== undefined) return;
+  const text = `${name} was truncated, and its first row is read as the header; set columns, ` +
+    "or header: true if the header is written again";
+  status.report({ kind: "warning", key: `header ${name}`, text });
 }
 
 /** A job's log has searched its folder before it ended. */

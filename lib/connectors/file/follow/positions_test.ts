@@ -174,3 +174,20 @@ testRuns("a job counts the new bytes of a log as its progress", async (runs) => 
   await runs.read("a.log");
   assert.deepEqual(runs.status?.progress, { readBytes: 4, totalBytes: 4 });
 });
+
+testRuns("late lines of a rotated file that 0.6.0 has left get a warning", async (runs) => {
+  readBy060(runs, 0);
+  runs.append({ "a.log.1": "0\nlate\n", "a.log.2": "old\n" });
+  await Deno.utime(runs.at("a.log.1"), new Date(), new Date(Date.now() + 2_000));
+  await Deno.utime(runs.at("a.log.2"), 1, 1);
+  assert.deepEqual([await runs.read("a.log"), await runs.read("a.log")], [[], []]);
+  assert.match(runs.reports.join("\n"), /^a.log.1 has changed .* missing lines$/);
+});
+
+testRuns("a matched rotated file that changes during the upgrade gets a warning", async (runs) => {
+  readBy060(runs, partitionOf(runs.at("a.log.1")));
+  runs.rename("a.log", "a.log.2");
+  runs.append({ "a.log.1": "2\n", "a.log": "3\n" });
+  await runs.read("a.log*");
+  assert.match(runs.reports.join(), /a.log.1 was rotated .* can arrive again/);
+});

@@ -40,6 +40,8 @@ export function findReports(findings: Findings): Report[] {
     ...losses.length === 0 ? reportGap(findings) : [],
     ...reportMissed(findings),
     ...reportDoubts(findings),
+    ...reportOtherFolder(findings),
+    ...reportOlderPosition(findings),
     ...isReadAgain(findings) ? [{ kind: "read_again" } as const] : [],
   ];
 }
@@ -113,6 +115,41 @@ function reportGap({ settings, state, search, matches, unknown, successors }: Fi
   const text = `${settings.name} was rotated, and its old file was gone before the next one was ` +
     "seen; files between them may be missing; keep more rotated files in its folder";
   return [{ kind: "notice", key: noticeKey("gap", newest), text }];
+}
+
+/** The held file still exists, so its successors go to a place where no search finds them. */
+function* reportOtherFolder(
+  { settings: { name }, state, search, matches }: Findings,
+): Generator<Report> {
+  const newest = state.files.at(-1);
+  const { source, place } = (newest && matches.get(newest)) ?? {};
+  if (source?.info.isDeleted !== false || place || !search.atPath || isRotatedName(search)) return;
+  const text = `${name} was rotated into a folder that is not searched, so files of quick ` +
+    "rotations can be missing; rotate it within its folder, or into a subfolder";
+  yield { kind: "warning", key: `other folder ${name}`, text };
+}
+
+/** A position of 0.6.0, or of a source without `follow`, knows one file, and not its fingerprint. */
+function* reportOlderPosition(findings: Findings): Generator<Report> {
+  const { settings: { name }, state, search, matches, unknown, successors } = findings;
+  const [file, next] = state.files;
+  if (!file || next || file.fingerprint || !isFollowed(file) || file.cursor.mark.offset === 0) {
+    return;
+  }
+  if (isRotatedName(search)) {
+    if (!search.atPath || matches.get(file)?.place === search.atPath) return;
+    const text = `${name} was rotated during an upgrade or edit; its lines can arrive again`;
+    return yield { kind: "warning", key: `older ${name}`, text };
+  }
+  const handled = [...successors.certain, ...successors.doubtful, ...successors.late];
+  for (const { path = "", info, isMatched } of unknown.filter((it) => !handled.includes(it))) {
+    const isRotated = hasRotationSuffix(search.path, path) ||
+      dateOf(parseName(search.path, path)) !== undefined;
+    if (!isRotated || isMatched || info.modifiedMs <= state.sinceMs) continue;
+    const text =
+      `${path} has changed around an upgrade or edit, and is not read; check it for missing lines`;
+    yield { kind: "warning", key: `older ${path}`, text };
+  }
 }
 
 /** A pattern has found a file that is gone at the first search. */
