@@ -18,6 +18,7 @@ import {
 } from "../steps/step.ts";
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { transformEach } from "./transform_each.ts";
+import { DeadOriginals } from "./dead_originals.ts";
 import { Originals } from "./originals.ts";
 import { UnknownKeys } from "./unknown_keys.ts";
 
@@ -41,7 +42,8 @@ export const DEDUPE = transform({
   summary: "Drops records whose key an earlier record had",
   details:
     `The first record with a key passes, and others count as filtered until \`within\` has passed on the
-node's clock. A record that is delivered again is recognized by its id and passes again.
+node's clock. A record that is delivered again is recognized by its id and passes again. The key of a dead letter
+stays known, so a corrected record is dropped too; a warning then tells you to replay the dead letter.
 
 For several fields, write a list: \`key: [record.json.shop, record.json.id]\`. A record passes if its key is empty:
 null, a blank string, or a list of only those. Write \`record.json.?id\` for a field that can be missing. A record
@@ -72,11 +74,15 @@ const FINISHED = 0;
 const UNNUMBERED = "records without a sequence number or idempotency key are not deduplicated: a " +
   "repeated delivery would look like a duplicate";
 const NO_KEY = "the key was empty in every record so far, so duplicates pass; check its fields";
+const DEAD_ORIGINAL = "records were filtered as duplicates of one that became a dead letter, so " +
+  "its key may be missing in the target; correct and replay the dead letters";
+const SLASH = 0x2f;
 
 class Dedupe {
   readonly step: PassStep;
   readonly #seen: SeenKeys;
   readonly #originals: Originals;
+  readonly #dead: DeadOriginals;
   readonly #kept: KeptKeys | undefined;
   readonly #unknown: UnknownKeys | undefined;
   /** Turns monotonic time into wall-clock time that does not jump. */
@@ -95,6 +101,10 @@ class Dedupe {
     this.#seen = new SeenKeys(options.within, options.maxKeys, rng.next() * 2 ** 32 | 0);
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);
     this.#originals = new Originals(context.backlog);
+    this.#dead = new DeadOriginals(() => {
+      context.status.report({ kind: "warning", key: "dead", text: DEAD_ORIGINAL });
+    });
+    context.watchDeadLetters?.((record) => this.#onDeadLetter(record));
     this.#rewindCount = context.backlog?.rewindCount();
     this.#kept = mode.job?.keptKeys?.(pipelineId, stageId);
     this.#unknown = mode.job
@@ -141,6 +151,16 @@ class Dedupe {
     return outcome;
   }
 
+  /** A later `split` has added to the key of the record that this step has seen. */
+  #onDeadLetter(record: StepRecord): void {
+    const { idempotencyKey: key } = record;
+    for (let length = 0; length <= key.length; length++) {
+      if (length > 0 && length < key.length && key[length] !== SLASH) continue;
+      const id = idOf(record, key.subarray(0, length));
+      if (id !== undefined) this.#dead.onDeadLetter(id);
+    }
+  }
+
   #forget(): void {
     if (this.#seen.size > 0) {
       this.#unknown?.note("the keys were lost when a partition moved", this.#nowMs);
@@ -153,7 +173,8 @@ class Dedupe {
     const lane = this.#originals.laneOf(record);
     const firstId = this.#seen.add(id, this.#nowMs, lane);
     if (firstId === undefined) this.#kept?.add(this.#seen.key, this.#nowMs, record);
-    if ((firstId ?? id) === id) return true;
+    if (firstId === undefined || firstId === id) return true;
+    this.#dead.onDuplicateOf(firstId);
     const { first } = this.#seen;
     // One more, since the times are rounded.
     if (first.lane !== lane) this.#originals.add(first.lane, first.seenAt - this.#wallOffsetMs + 1);
@@ -193,8 +214,10 @@ const HALF_STEP = STEP_LIMITS.dedupeKeysMin / 2;
 
 /** A hash: if two records share it, a duplicate passes. Undefined for a record without an id. */
 function idOf(
-  { sourceId, partition, sequenceNumber, idempotencyKey }: StepRecord,
+  record: StepRecord,
+  idempotencyKey: Uint8Array = record.idempotencyKey,
 ): number | undefined {
+  const { sourceId, partition, sequenceNumber } = record;
   if (sequenceNumber === 0n && idempotencyKey.length === 0) return undefined;
   const text = `${sourceId}/${partition}/${sequenceNumber}/`;
   let id = 0x811c9dc5;

@@ -68,6 +68,7 @@ export class PipelineRunner implements PipelinePorts {
   readonly sentCounts: SentCounts = new Map();
   readonly warnings: PipelineWarnings;
   #pools = new Map<string, ServicePool>();
+  readonly #deadLetterListeners = new WeakMap<ServicePool, (record: StepRecord) => void>();
   #passes: ReadonlyMap<string, TransformPass> = new Map();
   /** Reasons of pauses that the replicated state does not have yet, by stage. */
   readonly #pendingPauses = new Map<string, string>();
@@ -227,8 +228,19 @@ export class PipelineRunner implements PipelinePorts {
       },
     );
     if (slice === undefined) return "empty";
-    return new StoredBatch(partition, slice, () => this.#isDeleted, this.#deliveries, options);
+    return new StoredBatch(
+      partition,
+      slice,
+      () => this.#isDeleted,
+      this.#deliveries,
+      options,
+      this.#onDeadLetter,
+    );
   }
+
+  readonly #onDeadLetter = (record: StepRecord): void => {
+    for (const pool of this.#pools.values()) this.#deadLetterListeners.get(pool)?.(record);
+  };
 
   call(
     stageId: string,
@@ -370,12 +382,13 @@ export class PipelineRunner implements PipelinePorts {
     const previous = this.#pools;
     const isStopping = () => this.#halt !== "no";
     this.#pools = new Map(Array.from(calledStages(routes), ([id, stage]) => {
-      const pool = previous.get(id) ??
+      const pool: ServicePool = previous.get(id) ??
         new ServicePool(stage, {
           ...options,
           pipelineId,
           isStopping,
           backlog: this.#lendBacklog(),
+          watchDeadLetters: (listener) => this.#deadLetterListeners.set(pool, listener),
           findPartition: (id) => findSourcePartition(this.routes.spec, id, options),
         });
       pool.update(options.plane.localState, stage);

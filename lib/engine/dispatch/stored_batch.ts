@@ -49,6 +49,7 @@ export class StoredBatch implements TakenBatch {
     private readonly isDeleted: () => boolean,
     private readonly deliveries: Deliveries,
     private readonly options: StoredBatchOptions,
+    private readonly onDeadLetter: (record: StepRecord) => void,
   ) {
     this.isReplay = size.log === lane.replayed;
     options.inProgress.bytes += size.bytes;
@@ -134,6 +135,7 @@ export class StoredBatch implements TakenBatch {
   settle(given: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string {
     const { lane, size: slice, options: { held } } = this;
     const result = { ...given, deadLetters: given.deadLetters.map(keepDeliveryId) };
+    for (const { record } of given.deadLetters) this.onDeadLetter(record);
     const waits = this.#holds.length > 0 || held.has(slice.pipelineId, lane);
     if (!waits || !slice.log.isCurrent(slice)) return this.#settleNow(result, router);
     // A record refers to all that was read with it.

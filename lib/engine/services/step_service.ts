@@ -1,7 +1,7 @@
 import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
-import { isSuccess, type RecordList } from "../../model/record/mod.ts";
+import { isSuccess, type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import { findStep, type OpenStep, openStep } from "../catalog/mod.ts";
 import {
   type Backlog,
@@ -31,6 +31,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
   /** For a sink with `exactlyOnce`, or one that `identifiesRequests`. */
   readonly plane?: ControlPlane;
   readonly backlog?: Backlog | undefined;
+  readonly watchDeadLetters?: ((listener: (record: StepRecord) => void) => void) | undefined;
   readonly findPartition?: ClusterMemory["findPartition"];
   readonly isStopping?: () => boolean;
   readonly clock: Clock;
@@ -71,6 +72,7 @@ export class StepService implements StageService {
       logger,
       status,
       backlog: options.backlog,
+      watchDeadLetters: options.watchDeadLetters,
       memory: this.#witness,
       requestScope: () =>
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),

@@ -8,7 +8,11 @@ export type Keys = {
     /** Returns the expression that computes a key. Stored keys are valid only while it stays the same. */
     readonly expression: (config: Config) => string | undefined;
   };
-  context: { readonly backlog?: Backlog | undefined };
+  context: {
+    readonly backlog?: Backlog | undefined;
+    /** Passes the pipeline's new dead letters on this node to `listener`, which replaces the stage's last one. */
+    readonly watchDeadLetters?: ((listener: (record: StepRecord) => void) => void) | undefined;
+  };
 };
 
 /** The unfinished records of a pipeline on this node. A record that has passed a step may never be delivered. */
