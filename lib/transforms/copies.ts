@@ -1,6 +1,6 @@
 /** A value that a transform only copies keeps its type. */
 import type { Copy, PayloadPath } from "../model/expressions/mod.ts";
-import { type Field, type FieldType, type Shape } from "../model/record/mod.ts";
+import { type Field, type FieldType, type Shape, withCopiedNotes } from "../model/record/mod.ts";
 
 /** The field `name` with a copy of a value; none if its type is not known. */
 export function copiedField(name: string, copy: Copy | undefined, shape: Shape): Field[] {
@@ -14,6 +14,21 @@ export function copiedField(name: string, copy: Copy | undefined, shape: Shape):
 export function copiedFields(copy: Copy | undefined, shape: Shape): Field[] {
   if (copy?.kind !== "map") return fieldsOf(copy && fieldAt(shape, copy.path)?.type);
   return [...copy.fields].flatMap(([name, inner]) => copiedField(name, inner, shape));
+}
+
+/** Adds the notes of a value of `source` to `target`, which has its copy at `path`. */
+export function withNotesOf(
+  target: Shape,
+  path: string,
+  copy: Copy | undefined,
+  source: Shape,
+): Shape {
+  if (copy === undefined) return target;
+  if (copy.kind === "path") return withCopiedNotes(target, source, copy.path.join("."), path);
+  return [...copy.fields].reduce(
+    (result, [name, inner]) => withNotesOf(result, path ? `${path}.${name}` : name, inner, source),
+    target,
+  );
 }
 
 /** Of the items of the lists at a path, which goes through lists. */

@@ -6,6 +6,7 @@ import {
   type Field,
   type FieldType,
   mapFields,
+  membersOf,
   NULL_ROWS,
   quoteString,
   RecordError,
@@ -47,15 +48,24 @@ function flattenShape(shape: Shape, separator: string): Shape {
 }
 
 /** A miss of a `lookup` gets null for each column. A sink with a key would otherwise keep those of the earlier row. */
-function withNullRows(fields: readonly Entry[], shape: Shape | undefined): readonly Entry[] {
+function withNullRows(
+  fields: readonly Entry[],
+  shape: Shape | undefined,
+  parent = "",
+): readonly Entry[] {
   if (shape === undefined) return fields;
   return fields.map((field) => {
     const { key, text, valueAt } = field;
+    const path = parent + key;
+    if (text[valueAt] === "{" && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
+      const inner = withNullRows(membersOf(text.slice(valueAt)) ?? [], shape, `${path}.`);
+      return { ...field, text: `${text.slice(0, valueAt)}{${inner.map((it) => it.text)}}` };
+    }
     if (text[valueAt] !== "n") return field;
-    const { type, isFoundRow } = shape.fields.find(({ name }) => name === key) ?? {};
+    const { type, isFoundRow } = shape.fields.find(({ name }) => name === path) ?? {};
     const nulls = isFoundRow && type?.kind === "object"
       ? nullsOf(type)
-      : shape[NULL_ROWS]?.get(key);
+      : shape[NULL_ROWS]?.get(path);
     return nulls === undefined ? field : { ...field, text: text.slice(0, valueAt) + nulls };
   });
 }

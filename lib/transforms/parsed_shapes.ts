@@ -2,6 +2,7 @@
 import {
   type FieldType,
   type JsonObject,
+  NESTED_TIMES,
   NO_SHAPE,
   type Shape,
   withDerived,
@@ -21,9 +22,15 @@ const MAX_VARIANTS = 64;
 
 export class ParsedShapes {
   readonly #known = new WeakMap<Shape, Map<string, Shape>>();
+  readonly #nestedTimes = new Map<string, string>();
 
   /** `types`: by path; undefined for a format whose values have no one type. */
-  constructor(private readonly types: readonly (readonly [string, FieldType | undefined])[]) {}
+  constructor(private readonly types: readonly (readonly [string, FieldType | undefined])[]) {
+    for (const [path, type] of types) {
+      const isTime = type?.kind === "date" || type?.kind === "timestamp";
+      if (isTime && path.includes(".")) this.#nestedTimes.set(path, type.kind);
+    }
+  }
 
   /** `object`: the result for a record with the shape `before`. */
   of(before: Shape | undefined, object: JsonObject): Shape | undefined {
@@ -34,7 +41,7 @@ export class ParsedShapes {
       if (hasType(object, types[i]!)) typedCount++;
       else untyped += `${i},`;
     }
-    if (before === undefined && typedCount === 0) return undefined;
+    if (before === undefined && typedCount + this.#nestedTimes.size === 0) return undefined;
     const base = before ?? NO_SHAPE;
     let variants = this.#known.get(base);
     if (variants === undefined) this.#known.set(base, variants = new Map());
@@ -43,7 +50,11 @@ export class ParsedShapes {
     const fields = types.flatMap(([name, type]) =>
       type && hasType(object, [name, type]) ? [{ name, type, isNullable: true }] : []
     );
-    const shape = withDerived(withoutFields(base, types.map(([path]) => path)), fields);
+    let shape = withDerived(withoutFields(base, types.map(([path]) => path)), fields);
+    if (this.#nestedTimes.size > 0) {
+      const times = new Map([...base[NESTED_TIMES] ?? [], ...this.#nestedTimes]);
+      shape = { ...shape, [NESTED_TIMES]: times };
+    }
     if (variants.size === MAX_VARIANTS) variants.clear();
     variants.set(untyped, shape);
     return shape;

@@ -13,7 +13,7 @@ import {
 import { checkExpression, checkLiteral } from "../steps/options/check_expression.ts";
 import type { Finding } from "../steps/step.ts";
 import { checkKey, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
-import { copiedField, copiedFields } from "./copies.ts";
+import { copiedField, copiedFields, withNotesOf } from "./copies.ts";
 
 export type Assignments = {
   /** The new payload, in which the fields are set. */
@@ -42,7 +42,13 @@ export function assignedShape(
   const target = replaced === undefined ? shape : withDerived(NO_SHAPE, replaced);
   const copies = fields.flatMap(({ path, evaluate }) => copiedField(path, evaluate.copy, shape));
   const result = withDerived(withoutFields(target, fields.map(({ path }) => path)), copies);
-  return replaced !== undefined && result.fields.length === 0 ? undefined : result;
+  const noted = fields.reduce(
+    (next, { path, evaluate }) => withNotesOf(next, path, evaluate.copy, shape),
+    withNotesOf(result, "", payload?.copy, shape),
+  );
+  return replaced !== undefined && result.fields.length === 0 && noted === result
+    ? undefined
+    : noted;
 }
 
 export function checkAssignments(map: object, parent = ""): Finding[] {

@@ -3,6 +3,9 @@ import { Buffer } from "node:buffer";
 import { NO_BYTES } from "../base/mod.ts";
 import {
   type FieldType,
+  NESTED_TIMES,
+  NO_SHAPE,
+  NULL_ROWS,
   ReadBatch,
   RecordList,
   type Shape,
@@ -148,4 +151,24 @@ Deno.test("flatten keeps a null object that set has copied as one field", async 
     ["flatten", {}],
   );
   assert.equal(record.text, '{"home":null,"address":null}');
+});
+
+Deno.test("a miss in a lookup file is flattened to nulls after a rename or copy", async () => {
+  const shape: Shape = { ...NO_SHAPE, [NULL_ROWS]: new Map([["c", '{"n":null}']]) };
+  const cases: [NamedStep, string][] = [
+    [["rename", { c: "d" }], '{"d_n":null}'],
+    [["set", { d: "record.json.c" }], '{"c_n":null,"d_n":null}'],
+    [["set", { "d.e": "record.json.c" }], '{"c_n":null,"d_e_n":null}'],
+    [["set", { ".": '{"d": record.json.c}' }], '{"d_n":null}'],
+  ];
+  for (const [step, expected] of cases) {
+    const input = { payload: Buffer.from('{"c":null}'), shape };
+    assert.equal((await recordAfter(input, step, ["flatten", {}])).text, expected);
+  }
+});
+
+Deno.test("a nested time that parse has made is known after a rename", async () => {
+  const input = { payload: Buffer.from('{"a":{"at":"2026-03-01"}}'), shape: NO_SHAPE };
+  const { shape } = await recordAfter(input, ["parse", { "a.at": "date" }], ["rename", { a: "b" }]);
+  assert.equal(shape?.[NESTED_TIMES]?.get("b.at"), "date");
 });

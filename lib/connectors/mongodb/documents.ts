@@ -6,7 +6,9 @@ import {
   type FieldType,
   itemsOf,
   membersOf,
+  NESTED_TIMES,
   RecordError,
+  type Shape,
 } from "../../model/record/mod.ts";
 import {
   floatText,
@@ -36,6 +38,20 @@ export class Documents {
   #name = "";
 
   constructor(private readonly key: readonly string[], private readonly changed: ChangedValues) {}
+
+  /** A nested time stays a string: a replayed dead letter would lack its type, and so mix two types in a field. */
+  fromPayload(json: string, shape: Shape | undefined): Fields {
+    const document = this.toDocument(json, shape?.fields);
+    for (const path of shape?.[NESTED_TIMES]?.keys() ?? []) {
+      if (!hasStringAt(document, path.split("."))) continue;
+      this.#name = path;
+      this.#note(
+        "stored as strings",
+        "since parse types only top-level fields; move it there before parse",
+      );
+    }
+    return document;
+  }
 
   toDocument(json: string, fields: readonly Field[] | undefined, depth = 1): Fields {
     const members = membersOf(json);
@@ -155,6 +171,12 @@ export class Documents {
   #refuse(problem: string): RecordError {
     return new RecordError(`the field ${formatValue(this.#name)} ${problem}`);
   }
+}
+
+function hasStringAt(value: unknown, path: readonly string[]): boolean {
+  if (Array.isArray(value)) return value.some((item) => hasStringAt(item, path));
+  if (path.length === 0) return typeof value === "string";
+  return value instanceof Map && hasStringAt(value.get(path[0]), path.slice(1));
 }
 
 function typesOf(fields: readonly Field[]): ReadonlyMap<string, FieldType> {

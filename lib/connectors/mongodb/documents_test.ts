@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { Decimal128, Double } from "mongodb";
+import { systemClock } from "../../base/system.ts";
+import { NESTED_TIMES, NO_SHAPE } from "../../model/record/mod.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
 import { ChangedValues } from "../../steps/changed_values.ts";
 import { Documents } from "./documents.ts";
 
@@ -13,4 +16,15 @@ Deno.test("a fraction is a double only if it reads back as the same number", () 
   for (const json of ["0.1", "1.50", "0.0", "-0.0", "1E23", "0.30000000000000004"]) {
     assert.deepEqual(convert(json), new Double(Number(json)));
   }
+});
+
+Deno.test("a nested time that stays a string is counted", () => {
+  const changed = new ChangedValues();
+  const shape = { ...NO_SHAPE, [NESTED_TIMES]: new Map([["a.at", "date"]]) };
+  for (const value of ['{"at":"2026-03-01"}', '[{"at":"2026-03-01"}]', '{"at":null}', "1"]) {
+    new Documents([], changed).fromPayload(`{"a":${value}}`, shape);
+  }
+  const status = new StageNotices(systemClock);
+  changed.report(status);
+  assert.match(status.warnings.join(), /^2 values were stored as strings in the field "a.at"/);
 });

@@ -32,7 +32,7 @@ function createOperation(
   const op = isTombstone(record) && change?.op !== "truncate" ? "delete" : change?.op;
   const { shape } = record;
   if (key.length === 0) {
-    return { insertOne: { document: documents.toDocument(record.text, shape?.fields) } };
+    return { insertOne: { document: documents.fromPayload(record.text, shape) } };
   }
   if ((op === "delete" || op === "truncate") && !deletes) {
     throw new RecordError(`the record is a ${op}; set deletes: true, or filter it out`);
@@ -42,7 +42,7 @@ function createOperation(
   }
   if (op === "truncate") return { deleteMany: { filter: {} } };
   const json = op === "delete" && record.payloadSize === 0 ? keyAsJson(record, key) : record.text;
-  const document = documents.toDocument(json, shape?.fields);
+  const document = documents.fromPayload(json, shape);
   const filter = toFilter(document, key);
   if (op === "delete") return { deleteOne: { filter } };
   if (change?.unchanged === undefined) {

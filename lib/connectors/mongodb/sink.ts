@@ -29,7 +29,7 @@ ${TEMPLATE_DETAILS}
 | integer, float, decimal column | \`int\` or \`long\` by its width; \`double\`; \`decimal\`                 |
 | timestamp, date                | \`date\`, in UTC without a zone; cut to milliseconds with a warning |
 | bytes, UUID                    | \`binData\`                                                         |
-| any other string               | \`string\`; [parse](parse.md) types only a top-level field          |
+| any other string               | \`string\`; a nested time of [parse](parse.md) gets a warning       |
 
 ## Changes
 

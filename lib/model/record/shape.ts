@@ -69,12 +69,29 @@ export type Shape = {
   readonly table?: SourceTable | undefined;
   /** The payload lacks values that the row has, so it can only update that row. */
   readonly isPartial?: boolean | undefined;
-  /** A row of nulls in JSON, by the field that a lookup in a file fills. Such a row has known columns, but no types. */
+  /** A row of nulls in JSON, by the path that a lookup in a file fills. Such a row has known columns, but no types. */
   readonly [NULL_ROWS]?: ReadonlyMap<string, string>;
+  /** The kinds of the nested times that `parse` has made, by path. Only top-level fields get a type. */
+  readonly [NESTED_TIMES]?: ReadonlyMap<string, string>;
 };
 
 /** A symbol keeps its field out of a stored shape. */
 export const NULL_ROWS: unique symbol = Symbol("null rows");
+export const NESTED_TIMES: unique symbol = Symbol("nested times");
+
+/** Adds what `source` notes at or below the path `from` to `target`, at the path `to`. The payload has the path "". */
+export function withCopiedNotes(target: Shape, source: Shape, from: string, to: string): Shape {
+  let result = target;
+  for (const kind of [NULL_ROWS, NESTED_TIMES] as const) {
+    for (const [path, note] of source[kind] ?? []) {
+      if (from !== "" && !`${path}.`.startsWith(`${from}.`)) continue;
+      const rest = from === "" ? path : path.slice(from.length + 1);
+      const copy = [to, rest].filter(Boolean).join(".");
+      result = { ...result, [kind]: new Map(result[kind]).set(copy, note) };
+    }
+  }
+  return result;
+}
 
 /** The table that a change belongs to. */
 export type SourceTable = {
@@ -124,7 +141,8 @@ export function withRenamedField(shape: Shape, path: string, name: string): Shap
   const others = shape.fields.some((field) => field.name === path) && path !== name
     ? withoutFields(shape, [name])
     : shape;
-  return mapFields(others, (field) => {
+  const renamed = path.slice(0, path.lastIndexOf(".") + 1) + name;
+  return mapFields(withCopiedNotes(others, shape, path, renamed), (field) => {
     if (field.name === path) return { ...field, name };
     return isWithin(path, field) ? asJson(field) : field;
   });
