@@ -29,6 +29,7 @@ const KEY_USAGE = Buffer.from("0603551d0f", "hex");
 const BASIC_CONSTRAINTS = Buffer.from("0603551d13", "hex");
 const NAME_CONSTRAINTS = Buffer.from("0603551d1e", "hex");
 const ALTERNATIVE_NAMES = Buffer.from("0603551d11", "hex");
+const RSA_PSS = Buffer.from("06092a864886f70d01010a", "hex");
 const KNOWN_EXTENSIONS = [EXTENDED_KEY_USAGE, KEY_USAGE, BASIC_CONSTRAINTS, ALTERNATIVE_NAMES];
 const KEY_CERT_SIGN = 0x04;
 
@@ -71,6 +72,10 @@ export function readPartsOfAnyVersion(der: Buffer): CertificateParts {
     maxPathLength: pathLength?.content.length === 1 ? pathLength.content.readUInt8() : Infinity,
     hasOtherConstraints: hasUnknown || findExtension(NAME_CONSTRAINTS) !== undefined,
   };
+}
+
+export function isSignedWithPss(der: Buffer): boolean {
+  return childrenOf(fieldsOf(der)[1])[0]?.bytes.equals(RSA_PSS) === true;
 }
 
 /** Compares the encoded names, of certificates of any version. */

@@ -18,7 +18,7 @@ export type TlsFailure = {
 };
 
 const UNKNOWN_ISSUER =
-  /self.signed cert|unable to (verify the|get .*issuer)|UnknownIssuer|the CA has not signed it/;
+  /self.signed cert|unable to (verify the|get .*issuer)|UnknownIssuer|the CA has not signed it(?!, or)/;
 const OTHER_NAME = /does not match certificate's altnames: (.*)/;
 const INVALID =
   /invalid (?:server|peer) certificate: (.*)|(certificate (?:has expired|is not yet valid))/;

@@ -12,7 +12,13 @@ import { constants, verify, X509Certificate } from "node:crypto";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { TLS_LIMITS } from "../mod.ts";
 import { systemClock } from "../system.ts";
-import { issuerOf, readParts, subjectOf } from "./certificate_parts.ts";
+import {
+  isSignedWithPss,
+  issuerOf,
+  namesIssuer,
+  readParts,
+  subjectOf,
+} from "./certificate_parts.ts";
 
 /** A certificate with those that were sent behind it, as `getPeerCertificate(true)` returns it. */
 export type PeerChain = {
@@ -22,6 +28,8 @@ export type PeerChain = {
 
 export const USAGES = { server: "2b06010505070301", client: "2b06010505070302" } as const;
 const HASH_BITS = [256, 384, 512];
+/** The object id of the curve. */
+const P_521 = Buffer.from("06052b81040023", "hex");
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 type Names = { readonly issuer: Buffer | undefined; readonly subject: Buffer };
@@ -132,7 +140,26 @@ function verifySignatures(
         if (next.ca && isCurrent(next)) trusted.set(next, [next, ...path]);
       }}
   }
-  throw refusal ?? new Error("the CA has not signed it");
+  const unverified = [leaf, ...intermediates].filter((it) => !trusted.has(it));
+  throw refusal ?? new Error(explainUnsigned(unverified, [...trusted.keys()]));
+}
+
+/** An unsupported signature fails like that of another CA with the same name. */
+function explainUnsigned(
+  certificates: readonly X509Certificate[],
+  issuers: readonly X509Certificate[],
+): string {
+  for (const { raw } of certificates) {
+    const issuer = issuers.find((it) => namesIssuer(raw, it.raw));
+    if (issuer === undefined) continue;
+    const unsupported = isSignedWithPss(raw)
+      ? "an RSA-PSS key, or a salt of another length than the hash"
+      : issuer.raw.includes(P_521) && "P-521 with SHA-256";
+    if (unsupported) {
+      return `the CA has not signed it, or has used ${unsupported}, which is not supported`;
+    }
+  }
+  return "the CA has not signed it";
 }
 
 function findIssuerProblem(issuer: X509Certificate): string | undefined {

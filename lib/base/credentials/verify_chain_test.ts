@@ -9,6 +9,7 @@ import {
   X509CertificateGenerator,
 } from "@peculiar/x509";
 import { TLS_LIMITS } from "../mod.ts";
+import { explainTlsFailure } from "./tls_failure.ts";
 import { VerifiedClients } from "./verified_clients.ts";
 import { findChainError, findOverlookedError, type PeerChain } from "./verify_chain.ts";
 
@@ -137,4 +138,17 @@ Deno.test("no key of an untrusted certificate is parsed", async () => {
   const result = check(leaf, ca);
   Object.defineProperty(prototype, "publicKey", original);
   assert.deepEqual([result, count], ["invalid client certificate: the CA has not signed it", 0]);
+});
+
+Deno.test("an unsupported signature is named, and no other CA is advised", async () => {
+  const cases = [
+    [ecdsa("P-521", "SHA-256"), /P-521 with SHA-256, which is not supported; replace it/],
+    [{ ...rsa("RSA-PSS"), saltLength: 64 }, /RSA-PSS .* not supported; replace it/],
+  ] as const;
+  for (const [algorithm, expected] of cases) {
+    const ca = await issue("ca", undefined, { algorithm });
+    const reason = check(await issue("leaf", ca, { algorithm }), ca).replace("client", "server");
+    const failure = explainTlsFailure(reason, "db", { ca: "tls.ca", pair: "tls.cert" });
+    assert.match(failure?.message ?? reason, expected);
+  }
 });
