@@ -7,6 +7,8 @@ export interface Admission {
    * slow client holds only what it has sent. Throws ConveyorError `resource_exhausted`.
    */
   reserve(bytes: number, laterBytes?: number): void;
+  /** Returns the most that one request could reserve on the idle node. */
+  capacityBytes(): number;
   release(bytes: number): void;
   /** Reports garbage, such as a refused body. */
   discard(bytes: number): void;
@@ -15,6 +17,7 @@ export interface Admission {
 export const ADMIT_ALL: Admission = {
   overloadReason: () => undefined,
   reserve: () => {},
+  capacityBytes: () => Infinity,
   release: () => {},
   discard: () => {},
 };

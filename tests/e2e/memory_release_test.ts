@@ -94,8 +94,8 @@ Deno.test("a node with 256 MiB refuses a post of two million empty objects", asy
   await PostingNode.run({ commandPrefix: group.under }, async (posting) => {
     await posting.apply({ hooks: { sink: { file: `${posting.folder}/out.jsonl` } } });
     const { status, text } = await posting.request("/push/hooks", { method: "POST", body });
-    assert.equal(status, 503);
-    assert.match(text, /would need 1\d\d MiB more/);
+    assert.equal(status, 413);
+    assert.match(text, /needs 1\d\d MiB, more than the memory limit/);
     await retry("the node accepts again", () => posting.post("hooks", {}));
   }).finally(() => group.remove());
 });

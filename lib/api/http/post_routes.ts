@@ -11,7 +11,7 @@ export type PostRequest = {
   /** Behind the `?` of the URL. */
   readonly query?: string;
   readonly body: AsyncIterable<Uint8Array>;
-  /** Reserves memory until the response, as `Admission.reserve` does. */
+  /** Reserves memory until the response, as `Admission.reserve` does. Throws `out_of_range` if it can never fit. */
   readonly reserve?: (bytes: number, laterBytes?: number) => void;
   /** Aborted when the client closes the connection. */
   readonly signal?: AbortSignal;

@@ -1,7 +1,7 @@
 /** Serves the requests to `http` sources. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { matchesNames } from "../../base/auth/mod.ts";
-import { type Admission, HTTP_LIMITS } from "../../base/mod.ts";
+import { type Admission, ConveyorError, HTTP_LIMITS, MIB } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { PUSH_PERMISSION } from "../table/mod.ts";
 import { isSameOrigin, refuseHost } from "./browser_requests.ts";
@@ -57,7 +57,13 @@ async function callRoute(
     return refusal;
   }
   let reservedBytes = 0;
-  const reserve = (bytes: number, laterBytes?: number): void => {
+  const reserve = (bytes: number, laterBytes = 0): void => {
+    const neededBytes = reservedBytes + bytes + laterBytes;
+    if (neededBytes > (options.admission?.capacityBytes() ?? Infinity)) {
+      const message = `the request needs ${Math.ceil(neededBytes / MIB)} MiB, more than the ` +
+        "memory limit of this node leaves; send smaller requests, or raise the limit";
+      throw new ConveyorError("out_of_range", message);
+    }
     options.admission?.reserve(bytes, laterBytes);
     reservedBytes += bytes;
   };

@@ -29,6 +29,7 @@ const UNREAD_SHARE = 0.01;
 const GARBAGE_SHARE = 0.03;
 /** Overload ends below this share of the threshold, so that the state doesn't flap. */
 const HYSTERESIS = 0.95;
+const IDLE_ROOM_SHARE = 0.1;
 const CHECK_MS: Millis = 1_000;
 const CHECKS_PER_TRIM = 10;
 /** Pause after a collection, as a multiple of its duration. A node that is really full must still serve. */
@@ -46,6 +47,7 @@ export class MemoryGuard implements Admission {
   #reservedBytes = 0;
   /** Resident memory after the last full collection. */
   #liveBytes = 0;
+  #lowestResidentBytes = Infinity;
   #isOverloaded = false;
   readonly #pausedUntil = { young: -Infinity, all: -Infinity };
 
@@ -88,6 +90,12 @@ export class MemoryGuard implements Admission {
     throw new ConveyorError("resource_exhausted", this.#describe() + more, CHECK_MS);
   }
 
+  capacityBytes(): number {
+    const bytes = this.threshold * this.#use.limit - this.#lowestResidentBytes;
+    // A node that has always been nearly full does not know its idle size.
+    return bytes > IDLE_ROOM_SHARE * this.#use.limit ? bytes : Infinity;
+  }
+
   release(bytes: number): void {
     this.#reservedBytes -= bytes;
     this.#unreadBytes += bytes;
@@ -112,6 +120,7 @@ export class MemoryGuard implements Admission {
 
   #measure(): void {
     this.#use = this.read();
+    this.#lowestResidentBytes = Math.min(this.#lowestResidentBytes, this.#use.resident);
     this.#readAt = this.clock.monotonic();
     this.#unreadBytes = 0;
   }

@@ -82,3 +82,13 @@ Deno.test("garbage is collected before a refusal, and rarely if that does not he
   now += 3_000;
   guard.reserve(400);
 });
+
+Deno.test("the capacity for one request is that of the idle node", () => {
+  const { use, guard } = setup(0.8);
+  const capacities = [900, 300, 700].map((resident) => {
+    use.resident = resident;
+    guard.overloadReason();
+    return guard.capacityBytes();
+  });
+  assert.deepEqual(capacities, [Infinity, 500, 500]);
+});

@@ -291,6 +291,9 @@ class Receiver {
       if (error instanceof ConveyorError && error.code === "unavailable") {
         throw retryLater(error.message);
       }
+      if (error instanceof ConveyorError && error.code === "out_of_range") {
+        throw new RequestError(413, error.message);
+      }
       if (error instanceof ConveyorError && error.code === "resource_exhausted") {
         throw retryLater(`${error.message}; retry later, or send smaller requests`);
       }
