@@ -43,12 +43,14 @@ Deno.test("standard input is in a new file although another sink fails the job",
   await until("the rows are read", isRead);
   await job.write(rows(4, 4));
   await job.close();
-  const { code, err } = await job.ended;
+  const { code, out, err } = await job.ended;
   assert.equal(code, 1, err);
   assert.ok((await read(folder.path, "new.jsonl")).startsWith(rows(1, 3)), err);
   // The sink that has found data writes nothing.
   assert.equal(await read(folder.path, "1.jsonl"), "");
-  assert.match(err, /job\/each: the records for 1.jsonl and 2 more count as delivered, but /);
+  assert.match(err, /job\/each: the records for 1.jsonl and 2 more are not written/);
+  assert.match(out, /: 0 delivered, .*, 3 discarded$/m);
+  assert.match(err, /although the other sinks have them/);
 });
 
 Deno.test("a failed copy of files names the file that it does not write", async () => {

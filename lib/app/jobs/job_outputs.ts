@@ -20,6 +20,13 @@ function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): str
   return findStep("sink", builtin)?.target?.replaced?.(config);
 }
 
+/** Otherwise it is not known how many of the pipeline's records one sink lacks. */
+function haveSameRecords(sinks: readonly Stage[], { stages, edges }: PipelineSpec): boolean {
+  if (stages.some(({ routingRules }) => routingRules.length > 0)) return false;
+  const inputs = edges.filter(({ toStage }) => sinks.some(({ id }) => id === toStage));
+  return inputs.every((it) => it.condition === undefined && it.fromStage === inputs[0]?.fromStage);
+}
+
 /** Why the job cannot replace its targets; undefined if it can, or has none. */
 export function findReplaceConflict(
   specs: readonly PipelineSpec[],
@@ -56,8 +63,10 @@ export class JobOutputs {
   readonly #withoutTables = new Set<string>();
   /** Stages whose commit has started. */
   readonly #committing = new Set<string>();
+  /** Pipelines whose discarded records are in some of their sinks. */
+  readonly #partlyWritten = new Set<string>();
 
-  /** After `finish`: the pipelines of which no sink has committed its records. */
+  /** After `finish`: the pipelines in which no record was committed by all its sinks. */
   readonly discarding: Set<string> = new Set();
 
   /** `open` has a sink prepare its fixed target. */
@@ -155,9 +164,15 @@ export class JobOutputs {
     const discards = (stage: string): boolean =>
       !this.#committing.has(stage) &&
       (replacing.has(stage) || !!this.#outputs.get(stage)?.unwrittenTargets?.length);
-    for (const { id, stages } of this.specs) {
+    for (const spec of this.specs) {
+      const { id, stages } = spec;
       const sinks = stages.filter(({ stageType }) => stageType === "sink");
-      if (sinks.every((it) => discards(`${id}/${it.id}`))) this.discarding.add(id);
+      const count = sinks.filter((it) => discards(`${id}/${it.id}`)).length;
+      if (count === sinks.length) this.discarding.add(id);
+      else if (count > 0 && haveSameRecords(sinks, spec)) {
+        this.discarding.add(id);
+        this.#partlyWritten.add(id);
+      }
     }
   }
 
@@ -178,6 +193,9 @@ export class JobOutputs {
         `${stage}: the records for ${targets} ${counted}are not written, ` +
           `since the job ${CAUSES.failed}`,
       );
+    }
+    for (const id of this.#partlyWritten) {
+      warnings.push(`${id}: the records count as discarded, although the other sinks have them`);
     }
     return warnings;
   }
