@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { messageOf, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
-import { sleep, yieldToIo } from "../../base/wait.ts";
+import { type Cancel, messageOf, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import { sleep, unlessAborted, yieldToIo } from "../../base/wait.ts";
 import type { PartitionRead, SourceContext, SourceRecord } from "../../steps/step.ts";
 import type { Frame } from "./frames.ts";
 import { SOCKET_LIMITS } from "./limits.ts";
@@ -9,11 +9,18 @@ import type { Options } from "./options.ts";
 import { toContent } from "./payloads.ts";
 
 const RETRY_MS = 200;
+const NOTICE_MS = 1_000;
 /** A push waits until the pipeline has room for all its records. */
 const PUSH_RECORDS = 1_000;
 
 /** Holds the received messages until they are on disk. */
 export class Inbox {
+  /** The connections that a stop has closed while they were sending. */
+  cutCount = 0;
+  /** It is aborted when a stop has no time left for pushes. */
+  readonly #late = new AbortController();
+  #endsAt: number | undefined;
+  #cancelTimer: Cancel | undefined;
   readonly #records: SourceRecord[] = [];
   readonly #keyPrefix = randomBytes(12).toString("base64url");
   #addedCount = 0;
@@ -26,11 +33,22 @@ export class Inbox {
     private readonly options: Options,
     private readonly context: SourceContext,
     private readonly read: PartitionRead,
-  ) {}
+  ) {
+    read.signal.addEventListener("abort", this.#renewTimer);
+  }
+
+  readonly #renewTimer = (): void => {
+    const { clock, timers } = this.context;
+    this.#endsAt ??= clock.monotonic() + SOCKET_LIMITS.storeMs;
+    const waitMs = Math.min(SOCKET_LIMITS.stallMs, this.#endsAt - clock.monotonic());
+    this.#cancelTimer?.();
+    this.#cancelTimer = timers.after(Math.max(0, waitMs), () => this.#late.abort());
+  };
 
   get isFull(): boolean {
-    return this.#records.length >= SOCKET_LIMITS.inboxRecords ||
-      this.#bytes >= SOCKET_LIMITS.inboxBytes;
+    const factor = this.read.signal.aborted ? SOCKET_LIMITS.drainFactor : 1;
+    return this.#records.length >= factor * SOCKET_LIMITS.inboxRecords ||
+      this.#bytes >= factor * SOCKET_LIMITS.inboxBytes;
   }
 
   /** Resolves after the next push. A full inbox always has one under way. */
@@ -49,10 +67,27 @@ export class Inbox {
   /** Resolves when every record is stored or counted as lost. */
   async close(): Promise<void> {
     await this.#pushing;
-    if (this.#unstoredCount === 0) return;
-    const text = `up to ${this.#unstoredCount} received messages are lost, since the source ` +
-      "has stopped before they were stored";
-    this.context.status.report({ kind: "warning", key: this.#keyPrefix, text });
+    this.read.signal.removeEventListener("abort", this.#renewTimer);
+    this.#cancelTimer?.();
+    const losses = [
+      this.#unstoredCount > 0 &&
+      `up to ${this.#unstoredCount} received messages are lost, since they could not be stored`,
+      this.cutCount > 0 &&
+      `${this.cutCount} connections were still sending, so their last messages may be missing`,
+    ].filter(Boolean);
+    if (losses.length > 0) await this.#reportLoss(`the source has stopped: ${losses.join("; ")}`);
+  }
+
+  /** Without a majority, only the log can have the loss. */
+  async #reportLoss(text: string): Promise<void> {
+    const { status, timers } = this.context;
+    const key = this.#keyPrefix;
+    const late = new AbortController();
+    const cancel = timers.after(NOTICE_MS, () => late.abort());
+    const stored = Promise.resolve(status.report({ kind: "vanished", key, text }))
+      .then(() => true, () => false);
+    const isStored = await unlessAborted(stored, late.signal).finally(cancel);
+    if (!isStored) status.report({ kind: "warning", key, text });
   }
 
   async #pushAll(): Promise<void> {
@@ -74,10 +109,13 @@ export class Inbox {
   }
 
   async #push(batch: readonly SourceRecord[]): Promise<void> {
-    const { context: { status, timers }, read: { push, signal } } = this;
+    const { context: { status, timers }, read: { push } } = this;
+    const { signal } = this.#late;
     for (;;) {
       try {
-        await push(batch);
+        signal.throwIfAborted();
+        await push(batch, signal);
+        if (this.read.signal.aborted) this.#renewTimer();
         break;
       } catch (error) {
         if (signal.aborted) {

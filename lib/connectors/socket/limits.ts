@@ -11,4 +11,11 @@ export const SOCKET_LIMITS = {
   /** Records and bytes that wait for the disk. */
   inboxRecords: 20_000,
   inboxBytes: 8 * 1_048_576,
+  /** Time from a stop for which connections are read, and for which their messages may wait for the disk. */
+  drainMs: 3_000,
+  storeMs: 15_000,
+  /** A stop gives up earlier if no message is stored for so long. */
+  stallMs: 6_000,
+  /** A stop multiplies the room of the inbox, so that a slow disk does not leave input unread. */
+  drainFactor: 2,
 } as const;

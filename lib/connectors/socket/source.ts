@@ -66,9 +66,23 @@ from before their change.
   } MiB wait in memory. Then TCP senders
   have to wait. Datagrams are dropped, counted as skipped, and warned of.
 - **A burst of datagrams exceeds the kernel's buffer.** On Linux, these are counted too. Those that the network loses are not.
-- **The node stops, or the source is edited or disabled.** Its connections are closed; without TLS, a sender's next write fails.
-  The messages in memory are lost, and the node's log has their count.
-  Nothing counts those in the buffers of the kernel, those that a sender writes before it notices, or those lost in a crash.
+- **The node crashes.** Nothing counts the messages that it had in memory.
+- **A sender writes to a closed port or connection.** The node never sees those messages.
+
+## Stops
+
+When the node stops, or the source is edited or disabled, it closes its port and stores what it has received, also into a full pipeline.
+
+- A connection that is quiet for 250 ms is reset, so the sender's next write fails.
+- On a busy one, the source ends its own side, and reads until the sender closes.
+- One that is still busy after ${
+    LIMITS.drainMs / 1_000
+  } s is reset, with a [notice](../troubleshooting.md#input-that-has-vanished).
+
+A notice also counts the messages that are not on disk after ${
+    LIMITS.storeMs / 1_000
+  } s, or after ${LIMITS.stallMs / 1_000} s without progress.
+Without a majority, or if the pipeline is deleted, only the node's log has it.
 
 ## Limits
 
@@ -87,7 +101,7 @@ of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB
   check: ({ tls }) => checkTls(tls, "tls"),
   input: () => "transient",
   exactlyOnce: { since: () => 7 },
-  push: {},
+  push: { drains: true },
   create: (options, context) => ({
     async run(read) {
       const { receive } = await import("./receive.ts");

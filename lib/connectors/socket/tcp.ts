@@ -8,10 +8,19 @@ import { toClientTls } from "../../steps/tls_option.ts";
 import { Framer } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
 import { SOCKET_LIMITS } from "./limits.ts";
-import { type Connection, type Handlers, listenPlain, listenTls } from "./listeners.ts";
+import { type Connection, type Handlers, listen } from "./listeners.ts";
 import type { Options } from "./options.ts";
 
-const RETRY_MS = 200;
+/** A stop counts checks, not time: a starved process would take a busy connection for a quiet one. */
+const CHECK_MS = 50;
+const QUIET_CHECKS = 5;
+
+type Reading = {
+  /** The checks of a stop since the last chunk; undefined while a chunk is being added. */
+  quietCount: number | undefined;
+  /** What a stop has done with the connection. */
+  stop?: "asked" | "closed" | "cut";
+};
 
 /** Counts the connections of all sources, which share the descriptors of the process. */
 let totalCount = 0;
@@ -19,6 +28,7 @@ let totalCount = 0;
 export class TcpReceiver {
   /** The open connections, each with the end of its reading. */
   readonly #connections = new Map<Connection, Promise<void>>();
+  readonly #readings = new Map<Connection, Reading>();
   readonly #problemCounts = new Map<string, number>();
   readonly #slices: Slices;
 
@@ -36,15 +46,31 @@ export class TcpReceiver {
     const { cert = "", key = "" } = tls ? toClientTls(tls, "tls") : {};
     const handlers: Handlers = {
       admit: (connection) => this.#admit(connection),
-      fail: (error) => {
-        this.#warn("could not be accepted", messageOf(error));
-        return sleep(this.context.timers, RETRY_MS, signal).catch(() => {});
-      },
+      fail: (error) => this.#warn("could not be accepted", messageOf(error)),
     };
-    if (tls) await listenTls(address, { cert, key }, handlers, signal);
-    else await listenPlain(address, handlers, signal);
-    for (const connection of this.#connections.keys()) connection.close();
+    await listen(address, tls && { cert, key }, handlers, signal);
+    await this.#drain();
     await Promise.all(this.#connections.values());
+  }
+
+  /** Reads each connection until it is quiet, its sender closes it, or the time is over. */
+  async #drain(): Promise<void> {
+    const { timers } = this.context;
+    for (let count = 1; this.#readings.size > 0; count++) {
+      await sleep(timers, CHECK_MS);
+      const isLate = count * CHECK_MS >= SOCKET_LIMITS.drainMs;
+      for (const [connection, reading] of this.#readings) {
+        const isQuiet = reading.quietCount !== undefined && ++reading.quietCount >= QUIET_CHECKS;
+        if (isQuiet || isLate) {
+          reading.stop = isQuiet ? "closed" : "cut";
+          this.#readings.delete(connection);
+          connection.close();
+        } else if (count === QUIET_CHECKS) {
+          reading.stop = "asked";
+          connection.end();
+        }
+      }
+    }
   }
 
   #admit(connection: Connection): void {
@@ -61,6 +87,7 @@ export class TcpReceiver {
     const reading = this.#read(connection).finally(() => {
       totalCount--;
       this.#connections.delete(connection);
+      this.#readings.delete(connection);
       connection.close();
     });
     this.#connections.set(connection, reading);
@@ -70,37 +97,43 @@ export class TcpReceiver {
     const { options: { maxLineBytes, format }, inbox } = this;
     const metadata = new Map([["peer", connection.peer]]);
     const framer = new Framer(maxLineBytes, format === "syslog");
+    const reading: Reading = { quietCount: 0 };
+    this.#readings.set(connection, reading);
     let isOrderly = true;
     try {
-      if (connection.shakeHands) await this.#shakeHands(connection);
+      if (connection.shakeHands && !await this.#shakeHands(connection)) return;
       for await (const chunk of connection.chunks()) {
+        reading.quietCount = undefined;
         for (const frame of framer.add(chunk)) {
           while (inbox.isFull) await inbox.freed;
           inbox.add(frame, metadata);
         }
         if (this.#slices.isOver()) await this.#slices.pause();
+        reading.quietCount = 0;
       }
     } catch {
       isOrderly = false;
     }
-    for (const frame of framer.end(isOrderly)) {
+    if (reading.stop === "cut" || (reading.stop === "asked" && !isOrderly)) inbox.cutCount++;
+    // A sender that was asked to close can do so within a message.
+    for (const frame of framer.end(isOrderly && reading.stop === undefined)) {
       while (inbox.isFull) await inbox.freed;
       inbox.add(frame, metadata);
     }
   }
 
-  async #shakeHands(connection: Connection): Promise<void> {
-    const cancel = this.context.timers.after(
-      STEP_LIMITS.connectTimeoutMs,
-      () => connection.close(),
-    );
+  async #shakeHands(connection: Connection): Promise<boolean> {
+    const { connectTimeoutMs } = STEP_LIMITS;
+    const problem = "have failed in the TLS handshake";
+    const cancel = this.context.timers.after(connectTimeoutMs, () => {
+      this.#warn(problem, `it has not ended within ${connectTimeoutMs} ms`);
+      connection.close();
+    });
     try {
-      await connection.shakeHands?.();
+      return await connection.shakeHands?.() === true;
     } catch (error) {
-      // A health check connects and sends nothing.
-      const isSilent = error instanceof Deno.errors.UnexpectedEof;
-      if (!isSilent) this.#warn("have failed in the TLS handshake", messageOf(error));
-      throw error;
+      this.#warn(problem, messageOf(error));
+      return false;
     } finally {
       cancel();
     }

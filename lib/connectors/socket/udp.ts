@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Address } from "../../base/config/mod.ts";
 import { readInTurns, readUdpDrops } from "../../base/udp/mod.ts";
-import { sleep } from "../../base/wait.ts";
+import { sleep, yieldToIo } from "../../base/wait.ts";
 import type { SourceContext } from "../../steps/step.ts";
 import { type Frame, toFrame } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
@@ -11,10 +11,12 @@ import type { Options } from "./options.ts";
 
 const REPORT_MS = 1_000;
 const DATAGRAMS_PER_TURN = 512;
+const DRAIN_TURNS = 40;
 
 export class UdpReceiver {
   /** The datagrams that the inbox and the kernel have dropped, in all runs of the source. */
   readonly #dropped: { byInbox: number; byKernel: number };
+  #receivedCount = 0;
 
   constructor(
     private readonly options: Options,
@@ -39,6 +41,7 @@ export class UdpReceiver {
       socket.on("error", (error) => failure = error);
       while (!signal.aborted) {
         await sleep(timers, REPORT_MS, signal).catch(() => {});
+        if (signal.aborted) await this.#drain();
         const count = readUdpDrops(port).get(inode);
         if (count !== undefined) this.#dropped.byKernel = earlierCount + count;
         this.#reportDrops();
@@ -49,7 +52,19 @@ export class UdpReceiver {
     }
   }
 
+  /** Reads what the kernel has buffered. */
+  async #drain(): Promise<void> {
+    let count = -1;
+    for (let turn = 0; turn < DRAIN_TURNS && count < this.#receivedCount; turn++) {
+      count = this.#receivedCount;
+      // The socket can be paused for one turn.
+      await yieldToIo(this.context.timers);
+      await yieldToIo(this.context.timers);
+    }
+  }
+
   #receive(datagram: Buffer, peer: string): void {
+    this.#receivedCount++;
     if (this.inbox.isFull) return void this.#dropped.byInbox++;
     const metadata = new Map([["peer", peer]]);
     for (const frame of this.#split(datagram)) {

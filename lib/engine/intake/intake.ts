@@ -148,7 +148,7 @@ export class Intake {
     for (;;) {
       const releaseCount = this.#releaseCount;
       const pipelines = pipelineIds === undefined
-        ? await this.findPipelines(push.sourceIds)
+        ? await this.findPipelines(push.sourceIds, client.isDraining)
         : new Map(push.sourceIds.map((id) => [id, pipelineIds]));
       this.#throwIfEnded(client);
       if (pipelineIds === undefined && this.#mustNotStore(pipelines, canWait)) {
@@ -289,7 +289,13 @@ export class Intake {
       return undefined;
     }
     const start = push.position();
-    const pending = this.#admitter.admit(push, pipelines, clock.wall(), handedOver !== undefined);
+    const pending = this.#admitter.admit(
+      push,
+      pipelines,
+      clock.wall(),
+      handedOver !== undefined,
+      client.isDraining,
+    );
     try {
       await this.#write(pending, handedOver);
     } catch (error) {
@@ -425,11 +431,16 @@ export class Intake {
   }
 
   /** By the state of this node. `PushRouter` has brought that up to date. */
-  async findPipelines(sourceIds: readonly string[]): Promise<SourcePipelines> {
+  async findPipelines(sourceIds: readonly string[], isDraining = false): Promise<SourcePipelines> {
     const { plane, pipelines } = this.#options;
     return await plane.read((state) => {
       pipelines.update(state);
-      return new Map(sourceIds.map((id) => [id, pipelines.pipelinesOf(state, id)]));
+      return new Map(sourceIds.map((sourceId) => {
+        const enabled = pipelines.pipelinesOf(state, sourceId);
+        if (!isDraining) return [sourceId, enabled];
+        const takes = (id: string) => enabled.includes(id) || this.#takesPosts(id, sourceId);
+        return [sourceId, pipelines.allPipelinesOf(state, sourceId).filter(takes)];
+      }));
     }, { consistency: "stale" });
   }
 

@@ -89,19 +89,20 @@ export class PushAdmitter {
   /**
    * Admits records until the push is complete, the buffer is full, or another node owns the next one.
    * Those that an earlier owner hands over always have room: the buffer can be full of records that
-   * wait for them.
+   * wait for them. So do those of a source that is draining.
    */
   admit(
     push: PushProgress,
     pipelines: SourcePipelines,
     wallMs: Millis,
     isHandOver: boolean,
+    isDraining = false,
   ): PendingWrite {
     const write = new PendingWrite(wallMs);
     admission: for (let batch = push.currentBatch; batch !== undefined; batch = push.currentBatch) {
       const { watermark } = batch;
       for (let range = push.currentRange; range !== undefined; range = push.currentRange) {
-        const admitted = this.#admitRange(batch, range, pipelines, write, isHandOver);
+        const admitted = this.#admitRange(batch, range, pipelines, write, isHandOver, isDraining);
         if (admitted === undefined) break admission;
         push.addResult(admitted.result, admitted.count);
       }
@@ -128,6 +129,7 @@ export class PushAdmitter {
     pipelines: SourcePipelines,
     write: PendingWrite,
     isHandOver: boolean,
+    isDraining: boolean,
   ): ResultRange | undefined {
     const { id } = range;
     // A node adds fields to the records that it hands over.
@@ -169,7 +171,7 @@ export class PushAdmitter {
     if (found.isKnown) {
       return { result: this.#duplicate(partition, id.sequence), count: found.count };
     }
-    const capacity = isHandOver ? Infinity : this.buffer.freeCapacity(pipelineIds);
+    const capacity = isHandOver || isDraining ? Infinity : this.buffer.freeCapacity(pipelineIds);
     const count = Math.min(found.count, capacity);
     if (count === 0) return undefined;
     const rest = records.length - range.from;

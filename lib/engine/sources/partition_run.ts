@@ -43,6 +43,8 @@ export type PartitionRunOptions = {
   readonly flush: () => void;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
+  /** Whether the source may push after its stop. See `PushSource`. */
+  readonly mayDrain: () => boolean;
   readonly onStopped: () => void;
   readonly onEnded: () => void;
 };
@@ -187,13 +189,14 @@ export class PartitionRun {
   async #post(records: SourceRecords, sender: AbortSignal | undefined): Promise<number> {
     const { sourceId, createdRevision, clock, status } = this.options;
     const { number } = this;
-    this.#abort.signal.throwIfAborted();
+    const isDraining = this.isOutdated && this.options.mayDrain();
+    if (!isDraining) this.#abort.signal.throwIfAborted();
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
     const batch = toBatch(
       new ReadBatch(toSourceBatch(scopeKeys(records, createdRevision)), origin),
     );
-    const signals = [this.#abort.signal, ...sender ? [sender] : []];
-    const { results } = await pushUnlessStalled(this.options, origin, batch, signals);
+    const signals = [...isDraining ? [] : [this.#abort.signal], ...sender ? [sender] : []];
+    const { results } = await pushUnlessStalled(this.options, origin, batch, signals, isDraining);
     let duplicateCount = 0;
     for (const { result, count } of results.flat()) {
       if (result.status === "duplicate") duplicateCount += count;

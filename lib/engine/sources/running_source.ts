@@ -57,6 +57,7 @@ export type RunningSourceOptions =
     | "unseal"
     | "flush"
     | "failsForGood"
+    | "mayDrain"
     | "onStopped"
     | "onEnded"
   >
@@ -90,6 +91,8 @@ export class RunningSource {
   readonly #options: PartitionRunOptions & { readonly status: StageNotices };
   readonly #listener: SourceListener;
   readonly #abort = new AbortController();
+  /** A source that drains can report a loss until its runs have ended. */
+  readonly #ended = new AbortController();
   readonly #retirement: PartitionRetirement | undefined;
   #duty: SourceDuty | undefined;
   /** Whether owners, runs or the duty have changed since the start of the last round. */
@@ -118,7 +121,7 @@ export class RunningSource {
       pipelineId,
       stageId: stage.id,
       isJob: stepAccess.mode.job !== undefined,
-      signal: this.#abort.signal,
+      signal: (this.drains ? this.#ended : this.#abort).signal,
     };
     const status = new StageNotices(clock, {
       onWarning: (text) => options.logger.warn(text, { source: sourceId }),
@@ -169,6 +172,11 @@ export class RunningSource {
       unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
       flush: () => options.held?.flushIfAllHeld(pipelineId),
       failsForGood,
+      mayDrain: () => {
+        // A new pipeline with the same name must not get the records.
+        const { createdRevision = 0 } = options.plane.localState.pipelines.get(pipelineId) ?? {};
+        return this.drains && createdRevision === found.createdRevision;
+      },
       onStopped: () => this.update(),
       onEnded: () => options.listener.onRunsChanged(),
     };
@@ -223,6 +231,10 @@ export class RunningSource {
     return (this.#listingFailure !== undefined || this.runs.isComplete) && this.runs.haveEnded;
   }
 
+  get drains(): boolean {
+    return this.kind.push?.drains === true;
+  }
+
   get failures(): string[] {
     return [this.#listingFailure, ...this.runs.failures].filter((it) => it !== undefined);
   }
@@ -235,6 +247,7 @@ export class RunningSource {
     void records.lateWrites?.secureAll(({ partition }) => partition.sourceId === sourceId);
     await this.#round;
     await stopped;
+    this.#ended.abort();
     records.sourceNotices.delete(sourceId);
   }
 

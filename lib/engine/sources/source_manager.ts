@@ -16,7 +16,7 @@ export class SourceManager {
   readonly #stages = new SourceStages();
   /** Sources that start when none is stopping, by source id. */
   readonly #waiting = new Map<string, SourceStage>();
-  readonly #stopping = new Set<Promise<void>>();
+  readonly #stopping = new Map<RunningSource, Promise<void>>();
   readonly #subscriptions: readonly Cancel[];
   #listener: SourceListener | undefined;
   #role: PlanRole;
@@ -57,7 +57,7 @@ export class SourceManager {
     for (const cancel of this.#subscriptions) cancel();
     this.#cancelTimer();
     for (const key of this.#sources.keys()) this.#stopSource(key);
-    await Promise.all(this.#stopping);
+    await Promise.all(this.#stopping.values());
   }
 
   /** The sources that run, by source id. */
@@ -105,18 +105,21 @@ export class SourceManager {
 
   #startWaiting(): void {
     // A source that was replaced must have stopped reading before the next one starts.
-    if (this.#stopping.size > 0 || this.#isStopped) return;
+    const stopping = [...this.#stopping.keys()];
+    if (stopping.some((it) => !it.drains) || this.#isStopped) return;
     const listener: SourceListener = {
       onListed: () => this.#listener?.onListed(),
       onRunsChanged: () => this.#listener?.onRunsChanged(),
     };
     for (const [sourceId, found] of this.#waiting) {
+      // Draining takes seconds, so it holds up no other source.
+      if (stopping.some((it) => it.found.stage.selector.serviceName === sourceId)) continue;
+      this.#waiting.delete(sourceId);
       const source = RunningSource.open(found, { ...this.options, listener });
       if (source === undefined) continue;
       this.#sources.set(sourceId, source);
       source.update();
     }
-    this.#waiting.clear();
   }
 
   #onOwnersChanged(ids: readonly PartitionId[]): void {
@@ -171,10 +174,10 @@ export class SourceManager {
     if (source === undefined) return;
     this.#sources.delete(key);
     const stopped: Promise<void> = source.stop().finally(() => {
-      this.#stopping.delete(stopped);
+      this.#stopping.delete(source);
       this.#listener?.onRunsChanged();
       this.#startWaiting();
     });
-    this.#stopping.add(stopped);
+    this.#stopping.set(source, stopped);
   }
 }

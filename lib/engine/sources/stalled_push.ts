@@ -25,6 +25,7 @@ export async function pushUnlessStalled(
   id: PartitionId,
   batch: RecordBatch,
   signals: readonly AbortSignal[],
+  isDraining = false,
 ): Promise<PushResult> {
   const { records, timers } = options;
   const [abort, stalled] = [new AbortController(), new AbortController()];
@@ -36,6 +37,7 @@ export async function pushUnlessStalled(
   let hadOutage = false;
   const client: PushClient = {
     isBuiltIn: true,
+    isDraining,
     signal: abort.signal,
     // A pause for any other cause names no stage.
     onBackpressure({ stage, pause }) {

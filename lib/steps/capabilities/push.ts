@@ -5,6 +5,11 @@ export type PushSource = {
   traits: {
     /** Returns the source's path on the HTTP port; undefined if the path is a reference. A source with its own port has none. */
     readonly path?: (config: Config, pipelineId: string) => string | undefined;
+    /**
+     * Its senders cannot repeat, so it may push what it has received after its signal is aborted. A full or disabled
+     * pipeline takes those records too. The source must limit that time.
+     */
+    readonly drains?: true;
   };
   context: {
     readonly http: HttpRoutes;
@@ -36,7 +41,7 @@ export type HttpRequest = {
   /** The part of the URL after the `?`. */
   readonly query?: string;
   readonly body: AsyncIterable<Uint8Array>;
-  /** Reserves memory until the response, as `Admission.reserve` does. */
+  /** Reserves memory until the response, as `Admission.reserve` does. Throws `out_of_range` if it can never fit. */
   readonly reserve?: (bytes: number, laterBytes?: number) => void;
   /** The signal is aborted when the client closes the connection. */
   readonly signal?: AbortSignal;

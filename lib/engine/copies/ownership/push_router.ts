@@ -90,7 +90,7 @@ export class PushRouter {
   async push(batches: readonly RecordBatch[], client: PushClient): Promise<PushResult> {
     const { nodeId } = this.#options;
     await this.#catchUp(client);
-    const { partitions, sourceIds } = await this.#partitionsOf(batches);
+    const { partitions, sourceIds } = await this.#partitionsOf(batches, client);
     if (!client.isBuiltIn) this.#checkRoom(partitions);
     const owners = await this.#findOwners(partitions, client);
     if (partitions.every((id) => owners.get(partitionKey(id)) === nodeId)) {
@@ -140,7 +140,7 @@ export class PushRouter {
     const { intake, lease, claims, nodeId, plane } = this.#options;
     await plane.read(() => {}, { consistency: "stale", minRevision: push.minRevision });
     const batch = { ...decodeBatch(bytes), numbers: numbers?.map(BigInt) };
-    const { partitions, sourceIds } = await this.#partitionsOf([batch], pipelineIds !== undefined);
+    const { partitions, sourceIds } = await this.#partitionsOf([batch], push);
     const found = await claims.findOwners(partitions, () => false);
     if (found.some(({ owner }) => owner !== nodeId) || !await lease.renewIfExpired()) {
       throw new ConveyorError("unavailable", "this node doesn't own the partition");
@@ -150,7 +150,11 @@ export class PushRouter {
       return { results: [], resumed, credits: 0, backpressure: PAUSE };
     }
     const resumedOffsets = new Map(resumed);
-    const client = { signal: this.#stop.signal, onBackpressure: () => {} };
+    const client = {
+      signal: this.#stop.signal,
+      onBackpressure: () => {},
+      isDraining: push.isDraining,
+    };
     const { results: [results = []] } = await intake.push([batch], client, {
       canWait: false,
       ...{ pipelineIds, keptBy, isOwnCopy },
@@ -201,7 +205,7 @@ export class PushRouter {
     const { nodeId } = this.#options;
     const { batch } = results;
     while (!results.isComplete) {
-      const { partitions } = await this.#partitionsOf([batch]);
+      const { partitions } = await this.#partitionsOf([batch], client);
       const owners = await this.#findOwners(partitions, client);
       for (const [key, owner] of owners) {
         if ((usedOwners.get(key) ?? owner) !== owner) return false;
@@ -237,6 +241,7 @@ export class PushRouter {
         batch: bytes,
         resumed,
         minRevision: plane.localState.revision,
+        ...client.isDraining && { isDraining: true },
       });
       this.#absent.delete(owner);
       if (response.results.length > 0) client.onStored?.();
@@ -362,7 +367,7 @@ export class PushRouter {
   /** Partitions of records and watermarks that a pipeline takes, and all sources. */
   async #partitionsOf(
     batches: readonly RecordBatch[],
-    isHandOver = false,
+    { pipelineIds, isDraining }: Pick<RemotePush, "pipelineIds" | "isDraining">,
   ): Promise<{ readonly partitions: PartitionId[]; readonly sourceIds: readonly string[] }> {
     const found = new Map<string, PartitionId>();
     const sources = new Set<string>();
@@ -377,8 +382,8 @@ export class PushRouter {
     }
     const all = [...found.values()];
     const sourceIds = [...sources];
-    if (isHandOver) return { partitions: all, sourceIds };
-    const pipelines = await this.#options.intake.findPipelines(sourceIds);
+    if (pipelineIds !== undefined) return { partitions: all, sourceIds };
+    const pipelines = await this.#options.intake.findPipelines(sourceIds, isDraining);
     const partitions = all.filter(({ sourceId }) =>
       pipelines.get(publicSourceOf(sourceId))?.length
     );

@@ -19,6 +19,8 @@ export type RemotePush = HandedOver & {
   readonly creditsFor?: string | undefined;
   /** The owner routes the records by this revision or a later one. Version 0.5.0 ignores it. */
   readonly minRevision?: Revision | undefined;
+  /** See `PushClient`. Only sources of feature version 7 set it. */
+  readonly isDraining?: boolean | undefined;
 };
 
 export type RemotePushResult = {
