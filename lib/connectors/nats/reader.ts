@@ -69,6 +69,7 @@ export class StreamReader {
       const info = await this.#describe();
       if (info.created !== position.created) break;
       position = await this.#passTrimmed(position, pulled, info);
+      this.#reportGap(position, pulled, info);
       const records = this.#toRecords(pulled, position);
       this.#lag.update(records, puller.pendingCount);
       if (records.length > 0) {
@@ -78,6 +79,7 @@ export class StreamReader {
       if (last !== undefined) position = { ...position, after: last.sequence, timeNs: last.timeNs };
       const isDrained = puller.pendingCount === 0 && !puller.isBroken;
       if (isDrained && before.state.last_seq > Math.max(position.after, position.checked)) {
+        this.#reportGap(position, [{ sequence: before.state.last_seq + 1 }], info);
         position = this.#mark({ ...position, checked: before.state.last_seq });
       }
       this.#hasEnded = position.after >= this.#end ||
@@ -151,6 +153,21 @@ export class StreamReader {
         "raise the stream's limits",
     });
     return this.#mark({ ...position, checked: first - 1 });
+  }
+
+  /** A limit per subject deletes messages on purpose, so this is no notice. With `subject`, every stream has gaps. */
+  #reportGap(
+    { stream, after, checked }: Position,
+    pulled: readonly Pick<Pulled, "sequence">[],
+    { state }: StreamInfo,
+  ): void {
+    if (this.options.subject !== undefined || !state.num_deleted) return;
+    const known = Math.max(after, checked, state.first_seq - 1);
+    const later = pulled.filter(({ sequence }) => sequence > known);
+    if ((later.at(-1)?.sequence ?? known) - known === later.length) return;
+    const text = `messages within the stream ${stream} were deleted before they were read, ` +
+      `as by a limit per subject; the last gap is after number ${known}`;
+    this.context.status.report({ kind: "warning", key: "gap", text });
   }
 
   /** Returns the sequence number after which the messages have this time or a later one. */

@@ -21,7 +21,7 @@ These events leave a [notice](../troubleshooting.md#input-that-has-vanished):
 - **The stream is deleted and created again.** The new one is read from its start, with higher offsets.
 - **The server loses its newest messages**, as in a power failure. Reading continues after the time of the last read message.
 
-A message that is deleted from the middle of a stream, as by a limit per subject, leaves no notice. One that is larger than a
+A message that is deleted from the middle of a stream, as by a limit per subject, gets a warning unless \`subject\` is set. One that is larger than a
 record becomes a dead letter.`,
   example: `nats:
   url: nats://queue:4222

@@ -202,3 +202,18 @@ Deno.test("the nats sink", async (t) => {
     assert.deepEqual(await nats.read(subject), ["a", "b"]);
   });
 });
+
+Deno.test("the nats source warns of an unread message that is deleted within the stream", async () => {
+  await using nats = await TestNats.start();
+  const stream = await nats.createStream();
+  const job = new StreamJob("nats", { url: nats.url, stream });
+  const readWithout = async (sequence: number, ...added: string[]) => {
+    await nats.add(`${stream}.a`, added);
+    await nats.manager.streams.deleteMessage(stream, sequence);
+    return [(await job.read()).join(), job.warnings.length];
+  };
+  assert.deepEqual(await readWithout(1, "1", "2", "3", "4"), ["2,3,4", 0]);
+  assert.deepEqual(await readWithout(3, "5"), ["5", 0]);
+  assert.deepEqual(await readWithout(6, "6", "7"), ["7", 1]);
+  assert.deepEqual(await readWithout(9, "8", "9"), ["8", 2]);
+});

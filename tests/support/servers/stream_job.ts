@@ -15,6 +15,7 @@ export class StreamJob {
   /** The records of the last run, and its notices of vanished input. */
   records: readonly SourceRecord[] = [];
   notices: string[] = [];
+  readonly warnings: string[] = [];
   from: ResumePoint | undefined;
 
   constructor(private readonly name: string, public options: object) {}
@@ -22,6 +23,7 @@ export class StreamJob {
   async read(): Promise<string[]> {
     this.notices = [];
     const status = new StageNotices(systemClock, {
+      onWarning: (text) => this.warnings.push(text),
       onNotice: (notice) => notice.kind === "vanished" && this.notices.push(notice.text),
     });
     const usedUpTo = this.from?.sequence ?? 0n;
