@@ -1,4 +1,4 @@
-// Follows "From 0.5.0" in docs/upgrading.md, and "Upgrading from 0.4.0" in CHANGELOG.md.
+// Follows docs/upgrading.md, and the steps for older releases in CHANGELOG.md.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
 import { manifestOf, partitionOf, startInputs } from "./growing_inputs.ts";
-import { checkOut, RELEASE_0_4_0, RELEASE_0_5_0 } from "./released_program.ts";
+import { checkOut, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0 } from "./released_program.ts";
 import { applyManifest, cli, pipelineWhen, range, Receiver, request } from "./webhooks.ts";
 
 /** `canRepeat`: a source that moves reads its waiting records again. */
@@ -133,3 +133,6 @@ Deno.test("the backlog and dead letters of every source survive a rolling upgrad
 
 Deno.test("a rolling upgrade from 0.5.0 delivers the backlog and dead letters of every source once", (t) =>
   testUpgrade(t, { commit: RELEASE_0_5_0, featureVersion: 5, canRepeat: false }));
+
+Deno.test("a rolling upgrade from 0.6.0 delivers the backlog and dead letters of every source once", (t) =>
+  testUpgrade(t, { commit: RELEASE_0_6_0, featureVersion: 6, canRepeat: false }));
