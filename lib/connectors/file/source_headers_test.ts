@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { openSource } from "../../engine/catalog/open_step.ts";
 import { rowsOf, workbookOf } from "../../formats/xlsx/fixtures_test.ts";
+import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { type JobResult, readFiles } from "./fixtures_test.ts";
+import { FILE_SOURCE } from "./source.ts";
 
 /** Rows are separated by ` / `. */
 function toCsv(table: string): string {
@@ -231,3 +234,17 @@ Deno.test("the first entry of a legend is not taken for its header", async () =>
   assert.match((await readSheet(legend)).error, /row 6 of sheet "S" can be a header or data/);
   assert.equal((await readSheet(legend, { skipRows: 5, header: false })).rows.length, 3);
 });
+
+Deno.test("a node skips the title of a CSV file only if no node of 0.6.0 can continue it", () =>
+  withFolder(async (folder) => {
+    const path = `${folder}/a.csv`;
+    await Deno.writeTextFile(path, toCsv("Prices,, / country,net,tax / DE,1.5,2.5"));
+    const read = async (version: number): Promise<SourceRun> => {
+      const context = testContext({ folder, featureVersion: () => version });
+      const run = new SourceRun(openSource(FILE_SOURCE, { path, detectTypes: true }, context));
+      await run.finished;
+      return run;
+    };
+    assert.match(String((await read(6)).error), /skipRows: 1,/);
+    assert.deepEqual((await read(7)).payloads, ['{"country":"DE","net":1.5,"tax":2.5}']);
+  }));

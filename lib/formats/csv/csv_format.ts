@@ -34,8 +34,11 @@ const HEADER_OPTIONS: readonly NamedOption[] = [["skipRows", "LINES"], ["delimit
 export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
     const head = readCsvHead(text, options, detected);
-    return head &&
-      new CsvFormat(text, skipTitle(text, head, options), options, detected !== undefined);
+    if (head === undefined) return undefined;
+    const isResumed = detected !== undefined;
+    const keepsTitle = !isResumed && options.typing?.headerRules?.refusesCsvTitle;
+    const table = keepsTitle ? head : skipTitle(text, head, options);
+    return new CsvFormat(text, table, options, isResumed);
   };
 }
 

@@ -22,7 +22,8 @@ export function checkHeader(
   { detectTypes, refusesDoubt, notices, typing }: FormatOptions,
 ): void {
   const doubt = (message: Message, isStrong: boolean): void => {
-    if (isStrong && detectTypes && refusesDoubt) throw new ContentError(message);
+    const isStrict = detectTypes && refusesDoubt && !typing?.headerRules?.acceptsDoubt;
+    if (isStrong && isStrict) throw new ContentError(message);
     notices?.onWarning(message);
   };
   switch (finding.kind) {

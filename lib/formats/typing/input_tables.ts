@@ -5,7 +5,7 @@ import {
   type InputTable,
   type KeptText,
   PermanentError,
-  type StepContext,
+  type SourceContext,
 } from "../../steps/step.ts";
 import { FileError, isListFormat } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
@@ -13,6 +13,7 @@ import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
+import { hasOlderNodes, hasReadRecords, type HeaderRules } from "./header_rules.ts";
 import {
   decodeKeptTypes,
   describeTypeChange,
@@ -67,13 +68,16 @@ export class InputTables {
   readonly #store: KeptText | undefined;
   /** What earlier runs of the job have found. */
   #kept: KeptTypes | undefined;
+  /** Both passes over a file must have the same rules. */
+  #headerRules: HeaderRules;
 
   constructor(
     private readonly options: Omit<ReadOptions, "name">,
-    private readonly context: StepContext,
+    private readonly context: SourceContext,
   ) {
     const { mode, pipelineId, stageId } = context;
     this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
+    this.#headerRules = { acceptsDoubt: false, refusesCsvTitle: hasOlderNodes(context) };
   }
 
   /** Whether an earlier run has kept its types. The files that it has finished then need no survey. */
@@ -115,7 +119,7 @@ export class InputTables {
       objects: (shape) => tableOf().objects(shape),
       note: () => {},
     };
-    return this.#reshape(typing, file, "second");
+    return { ...this.#reshape(typing, file, "second"), headerRules: this.#headerRules };
   }
 
   /** Applies `flatten`, and then `fileColumn`. */
@@ -169,10 +173,12 @@ export class InputTables {
   }
 
   #loadKept(): void {
-    const text = this.#store?.earlier;
-    if (text === undefined) return;
-    this.#kept = decodeKeptTypes(text);
-    for (const sheet of this.#kept.sharedSheets) this.#sharedSheets.add(sheet);
+    if (this.#store === undefined) return;
+    const text = this.#store.earlier;
+    const kept = this.#kept = text === undefined ? undefined : decodeKeptTypes(text);
+    for (const sheet of kept?.sharedSheets ?? []) this.#sharedSheets.add(sheet);
+    const acceptsDoubt = kept ? kept.acceptsDoubt === true : hasReadRecords(this.context);
+    this.#headerRules = { ...this.#headerRules, acceptsDoubt };
   }
 
   /** Call it before the first record. */
@@ -192,7 +198,9 @@ export class InputTables {
       const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
       tables.set(name, updateTable(tables.get(name), table, found));
     }
-    await this.#store.save(encodeKeptTypes({ tables, sharedSheets: this.#sharedSheets }));
+    const { acceptsDoubt } = this.#headerRules;
+    const kept = { tables, sharedSheets: this.#sharedSheets, acceptsDoubt };
+    await this.#store.save(encodeKeptTypes(kept));
   }
 
   async #surveyFile(file: InputFile, signal: AbortSignal | undefined): Promise<void> {
@@ -235,7 +243,7 @@ export class InputTables {
         const options = {
           ...this.options,
           name,
-          typing: reshaped,
+          typing: { ...reshaped, headerRules: this.#headerRules },
           signal,
           refusesDoubt,
           // The next run would continue within the value.

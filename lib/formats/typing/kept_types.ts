@@ -24,7 +24,9 @@ const TABLE = z.object({
   paths: z.array(z.array(z.string()).readonly()).optional(),
 });
 const KEPT = z.object({
-  v: z.literal(1),
+  /** Version 2 adds `acceptsDoubt`, and is written only with it. */
+  v: z.literal([1, 2]),
+  acceptsDoubt: z.boolean().optional(),
   tables: z.array(TABLE),
   /** Sheets whose tables have the names of their workbooks. */
   sharedSheets: z.array(z.string()),
@@ -42,6 +44,8 @@ export type KeptTable = Readonly<z.output<typeof TABLE>>;
 export type KeptTypes = {
   readonly tables: ReadonlyMap<string, KeptTable>;
   readonly sharedSheets: ReadonlySet<string>;
+  /** See `HeaderRules`. */
+  readonly acceptsDoubt?: boolean | undefined;
 };
 
 /** What a run has found in a column. */
@@ -54,10 +58,11 @@ export type FoundColumn = {
 /** Throws PermanentError. */
 export function decodeKeptTypes(text: string): KeptTypes {
   try {
-    const { tables, sharedSheets } = KEPT.parse(JSON.parse(text));
+    const { tables, sharedSheets, acceptsDoubt } = KEPT.parse(JSON.parse(text));
     return {
       tables: new Map(tables.map((it) => [it.name, it])),
       sharedSheets: new Set(sharedSheets),
+      acceptsDoubt,
     };
   } catch {
     throw new PermanentError(
@@ -67,8 +72,9 @@ export function decodeKeptTypes(text: string): KeptTypes {
   }
 }
 
-export function encodeKeptTypes({ tables, sharedSheets }: KeptTypes): string {
-  return JSON.stringify({ v: 1, tables: [...tables.values()], sharedSheets: [...sharedSheets] });
+export function encodeKeptTypes({ tables, sharedSheets, acceptsDoubt }: KeptTypes): string {
+  const head = acceptsDoubt ? { v: 2, acceptsDoubt } : { v: 1 };
+  return JSON.stringify({ ...head, tables: [...tables.values()], sharedSheets: [...sharedSheets] });
 }
 
 /** Adds the findings of a run. Columns that its files lack are kept. */

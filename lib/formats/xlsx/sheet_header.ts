@@ -5,6 +5,7 @@ import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_head
 import { findHeader, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
+import { findEarlierStart } from "./earlier_header.ts";
 import type { SheetCell, SheetRow } from "./sheet_rows.ts";
 
 export type SheetHeader = {
@@ -25,7 +26,9 @@ export function readSheetHeader(
   options: FormatOptions,
 ): SheetHeader {
   const { columns, header, headerRows = 1 } = options;
-  const start = isHeaderOpen(options) ? findStart(sheet, sample, options) : 0;
+  const start = isHeaderOpen(options)
+    ? findAcceptedStart(sheet, sample, options) ?? findStart(sheet, sample, options)
+    : 0;
   const rows = sample.slice(start);
   if (headerRows > 1) checkHeaderRows(toHeadRows(rows), ` of sheet ${quote(sheet)}`, options);
   const first = rows[0] as SheetRow;
@@ -55,6 +58,27 @@ export function readSheetHeader(
       ? undefined
       : `skipped the title ${title}${more}; the header is row ${first.number}`,
   };
+}
+
+/** Returns the index of the header of 0.5.0, if the job is that old and a new one would refuse the sheet. Throws FileError. */
+function findAcceptedStart(
+  sheet: string,
+  sample: readonly SheetRow[],
+  options: FormatOptions,
+): number | undefined {
+  if (!options.typing?.headerRules?.acceptsDoubt) return undefined;
+  try {
+    findStart(sheet, sample, { detectTypes: true, refusesDoubt: true });
+    return undefined;
+  } catch (error) {
+    const start = findEarlierStart(sample);
+    if (start === undefined || !(error instanceof ContentError)) throw error;
+    const { number } = sample[start] as SheetRow;
+    const text =
+      `row ${number} is read as the header, since the job was started before 0.6.0, but ${error.message}`;
+    options.notices?.onWarning({ ...error.data, text });
+    return start;
+  }
 }
 
 /** The index of the header. Only `detectTypes` skips a title. Throws FileError. */
