@@ -1,6 +1,7 @@
 /** Reads the objects of `copy --data-dir`. */
 import { crc32 } from "node:zlib";
 import { FileError } from "../../formats/file_text.ts";
+import { ArchivedError } from "../../formats/loads/archived_files.ts";
 import { type ListedFile, loadedUpTo, newFileLoad } from "../../formats/loads/listed_file.ts";
 import type { WholeOptions } from "../../formats/files/whole_files.ts";
 import { type Listing, NewFiles } from "../../formats/loads/new_files.ts";
@@ -90,7 +91,10 @@ function toListed(object: Listed, bucket: string, access: Access): ListedFile {
     metadata: [["bucket", bucket], ["key", key], ["file", path]],
     use: (read) =>
       read(new ObjectFile(object, access.bucket, access.signal)).catch((error: unknown) => {
-        throw error instanceof ObjectError ? new FileError(error.message) : error;
+        if (!(error instanceof ObjectError)) throw error;
+        throw error.kind === "unreadable"
+          ? new ArchivedError(`${path} ${error.message}`)
+          : new FileError(error.message);
       }),
   };
 }

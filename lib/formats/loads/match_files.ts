@@ -16,7 +16,8 @@ export type MatchRules = {
 };
 
 export type FileReads = {
-  readContent(file: ListedFile): Promise<Content>;
+  /** Returns undefined for a file that is left out. */
+  readContent(file: ListedFile): Promise<Content | undefined>;
   findMarks(file: ListedFile, marks: readonly LoadMark[]): Promise<readonly ReachedMark[]>;
 };
 
@@ -37,7 +38,7 @@ type Changed = { readonly file: ListedFile; readonly content: Content };
 /** A log that grows between all runs keeps this many earlier digests. */
 const KEPT_DIGESTS = 50;
 
-/** Returns a match for each file, in their order. */
+/** Returns a match for each file that is not left out, in their order. */
 export async function matchFiles(
   files: readonly ListedFile[],
   loads: readonly FileLoad[],
@@ -47,7 +48,8 @@ export async function matchFiles(
   const matcher = new Matcher(loads, rules, reads);
   const changed: Changed[] = [];
   for (const file of files.filter((it) => !matcher.matchVersion(it))) {
-    changed.push({ file, content: await reads.readContent(file) });
+    const content = await reads.readContent(file);
+    if (content !== undefined) changed.push({ file, content });
   }
   // A file comes after those that it can start with.
   changed.sort((a, b) => (a.content.end?.offset ?? 0) - (b.content.end?.offset ?? 0));
@@ -56,7 +58,7 @@ export async function matchFiles(
   for (const it of open()) await matcher.matchName(it, "compressed");
   for (const it of open()) await matcher.matchMoved(it);
   for (const it of open()) await matcher.matchRest(it);
-  return files.map((file) => matcher.matches.get(file) as Match);
+  return files.flatMap((file) => matcher.matches.get(file) ?? []);
 }
 
 class Matcher {

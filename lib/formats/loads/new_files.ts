@@ -17,6 +17,7 @@ import { openReader } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { type InputFile, InputTables } from "../typing/input_tables.ts";
 import { tableNameOf } from "../typing/names.ts";
+import { ArchivedError, pushArchived } from "./archived_files.ts";
 import { findMarks, readContent } from "./content.ts";
 import { addFilePart, encodeMark } from "./file_parts.ts";
 import type { ListedFile } from "./listed_file.ts";
@@ -41,6 +42,8 @@ export class NewFiles {
   #queue: PlannedFile[] | undefined;
   /** The end of the last record that was pushed of the next file. */
   #pushed: number | undefined;
+  /** The errors of the new objects that cannot be fetched, until their dead letters are pushed. */
+  readonly #archived = new Map<ListedFile, string>();
   #optionsChecksum = 0;
   #doneBytes = 0;
   #totalBytes = 0;
@@ -60,6 +63,10 @@ export class NewFiles {
       await this.#load(next, read);
       this.#pushed = undefined;
     }
+    for (const [file, error] of this.#archived) {
+      await pushArchived(file, error, this.night, read);
+      this.#archived.delete(file);
+    }
   }
 
   async #plan(listing: Listing, signal: AbortSignal): Promise<PlannedFile[]> {
@@ -77,8 +84,13 @@ export class NewFiles {
       scopeOf: (name: string) => scopeOf(name, options),
     };
     const optionsOf = ({ path }: ListedFile) => ({ ...options, name: path, signal });
+    this.#archived.clear();
     const matches = await matchFiles(filled, loads, rules, {
-      readContent: (file) => useFile(file, (it) => readContent(it, optionsOf(file))),
+      readContent: (file) =>
+        useFile(file, (it) => readContent(it, optionsOf(file))).catch((error: unknown) => {
+          if (!(error instanceof ArchivedError)) throw error;
+          return void this.#archived.set(file, error.message);
+        }),
       findMarks: (file, marks) => useFile(file, (it) => findMarks(it, optionsOf(file), marks)),
     });
     const optionsChecksum = this.#optionsChecksum = listing.optionsChecksum;
@@ -88,6 +100,7 @@ export class NewFiles {
       const action = start > 0 ? "continued" : load.rows > 0 ? "reread" : "new";
       night.addResult({ name: file.path, action });
     }
+    for (const { path } of this.#archived.keys()) night.addResult({ name: path, action: "failed" });
     this.#totalBytes = due.reduce((sum, { file }) => sum + file.size, 0);
     for (const { path } of filled) this.#pathColumns.note(path);
     await this.#declare([...due.map(({ file }) => file), ...empty], signal);

@@ -1,0 +1,23 @@
+/** Makes a dead letter of an object that its store has archived, so that the others are loaded. */
+import { NO_BYTES } from "../../base/mod.ts";
+import { type FileNight, type PartitionRead, PermanentError } from "../../steps/step.ts";
+import { type ListedFile, newFileLoad } from "./listed_file.ts";
+
+/** It fails a run only if a part of the object has been read. */
+export class ArchivedError extends PermanentError {}
+
+/** The entry has no digest, so the same content is new under another key or version. */
+export async function pushArchived(
+  { name, version, modifiedMs, metadata: pairs = [] }: ListedFile,
+  error: string,
+  night: FileNight,
+  { push }: PartitionRead,
+): Promise<void> {
+  const unread = newFileLoad(`archived ${name} ${version}`, name, modifiedMs);
+  const load = { ...unread, version, isComplete: true };
+  const base = night.addPart({ id: load.id, count: 1, onSettled: () => load });
+  const metadata = new Map(pairs);
+  const place = { bucket: metadata.get("bucket"), key: metadata.get("key") };
+  const payload = new TextEncoder().encode(JSON.stringify(place));
+  await push([{ sequence: base + 1n, position: NO_BYTES, payload, metadata, error }]);
+}
