@@ -51,8 +51,10 @@ export type AddPart<L extends Load> = (part: LoadPart<L>) => bigint;
 export type EarlierProgress = {
   /** FROM, as it was written then. */
   readonly from: string;
-  /** By partition. `written` is the highest number in the target, after a run that was killed. */
+  /** By partition. `written` is the highest number in the target, which differs after a kill or a restore. */
   readonly points: ReadonlyMap<number, ResumePoint & { readonly written?: bigint | undefined }>;
+  /** Whether the target was restored, so that it has only the rows up to `written`. */
+  readonly isRestored: boolean;
   /** The files and objects that runs without a key have begun to load. */
   readonly files: readonly { readonly name: string; readonly version?: number | undefined }[];
 };

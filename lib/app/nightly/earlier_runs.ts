@@ -54,8 +54,19 @@ export async function convertEarlierRuns(
   const hasCounts = targets.some(({ runs }) => runs !== undefined);
   const progress = (hasCounts && await night.withTable((table) => table.readProgress())) ||
     new Map();
-  if (!checkCounts(night, earlier.state, progress)) return [];
-  const isDrained = earlier.hasWaiting && !night.isDryRun && !await isEmptied(night, earlier.state);
+  const points = withWritten(earlier, progress);
+  const hasHeads = points.values().some(({ written }) => written !== undefined);
+  // The heads of S3 count the bytes of all objects, so they name no place in one.
+  const standing = checkCounts(
+    night,
+    earlier.state,
+    progress,
+    hasHeads && !from.startsWith("s3://"),
+  );
+  if (standing === "void") return [];
+  const isRestored = standing === "restored";
+  const isDrained = earlier.hasWaiting && !isRestored && !night.isDryRun &&
+    !await isEmptied(night, earlier.state);
   if (isDrained) {
     const job = earlier.drain();
     night.jobs.push(job);
@@ -64,7 +75,6 @@ export async function convertEarlierRuns(
       throw new PermanentError(errors.join("; ") || "the run was interrupted");
     }
   }
-  const points = withWritten(earlier, progress);
   if (
     points.values().some(({ written, sequence }) => written !== undefined && written > sequence)
   ) {
@@ -78,12 +88,12 @@ export async function convertEarlierRuns(
       return {
         ...newTarget(name),
         isFilled,
-        size: isDrained ? undefined : size,
+        size: isDrained || isRestored ? undefined : size,
         isRunning: isExact ? undefined : isRunning,
       };
     }),
     ...earlier.types === undefined ? [] : [typesLoadOf(earlier.types)],
-    ...convert({ from, points, files }).map((it) =>
+    ...convert({ from, points, isRestored, files }).map((it) =>
       it.kind === "table" ? { ...it, target: targets[0]?.name } : it
     ),
   ];
@@ -93,24 +103,38 @@ export function typesLoadOf(text: string): Extract<Load, { kind: "types" }> {
   return { id: "types", name: "", rows: 0, kind: "types", text };
 }
 
-/** Returns whether the positions hold. They do not if the target or the directory was restored since the last run. */
+/** Whether the positions hold, only the heads in a restored target do, or neither. */
+type Standing = "current" | "restored" | "void";
+
+/** Compares the counts of runs. Throws PermanentError if the copy cannot continue after a restore. */
 function checkCounts(
-  { options }: Night,
+  { options, job: { listener } }: Night,
   { targets }: EarlierState,
   progress: ReadonlyMap<string, string>,
-): boolean {
+  canRewind: boolean,
+): Standing {
   const { dataDir, readsFiles, rules: { key, hasAppend } } = options;
+  let standing: Standing = "current";
   for (const { name, runs, isRunning } of targets) {
     if (runs === undefined) continue;
     const count = Number(
       progress.get(hash("sha256", `${runs.id} ${name}`, "hex").slice(0, 32)) ?? 0,
     );
-    if (count < runs.written && !hasAppend) {
-      if (!readsFiles) return false;
-      throw new PermanentError(
-        `table ${name} is in a database that lacks the last run, such as an older backup; add ` +
-          "--from-start to copy everything again, or --append to write only what is new",
-      );
+    if (count < runs.written) {
+      const problem =
+        `table ${name} is in a database that lacks the last run, such as an older backup`;
+      if (canRewind && count > 0 && key.length === 0) {
+        listener.onNotice(
+          `${problem}; the rows that it lacks are loaded again, but replayed dead letters can be missing`,
+        );
+        standing = "restored";
+      } else if (hasAppend) listener.onNotice(`${problem}, so rows can be missing`);
+      else if (!readsFiles) return "void";
+      else {
+        throw new PermanentError(
+          `${problem}; add --from-start to copy everything again, or --append to write only what is new`,
+        );
+      }
     }
     if (count <= runs.count || key.length > 0 || isRunning) continue;
     throw new PermanentError(
@@ -118,7 +142,7 @@ function checkCounts(
         `arrive twice; restore the newest ${dataDir}, or empty the table and add --from-start`,
     );
   }
-  return true;
+  return standing;
 }
 
 /** The waiting records would hide that. */
@@ -131,7 +155,7 @@ async function isEmptied(night: Night, { targets }: EarlierState): Promise<boole
   return false;
 }
 
-/** After `kill -9`, the heads of `exactlyOnce` can be ahead of the positions. */
+/** After `kill -9`, the heads of `exactlyOnce` can be ahead of the positions. After a restore, they are behind. */
 function withWritten(
   { points, clusterId }: StoredJob,
   progress: ReadonlyMap<string, string>,
@@ -139,7 +163,9 @@ function withWritten(
   const highest = new Map<string, bigint>();
   for (const head of progress.values().map((content) => JSON.parse(content))) {
     if (head.cluster === clusterId) {
-      highest.set(`${head.partition} ${head.generation}`, BigInt(head.highest));
+      // `finished` also covers the dead letters after the last row.
+      const numbers = [head.highest, head.finished ?? 0].map(BigInt);
+      highest.set(`${head.partition} ${head.generation}`, numbers.reduce((a, b) => a > b ? a : b));
     }
   }
   return new Map(

@@ -157,13 +157,14 @@ function convert(earlier: EarlierProgress, files: readonly ListedFile[]): FileLo
     if (known === undefined || !("mark" in known)) return [];
     const { base, mark: { offset, checksum }, file, openBytes, detected, failedOptions } = known;
     const name = byPartition.get(partition) ?? decodeUnread(point.position).name ?? "";
-    const settled = Math.max(position ? offset : 0, Number((point.written ?? base) - base));
+    const trusted = position && !earlier.isRestored ? offset : 0;
+    const settled = Math.max(trusted, Number((point.written ?? base) - base));
     return {
       ...loadedUpTo(newFileLoad(`partition ${partition}`, name, file.modifiedMs), settled),
       order: Math.floor(file.changedMs),
       mark: { offset, checksum, openBytes },
       detected,
-      isComplete: !isUnfinished(point.position),
+      isComplete: !isUnfinished(point.position) && (!earlier.isRestored || settled >= offset),
       failedOptions: failedOptions || undefined,
     };
   });
