@@ -7,5 +7,5 @@
  * Never: stores an entry before its rows are written, or its dead letters are in their file.
  */
 export type { NightOptions, Rejects } from "./night.ts";
-export { readNightState, type Route } from "./night_state.ts";
+export { readNightState, type Route, writeNightState } from "./night_state.ts";
 export { runNight } from "./run_night.ts";

@@ -38,6 +38,8 @@ const VERSION_2 = ROUTE.extend({
   v: z.literal(2),
   /** The id of the list of loads. */
   list: z.string(),
+  /** Set by `once --from-start`. The list lacks what that job has loaded since. */
+  isTakenOver: z.literal(true).optional(),
   /** The list itself, if the target cannot keep it. */
   loads: z.array(LOAD).readonly().optional(),
   /** See `FileNight.listLastFiles`. After a restore, it gives the order of the lost files, and names those that are gone. */

@@ -1,4 +1,5 @@
 /** Runs `copy --data-dir`. Its jobs are in memory, since the list of loads says where the next run continues. */
+import { FatalError } from "../../base/mod.ts";
 import { lockDirectory } from "../../cluster/storage/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import type { KeptText } from "../../steps/mod.ts";
@@ -29,6 +30,11 @@ export async function runNight(job: JobOptions, options: NightOptions): Promise<
     isFromStart ? undefined : Promise.reject(error)
   );
   if (state !== undefined && !isFromStart) options.checkRoute(state);
+  if (state?.v === 2 && state.isTakenOver && !isFromStart) {
+    throw new FatalError(
+      `once has taken over ${dataDir}, so the list of loads is outdated; run once, or add --from-start`,
+    );
+  }
   const replaysLetters = job.input.kind === "replay" && (readsFiles || !rules.isDatabase);
   // Only a run that lists its input can convert the directory.
   if (state?.v === 1 && replaysLetters) {

@@ -24,6 +24,7 @@ import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { checkStdinReaders, isStdout, withoutStdout } from "../standard_streams.ts";
 import type { Rejects } from "../../nightly/mod.ts";
+import { checkCopyDirectory } from "./copy_directory.ts";
 import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
 import { JobReport, type JobWording } from "./job_report.ts";
@@ -74,7 +75,7 @@ export async function runPipelines(
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
   if (conflict !== undefined) throw new UsageError(conflict);
-  if (runNight === undefined && !readsAll) await refuseCopyDirectory(invocation, specs);
+  const takeOver = runNight === undefined ? await checkCopyDirectory(invocation, specs) : undefined;
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
   using rejects = rejectsPath === undefined
@@ -110,6 +111,7 @@ export async function runPipelines(
     const running = runNight?.(options, rejects && oldLettersOf(rejects, specs, input, report)) ??
       runJob(options);
     const result = await Promise.race([failure.promise, running]);
+    await takeOver?.();
     report.end();
     const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
     if (isDryRun) printPlan(result, invocation, io);
@@ -148,20 +150,6 @@ function checkRejects(specs: readonly PipelineSpec[], path: string): void {
     ? "a sink writes to standard output"
     : undefined;
   if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
-}
-
-/** The printed manifest of a copy would find no offsets there, and repeat all rows. */
-async function refuseCopyDirectory(
-  { dataDir }: Invocation,
-  specs: readonly PipelineSpec[],
-): Promise<void> {
-  if (dataDir === undefined || !specs.some(({ id }) => id === "copy")) return;
-  const { readNightState } = await import("../../nightly/mod.ts");
-  if ((await readNightState(dataDir).catch(() => undefined))?.v !== 2) return;
-  throw new CommandError(
-    `${dataDir} belongs to a copy, whose list of loads once does not read; give the job its own ` +
-      "--data-dir, and move the loaded files away",
-  );
 }
 
 async function checkReplay({ flagValues }: Invocation, path: string | undefined): Promise<void> {

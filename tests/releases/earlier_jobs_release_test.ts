@@ -1,0 +1,135 @@
+// Jobs and copies that the program of a release has started, and that this version continues.
+
+import assert from "node:assert/strict";
+import { join } from "@std/path";
+import { rowsOf, workbookOf } from "../../lib/formats/xlsx/fixtures_test.ts";
+import { checkOut, RELEASE_0_5_0, RELEASE_0_6_0 } from "../cluster/released_program.ts";
+import { writeManifest } from "../support/jobs.ts";
+import { withTempDir } from "../support/nodes.ts";
+import { MockS3, s3Error } from "../support/s3/mock.ts";
+import { programIn, runIn } from "./release.ts";
+import { openFolder } from "./released_jobs.ts";
+
+type Folder = ReturnType<typeof openFolder>;
+
+/** `old` and `now` run their programs in the same folder. */
+type Cases = Readonly<Record<string, (old: Folder, now: Folder) => Promise<void>>>;
+
+const ONCE = "once -f job.yaml --data-dir state";
+const COPY = "copy in/*.csv lake.db --into t --data-dir state";
+const IDS = "select id from t order by 1";
+const DEAD_LETTERS = 3;
+
+function testCases(name: string, commit: string, cases: Cases): void {
+  Deno.test(name, (t) =>
+    withTempDir(async (root) => {
+      const { cwd: checkout } = await checkOut(join(root, "old"), commit);
+      for (const [title, body] of Object.entries(cases)) {
+        const dir = await Deno.makeTempDir({ dir: root });
+        await Deno.mkdir(join(dir, "in"));
+        await t.step(title, () =>
+          body(openFolder(programIn(dir, checkout)), openFolder(programIn(dir))));
+      }
+    }));
+}
+
+/** 0.5.0 finds the right header in each, and a new job refuses each. */
+function doubtfulWorkbook(id: number): Uint8Array {
+  return workbookOf({
+    staff: rowsOf(["Staff", "Oslo"], ["name", "role", "team", "desk"], [`n${id}`, "a", "b", "c"]),
+    sizes: rowsOf(["name", 38, 40], [`n${id}`, 5, 7]),
+  });
+}
+
+testCases("jobs of 0.5.0 go on", RELEASE_0_5_0, {
+  async "a workbook with a doubtful header is read as before, also in later runs"(old, now) {
+    const add = (id: number) => Deno.writeFile(now.path("in/a.xlsx"), doubtfulWorkbook(id));
+    await writeManifest(
+      now.path("."),
+      `source: { file: { path: "in/*.xlsx", detectTypes: true, tables: true } },
+        sink: { sqlite: { path: lake.db, table: "\${record.metadata.table}", create: true } }`,
+    );
+    await add(1);
+    await old.expect(0, ONCE);
+    await now.expect(0, ONCE);
+    await add(2);
+    assert.match(await now.expect(0, ONCE), /row 2 is read as the header/);
+    assert.deepEqual(await now.lake("select name, desk from staff"), ["n1,c", "n2,c"]);
+    assert.deepEqual(await now.lake('select name, "40" from sizes'), ["n1,7", "n2,7"]);
+    assert.match(await now.expect(1, `${ONCE} --from-start`), /header: true/);
+    assert.match(await now.expect(1, ONCE), /header: true/);
+  },
+
+  async "so is a CSV file"(old, now) {
+    const add = (id: number) =>
+      Deno.writeTextFile(now.path(`in/${id}.csv`), `name,38,40\nn${id},5,7\n`);
+    await writeManifest(
+      now.path("."),
+      `source: { file: { path: "in/*.csv", detectTypes: true } },
+        sink: { sqlite: { path: lake.db, table: t, create: true } }`,
+    );
+    await add(1);
+    await old.expect(0, ONCE);
+    await add(2);
+    assert.match(await now.expect(0, ONCE), /warning: .*header: true/);
+    assert.deepEqual(await now.lake('select name, "40" from t'), ["n1,7", "n2,7"]);
+  },
+});
+
+testCases("copies of 0.6.0 go on", RELEASE_0_6_0, {
+  async "a target that was restored just before the upgrade catches up"(old, now) {
+    await old.addFile("1.csv", "1,a\n");
+    await old.addFile("2.csv", "2,a\n");
+    await old.expect(0, COPY);
+    await old.lake(`vacuum into '${old.path("backup.db")}'`);
+    await old.addFile("2.csv", "2,a\n3,a\n");
+    await old.addFile("4.csv", "4,a\n");
+    await old.expect(0, COPY);
+    await Deno.rename(now.path("backup.db"), now.path("lake.db"));
+    assert.deepEqual(await now.lake(IDS), ["1", "2"]);
+    await now.addFile("5.csv", "5,a\n");
+    assert.match(await now.expect(0, COPY), /lacks the last run/);
+    await now.expect(0, COPY);
+    assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4", "5"]);
+  },
+
+  async "an archived object is a dead letter of one run, and the others are loaded"(old, now) {
+    await using s3 = new MockS3();
+    s3.intercept = ({ url }) =>
+      url.includes("-cold.csv") ? s3Error(403, "InvalidObjectState") : undefined;
+    const copy =
+      `copy s3://lake/in/ lake.db --into t --data-dir state --read endpoint=${s3.options.endpoint}`;
+    for (const [id, program] of [[1, old], [3, now]] as const) {
+      const timeMs = Date.parse(`2026-03-0${id}`);
+      s3.put(`in/${id}-cold.csv`, `id\n${id}\n`, timeMs);
+      s3.put(`in/${id + 1}.csv`, `id\n${id + 1}\n`, timeMs);
+      await program.expect(DEAD_LETTERS, copy);
+    }
+    assert.deepEqual(await now.lake(IDS), ["2", "4"]);
+    s3.put("in/3-restored.csv", "id\n3\n");
+    await now.expect(0, copy);
+    assert.deepEqual(await now.lake(IDS), ["2", "3", "4"]);
+    const rejects = await Deno.readTextFile(now.path("state/rejects.jsonl"));
+    const ids = rejects.trim().split("\n").map((it) => /(\d)-cold.csv is archived/.exec(it)?.[1]);
+    assert.deepEqual(ids, ["1", "3"]);
+  },
+
+  async "once continues the printed manifest, and needs --from-start after a conversion"(old, now) {
+    await old.addFile("1.csv", "1,a\n");
+    await old.expect(0, COPY);
+    const { stdout } = await runIn(programIn(now.path(".")), ...COPY.split(" "), "--print");
+    await Deno.writeTextFile(now.path("job.yaml"), stdout);
+    await now.addFile("2.csv", "2,a\n");
+    await now.expect(0, ONCE);
+    await now.addFile("3.csv", "3,a\n");
+    await now.expect(0, COPY);
+    assert.match(await now.expect(1, ONCE), /add --from-start/);
+    for (const id of [1, 2, 3]) await Deno.remove(now.path(`in/${id}.csv`));
+    await now.addFile("4.csv", "4,a\n");
+    await now.expect(0, `${ONCE} --from-start`);
+    await now.addFile("5.csv", "5,a\n");
+    await now.expect(0, ONCE);
+    assert.match(await now.expect(1, COPY), /once has taken over/);
+    assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4", "5"]);
+  },
+});
