@@ -10,6 +10,8 @@ import { TestMysql } from "../support/mysql/start.ts";
 import { TestPostgres } from "../support/postgres/start.ts";
 import { pushRecords } from "../support/push_source.ts";
 import { MockS3 } from "../support/s3/mock.ts";
+import { TestNats } from "../support/servers/nats.ts";
+import { TestRedis } from "../support/servers/redis.ts";
 import { createTopic } from "../support/shared_servers.ts";
 import { retry } from "../support/until.ts";
 import { post, range, type Receiver } from "./webhooks.ts";
@@ -20,6 +22,8 @@ export type InputOptions = {
   readonly count: number;
   /** The records whose note is "bad". */
   readonly bad: readonly number[];
+  /** Whether the nodes have the sources `nats` and `redis`, which came with 0.7.0. */
+  readonly hasStreams: boolean;
 };
 
 export type Inputs = {
@@ -51,7 +55,7 @@ export function manifestOf({ specs }: Inputs, receiver: Receiver): string {
 
 export async function startInputs(
   stack: AsyncDisposableStack,
-  { folder, count, bad }: InputOptions,
+  { folder, count, bad, hasStreams }: InputOptions,
 ): Promise<Inputs> {
   const server = stack.use(
     await TestPostgres.start("server", { settings: ["wal_level = logical"] }),
@@ -64,6 +68,10 @@ export async function startInputs(
     new Producer({ clientId: "test", bootstrapBrokers: [broker] }),
     (it) => it.close(),
   );
+  const nats = hasStreams ? stack.use(await TestNats.start()) : undefined;
+  const redis = hasStreams ? stack.use(await TestRedis.start()) : undefined;
+  const stream = "numbers";
+  await nats?.createStream({ name: stream });
   const noteOf = (n: number) => bad.includes(n) ? "bad" : "good";
   const recordOf = (n: number) => ({ n, note: noteOf(n) });
   const textOf = (n: number) => JSON.stringify(recordOf(n));
@@ -97,6 +105,8 @@ export async function startInputs(
       "mysql": { source: { mysql: { url: mysql.url, table: "t" } } },
       "mysql-changes": { source: { mysql_changes: { url: mysql.url, tables: ["t"] } } },
       "s3": { source: { s3: { ...s3.options, follow: true, interval: "1s" } } },
+      ...nats && { nats: { source: { nats: { url: nats.url, stream } } } },
+      ...redis && { redis: { source: { redis: { url: redis.url, stream, field: "data" } } } },
     },
 
     async growTo(last: number, via: ClusterNode): Promise<void> {
@@ -106,6 +116,7 @@ export async function startInputs(
       await run(`insert into t values ${numbers.map((n) => `(${n}, '${noteOf(n)}')`)}`);
       await Deno.writeTextFile(log, linesOf(numbers), { append: true });
       s3.put(`${String(first).padStart(4, "0")}.jsonl`, linesOf(numbers));
+      for (const server of [nats, redis]) await server?.add(stream, numbers.map(textOf));
       await producer.send({
         messages: numbers.map((n) => ({ topic, partition: n % 2, value: Buffer.from(textOf(n)) })),
       });

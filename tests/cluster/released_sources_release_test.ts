@@ -59,7 +59,12 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
     const receiver = stack.use(new Receiver());
     receiver.status = 400;
     receiver.limit = LAST_BEFORE_OUTAGE;
-    const inputs = await startInputs(stack, { folder: cluster.dir, count: COUNT, bad: BAD });
+    const inputs = await startInputs(stack, {
+      folder: cluster.dir,
+      count: COUNT,
+      bad: BAD,
+      hasStreams: release.featureVersion >= 7,
+    });
     const names = Object.keys(inputs.specs);
     const released = await checkOut(join(cluster.dir, "released"), release.commit);
     await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));

@@ -3,7 +3,7 @@
 //   deno run -A tests/releases/create.ts [NAME [CHECKOUT]]
 //
 // NAME is the folder, by default the version. CHECKOUT has the source of the release, if it is not this one.
-// Files that the folder has are kept. It needs `deno task test:install postgres mariadb kafka`.
+// Files that the folder has are kept. It needs `deno task test:install postgres mariadb kafka queues`.
 
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "@std/path";
@@ -15,6 +15,8 @@ import { SAMPLES_FILE } from "./formats.ts";
 import { DIR, programIn, runIn, unpack } from "./release.ts";
 import { COPIES_ARCHIVE, saveCopies } from "./released_copies.ts";
 import { fillJobs, JOBS_ARCHIVE } from "./released_jobs.ts";
+import { JOURNAL_FILE, saveJournal } from "./released_journal.ts";
+import { fillLists, LISTS_ARCHIVE } from "./released_lists.ts";
 import { fillNights, NIGHTS_ARCHIVE } from "./released_nights.ts";
 import { POSITIONS_FILE } from "./released_positions.ts";
 import { fillNode, readNode } from "./released_node.ts";
@@ -96,5 +98,17 @@ if (name !== "0.5.0") {
   });
 }
 
+const isSince070 = name.localeCompare("0.7.0", "en", { numeric: true }) >= 0;
+if (isSince070) {
+  await save(LISTS_ARCHIVE, async (path, dir) => {
+    await fillLists(programIn(dir, checkout));
+    await run("tar", "-czf", path, "-C", dir, ".");
+  });
+  await save(JOURNAL_FILE, (path, dir) => saveJournal(programIn(dir, checkout), path));
+}
+
 await save(COPIES_ARCHIVE, (path, dir) => saveCopies(programIn(dir, checkout), path));
-await save(POSITIONS_FILE, (path, dir) => savePositions(programIn(dir, checkout), path));
+await save(
+  POSITIONS_FILE,
+  (path, dir) => savePositions(programIn(dir, checkout), path, isSince070),
+);

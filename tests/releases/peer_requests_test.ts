@@ -4,6 +4,10 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import { nodeId } from "../../lib/base/mod.ts";
+import {
+  decodeForwarded,
+  encodeForwarded,
+} from "../../lib/cluster/node/forwarding/request_codec.ts";
 import { answerPeer, prepareCall, type RequestType } from "../../lib/engine/peer_requests.ts";
 import { PEER_SAMPLES } from "./peer_samples.ts";
 import { DIR } from "./release.ts";
@@ -42,4 +46,20 @@ Deno.test("unknown and malformed requests are refused", async () => {
     await assert.rejects(answerPeer({}, request), { code: "unimplemented" });
   }
   await assert.rejects(answerPeer({}, toBytes("{")), { code: "invalid_argument" });
+});
+
+Deno.test("a registration with its siblings is forwarded with the bytes of 0.7.0", () => {
+  const proposal = {
+    type: "propose",
+    command: Uint8Array.of(0, 255),
+    siblingIds: ["b", "c"],
+  } as const;
+  const samples = [
+    [proposal, "0b93c40200ff92a162a163c0"],
+    [{ ...proposal, traceparent: "00-a-b-01" }, "0b93c40200ff92a162a163a930302d612d622d3031"],
+  ] as const;
+  for (const [request, hex] of samples) {
+    assert.equal(encodeForwarded(request).toHex(), hex);
+    assert.deepEqual(decodeForwarded(Uint8Array.fromHex(hex)), request);
+  }
 });

@@ -2,14 +2,18 @@
 
 import assert from "node:assert/strict";
 import { decodeFilePosition } from "../../lib/connectors/file/file_position.ts";
+import { decodeLog } from "../../lib/connectors/file/follow/log_position.ts";
 import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
 import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
 import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
+import * as nats from "../../lib/connectors/nats/position.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
+import * as redis from "../../lib/connectors/redis/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { openPosition } from "../../lib/engine/catalog/position_envelope.ts";
 import * as cursor from "../../lib/databases/polling/cursor.ts";
+import { decodePosition } from "../../lib/steps/servers/stream_progress.ts";
 
 /** In the folder of a release. Those before 0.5.0 have none. The position of `sqlite` is in the directory of a job. */
 export const POSITIONS_FILE = "positions.jsonl";
@@ -21,7 +25,7 @@ export type SavedPosition = Stored & { readonly name: string; readonly meaning: 
 
 const DECODERS: Readonly<Record<string, (state: Uint8Array, stored: Stored) => unknown>> = {
   generate: (state) => [...state],
-  file: (position, { sequence }) => decodeFilePosition({ sequence: BigInt(sequence), position }),
+  file: (position, { sequence }) => decodeFile(position, BigInt(sequence)),
   poll: (state, { options }) =>
     new PollStates(POLL_OPTIONS.parse(options), {} as never).decode(state),
   kafka: (state) => kafka.decodePosition(state),
@@ -30,7 +34,16 @@ const DECODERS: Readonly<Record<string, (state: Uint8Array, stored: Stored) => u
   postgres_changes: (state) => changes.decodePosition(state),
   mysql_changes: (state) => binlog.POSITION_FORMAT.decode(state),
   s3: (state) => s3.decodePosition(state),
+  nats: (state) => decodePosition(nats.POSITION, state),
+  redis: (state) => decodePosition(redis.POSITION, state),
 };
+
+/** From version 3 on, the position of a followed log also lists its files. */
+function decodeFile(position: Uint8Array, sequence: bigint): object | undefined {
+  const newest = decodeFilePosition({ sequence, position });
+  const log = decodeLog({ position }, undefined, 0);
+  return log?.identity === undefined ? newest : { ...newest, log };
+}
 
 /** Returns plain JSON. */
 export function decodeSaved(stored: Stored): unknown {

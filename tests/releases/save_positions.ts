@@ -16,12 +16,17 @@ const COUNT = 12;
 /** A client numbers these records, so they have only an offset. */
 const PUSHED = ["pushed", "http"];
 
-export function savePositions(program: Program, file: string): Promise<void> {
+export function savePositions(program: Program, file: string, hasStreams: boolean): Promise<void> {
   return withNodes({ env: { CONVEYOR_STEPS__PATHS: tmpdir() } }, async (cluster) => {
     await using stack = new AsyncDisposableStack();
     const receiver = stack.use(new Receiver());
     receiver.status = 200;
-    const inputs = await startInputs(stack, { folder: cluster.dir, count: COUNT, bad: [] });
+    const inputs = await startInputs(stack, {
+      folder: cluster.dir,
+      count: COUNT,
+      bad: [],
+      hasStreams,
+    });
     await Promise.all(cluster.nodes.map((node) => node.start({ program })));
     await applyManifest(cluster, manifestOf(inputs, receiver));
     const node = cluster.node(1);
