@@ -76,6 +76,11 @@ Deno.test("a node keeps running while a moved batch waits behind dead letters wi
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
 });
 
+Deno.test("the status says why the dead letters of a removed stage wait", async () => {
+  const { failures } = await sweepOrderly("records", { from: 366252124, to: 366252124 });
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+});
+
 for (
   const [seed, rule] of [
     [31102, "the dead letters of a worker are listed right after its removal"],

@@ -60,7 +60,7 @@ export function findBottleneck<R extends Item>(stages: ReadonlyMap<string, Stage
 /** Dead letters of a stage that wait for their sink or for space. */
 function findWaitingLetters<R extends Item>(
   stageId: string,
-  { stages, batches, lackingSpace }: PipelineState<R>,
+  { stages, heads, batches, lackingSpace }: PipelineState<R>,
 ): { readonly count: number; readonly blockage: Blockage | undefined } {
   const sink = stages.get(DEAD_LETTER_STAGE);
   const ofSink = sink?.blockage;
@@ -72,8 +72,9 @@ function findWaitingLetters<R extends Item>(
     const isSent = visits.get(DEAD_LETTER_STAGE)?.records.length;
     if (state.kind !== "needs_space" && !isSent) continue;
     const own = deadLetters.filter((letter) => letter.stageId === stageId).length;
-    // Unreadable records belong to no stage.
-    if (own === 0 && (deadLetters.length > 0 || stageId !== firstId)) continue;
+    // Unreadable records belong to no stage, and an edit can remove the stage of a dead letter.
+    const hasStage = deadLetters.some((it) => stages.has(it.stageId) || heads.has(it.stageId));
+    if (own === 0 && (hasStage || stageId !== firstId)) continue;
     count += own;
     blockage ??= state.kind === "needs_space"
       ? state
