@@ -365,7 +365,7 @@ test("a followed file that an editor saves is read again, with a warning", async
   await run.waitFor(1);
   await folder.write("saved", "1\n2\n");
   await Deno.rename(folder.at("saved"), folder.at("a.log"));
-  assert.deepEqual(await folder.hurryTo(run, 3), ["1", "1", "2"]);
+  assert.deepEqual(await run.waitFor(3), ["1", "1", "2"]);
   assert.match(folder.status.warnings.join(), READ_AGAIN);
 });
 
