@@ -19,3 +19,7 @@ Deno.test("a seed of the simulator of logs repeats its run", async () => {
   const { trace } = await simulateLogs(drawLogScenario(4));
   assert.deepEqual((await simulateLogs(drawLogScenario(4))).trace, trace);
 });
+
+Deno.test("a late line does not hide the next rotated file on a disk without times of creation", async () => {
+  await assertLogsPass(366252372, 366252372, "memory");
+});

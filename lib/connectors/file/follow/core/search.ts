@@ -44,8 +44,9 @@ export function applySearch(
   const places = state.files.flatMap((it) => matches.get(it)?.place ?? []);
   const anchor = places.findLast((it) => it !== atPath);
   const hasLeft = (atPath === undefined || !found.isKnown(atPath)) && !isRotatedName(search);
+  const isAnchorOldest = places.length === 1 && !matches.get(state.files[0] as LogFile)?.place;
   const successors = hasLeft
-    ? findSuccessors(state, search, { unknown, anchor }, order)
+    ? findSuccessors(state, search, { unknown, anchor, isAnchorOldest }, order)
     : NO_SUCCESSORS;
   const arrivals = [...hasLeft ? findDeleted(search, isNew) : [], ...successors.certain];
   // A volume may be mounted late, so a position counts until something else is there.

@@ -18,16 +18,21 @@ export type Successors = {
 export function findSuccessors(
   state: LogState,
   search: Search,
-  { unknown, anchor }: {
+  { unknown, anchor, isAnchorOldest }: {
     readonly unknown: readonly Sighting[];
     readonly anchor: Sighting | undefined;
+    /** Whether files before the anchor are known, and all of them are gone. */
+    readonly isAnchorOldest: boolean;
   },
   order: FileOrder,
 ): Successors {
   // Without any known file, a rotated one from the same millisecond is older than the source.
   const sinceMs = state.sinceMs + Number(anchor === undefined && state.shape === undefined);
   const recent = unknown.filter((it) => it.wasAtPath || isModifiedSince(it.info, sinceMs));
-  const isLater = (it: Sighting): boolean => anchor === undefined || order(anchor, it) < 0;
+  // Without times of creation, a late line makes the anchor look newer than its successor.
+  const isLater = (it: Sighting): boolean =>
+    anchor === undefined || order(anchor, it) < 0 ||
+    (isAnchorOldest && it.info.bornMs === 0 && it.head?.isPacked === false);
   const judge = (sighting: Sighting): Likeness => {
     const { path = "", wasAtPath } = sighting;
     if (wasAtPath) return "certain";
