@@ -32,7 +32,7 @@ const IN_UTC = { acceptsDates: true, assumesUtc: true } as const;
 
 const TYPES = new WeakMap<readonly Field[], ReadonlyMap<string, FieldType>>();
 
-/** Its methods throw RecordError or InvalidJsonError. */
+/** Converts records to documents. The methods throw RecordError or InvalidJsonError. */
 export class Documents {
   /** The top-level field that is being converted. */
   #name = "";

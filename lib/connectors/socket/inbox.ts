@@ -17,7 +17,7 @@ const PUSH_RECORDS = 1_000;
 export class Inbox {
   /** The connections that a stop has closed while they were sending. */
   cutCount = 0;
-  /** It is aborted when a stop has no time left for pushes. */
+  /** Cancels the pushes when a stop has no time left. */
   readonly #late = new AbortController();
   #endsAt: number | undefined;
   #cancelTimer: Cancel | undefined;

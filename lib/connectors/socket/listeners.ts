@@ -13,19 +13,19 @@ const CHUNK_BYTES = 16_384;
 
 export type Connection = {
   readonly peer: string;
-  /** It resolves with false if the sender leaves first, as a health check does. */
+  /** Resolves with false if the sender leaves first, as a health check does. */
   readonly shakeHands?: () => Promise<boolean>;
-  /** It throws unless the sender closes the stream. */
+  /** Yields the received bytes. Throws unless the sender closes the stream. */
   chunks(): AsyncIterable<Uint8Array>;
-  /** It ends the node's side, which asks the sender to close. */
+  /** Ends the node's side, which asks the sender to close. */
   end(): void;
-  /** It ends a read that waits, and can be called twice. */
+  /** Closes the connection, and cancels a pending read. A second call does nothing. */
   close(): void;
 };
 
 export type Handlers = {
   admit(connection: Connection): void;
-  /** It gets the error of an accept. */
+  /** Reports that a connection could not be accepted. */
   fail(error: unknown): void;
 };
 

@@ -63,7 +63,7 @@ export function chooseMethod(
     );
   }
   const reason = given === undefined ? "it has no cursor" : "it has no primary key";
-  // Its target can have rows that the source has deleted since.
+  // The target can have rows that the source has deleted since.
   const keepsRows = rules.hasAppend || Boolean(earlier?.cursor.length);
   if (!keepsRows) return { kind: "replace", key: [], reason };
   if (key.length > 0) return { kind: "update", key, reason };

@@ -24,7 +24,7 @@ export async function departWorker(
 ): Promise<boolean> {
   const { nodeId, plane, logger } = options;
   const obstacle = await handOver(options);
-  // It commits the last counts of the ledger, which the cluster refuses after the removal.
+  // The stop commits the last counts of the ledger, which the cluster refuses after the removal.
   await stopDelivery();
   const reason = obstacle ?? await leave(options).catch(reasonOf);
   const hasLeft = reason === undefined || plane.localState.removedNodes.has(nodeId);

@@ -29,9 +29,9 @@ import { findStep } from "../catalog/mod.ts";
 
 /** Where records come from that another node, or this one, has had before. They may use a part of the reserve. */
 export type HandedOver = {
-  /** It keeps its copy of them, so they need no other before the answer. */
+  /** The node that keeps a copy of the records, so that they need no other before the answer. */
   readonly keptBy?: Holder | undefined;
-  /** They replace copies on this node's disk, and may use more of its reserve. */
+  /** Whether the records replace copies on this node's disk, and may use more of its reserve. */
   readonly isOwnCopy?: boolean | undefined;
 };
 

@@ -3,7 +3,7 @@ import { NO_BYTES } from "../../base/mod.ts";
 import { type FileNight, type PartitionRead, PermanentError } from "../../steps/step.ts";
 import { type ListedFile, newFileLoad } from "./listed_file.ts";
 
-/** It fails a run only if a part of the object has been read. */
+/** An archived object fails a run only if a part of the object has been read. */
 export class ArchivedError extends PermanentError {}
 
 /** The entry has no digest, so the same content is new under another key or version. */

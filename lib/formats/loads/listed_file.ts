@@ -4,7 +4,7 @@ import { type FileLoad, loadIdOf } from "../../steps/loads.ts";
 import type { FileOrigin, ReadableFile } from "../input.ts";
 
 export type ListedFile = {
-  /** Its path or URL, for messages and records. */
+  /** The path or URL of the file, for messages and records. */
   readonly path: string;
   /** The path below the folder of FROM, which is the same however FROM is written. */
   readonly name: string;

@@ -34,7 +34,7 @@ export type Listing = {
   convert(earlier: EarlierProgress): readonly FileLoad[];
 };
 
-/** It outlives a run of its source, so that reading continues after an outage. */
+/** The reader of new files outlives a run of its source, so that reading continues after an outage. */
 export class NewFiles {
   readonly #inputs: InputTables;
   readonly #pathColumns: PathColumns;

@@ -51,7 +51,7 @@ export class PartitionControl {
     await claims.claim(read, (owner) => owner !== nodeId);
   }
 
-  /** Those of the partitions whose records this node may accept now. */
+  /** Returns the partitions whose records this node may accept now. */
   async findConfirmed(sourceId: string, numbers: readonly number[]): Promise<Partition[]> {
     const { buffer, roles, lease } = this.options;
     if (numbers.length === 0 || !await lease.renewIfExpired()) return [];
