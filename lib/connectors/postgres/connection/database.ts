@@ -255,8 +255,10 @@ function beginStatement(
     idle_in_transaction_session_timeout: 0,
     transaction_timeout: 0,
   }, true);
+  // A write must see what was committed while it waited for a lock, whatever the role's default is.
+  const isolation = isPatient || !isReadOnly ? " isolation level read committed" : "";
   return [
-    `begin${isPatient ? " isolation level read committed" : ""}${isReadOnly ? " read only" : ""}`,
+    `begin${isolation}${isReadOnly ? " read only" : ""}`,
     noteServerZone(target),
     `select ${settings.join(", ")}`,
     ...isPatient ? [`select ${lifted.join(", ")}`] : [],
