@@ -68,7 +68,9 @@ export async function pushUnlessStalled(
     if (typeof outcome === "object") return outcome;
     const lacksRoom = obstacle === "" && outcome === "dropped" && waitsForRoom;
     const reason = obstacle ||
-      (lacksRoom ? "no room: the pipeline or its node is full" : "no node stores the records now");
+      (lacksRoom
+        ? "no room: the pipeline or its node is full, at maxBufferedRecords or a limit in the settings"
+        : "no node stores the records now");
     // Another node can have stored records without saying so.
     const isKnown = outcome === "dropped" && !hasStored &&
       (lacksRoom || !records.copies.placement.isPossible);

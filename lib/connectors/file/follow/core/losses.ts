@@ -72,8 +72,9 @@ function reportLoss(file: LogFile, findings: Findings): Report | undefined {
   if (hasUnread || (!isHeld && (file.backlog.kind === "partial" || hasOpenLine(state, file)))) {
     const laterCount = state.files.slice(state.files.indexOf(file) + 1)
       .filter((it) => isFollowed(it) && !matches.has(it)).length;
+    const open = hasOpenLine(state, file) ? ", and so is an unfinished line" : "";
     const text = `${name} was ${change} before its end was read; anything that it had after line ` +
-      `${line} is missing${
+      `${line} is missing${open}${
         laterCount > 0 ? `, and at least ${laterCount} of its later files` : ""
       }`;
     return { kind: "notice", key, text };
