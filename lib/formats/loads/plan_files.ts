@@ -48,6 +48,7 @@ export async function planFiles(
   }
   reportUnfinished(facts, night);
   reportLost(facts, night, status);
+  if (hasKey) reportLate(facts, status);
   const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
   const last = night.listLastFiles();
   const earlier = new Map(last.map(([, digest], i) => [digest, order + i + 1]));
@@ -65,6 +66,24 @@ export async function planFiles(
   // If this run is killed, the next one must know of all files that are to be read again.
   for (const { load } of ordered) if (stored.has(load.id)) night.put(load);
   return ordered;
+}
+
+/** Names that differ only in their digits are exports of one series. */
+function reportLate({ matches, loads }: PlanFacts, status: StepStatus): void {
+  const arrivals = matches.filter(({ finding }) => finding.kind === "new");
+  if (arrivals.length === 0) return;
+  const seriesOf = ({ name }: FileLoad): string => withoutCompression(name).replaceAll(/\d/g, "0");
+  const lastNames = new Map<string, string>();
+  for (const load of loads) {
+    const series = seriesOf(load);
+    if (load.name > (lastNames.get(series) ?? "")) lastNames.set(series, load.name);
+  }
+  const late = arrivals.find(({ load }) => load.name < (lastNames.get(seriesOf(load)) ?? ""));
+  if (late === undefined) return;
+  const text =
+    `${late.file.path} has arrived after ${lastNames.get(seriesOf(late.load))}, and overwrites ` +
+    "rows with the same key; to load all files in the order of their names, add --from-start";
+  status.report({ kind: "warning", key: text, text });
 }
 
 /** New options are meant to repair the dead letters of a file. */

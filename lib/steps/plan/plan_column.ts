@@ -18,6 +18,7 @@ export type ColumnPlace = {
 };
 
 const STRING: FieldType = { kind: "string" };
+const FOLLOW_TYPE = "give it the type that the source has now, and copy all rows again";
 
 export function planColumn(
   named: NamedColumn,
@@ -55,7 +56,8 @@ function planText(
   place: ColumnPlace,
 ): Decision<ColumnPlan> {
   const { findings, type } = named;
-  if (findings === undefined || familyOf(type) === undefined) return { value: plan };
+  if (findings === undefined) return { value: plan, warnings: findPadding(named, column, place) };
+  if (familyOf(type) === undefined) return { value: plan };
   const where = describe(column, place);
   const { mode, database } = place.rules;
   // The first run can have left the column text, and named the option that this run has.
@@ -129,7 +131,10 @@ function findZoneChange(
 ): Message[] {
   const own = column.type;
   const isMoment = type.kind === "timestamp" || type.kind === "date";
-  if (own?.kind !== "timestamp" || !isMoment || source.native) return [];
+  if (own?.kind !== "timestamp" || !isMoment) return [];
+  // The column of a database differs from the one that was created for it only after a migration.
+  const isOutdated = column.isCreated && (!own.hasZone || place.widensToText);
+  if (source.native && !isOutdated) return [];
   if (own.hasZone === (type.kind === "timestamp" && type.hasZone)) return [];
   // Such a database has times with a zone in a column without one by design.
   if (!own.hasZone && !place.rules.database?.hasZones) return [];
@@ -137,7 +142,22 @@ function findZoneChange(
   const change = own.hasZone
     ? `has a time zone, so times without one are taken for ${zone}`
     : `has no time zone, so times with one are converted to ${zone}`;
-  return [{ text: `${describe(column, place)} ${change}` }];
+  return [{
+    text: `${describe(column, place)} ${change}${source.native ? `; ${FOLLOW_TYPE}` : ""}`,
+  }];
+}
+
+/** A column that was created as `char(n)` keeps padding its values after the source has stopped that. */
+function findPadding(
+  { source: { native } }: NamedColumn,
+  column: ExistingColumn,
+  place: ColumnPlace,
+): Message[] {
+  const isOutdated = column.isCreated && column.typeName.startsWith("character(") &&
+    /^(text|character varying)/.test(native?.name ?? "");
+  return isOutdated
+    ? [{ text: `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}` }]
+    : [];
 }
 
 function isTyped({ source }: NamedColumn): boolean {

@@ -124,7 +124,10 @@ function checkRules(
   const wanted = new Set(key.map((it) => it.toLowerCase()));
   const isIndexed = uniqueKeys.some((names) => names.every((it) => wanted.has(it.toLowerCase())));
   if (key.length > 0 && !isIndexed) {
-    const text = `table ${name} has no primary key or unique index on ${list(key)}; add one, or ` +
+    const isMissing = columns.some((it) => isAdded(it) && wanted.has(it.field.toLowerCase()));
+    const remedy = isMissing ? "rename or add that column" : "add one";
+    const text =
+      `table ${name} has no primary key or unique index on ${list(key)}; ${remedy}, or ` +
       "correct the key";
     refusals.push({ text });
   }

@@ -219,3 +219,43 @@ Deno.test("a restored directory reports the dead letters that it lacks", async (
   await Deno.remove(join(shop.folder, "state/rejects.jsonl"));
   assert.match((await shop.load()).err, /lacks dead letters of earlier runs: 2;/);
 });
+
+Deno.test("a column that changes its values after a migration of the source gets a warning", async () => {
+  await using shop = await openShop(
+    `create table t (id int primary key, a timestamp, b timestamptz, c char(3));
+     insert into t values (1, now(), now(), 'x')`,
+    "--cursor",
+    "id",
+  );
+  await using target = await openTarget();
+  const load = async (...flags: string[]) => (await shop.loadTo(target.location, 0, ...flags)).err;
+  await load();
+  const migration =
+    "alter table t alter a type timestamptz, alter b type timestamp, alter c type text";
+  await shop.run(migration);
+  assert.match(
+    await load(),
+    /"a" of table t has no time zone.*"b" of table t has a time zone.*"c" of table t pads/s,
+  );
+  await target.run(migration);
+  assert.doesNotMatch(await load("--from-start"), /warning/);
+  assert.deepEqual(
+    await target.run("select t::text from t"),
+    await shop.run("select t::text from t"),
+  );
+});
+
+Deno.test("a late file gets a warning, and a write ignores the isolation level of the database", async () => {
+  await using shop = await openShop(
+    `create table t (id int primary key, v text, level text default current_setting('transaction_isolation'));
+     do $$ begin execute format('alter database %I set default_transaction_isolation = serializable', current_database()); end $$`,
+  );
+  const load = async (name: string) => {
+    await Deno.writeTextFile(join(shop.folder, name), `id,v\n1,${name}\n`);
+    const flags = "--into t --key id --data-dir state".split(" ");
+    return (await copy(shop.folder, ["*.csv", shop.location, ...flags])).err;
+  };
+  for (const name of ["1.csv", "3.csv"]) assert.doesNotMatch(await load(name), /warning/);
+  assert.match(await load("2.csv"), /2.csv has arrived after 3.csv/);
+  assert.deepEqual(await shop.run("select v, level from t"), ["2.csv,read committed"]);
+});

@@ -252,7 +252,12 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (found === "exact") return;
       if (mayWiden) this.widening.demand(row.table, column, field, json);
       if (found === "tooLarge" || !values.rounds) return;
-      this.#note(place, json, change, "to keep them, widen the column");
+      this.#note(
+        place,
+        json,
+        change,
+        "to keep them, widen the column, and read the source from its start",
+      );
     };
   }
 
