@@ -53,21 +53,21 @@ export class SqlReplica<C extends Column> implements Replica {
     });
   }
 
-  plan(sent: SentTable, signal: AbortSignal): Promise<CopyPlan> {
+  async plan(
+    metadata: ReadonlyMap<string, string>,
+    readSent: () => Promise<SentTable>,
+    signal: AbortSignal,
+  ): Promise<CopyPlan> {
     const { dialect, options } = this;
-    return this.#inspect(signal, async (session): Promise<CopyPlan> => {
-      try {
-        return await planCopy({
-          dialect,
-          options,
-          session,
-          ...await this.#find(session, sent.metadata),
-        }, sent);
-      } catch (error) {
-        if (!(error instanceof PermanentError)) throw error;
-        return { obstacles: [{ text: error.message, stops: "records" }] };
-      }
-    });
+    const found = await this.#inspect(signal, (it) => this.#find(it, metadata).catch(asObstacle));
+    if ("obstacles" in found) return found;
+    // A table that the sink creates always fits, so the types of the source need not be read.
+    if (options.create && found.table.columns.length === 0) return { obstacles: [] };
+    const sent = await readSent();
+    return await this.#inspect(
+      signal,
+      (session) => planCopy({ dialect, options, session, ...found }, sent).catch(asObstacle),
+    );
   }
 
   findUnused({ metadata, shape, isTransformed }: SentTable): readonly string[] {
@@ -146,4 +146,9 @@ export class SqlReplica<C extends Column> implements Replica {
       problem: treatment?.kind === "refused" ? treatment.message.text : undefined,
     };
   }
+}
+
+function asObstacle(error: unknown): CopyPlan {
+  if (!(error instanceof PermanentError)) throw error;
+  return { obstacles: [{ text: error.message, stops: "records" }] };
 }

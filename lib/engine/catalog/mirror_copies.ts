@@ -135,10 +135,7 @@ export class PipelineTargetTables implements TargetTables {
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,
-      plan: async () => {
-        const sent = await readSent();
-        return await withReplica(step, (it) => it.plan(sent, this.signal));
-      },
+      plan: () => withReplica(step, (it) => it.plan(metadata, readSent, this.signal)),
       findUnused: async () => {
         const findIn = (sent: SentTable) =>
           withReplica(step, (it) => Promise.resolve(it.findUnused(sent)));

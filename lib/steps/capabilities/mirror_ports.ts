@@ -86,7 +86,11 @@ export interface Replica {
   /** Reads what the database has for changes with this metadata and shape. */
   describe(metadata: ReadonlyMap<string, string>, shape: Shape, signal: AbortSignal): Promise<Copy>;
   /** Finds what would stop the rows of a table. It writes nothing. */
-  plan(sent: SentTable, signal: AbortSignal): Promise<CopyPlan>;
+  plan(
+    metadata: ReadonlyMap<string, string>,
+    readSent: () => Promise<SentTable>,
+    signal: AbortSignal,
+  ): Promise<CopyPlan>;
   /** Returns the keys of the option `convert` that select no column of the table. */
   findUnused(sent: SentTable): readonly string[];
   reader(signal: AbortSignal): RowReader;
