@@ -46,7 +46,7 @@ async function load(nights: string[], rules: Partial<MatchRules> = {}): Promise<
       if (finding.kind === "refused") loaded += "!";
       if (load.isComplete) continue;
       loaded += text.slice(load.settled).replaceAll(/\D/g, "");
-      const { end: mark } = await READS.readContent(file);
+      const mark = (await READS.readContent(file))?.end;
       list.set(load.id, {
         ...loadedUpTo(load, text.length),
         mark,
