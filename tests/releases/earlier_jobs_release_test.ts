@@ -41,7 +41,7 @@ function doubtfulWorkbook(id: number): Uint8Array {
   });
 }
 
-testCases("jobs of 0.5.0 go on", RELEASE_0_5_0, {
+testCases("jobs of 0.5.0 continue", RELEASE_0_5_0, {
   async "a workbook with a doubtful header is read as before, also in later runs"(old, now) {
     const add = (id: number) => Deno.writeFile(now.path("in/a.xlsx"), doubtfulWorkbook(id));
     await writeManifest(
@@ -76,7 +76,7 @@ testCases("jobs of 0.5.0 go on", RELEASE_0_5_0, {
   },
 });
 
-testCases("copies of 0.6.0 go on", RELEASE_0_6_0, {
+testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
   async "a target that was restored just before the upgrade catches up"(old, now) {
     await old.addFile("1.csv", "1,a\n");
     await old.addFile("2.csv", "2,a\n");

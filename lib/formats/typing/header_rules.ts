@@ -2,7 +2,7 @@
 import type { SourceContext } from "../../steps/step.ts";
 
 export type HeaderRules = {
-  /** A job of 0.5.0 goes on with the header that it took then, where a new job is refused. */
+  /** A job of 0.5.0 continues with the header that it took then, where a new job is refused. */
   readonly acceptsDoubt: boolean;
   /** A node of 0.6.0 that continues a CSV file would take its title for the header. */
   readonly refusesCsvTitle: boolean;
