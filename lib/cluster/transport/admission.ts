@@ -50,7 +50,7 @@ export function checkCaller(
   { own: caller, peer: expected, address }: MemberHello,
 ): Refusal | undefined {
   if (cluster === undefined) {
-    return refusal("not_ready", `node ${local.nodeId} does not belong to a cluster yet`);
+    return refusal("not_ready", `node ${local.nodeId} is starting or stopping`);
   }
   if (caller.clusterId !== cluster.clusterId) {
     const message = clusterMismatch(local.nodeId, cluster.clusterId, caller.clusterId);
