@@ -198,6 +198,7 @@ Deno.test("a node that has not joined a cluster refuses members", async () => {
   await raw.send(helloTo(alone, MEMBER));
   const frame = await raw.read();
   assert.ok(frame.type === "refusal" && frame.refusal.reason === "not_ready");
+  assert.equal(frame.refusal.message, "node 1 is starting or stopping");
   await raw.closed();
   await lab.close();
 });

@@ -76,7 +76,7 @@ function planTables(target: Target, { query, tables, exclude, into }: CopyReques
   if (only === undefined && (target.kind === "file" || into?.includes("${") === false)) {
     const remedy = target.kind === "file" ? "give a folder, such as out/" : "remove --into";
     throw new UsageError(
-      `the target takes one table; choose one with --table or --query, or ${remedy}`,
+      `no table is chosen; choose one with --table or --query, or ${remedy}`,
     );
   }
   return {

@@ -98,7 +98,7 @@ Deno.test("copy refuses what it cannot do, and names the remedy", async () => {
     [["a.db", "a.db", "--table", "T", "--into", "t"], /same table/],
     [["a.txt", "a.db"], /^FROM: .txt is not supported; .* --read format=csv/],
     [["a.csv", "a.ods"], /^TO: .ods is not supported/],
-    [[URL, "all.csv"], /--table or --query, or give a folder/],
+    [[URL, "all.csv"], /no table is chosen; .* --table or --query, or give a folder/],
     [[URL, "a.db", "--query", "select 1"], /add --into NAME/],
     [["-", "a.db"], /add --into NAME/],
     [["a.csv", "a.db", "--table", "t"], /--into names the table/],
