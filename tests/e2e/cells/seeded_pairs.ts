@@ -80,7 +80,13 @@ export async function testSeededPairs(
         const name = `${from}:${to}:${seed}`;
         // Between equal types, the lines of COPY pass unchanged.
         const needsOtherTypes = from === "postgres" && to === "postgres";
-        const target = sink({ rng: seededRng(hashOf(name)), table, places, needsOtherTypes });
+        const target = sink({
+          rng: seededRng(hashOf(name)),
+          table,
+          places,
+          needsOtherTypes,
+          isFromDatabase: from in places.clients,
+        });
         // Parquet is read as JSON lines, which are appended unchanged.
         const needsCells = !(from === "parquet" && to === "jsonl_append");
         await t.step(`CELLS=${name}`, async () => {

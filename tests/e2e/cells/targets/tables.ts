@@ -10,16 +10,17 @@ type Mode = "--append" | "--replace" | "--key=id";
 
 export function tableSink(database: Database): Sink {
   return (request) => {
-    const { rng, table, places, needsOtherTypes } = request;
+    const { rng, table, places, needsOtherTypes, isFromDatabase } = request;
     const dialect = DIALECTS[database];
     const client = places.clients[database];
     const mode = chooseMode(request);
     const exists = needsOtherTypes || (table.level !== "plain" && chance(rng, 0.5));
     const before = exists ? defineTable(request, dialect, mode) : "";
     const statements = `drop table if exists target; ${before}`;
+    const conversions = database === "postgres" && isFromDatabase ? declareBytes(before) : [];
     return {
       location: client.location,
-      flags: ["--into", "target", mode, ...database === "postgres" ? declareBytes(before) : []],
+      flags: ["--into", "target", mode, ...conversions],
       before,
       async reset() {
         // With a binary log, only an administrator of MySQL can create a trigger.
@@ -67,6 +68,7 @@ function defineTable({ rng, table }: TargetRequest, dialect: Dialect, mode: Mode
   else if (dialect.arrival !== undefined && !isStrict) definitions.push(dialect.arrival);
   if (hasId && isStrict && chance(rng, 0.4)) definitions.push("check (id <> 5000)");
   const statements = [`create table target (${definitions})`];
+  const conversions = database === "postgres" && isFromDatabase ? declareBytes(before) : [];
   const acceptsOnlyId = hasId && !definitions.some((it) => it.endsWith("not null"));
   // PostgreSQL takes cells for a key only if the table was empty.
   if (acceptsOnlyId && chance(rng, 0.4)) {

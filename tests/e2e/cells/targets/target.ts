@@ -20,6 +20,7 @@ export type TargetRequest = {
   readonly places: Places;
   /** Whether the target must exist, with other types than the source. */
   readonly needsOtherTypes: boolean;
+  readonly isFromDatabase: boolean;
 };
 
 export type Sink = (request: TargetRequest) => Target;
