@@ -13,8 +13,8 @@ import { writeCertificates } from "../../support/openssl_certificates.ts";
 import { AWS_TEST_ENV } from "../../support/s3/mock.ts";
 import { startMinio, testWithLakeTools } from "../../support/s3/tools.ts";
 
-const TLS =
-  "tls: { ca: { file: self.crt }, cert: { file: client.crt }, key: { file: client.key } }";
+const PAIR = "cert: { file: client.crt }, key: { file: client.key }";
+const TLS = `tls: { ca: { file: self.crt }, ${PAIR} }`;
 const ROW = '{"id":1}\n';
 const BODIES: Readonly<Record<string, string>> = {
   "/token": '{"access_token":"granted"}',
@@ -58,7 +58,7 @@ Deno.test("every step that sends requests has the option tls", async (t) => {
   await t.step("a job ends at once if its sink is not trusted", async () => {
     await writeManifest(
       dir,
-      `source: { generate: { count: 1 } }, sink: { http: { url: "${server.url}" } }`,
+      `source: { generate: { count: 1 } }, sink: { http: { url: "${server.url}", tls: { ${PAIR} } } }`,
     );
     const { code, err } = await once(dir);
     assert.equal(code, 1);
