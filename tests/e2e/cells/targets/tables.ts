@@ -68,7 +68,6 @@ function defineTable({ rng, table }: TargetRequest, dialect: Dialect, mode: Mode
   else if (dialect.arrival !== undefined && !isStrict) definitions.push(dialect.arrival);
   if (hasId && isStrict && chance(rng, 0.4)) definitions.push("check (id <> 5000)");
   const statements = [`create table target (${definitions})`];
-  const conversions = database === "postgres" && isFromDatabase ? declareBytes(before) : [];
   const acceptsOnlyId = hasId && !definitions.some((it) => it.endsWith("not null"));
   // PostgreSQL takes cells for a key only if the table was empty.
   if (acceptsOnlyId && chance(rng, 0.4)) {
