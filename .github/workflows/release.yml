@@ -28,7 +28,7 @@ jobs:
   release-tests:
     uses: ./.github/workflows/tests.yml
     with:
-      command: npx -y deno@2.8.3 task test:install --release && npx -y deno@2.8.3 task test:release
+      command: npx -y deno@2.9.6 task test:install --release && npx -y deno@2.9.6 task test:release
       timeout-minutes: 180
 
   build:
@@ -42,7 +42,7 @@ jobs:
       - name: Build the binaries and the npm tarball
         run: |
           mkdir release
-          npx -y deno@2.8.3 task compile --all
+          npx -y deno@2.9.6 task compile --all
           mv dist/conveyor-etl-router-* release/
           npm pack --pack-destination release
           cp LICENSE dist/bundle/THIRD_PARTY_NOTICES.txt release/
@@ -107,7 +107,7 @@ jobs:
       - name: Build and push the image
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
-          npx -y deno@2.8.3 task image --builder=docker --tag="$image"
+          npx -y deno@2.9.6 task image --builder=docker --tag="$image"
           docker run --rm "$image" --version
           docker run --rm "$image" licenses | cmp - release/THIRD_PARTY_NOTICES.txt
           echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin

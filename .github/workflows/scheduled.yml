@@ -12,7 +12,7 @@ jobs:
   release-tests:
     uses: ./.github/workflows/tests.yml
     with:
-      command: npx -y deno@2.8.3 task test:install --release && npx -y deno@2.8.3 task test:release
+      command: npx -y deno@2.9.6 task test:install --release && npx -y deno@2.9.6 task test:release
       timeout-minutes: 180
 
   simulate:
@@ -32,7 +32,7 @@ jobs:
           FLAGS: ${{ matrix.flags }}
         run: |
           first=$((1000000 + GITHUB_RUN_NUMBER * 1000))
-          npx -y deno@2.8.3 task sim --seeds="$first..$((first + 999))" ${FLAGS:+"$FLAGS"}
+          npx -y deno@2.9.6 task sim --seeds="$first..$((first + 999))" ${FLAGS:+"$FLAGS"}
 
   properties:
     runs-on: ubuntu-latest
@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: PROPERTY_SEED="$GITHUB_RUN_NUMBER" npx -y deno@2.8.3 task test lib/ scripts/
+      - run: PROPERTY_SEED="$GITHUB_RUN_NUMBER" npx -y deno@2.9.6 task test lib/ scripts/
 
   audit:
     runs-on: ubuntu-latest
@@ -52,4 +52,4 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: npx -y deno@2.8.3 audit
+      - run: npx -y deno@2.9.6 audit

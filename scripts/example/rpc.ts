@@ -1,4 +1,5 @@
 /** gRPC helpers for services: serve methods and call others. */
+import "../../lib/base/runtime/patch_http2_destroy.ts";
 import {
   Client,
   credentials,

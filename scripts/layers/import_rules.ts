@@ -2,7 +2,7 @@
 import { type ConnectorRules, partProblem } from "./connector_rules.ts";
 import { COMPUTED, importedFile } from "./imports.ts";
 import { connectorOf, folderPathOf, type Place, placeOf, topFolderOf } from "./place.ts";
-import { ENTRIES } from "./table/exceptions.ts";
+import { ENTRIES, OPEN_COMPONENTS } from "./table/exceptions.ts";
 import { TOP_FOLDERS } from "./table/mod.ts";
 import { STEP_FOLDERS, STEP_HELPERS } from "./table/steps.ts";
 
@@ -59,7 +59,7 @@ export function connectorImportProblem(file: string, specifier: string): string 
 function componentProblem({ folder, layer }: Place, to: Place): string | undefined {
   const isAllowed = isInOrder(folder, to.folder) && layer.folders.includes(to.folder);
   if (!isAllowed) return `${folder} may not import ${to.folder}`;
-  if (to.path === "mod.ts") return undefined;
+  if (to.path === "mod.ts" || OPEN_COMPONENTS.includes(to.folder)) return undefined;
   const entry = `${to.folder}/${to.path}`;
   // The extra entries lead to impure code.
   if (ENTRIES.includes(entry) && !layer.pure) return undefined;

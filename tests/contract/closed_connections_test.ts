@@ -1,88 +1,69 @@
-// What a connection to the gRPC port leaves behind. Deno frees neither sockets nor HTTP/2 sessions by itself.
+// A closed gRPC connection leaves nothing behind.
 
-import "../../lib/cluster/transport/tcp/patch_socket_close.ts";
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import http2 from "node:http2";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { DELIVERY_LIMITS, GRPC_LIMITS, HTTP2_PREFACE } from "../../lib/base/mod.ts";
+import { connect, type Socket } from "node:net";
+import { DELIVERY_LIMITS } from "../../lib/base/mod.ts";
+import { systemTimers } from "../../lib/base/system.ts";
 import { checkHealth } from "../../lib/app/cli/health_probe.ts";
-import { SessionStarter } from "../../lib/api/grpc/rpc/server/session_starter.ts";
 import { GrpcConnection } from "../../lib/engine/services/grpc_connection.ts";
 import { eventually } from "../support/eventually.ts";
 import { untilFreed } from "../support/garbage.ts";
+import { withGrpcServer } from "../support/grpc_server.ts";
+import { needs } from "../support/needs/mod.ts";
 import { UserService } from "../support/user_services.ts";
-import { VirtualTime } from "../support/virtual_time.ts";
 
 const HOST = "127.0.0.1";
 
-class TestServer {
-  readonly time = new VirtualTime();
-  readonly sockets: WeakRef<Socket>[] = [];
-  readonly sessions: WeakRef<object>[] = [];
-  sessionCount = 0;
-  isServing = true;
-  readonly #http2 = http2.createServer((_, response) => response.end())
-    .on("session", (session) => {
-      this.sessionCount++;
-      this.sessions.push(new WeakRef(session));
-    });
-  readonly starter = new SessionStarter({
-    timers: this.time,
-    startSession: (socket) => this.#http2.emit("connection", socket),
-    isServing: () => this.isServing,
-  });
-  readonly #server = createServer((socket) => {
-    this.sockets.push(new WeakRef(socket));
-    this.starter.accept(socket);
-  });
-
-  static async start(): Promise<TestServer> {
-    const server = new TestServer();
-    await once(server.#server.listen(0, HOST), "listening");
-    return server;
-  }
-
-  get port(): number {
-    return (this.#server.address() as AddressInfo).port;
-  }
-
-  /** Returns both ends of a new connection. */
-  async connect(): Promise<readonly [client: Socket, accepted: Socket]> {
-    const client = connect(this.port, HOST).on("error", () => {}).resume();
-    const [accepted] = await once(this.#server, "connection");
-    return [client, accepted];
-  }
-
-  [Symbol.dispose](): void {
-    this.#server.close();
-  }
+function open(port: number): Socket {
+  return connect(port, HOST).on("error", () => {}).resume();
 }
 
-Deno.test("TCP checks and garbage get no session, and their sockets are freed", async () => {
-  using server = await TestServer.start();
-  for (let i = 0; i < 20; i++) {
-    const [client] = await server.connect();
-    if (i % 2 === 0) client.end();
-    else client.write("GET / HTTP/1.1\r\n");
-  }
-  await untilFreed("the sockets", server.sockets);
-  assert.equal(server.sessionCount, 0);
-});
-
-Deno.test("a closed session and its socket are freed", async () => {
-  using server = await TestServer.start();
-  for (let i = 0; i < 20; i++) {
-    const session = http2.connect(`http://${HOST}:${server.port}`);
+const VISITS: Record<string, (port: number) => Promise<unknown>> = {
+  "a TCP check": (port) => new Promise((resolve) => open(port).end().on("close", resolve)),
+  "garbage": (port) =>
+    new Promise((resolve) => open(port).on("close", resolve).write("GET / HTTP/1.1\r\n")),
+  "a call": async (port) => {
+    const session = http2.connect(`http://${HOST}:${port}`);
     await once(session.request().end().resume(), "end");
     session.close();
-  }
-  await untilFreed("the sockets", server.sockets);
-  await untilFreed("the sessions", server.sessions);
-});
+  },
+  "the health command": async (port) => {
+    const address = { host: HOST, port, hostPort: `${HOST}:${port}` };
+    assert.equal(await checkHealth(address, systemTimers), undefined);
+  },
+};
+
+for (const [name, visit] of Object.entries(VISITS)) {
+  Deno.test(`the socket and the session of ${name} are freed`, () =>
+    withGrpcServer(async ({ server }) => {
+      await needs("current-deno");
+      const sockets: WeakRef<Socket>[] = [];
+      const sessions: WeakRef<object>[] = [];
+      const observe = (message: unknown) => {
+        const { socket } = message as { socket: Socket };
+        const key = Object.getOwnPropertySymbols(socket)
+          .find((it) => it.description === "kBoundSession");
+        sockets.push(new WeakRef(socket));
+        sessions.push(new WeakRef(Reflect.get(socket, key!)));
+      };
+      subscribe("net.server.socket", observe);
+      try {
+        for (let i = 0; i < 20; i++) await visit(server.port);
+      } finally {
+        unsubscribe("net.server.socket", observe);
+      }
+      assert.equal(sockets.length, 20);
+      await untilFreed("the sockets", sockets);
+      await untilFreed("the sessions", sessions);
+    }));
+}
 
 Deno.test("closed connections to a service are freed", async () => {
+  await needs("current-deno");
   using service = await UserService.raw("/test.Echo/Echo", (request) => request);
   const sessions: WeakRef<object>[] = [];
   const { connect } = http2;
@@ -105,31 +86,11 @@ Deno.test("closed connections to a service are freed", async () => {
   await untilFreed("the sessions", sessions);
 });
 
-Deno.test("the health command gets no session while the node is serving", async () => {
-  using server = await TestServer.start();
-  const { port, time } = server;
-  const check = () => checkHealth({ host: HOST, port, hostPort: `${HOST}:${port}` }, time);
-  assert.deepEqual([await check(), server.sessionCount], [undefined, 0]);
-  server.isServing = false;
-  assert.deepEqual([await check(), server.sessionCount], ["not serving", 1]);
-});
-
-Deno.test("a preface can arrive in parts, within its time limit", async () => {
-  using server = await TestServer.start();
-  const [[slow, served], [, silent]] = [await server.connect(), await server.connect()];
-  slow.write(HTTP2_PREFACE.subarray(0, -1));
-  await once(served, "data");
-  await server.time.advance(GRPC_LIMITS.prefaceMs - 1);
-  slow.write(HTTP2_PREFACE.subarray(-1));
-  await eventually("the session has started", () => server.sessionCount === 1);
-  await server.time.advance(1);
-  assert.deepEqual([served.destroyed, silent.destroyed], [false, true]);
-  slow.destroy();
-});
-
-Deno.test("a silent client does not delay a stop", async () => {
-  using server = await TestServer.start();
-  const [, accepted] = await server.connect();
-  server.starter.close();
-  assert.ok(accepted.destroyed);
-});
+Deno.test("a silent client does not delay a stop", () =>
+  withGrpcServer(async ({ server }) => {
+    const client = open(server.port);
+    await eventually("the client is connected", () => server.counts.connections === 1);
+    const stopped = server.stop(3_600_000);
+    await eventually("the client is disconnected", () => client.destroyed);
+    await stopped;
+  }));

@@ -1,5 +1,6 @@
 // A client that knows for each failed call whether the node may have applied it.
 
+import "../../lib/base/runtime/patch_http2_destroy.ts";
 import {
   Client,
   type ClientUnaryCall,

@@ -1,5 +1,6 @@
 // Transform and sink services, such as users write them.
 
+import "../../lib/base/runtime/patch_http2_destroy.ts";
 import type { Buffer } from "node:buffer";
 import {
   loadPackageDefinition,

@@ -1,3 +1,4 @@
+import "../../base/runtime/patch_http2_destroy.ts";
 import "./rpc/server/patch_http_status.ts";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import {
@@ -38,7 +39,6 @@ import { admitArrivingMessages } from "./rpc/server/arriving_messages.ts";
 import type { PortShare } from "../../base/ports/mod.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
-import { SessionStarter } from "./rpc/server/session_starter.ts";
 import { UnreadBudget } from "./rpc/server/unread_budget.ts";
 
 export type GrpcSettings = {
@@ -160,16 +160,10 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       REQUEST_LIMITS.heartbeatIntervalDefaultMs,
   });
   const connections = server.createConnectionInjector(ServerCredentials.createInsecure());
-  const { injectConnection: startSession } = connections;
-  const sessions = new SessionStarter({
-    timers,
-    startSession,
-    isServing: () => health.isServing,
-  });
   const listener = await ConnectionListener.listen(
     listenAddr,
     timers,
-    (socket) => sessions.accept(socket),
+    (socket) => connections.injectConnection(socket),
     (error) => logger.error("cannot accept a connection", { error }),
     settings.maxConnections,
     access?.tls,
@@ -191,7 +185,6 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       stopChecks();
       health.setServing(false);
       const closed = listener.close();
-      sessions.close();
       streams.endAll(new ConveyorError("unavailable", "the node is stopping"));
       connections.drain(graceMs);
       const cancels = [

@@ -5,13 +5,7 @@
  */
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
-import {
-  CLI_LIMITS,
-  concatBytes,
-  HEALTH_PROBE_SETTINGS,
-  HTTP2_PREFACE,
-  type Timers,
-} from "../../base/mod.ts";
+import { CLI_LIMITS, concatBytes, HTTP2_PREFACE, type Timers } from "../../base/mod.ts";
 import type { Address } from "../../base/config/mod.ts";
 import type { ClientCertificates } from "./connection.ts";
 import { TLS_HINT } from "./errors.ts";
@@ -67,7 +61,7 @@ export function checkHealth(
 function encodeRequest(address: Address): Uint8Array {
   return concatBytes([
     HTTP2_PREFACE,
-    HEALTH_PROBE_SETTINGS,
+    frame(FRAME.settings, 0, 0, new Uint8Array()),
     frame(FRAME.headers, FLAG.endHeaders, 1, encodeHeaders(address)),
     frame(FRAME.data, FLAG.endStream, 1, EMPTY_MESSAGE),
   ]);

@@ -6,8 +6,6 @@ export const GRPC_LIMITS = {
   concurrentStreams: 1_024,
   /** A connection whose keepalive ping is not answered within this time is closed. */
   keepaliveTimeoutMs: 20_000,
-  /** Time that a new connection has to begin with HTTP/2. */
-  prefaceMs: 20_000,
   /** Time that a client has to close a connection which the server has ended. */
   lingerMs: 1_000,
   /** Bytes of a status message, percent-encoded; clients reject headers above 8 KiB. */

@@ -1,4 +1,3 @@
-import "./patch_http2_connect.ts";
 import { Buffer } from "node:buffer";
 import { Client, connectivityState, Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { Endpoint, Millis } from "../../base/mod.ts";

@@ -14,7 +14,7 @@ export const API: Layers = {
       "base/audit",
       "base/auth",
       "base/credentials",
-      "base/http2",
+      "base/runtime",
       "base/ports",
       "base/protobuf",
       "model/pipeline",

@@ -38,9 +38,9 @@ export const BASE: Layers = {
     folders: ["base"],
     packages: ["@std/path"],
   }),
-  "base/http2": impure({
-    purpose: "Frees closed HTTP/2 sessions",
-    folders: [],
+  "base/runtime": impure({
+    purpose: "Patches for defects of Deno",
+    folders: ["base"],
   }),
   "base/memory": impure({
     purpose: "Finds the memory limit, and admits requests below it",
@@ -56,7 +56,7 @@ export const BASE: Layers = {
   }),
   "base/credentials": impure({
     purpose: "Certificates and the admin token, from files that may change",
-    folders: ["base", "base/auth"],
+    folders: ["base", "base/auth", "base/runtime"],
     packages: ["@grpc/grpc-js"],
   }),
   "base/https": impure({

@@ -6,7 +6,6 @@ export const ENGINE: Layers = {
     folders: [
       "base",
       "base/credentials",
-      "base/http2",
       "base/protobuf",
       "model/expressions",
       "model/pipeline",

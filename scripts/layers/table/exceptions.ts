@@ -35,6 +35,9 @@ export const ENTRIES: readonly string[] = [
   "api/http/api/verification.ts",
 ];
 
+/** Components whose files are all entries. Importing a patch applies it, and loads the module that it patches. */
+export const OPEN_COMPONENTS: readonly string[] = ["base/runtime"];
+
 /** Files that may read the real clock and the system's randomness. */
 export const CLOCK_FILES: readonly string[] = [
   "lib/base/system.ts",

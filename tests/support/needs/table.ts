@@ -4,6 +4,7 @@ import { join } from "@std/path";
 import manifest from "../../../deno.json" with { type: "json" };
 import { ROOT } from "../../../scripts/program.ts";
 import { succeeds } from "../commands.ts";
+import { OLDEST_DENO } from "../deno_versions.ts";
 import { MemoryCgroup } from "../memory_cgroup.ts";
 import { findProgram } from "../postgres/programs.ts";
 import { toolPath } from "./tool_path.ts";
@@ -335,6 +336,14 @@ dpkg -x prometheus_*.deb .`,
   ipv6: {
     description: "IPv6 on the loopback interface",
     isMet: hasIpv6,
+  },
+  "oldest-deno": {
+    description: `Deno ${OLDEST_DENO}, which npx downloads`,
+    isMet: () => succeeds("npx", "-y", `deno@${OLDEST_DENO}`, "--version"),
+  },
+  "current-deno": {
+    description: `a Deno newer than ${OLDEST_DENO} that runs the tests`,
+    isMet: () => Promise.resolve(Deno.version.deno !== OLDEST_DENO),
   },
   "git-history": {
     description: "the commits of the releases; `git fetch --unshallow` gets them",

@@ -1,4 +1,5 @@
 /** Reads certificates from the files that environment variables name. */
+import "./patch_http2_destroy.ts";
 import { type ChannelOptions, Client, credentials, ServerCredentials } from "@grpc/grpc-js";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";

@@ -17,10 +17,6 @@ export class HealthService {
     this.#publish(["", ownName, ...services], true);
   }
 
-  get isServing(): boolean {
-    return this.#isServing && this.#isLive;
-  }
-
   setServing(serving: boolean): void {
     this.#isServing = serving;
     this.#publish(["", this.ownName], serving && this.#isLive);

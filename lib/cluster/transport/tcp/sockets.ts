@@ -1,5 +1,4 @@
 /** Opens and accepts connections. An implementation with encryption can replace the plain one. */
-import "./patch_socket_close.ts";
 import net from "node:net";
 import { ConveyorError } from "../../../base/mod.ts";
 import type { PortShare } from "../../../base/ports/mod.ts";
