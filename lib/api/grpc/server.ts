@@ -39,7 +39,7 @@ import { admitArrivingMessages } from "./rpc/server/arriving_messages.ts";
 import type { PortShare } from "../../base/ports/mod.ts";
 import { ConnectionListener } from "./rpc/server/listener.ts";
 import { OpenStreams } from "./rpc/streams.ts";
-import { UnreadBudget } from "./rpc/server/unread_budget.ts";
+import { UnreadLimit } from "./rpc/server/unread_limit.ts";
 
 export type GrpcSettings = {
   /** In bytes, for received messages. */
@@ -217,21 +217,34 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
   );
   const guard = new CallGuard(options.access?.authenticator, plane);
   const audit = options.access?.audit;
-  const unread = new UnreadBudget(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);
+  const unreadEvents = new UnreadLimit(settings.maxUnreadBytes ?? GRPC_LIMITS.unreadBytes);
+  const unreadResponses = new UnreadLimit(GRPC_LIMITS.unreadResponseBytes);
   const node = { plane, clock, timers, logger, observer, progress, tracing };
   const { cleanUpSource, mirrors } = options;
-  return { ...node, admission, guard, audit, unread, cleanUpSource, mirrors };
+  return {
+    ...node,
+    admission,
+    guard,
+    audit,
+    unreadEvents,
+    unreadResponses,
+    cleanUpSource,
+    mirrors,
+  };
 }
 
-/** Ends streams whose client has lost its access, and updates the health. Returns a function that stops both. */
+/** Ends streams whose client has lost its access or does not read, and updates the health. Returns a function that stops it. */
 function startChecks(
   streams: OpenStreams,
   health: { setHasLeader(hasLeader: boolean): void; setIsLive(isLive: boolean): void },
   { hasLeader, isLive = () => true }: GrpcServerOptions,
-  { guard, timers }: HandlerContext,
+  { guard, timers, unreadEvents, unreadResponses }: HandlerContext,
 ): Cancel {
   const revalidate = () => streams.endInvalid((identity) => guard.isValid(identity));
   const cancels = [repeat(timers, GRPC_LIMITS.revalidationIntervalMs, revalidate)];
+  for (const limit of [unreadEvents, unreadResponses]) {
+    cancels.push(repeat(timers, GRPC_LIMITS.unreadCheckMs, () => limit.enforce()));
+  }
   if (hasLeader !== undefined) {
     const update = () => {
       health.setHasLeader(hasLeader());

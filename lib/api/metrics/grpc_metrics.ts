@@ -38,8 +38,7 @@ export class GrpcMetrics {
     });
     families.counter({
       name: "conveyor_slow_watchers_ended_total",
-      help:
-        "Watches ended at their limit of sent bytes, mostly because the client reads too slowly. " +
+      help: "Watches ended because their client fell too far behind. " +
         "Clients can resume them.",
       read: () => single(this.#endedWatches),
     });

@@ -272,8 +272,8 @@ const grpc = z.strictObject({
   max_unread_bytes: integer(CONFIG_LIMITS.maxUnreadBytes).default(67_108_864).meta({
     description: "Memory that all watches may use for clients that do not read",
     details:
-      "Above it, the watches that have sent the most end with the revision to resume from. " +
-      "A client that does not read this status within 20 seconds is disconnected.",
+      "A watch pauses while its client does not read. If more than this changes meanwhile, it ends " +
+      "with the revision to resume from.",
   }),
 }).describe("Public gRPC API.");
 

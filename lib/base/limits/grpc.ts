@@ -14,19 +14,15 @@ export const GRPC_LIMITS = {
   pendingHeartbeats: 1_024,
   /** Services of one connection that do not suspend each other; above it the least recently used one can be. */
   siblingServices: 256,
-  /**
-   * Response bytes per heartbeat stream before it ends with UNAVAILABLE. The platform does not
-   * report whether a client reads its responses.
-   */
-  heartbeatStreamBytes: 16 * MIB,
-  /**
-   * Delay between the last event of a watch and its final status: some clients drop unread events
-   * when a status arrives.
-   */
-  endDelayMs: 250,
   /** Bytes that all watches hold for their clients, unless `grpc.max_unread_bytes` is set. */
   unreadBytes: 64 * MIB,
-  /** Time to read the rest of a watch that has ended because of that limit. */
+  /** Bytes of responses that all bidirectional streams hold for their clients. */
+  unreadResponseBytes: 256 * MIB,
+  /** How often these two limits are checked. */
+  unreadCheckMs: 500,
+  /** A client that has not taken a write for this time counts as not reading. */
+  stalledMs: 5_000,
+  /** Time to read the rest of a stream that has ended at one of these limits. */
   unreadMs: 20_000,
   /** Bytes of batches queued per push stream; at this size the stream is not read. */
   queuedPushBytes: 4 * MIB,
@@ -34,11 +30,6 @@ export const GRPC_LIMITS = {
   /** Bytes of batches queued on all push streams. Above it a push fails with RESOURCE_EXHAUSTED. */
   totalQueuedPushBytes: 256 * MIB,
   pushRetryAfterMs: 1_000,
-  /**
-   * Response bytes of all push streams; above it the stream with the most ends with UNAVAILABLE. The
-   * platform does not report whether a source reads its responses.
-   */
-  totalPushResponseBytes: 256 * MIB,
   /** How often the backpressure level of a paused source is updated. */
   backpressurePollMs: 200,
   /** How often the clients of open streams are checked for revoked and expired tokens. */
@@ -58,9 +49,8 @@ export const GRPC_LIMITS = {
   sliceBytes: 256 * KIB,
   /** Encoded bytes of one response that are kept until it is sent; the rest is encoded again. */
   cachedResponseBytes: 2 * MIB,
-  /** Unsent bytes of a connection at which a long response pauses. */
-  unsentBytes: 1 * MIB,
-  unsentPollMs: 5,
+  /** Unsent bytes of a stream at which a watch or a backup pauses. */
+  unsentBytes: 128 * KIB,
   /** Bytes of encoded events cached for other watches. */
   encodedEventBytes: 8 * MIB,
   /** Services that are encoded before other work runs. */

@@ -231,7 +231,9 @@ export const TAP_LIMITS = {
   waitMs: 1_000,
   /** A tap that isn't read for this time is closed. */
   idleMs: 10_000,
-  /** Bytes per stream, because a client that reads too slowly can't be detected reliably. */
+  /** Unsent bytes of a stream above which events are skipped. */
+  unsentBytes: 1 * MIB,
+  /** Bytes after which a stream ends, as `TapPipeline` promises. */
   streamBytes: 8 * MIB,
   /** Share of a node's time for the expressions of all taps; further records pass unsearched. */
   searchShare: 0.1,

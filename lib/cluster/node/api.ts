@@ -144,10 +144,19 @@ export type WatchRequest = ReadOptions & {
   readonly sendBookmarks: boolean;
 };
 
+/** Backpressure of a watch: it gets no items while its buffer is full. */
+export type WatchFlow = {
+  readonly buffer: { readonly isFull: boolean; onRoom(listener: () => void): void };
+  /** Bytes of changes that may happen while the buffer stays full. */
+  readonly maxUnreadBytes: number;
+  /** Replaces `end` beyond these bytes, or if the history lacks the next change. It must cancel the watch. */
+  readonly onTooFarBehind: () => void;
+};
+
 /** Receives items in order and without gaps. `end` is the last call. */
 export interface WatchListener {
-  /** True while earlier items are still buffered: the initial state is then sent later. */
-  isBehind?(): boolean;
+  /** Undefined if the listener takes any number of items. */
+  readonly flow?: WatchFlow | undefined;
   next(item: WatchItem): void;
   end(error: Error): void;
 }

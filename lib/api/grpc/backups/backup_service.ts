@@ -6,8 +6,7 @@ import type { RestoreSnapshotResponse } from "../../../../proto/gen/conveyor_etl
 import type { StateMetadata } from "../../../../proto/gen/conveyor_etl/backup/StateMetadata.ts";
 import type { StreamSnapshotRequest__Output } from "../../../../proto/gen/conveyor_etl/backup/StreamSnapshotRequest.ts";
 import { type BackupInfo, decodeBackup } from "../../../cluster/backup/mod.ts";
-import { BACKUP_LIMITS, ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
-import { sleep } from "../../../base/wait.ts";
+import { BACKUP_LIMITS, ConveyorError } from "../../../base/mod.ts";
 import { requireFeatureVersion } from "../../../cluster/state/mod.ts";
 import { encodeResponse } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
@@ -56,9 +55,7 @@ export function addBackupService(
     for await (const data of encode(snapshots.read(id))) {
       send(data, offset, false);
       offset += data.length;
-      do await sleep(context.timers, GRPC_LIMITS.unsentPollMs); while (
-        !stream.hasEnded && stream.isClientBehind
-      );
+      await new Promise<void>((resolve) => stream.unsent.onRoom(resolve));
       if (stream.hasEnded) return;
     }
     send(new Uint8Array(), offset, true);

@@ -14,7 +14,7 @@ import { encodeResponse, type Method } from "../rpc/encoding/codec.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { RequestFlow, RequestListener } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
-import type { PushBudget, PushStream } from "./push_budget.ts";
+import type { PushBudget } from "./push_budget.ts";
 import { toBackpressureSignal } from "./responses.ts";
 import { encodeAck, type PushMessage } from "./source_codec.ts";
 
@@ -30,7 +30,7 @@ export type PushDependencies = {
  * one. If the queue is full, the stream isn't read, so that HTTP/2 flow control stops a source that
  * ignores backpressure signals.
  */
-export class PushSession implements RequestListener<PushMessage>, PushClient, PushStream {
+export class PushSession implements RequestListener<PushMessage>, PushClient {
   #queue: RecordBatch[] = [];
   #queuedBytes = 0;
   /** Bytes reserved in the budget: queued batches and those of the current push. */
@@ -52,7 +52,6 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
     private readonly stream: ResponseStream,
     private readonly flow: RequestFlow,
   ) {
-    dependencies.budget.open(this);
     stream.onEnd(() => this.#close());
   }
 
@@ -89,10 +88,6 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
   fail(error: unknown): void {
     this.#end ??= { error };
     void this.#process();
-  }
-
-  finish(error: Error): void {
-    this.fail(error);
   }
 
   onBackpressure(backpressure: Backpressure): void {
@@ -155,7 +150,7 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
     this.#warnOfDuplicates(results.flat());
     batches.forEach((batch, i) => {
       this.#credits.used += batch.records.length;
-      this.#send(encodeAck(batch, results[i] ?? []));
+      this.stream.send(encodeAck(batch, results[i] ?? []));
     });
   }
 
@@ -211,12 +206,7 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
   }
 
   #respond(response: PushResponse): void {
-    this.#send(encodeResponse(this.dependencies.method, response));
-  }
-
-  #send(message: Buffer): void {
-    this.stream.send(message);
-    this.dependencies.budget.addSent(this, message.length);
+    this.stream.send(encodeResponse(this.dependencies.method, response));
   }
 
   #release(bytes: number): void {
@@ -225,7 +215,6 @@ export class PushSession implements RequestListener<PushMessage>, PushClient, Pu
   }
 
   #close(): void {
-    this.dependencies.budget.close(this);
     this.#queue = [];
     this.#release(this.#reservedBytes);
   }

@@ -40,7 +40,7 @@ async function sendEvents(
   for await (const event of taps.tapPipeline(filter, abort.signal)) {
     if (stream.hasEnded || sentBytes >= TAP_LIMITS.streamBytes) return;
     // It is a sample, so a slow client gets a smaller one.
-    if (stream.isClientBehind) continue;
+    if (stream.unsent.unsentBytes > TAP_LIMITS.unsentBytes) continue;
     stream.send(Buffer.from(event.buffer, event.byteOffset, event.byteLength));
     sentBytes += event.length;
   }

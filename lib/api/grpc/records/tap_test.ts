@@ -36,7 +36,7 @@ Deno.test("a tap runs until the client cancels it", () => {
   }, { taps: fakeTaps(calls) });
 });
 
-Deno.test("a tap ends after a number of bytes, so that a slow client costs little memory", () => {
+Deno.test("a tap ends after a number of bytes", () => {
   const eventBytes = TAP_LIMITS.streamBytes / 8;
   return withGrpcServer(async (grpc) => {
     await grpc.plane.propose({ type: "create_pipeline", spec: pipelineOf("p", [["src", "sink"]]) });

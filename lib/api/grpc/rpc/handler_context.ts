@@ -11,7 +11,7 @@ import type { Stage } from "../../../model/pipeline/mod.ts";
 import type { Mirrors } from "../../../engine/catalog/mod.ts";
 import type { AdmissionControl } from "./server/admission_control.ts";
 import type { CallGuard } from "./call_guard.ts";
-import type { UnreadBudget } from "./server/unread_budget.ts";
+import type { UnreadLimit } from "./server/unread_limit.ts";
 import type { Logger, Tracing } from "../../../base/telemetry/mod.ts";
 
 /** A finished call. */
@@ -29,7 +29,7 @@ export type CallReport = {
 export interface CallObserver {
   /** Called once per call, when it ends. */
   onCall?(report: CallReport): void;
-  /** A watch reached its limit of bytes and was ended; its client may read too slowly. */
+  /** A watch has ended because its client fell too far behind. */
   onWatchLimitReached?(): void;
 }
 
@@ -119,7 +119,9 @@ export type HandlerContext = {
   readonly observer: CallObserver;
   readonly admission: AdmissionControl;
   readonly guard: CallGuard;
-  readonly unread: UnreadBudget;
+  readonly unreadEvents: UnreadLimit;
+  /** Limits the responses of bidirectional streams. */
+  readonly unreadResponses: UnreadLimit;
   /** Undefined if there is no audit log. */
   readonly audit: AuditRecorder | undefined;
   /** Undefined if tracing is off. */

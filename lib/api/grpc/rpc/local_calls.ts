@@ -70,7 +70,7 @@ class LocalStreamCall extends LocalCall {
   }
 
   /** Like grpc-js, copies the message behind a prefix; a batch of messages then has its own ones. */
-  write(message: Buffer): void {
+  write(message: Buffer, onWritten: () => void): void {
     const framed = Buffer.alloc(PREFIX_BYTES + message.length);
     framed.writeUInt32BE(message.length, 1);
     message.copy(framed, PREFIX_BYTES);
@@ -79,6 +79,7 @@ class LocalStreamCall extends LocalCall {
       this.#onMessage(framed.subarray(start + PREFIX_BYTES, end));
       start = end;
     }
+    onWritten();
   }
 
   end(): void {

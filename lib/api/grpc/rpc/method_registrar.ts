@@ -7,7 +7,7 @@ import {
   type ServerWritableStream,
   status as Code,
 } from "@grpc/grpc-js";
-import { GRPC_LIMITS } from "../../../base/mod.ts";
+import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
 import { Call } from "./call.ts";
 import { decodeRequest, encodeResponse, type Method } from "./encoding/codec.ts";
 import type { HandlerContext } from "./handler_context.ts";
@@ -28,7 +28,7 @@ export interface RequestListener<In> {
   next(request: In): void;
   /** The client has sent its last request. */
   complete(): void;
-  /** A request was invalid; no more requests are delivered. */
+  /** A request was invalid, or the client does not read; no more requests are delivered. */
   fail(error: unknown): void;
 }
 
@@ -137,6 +137,12 @@ export class MethodRegistrar {
       this.#admit(path, stream, () => {
         const listener = handler(stream, raw);
         let hasFailed = false;
+        this.context.unreadResponses.add(stream, () => {
+          hasFailed = true;
+          const message =
+            "too many responses are unread; open a new stream, and read its responses";
+          listener.fail(new ConveyorError("unavailable", message));
+        });
         raw.on("data", (bytes: Buffer) => {
           if (hasFailed || stream.hasEnded) return;
           try {

@@ -1,3 +1,4 @@
+import type { Http2Stream } from "node:http2";
 import type { Metadata } from "@grpc/grpc-js";
 
 /** What unary and streaming calls of grpc-js have in common. */
@@ -7,11 +8,6 @@ export interface RawCall {
   /** Address and port of the client. */
   getPeer(): string;
   on(event: "cancelled", listener: () => void): unknown;
-}
-
-interface Http2Stream {
-  write(bytes: Uint8Array): unknown;
-  once?(event: "close", listener: () => void): unknown;
 }
 
 /** Undefined if absent, or if reading throws, as a closed session's socket does. */
@@ -30,13 +26,13 @@ export function http2StreamOf(raw: object): Http2Stream | undefined {
 }
 
 /**
- * Closes the connection of a stream. With this runtime, nothing else frees the unsent data of a stream that has
- * ended: destroying the stream does not.
+ * Calls `listener` once the connection of a stream has room. HTTP/2 completes a write as soon as it fits into the
+ * client's window, which can be far larger than what a stopped client receives.
  */
-export function disconnectClient(stream: object): void {
-  const session = readProperty(stream, "session");
-  const destroy = readProperty(session, "destroy");
-  if (typeof destroy === "function") destroy.call(session);
+export function onConnectionRoom(stream: Http2Stream | undefined, listener: () => void): void {
+  const socket = stream?.session?.socket;
+  if (socket?.writableNeedDrain) socket.once("drain", listener);
+  else listener();
 }
 
 function isHttp2Stream(value: unknown): value is Http2Stream {

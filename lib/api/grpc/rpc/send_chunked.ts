@@ -1,9 +1,10 @@
 import { Buffer } from "node:buffer";
+import type { Http2Stream } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
-import { GRPC_LIMITS, type Timers } from "../../../base/mod.ts";
-import { pollUntil, sleep } from "../../../base/wait.ts";
+import type { Timers } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
 import type { ChunkedResponse } from "./chunked_response.ts";
-import { http2StreamOf, readProperty } from "./raw_call.ts";
+import { http2StreamOf, onConnectionRoom } from "./raw_call.ts";
 
 /** The part of a grpc-js unary call that is needed here. */
 interface UnaryCall {
@@ -33,30 +34,27 @@ export async function sendChunked(
   raw.sendMetadata(new Metadata());
   stream.write(messagePrefix(byteLength));
   for (const chunk of chunks) {
-    stream.write(chunk);
+    await send(stream, chunk);
     await sleep(timers, 0);
-    await pollUntil(timers, () => hasEnded() || !isClientBehind(stream), {
-      intervalMs: GRPC_LIMITS.unsentPollMs,
-    });
     if (hasEnded()) break;
   }
   return true;
+}
+
+/** Resolves when the client has taken the chunk, or the stream is closed. */
+function send(stream: Http2Stream, chunk: Uint8Array): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      stream.off("close", done);
+      resolve();
+    };
+    stream.on("close", done);
+    stream.write(chunk, () => onConnectionRoom(stream, done));
+  });
 }
 
 function messagePrefix(byteLength: number): Buffer {
   const prefix = Buffer.alloc(PREFIX_BYTES);
   prefix.writeUInt32BE(byteLength, 1);
   return prefix;
-}
-
-/**
- * Whether written data waits for the client. Deno buffers all writes and has no per-stream signal,
- * so this looks at the connection's flow-control window and at the socket's unsent bytes.
- */
-export function isClientBehind(stream: object): boolean {
-  const session = readProperty(stream, "session");
-  const window = readProperty(readProperty(session, "state"), "remoteWindowSize");
-  if (typeof window === "number" && window <= 0) return true;
-  const unsentBytes = readProperty(readProperty(session, "socket"), "writableLength");
-  return typeof unsentBytes === "number" && unsentBytes > GRPC_LIMITS.unsentBytes;
 }

@@ -1,17 +1,22 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { EventEmitter } from "node:events";
 import { Client, credentials, type sendUnaryData, Server, ServerCredentials } from "@grpc/grpc-js";
 import { settled, VirtualTime } from "../../../../tests/support/virtual_time.ts";
 import { withGrpcServer } from "../../../../tests/support/grpc_server.ts";
-import { GRPC_LIMITS } from "../../../base/mod.ts";
 import { spec } from "../../../cluster/state/fixtures_test.ts";
-import { http2StreamOf, readProperty } from "./raw_call.ts";
-import { isClientBehind, sendChunked } from "./send_chunked.ts";
+import { http2StreamOf } from "./raw_call.ts";
+import { sendChunked } from "./send_chunked.ts";
 
 /** A call that records what is written to its HTTP/2 stream. */
-function recordingCall() {
+function recordingCall(complete = (onWritten: () => void): unknown => onWritten()) {
   const written: string[] = [];
-  const stream = { write: (bytes: Uint8Array) => written.push(Buffer.from(bytes).toString("hex")) };
+  const stream = Object.assign(new EventEmitter(), {
+    write(bytes: Uint8Array, onWritten?: () => void) {
+      written.push(Buffer.from(bytes).toString("hex"));
+      if (onWritten !== undefined) complete(onWritten);
+    },
+  });
   return { written, raw: { call: { stream }, sendMetadata: () => void written.push("headers") } };
 }
 
@@ -46,47 +51,44 @@ Deno.test("writing stops once the call has ended", async () => {
 
 /** Sends three chunks to a client whose flow-control window is closed. */
 function sendToSlowClient(hasEnded: () => boolean) {
-  const { written, raw } = recordingCall();
-  const session = { state: { remoteWindowSize: 0 }, socket: { writableLength: 0 } };
-  Object.assign(raw.call.stream, { session });
+  const waitingWrites: (() => void)[] = [];
+  const { written, raw } = recordingCall((onWritten) => waitingWrites.push(onWritten));
+  const socket = Object.assign(new EventEmitter(), { writableNeedDrain: false });
+  const stream = Object.assign(raw.call.stream, { session: { socket } });
   const time = new VirtualTime();
   const chunks = ["01", "02", "03"].map((hex) => Buffer.from(hex, "hex"));
   const sent = sendChunked(raw, { byteLength: 3, chunks }, time, hasEnded);
-  return { written, session, time, sent };
+  return { written, stream, socket, time, sent, openWindow: () => waitingWrites.shift()!() };
 }
 
 Deno.test("writing waits for a slow client", async () => {
-  const { written, session, time, sent } = sendToSlowClient(() => false);
+  const { written, socket, time, sent, openWindow } = sendToSlowClient(() => false);
   await time.advance(1_000);
   assert.deepEqual(written, ["headers", "0000000003", "01"], "the window is closed");
-  session.state.remoteWindowSize = 1;
-  session.socket.writableLength = GRPC_LIMITS.unsentBytes + 1;
+  socket.writableNeedDrain = true;
+  openWindow();
   await time.advance(1_000);
   assert.equal(written.length, 3, "the socket is full");
-  session.socket.writableLength--;
-  await time.advance(2 * GRPC_LIMITS.unsentPollMs);
-  assert.deepEqual(written.slice(3), ["02", "03"]);
+  socket.writableNeedDrain = false;
+  socket.emit("drain");
+  for (const chunk of ["02", "03"]) {
+    await time.advance(1);
+    assert.equal(written.at(-1), chunk);
+    openWindow();
+  }
+  await time.advance(1);
   assert.equal(await sent, true);
 });
 
 Deno.test("writing does not wait for a client that has disconnected", async () => {
   let hasEnded = false;
-  const { written, time, sent } = sendToSlowClient(() => hasEnded);
+  const { written, stream, time, sent } = sendToSlowClient(() => hasEnded);
   await time.advance(1_000);
   hasEnded = true;
-  await time.advance(GRPC_LIMITS.unsentPollMs);
+  stream.emit("close");
+  await time.advance(1);
   assert.equal(await sent, true);
   assert.equal(written.length, 3);
-});
-
-Deno.test("a closed session does not count as behind", () => {
-  const socket = new Proxy({}, {
-    get: () => {
-      throw new Error("unbound");
-    },
-  });
-  assert.equal(isClientBehind({ session: { socket } }), false);
-  assert.equal(isClientBehind({}), false);
 });
 
 Deno.test("sendChunked returns false if grpc-js hides its HTTP/2 stream", async () => {
@@ -99,15 +101,9 @@ Deno.test("sendChunked returns false if grpc-js hides its HTTP/2 stream", async 
 Deno.test("grpc-js exposes its HTTP/2 stream", async () => {
   const server = new Server();
   let found: unknown;
-  let properties: unknown[] = [];
   const passThrough = (bytes: Buffer) => bytes;
   const handler = (raw: object, reply: sendUnaryData<Buffer>) => {
-    found = http2StreamOf(raw);
-    const session = readProperty(found, "session");
-    properties = [
-      readProperty(readProperty(session, "state"), "remoteWindowSize"),
-      readProperty(readProperty(session, "socket"), "writableLength"),
-    ];
+    found = http2StreamOf(raw)?.session?.socket.writableNeedDrain;
     reply(null, Buffer.alloc(0));
   };
   server.register("/a/b", handler, passThrough, passThrough, "unary");
@@ -130,8 +126,7 @@ Deno.test("grpc-js exposes its HTTP/2 stream", async () => {
   );
   client.close();
   server.forceShutdown();
-  assert.ok(found !== undefined);
-  assert.deepEqual(properties.map((property) => typeof property), ["number", "number"]);
+  assert.equal(found, false);
 });
 
 Deno.test("a response larger than the cache arrives complete and with a status", () =>

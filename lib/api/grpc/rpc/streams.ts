@@ -1,15 +1,15 @@
 import type { Buffer } from "node:buffer";
+import { constants } from "node:http2";
 import type { ServerDuplexStream, ServerWritableStream } from "@grpc/grpc-js";
 import { status as Code } from "@grpc/grpc-js";
-import { batchMessages } from "./encoding/message_batch.ts";
 import type { Identity } from "../../../base/auth/mod.ts";
-import { GRPC_LIMITS, type Timers } from "../../../base/mod.ts";
+import type { Millis, Timers } from "../../../base/mod.ts";
 import { Call } from "./call.ts";
 import type { CallAccess } from "./call_access.ts";
 import { unauthenticated } from "./call_guard.ts";
 import type { HandlerContext } from "./handler_context.ts";
-import { disconnectClient, http2StreamOf } from "./raw_call.ts";
-import { isClientBehind } from "./send_chunked.ts";
+import { http2StreamOf, onConnectionRoom } from "./raw_call.ts";
+import { SendQueue } from "./send_queue.ts";
 
 /** A grpc-js stream that takes encoded messages. */
 export type RawStream = ServerWritableStream<Buffer, Buffer> | ServerDuplexStream<Buffer, Buffer>;
@@ -52,7 +52,8 @@ export class OpenStreams {
 export class ResponseStream extends Call implements Endable {
   readonly #raw: RawStream;
   readonly #streams: OpenStreams;
-  #unsent: Buffer[] = [];
+  readonly #timers: Timers;
+  readonly #queue: SendQueue;
   readonly #endListeners: (() => void)[] = [];
   protected override readonly isStreaming = true;
 
@@ -60,10 +61,16 @@ export class ResponseStream extends Call implements Endable {
     super(context, method, raw);
     this.#raw = raw;
     this.#streams = streams;
+    this.#timers = context.timers;
+    const stream = http2StreamOf(raw);
+    this.#queue = new SendQueue(
+      (bytes, onSent) => raw.write(bytes, () => onConnectionRoom(stream, onSent)),
+      context.clock,
+    );
     streams.add(this);
     raw.on("cancelled", () => {
-      this.#unsent = [];
       if (this.cancel()) this.#onEnded();
+      this.#queue.discard();
     });
   }
 
@@ -73,55 +80,43 @@ export class ResponseStream extends Call implements Endable {
     else this.#endListeners.push(listener);
   }
 
-  /** Whether sent messages are known to wait for the client. */
-  get isClientBehind(): boolean {
+  /** Calls `listener` when the client has the status or is gone. */
+  onClose(listener: () => void): void {
     const stream = http2StreamOf(this.#raw);
-    return stream !== undefined && isClientBehind(stream);
+    if (stream === undefined) this.onEnd(listener);
+    else if (stream.destroyed) listener();
+    else stream.once("close", listener);
   }
 
-  /**
-   * Messages sent in one event-loop turn go out in one write: separate writes would each cost
-   * grpc-js and HTTP/2 time, and a watch over a large state sends hundreds of thousands.
-   */
+  /** The messages that wait for the client. */
+  get unsent(): Pick<SendQueue, "isFull" | "onRoom" | "unsentBytes" | "waitedMs"> {
+    return this.#queue;
+  }
+
   send(message: Buffer): void {
-    if (this.hasEnded) return;
-    if (this.#unsent.push(message) === 1) queueMicrotask(() => this.#flush());
-  }
-
-  #flush(): void {
-    if (this.#unsent.length === 0) return;
-    this.#raw.write(batchMessages(this.#unsent));
-    this.#unsent = [];
+    if (!this.hasEnded) this.#queue.push(message);
   }
 
   /** Sends pending messages, then ends the call with the status of `error`, or with OK. */
   end(error?: unknown): void {
     if (error === undefined) {
       if (!this.finish(Code.OK)) return;
-      this.#flush();
-      this.#raw.end();
+      this.#queue.flush(() => this.#raw.end());
     } else {
       const status = this.fail(error);
       if (status === undefined) return;
-      this.#flush();
-      this.#raw.emit("error", status);
+      this.#queue.flush(() => this.#raw.emit("error", status));
     }
     this.#onEnded();
   }
 
   /**
-   * Ends the call with the status of `error`. A client that does not read the rest is disconnected after a
-   * while. Calls `onClosed` once nothing is held any more.
+   * Drops what the client has not read by then. gRPC clients report this reset as RESOURCE_EXHAUSTED, and the
+   * other calls of the connection continue.
    */
-  endOrDisconnect(error: Error, timers: Timers, onClosed: () => void): void {
-    const stream = this.hasEnded ? undefined : http2StreamOf(this.#raw);
-    if (stream?.once === undefined) return onClosed();
-    const cancel = timers.after(GRPC_LIMITS.unreadMs, () => disconnectClient(stream));
-    stream.once("close", () => {
-      cancel();
-      onClosed();
-    });
-    this.end(error);
+  resetAfter(delayMs: Millis): void {
+    const reset = () => http2StreamOf(this.#raw)?.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+    this.onClose(this.#timers.after(delayMs, reset));
   }
 
   #onEnded(): void {

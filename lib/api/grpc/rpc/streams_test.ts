@@ -8,7 +8,7 @@ import { MemoryPlane } from "../../../../tests/support/memory_plane.ts";
 import { NO_PROGRESS } from "./handler_context.ts";
 import { AdmissionControl } from "./server/admission_control.ts";
 import { CallGuard } from "./call_guard.ts";
-import { UnreadBudget } from "./server/unread_budget.ts";
+import { UnreadLimit } from "./server/unread_limit.ts";
 import { OpenStreams, type RawStream, ResponseStream } from "./streams.ts";
 
 /** Records the operations on a grpc-js stream. */
@@ -18,8 +18,9 @@ class FakeStream extends EventEmitter {
     super();
     this.on("error", ({ details }) => this.operations.push(`error ${details}`));
   }
-  write(bytes: Buffer): void {
+  write(bytes: Buffer, onWritten: () => void): void {
     this.operations.push(`write ${bytes}`);
+    onWritten();
   }
   end(): void {
     this.operations.push("end");
@@ -43,7 +44,8 @@ function open() {
     admission: new AdmissionControl(ADMIT_ALL, Infinity),
     guard: new CallGuard(undefined, new MemoryPlane()),
     audit: undefined,
-    unread: new UnreadBudget(Infinity),
+    unreadEvents: new UnreadLimit(Infinity),
+    unreadResponses: new UnreadLimit(Infinity),
   };
   const method = "conveyor_etl.registry.ServiceRegistry/WatchServices";
   const stream = new ResponseStream(context, method, raw as unknown as RawStream, streams);

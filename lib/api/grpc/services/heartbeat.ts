@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers";
-import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
+import { GRPC_LIMITS } from "../../../base/mod.ts";
 import type { Heartbeat, HeartbeatResult } from "../../../cluster/node/api.ts";
 import type { HeartbeatCommands } from "../../../cluster/state/mod.ts";
 import type { HeartbeatRequest__Output } from "../../../../proto/gen/conveyor_etl/registry/HeartbeatRequest.ts";
@@ -43,7 +43,6 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
   #queue: Heartbeat[] = [];
   #isProcessing = false;
   #isPaused = false;
-  #sentBytes = 0;
   readonly #deliveredCommands = new DeliveredCommands();
   /** Set when the stream has to end after the queue is processed. */
   #end: { readonly error?: unknown } | undefined;
@@ -108,15 +107,7 @@ class HeartbeatSession implements RequestListener<HeartbeatRequest__Output> {
         registrationId,
         answer.pendingCommands,
       );
-      const message = encodeResponse(this.method, toHeartbeatResponse(answer, commands));
-      this.#sentBytes += message.length;
-      this.stream.send(message);
-    }
-    if (this.#sentBytes >= GRPC_LIMITS.heartbeatStreamBytes) {
-      throw new ConveyorError(
-        "unavailable",
-        "the stream reached its size limit; open a new stream",
-      );
+      this.stream.send(encodeResponse(this.method, toHeartbeatResponse(answer, commands)));
     }
   }
 }

@@ -1,14 +1,18 @@
 import type { Buffer } from "node:buffer";
-import { ARRAY_BYTES, GRPC_LIMITS, OldestKeys, type Revision } from "../../../base/mod.ts";
-import type { WatchItem, WatchListener } from "../../../cluster/node/api.ts";
+import {
+  ARRAY_BYTES,
+  ConveyorError,
+  GRPC_LIMITS,
+  OldestKeys,
+  type Revision,
+} from "../../../base/mod.ts";
+import type { WatchFlow, WatchItem, WatchListener } from "../../../cluster/node/api.ts";
 import type { WatchServicesRequest__Output } from "../../../../proto/gen/conveyor_etl/registry/WatchServicesRequest.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { StreamHandler } from "../rpc/method_registrar.ts";
 import { ResumableError } from "../rpc/status.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
 import { parseRevision } from "../rpc/validation.ts";
-import type { WatchStream } from "../rpc/server/unread_budget.ts";
-import { YieldingQueue } from "../rpc/yielding_queue.ts";
 import { parseServiceFilter } from "./requests.ts";
 import { encodeServiceEvent } from "./service_writer.ts";
 
@@ -27,10 +31,8 @@ export function watchHandler(
       { ...options, filter, startRevision, sendBookmarks: true },
       session,
     );
-    stream.onEnd(() => {
-      session.close();
-      stop();
-    });
+    stream.onEnd(stop);
+    context.unreadEvents.add(stream, () => session.endUnread());
   };
 }
 
@@ -85,13 +87,11 @@ function isSameItem(a: WatchItem, b: WatchItem): boolean {
   return a.kind === b.kind && a.service === b.service;
 }
 
-/** One watch stream. If all watches together hold too much, it can end, and the client resumes it. */
-class WatchSession implements WatchListener, WatchStream {
-  readonly #queue: YieldingQueue<WatchItem>;
-  #isInitialState: boolean;
-  /** All events up to this revision have been sent. */
-  #resumeRevision: Revision;
-  #isEnding = false;
+/** One watch stream. While its client does not read, its events wait in the history of the node. */
+class WatchSession implements WatchListener {
+  readonly flow: WatchFlow;
+  /** All events up to this revision have been sent. Undefined during the initial state. */
+  #resumeRevision: Revision | undefined;
 
   constructor(
     private readonly encoder: EventEncoder,
@@ -100,65 +100,39 @@ class WatchSession implements WatchListener, WatchStream {
     startRevision: Revision,
     private readonly sendsBookmarks: boolean,
   ) {
-    this.#isInitialState = startRevision === 0;
-    this.#resumeRevision = startRevision;
-    this.#queue = new YieldingQueue({
-      timers: context.timers,
-      deliver: (item) => this.#deliver(item),
-      end: (error) => stream.end(error),
-    });
-  }
-
-  isBehind(): boolean {
-    const { unread } = this.context;
-    if (this.#queue.hasWaiting) return true;
-    if (!this.stream.isClientBehind) return !unread.maySendInitialState(this);
-    unread.pauseInitialState(this);
-    return true;
-  }
-
-  get canResume(): boolean {
-    return !this.#isInitialState;
+    this.#resumeRevision = startRevision === 0 ? undefined : startRevision;
+    this.flow = {
+      buffer: stream.unsent,
+      maxUnreadBytes: context.unreadEvents.limitBytes,
+      onTooFarBehind: () => this.endUnread(),
+    };
   }
 
   next(item: WatchItem): void {
-    this.#queue.push(item);
+    if (item.type === "event" || this.sendsBookmarks) this.stream.send(this.encoder.encode(item));
+    // The initial state isn't in order of all changes, so it can only be resumed after its end.
+    if (item.type === "bookmark" || this.#resumeRevision !== undefined) {
+      this.#resumeRevision = item.revision;
+    }
   }
 
   end(error: Error): void {
-    this.#queue.end(error);
+    this.stream.end(error);
   }
 
-  close(): void {
-    this.#queue.close();
-    if (!this.#isEnding) this.context.unread.close(this);
+  endUnread(): void {
+    if (this.stream.hasEnded) return;
+    this.context.observer.onWatchLimitReached?.();
+    this.stream.end(tooFarBehind(this.#resumeRevision));
   }
+}
 
-  #deliver(item: WatchItem): number {
-    const bytes = item.type === "event" || this.sendsBookmarks ? this.#send(item) : 0;
-    // The initial state isn't in order of all changes, so it can only be resumed after its end.
-    if (item.type === "bookmark") this.#isInitialState = false;
-    if (!this.#isInitialState) this.#resumeRevision = item.revision;
-    this.context.unread.add(this, bytes);
-    return bytes;
+function tooFarBehind(revision: Revision | undefined): ConveyorError {
+  const cause = "unread events exceed grpc.max_unread_bytes or the history of changes";
+  if (revision === undefined) {
+    return new ConveyorError("out_of_range", `${cause} during the initial state; list again`);
   }
-
-  #send(item: WatchItem): number {
-    const message = this.encoder.encode(item);
-    this.stream.send(message);
-    return message.length;
-  }
-
-  endAtLimit(): void {
-    this.#queue.close();
-    const { observer, timers, unread } = this.context;
-    observer.onWatchLimitReached?.();
-    const message = `${unread.limitMessage}; resume with ` +
-      `start_revision=${this.#resumeRevision}, or with the revision of the last event received`;
-    const error = new ResumableError("resource_exhausted", message, this.#resumeRevision);
-    this.#isEnding = true;
-    timers.after(GRPC_LIMITS.endDelayMs, () => {
-      this.stream.endOrDisconnect(error, timers, () => unread.close(this));
-    });
-  }
+  const remedy =
+    `resume with start_revision=${revision}, or with the revision of the last event received`;
+  return new ResumableError("resource_exhausted", `${cause}; ${remedy}`, revision);
 }

@@ -92,50 +92,6 @@ Deno.test("cancelling a watch removes it", () =>
     await eventually("the watch is removed", () => grpc.plane.watchers.size === 0);
   }));
 
-/** A registration of 60 KB. */
-function largeRequest(id: string) {
-  const labels = Object.fromEntries(
-    Array.from({ length: 15 }, (_, i) => [`label-${i}`, "v".repeat(4_000)]),
-  );
-  return { ...registerRequest(id), metadata: { labels } };
-}
-
-const LIMIT = 8 << 20;
-
-Deno.test("the watch that has sent the most ends with the revision to resume from", () =>
-  withGrpcServer(async (grpc) => {
-    const { Register, WatchServices } = grpc.protos.registry;
-    const watch = grpc.watch(WatchServices, {});
-    await eventually("the watch is open", () => grpc.plane.watchers.size === 1);
-    const small = grpc.watch(WatchServices, { label_selector: { zone: "none" } });
-    await eventually("both watches are open", () => grpc.plane.watchers.size === 2);
-    const count = Math.ceil(LIMIT / 60_000) + 20;
-    for (let i = 1; i <= count; i++) await grpc.call(Register, largeRequest(`service-${i}`));
-    const { messages, code, details, trailers } = await watch.ended;
-    assert.equal(code, Code.RESOURCE_EXHAUSTED);
-    assert.ok(messages.length > LIMIT / 70_000, `${messages.length} messages`);
-    assert.equal(grpc.plane.watchers.size, 1);
-    small.stream.cancel();
-
-    const [resume] = trailers.get("x-conveyor-resume-revision");
-    assert.equal(resume, messages.at(-1)?.revision);
-    assert.match(details, new RegExp(`resume with start_revision=${resume},`));
-    const rest = grpc.watch(WatchServices, { start_revision: String(resume) });
-    await rest.first(count - messages.length);
-    const revisions = [...messages, ...rest.messages].map((event) => Number(event.revision));
-    assert.deepEqual(revisions, Array.from({ length: count }, (_, i) => i + 1));
-  }, { maxUnreadBytes: 2 * LIMIT }));
-
-Deno.test("a watch gets its whole initial state, however large it is", () =>
-  withGrpcServer(async (grpc) => {
-    const { Register, WatchServices } = grpc.protos.registry;
-    const count = Math.ceil(LIMIT / 60_000) + 5;
-    for (let i = 1; i <= count; i++) await grpc.call(Register, largeRequest(`service-${i}`));
-    const { messages, code, trailers } = await grpc.watch(WatchServices, {}).ended;
-    assert.deepEqual([messages.length, code], [count, Code.RESOURCE_EXHAUSTED]);
-    assert.deepEqual(trailers.get("x-conveyor-resume-revision"), [String(count)]);
-  }, { maxUnreadBytes: 2 * LIMIT }));
-
 Deno.test("the kind of an event depends on the filter of the watch", () =>
   withGrpcServer(async (grpc) => {
     const { Register, WatchServices } = grpc.protos.registry;

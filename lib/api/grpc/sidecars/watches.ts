@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import { ConveyorError, GRPC_LIMITS } from "../../../base/mod.ts";
+import { ConveyorError } from "../../../base/mod.ts";
 import type { SidecarItem } from "../../../cluster/node/api.ts";
 import type { AssignmentChange } from "../../../cluster/state/mod.ts";
 import type { PipelineAssignmentEvent } from "../../../../proto/gen/conveyor_etl/sidecar/PipelineAssignmentEvent.ts";
@@ -9,7 +9,7 @@ import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { StreamHandler } from "../rpc/method_registrar.ts";
 import type { ResponseStream } from "../rpc/streams.ts";
 import { requireId } from "../rpc/validation.ts";
-import type { WatchStream } from "../rpc/server/unread_budget.ts";
+import { withoutPool } from "../rpc/send_queue.ts";
 import { YieldingQueue } from "../rpc/yielding_queue.ts";
 import { toAssignmentEvent } from "./responses.ts";
 import type { SidecarEvent } from "../../../../proto/gen/conveyor_etl/sidecar/SidecarEvent.ts";
@@ -35,23 +35,26 @@ export function sidecarWatchHandler(
   method: Method<unknown, SidecarEvent>,
   context: HandlerContext,
 ): StreamHandler<unknown> {
-  const encode = (item: SidecarItem) =>
-    encodeResponse(method, {
+  // All watches get the same item for a change, and so share its message.
+  const messages = new WeakMap<SidecarItem, Buffer>();
+  const encode = (item: SidecarItem): Buffer => {
+    const message = messages.get(item) ?? withoutPool(encodeResponse(method, {
       sidecar: item.type === "changed" ? toSidecarInfo(item.sidecar, item.assignments) : null,
       removed_id: item.type === "removed" ? item.sidecarId : "",
       revision: item.revision,
-    });
+    }));
+    messages.set(item, message);
+    return message;
+  };
   return (_request, stream) => {
     const session = new WatchSession(encode, context, stream, "sidecars");
     session.stopWith(context.plane.watchSidecars(stream.readOptions(), session));
   };
 }
 
-/** One watch stream. If all watches together hold too much, it can end, and the client watches again. */
-class WatchSession<Change> implements WatchStream {
+/** One watch stream. These changes have no history, so they wait in the stream while its client does not read. */
+class WatchSession<Change> {
   readonly #queue: YieldingQueue<Change>;
-  #isEnding = false;
-  readonly canResume = true;
 
   constructor(
     private readonly encode: (change: Change) => Buffer,
@@ -64,6 +67,7 @@ class WatchSession<Change> implements WatchStream {
       deliver: (change) => this.#deliver(change),
       end: (error) => stream.end(error),
     });
+    context.unreadEvents.add(stream, () => this.#endUnread());
   }
 
   next(change: Change): void {
@@ -77,7 +81,6 @@ class WatchSession<Change> implements WatchStream {
   stopWith(stop: () => void): void {
     this.stream.onEnd(() => {
       this.#queue.close();
-      if (!this.#isEnding) this.context.unread.close(this);
       stop();
     });
   }
@@ -85,19 +88,14 @@ class WatchSession<Change> implements WatchStream {
   #deliver(change: Change): number {
     const message = this.encode(change);
     this.stream.send(message);
-    this.context.unread.add(this, message.length);
     return message.length;
   }
 
-  endAtLimit(): void {
-    this.#queue.close();
-    const { timers, unread } = this.context;
-    const message = `${unread.limitMessage}; watch again: ` +
+  #endUnread(): void {
+    if (this.stream.hasEnded) return;
+    this.context.observer.onWatchLimitReached?.();
+    const message = "unread events exceed grpc.max_unread_bytes; watch again: " +
       `the new stream starts with all current ${this.subject}`;
-    const error = new ConveyorError("resource_exhausted", message);
-    this.#isEnding = true;
-    timers.after(GRPC_LIMITS.endDelayMs, () => {
-      this.stream.endOrDisconnect(error, timers, () => unread.close(this));
-    });
+    this.stream.end(new ConveyorError("resource_exhausted", message));
   }
 }

@@ -19,6 +19,7 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
   #first = 0;
   #end = 0;
   #bytes = 0;
+  #pushedBytes = 0;
   #startRevision: Revision;
 
   constructor(limits: HistoryLimits<T>, startRevision: Revision) {
@@ -32,11 +33,18 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
     return this.#startRevision;
   }
 
+  /** Size of all changes so far, including dropped ones. */
+  get pushedBytes(): number {
+    return this.#pushedBytes;
+  }
+
   /** Changes after `neededAfter` are kept beyond the limits, up to `MAX_EXTENSION`. */
   push(change: T, neededAfter: Revision = Infinity): void {
     this.#ring[this.#end % this.#ringSize] = change;
     this.#end++;
-    this.#bytes += this.#limits.estimateBytes(change);
+    const bytes = this.#limits.estimateBytes(change);
+    this.#bytes += bytes;
+    this.#pushedBytes += bytes;
     while (
       this.#exceedsLimits(1) &&
       (this.#at(this.#first).revision <= neededAfter || this.#exceedsLimits(MAX_EXTENSION))

@@ -1,7 +1,6 @@
 import {
   type Cancel,
   ConveyorError,
-  type Millis,
   type Revision,
   type Timers,
   WATCH_LIMITS,
@@ -15,7 +14,7 @@ import {
   type ServiceFilter,
   SortedRecords,
 } from "../../state/mod.ts";
-import type { WatchListener } from "../api.ts";
+import type { WatchFlow, WatchListener } from "../api.ts";
 import type { ChangeHistory } from "./change_history.ts";
 import type { QuorumMonitor } from "./quorum_monitor.ts";
 
@@ -32,9 +31,6 @@ const COST = {
   event: 1,
 } as const;
 
-/** Delay until a slow reader is checked again; doubles from the first to the maximum. */
-const READER_POLL_MS = { first: 1, max: 64 } as const;
-
 type WatchOptions = {
   readonly filter: ServiceFilter;
   readonly sendBookmarks: boolean;
@@ -46,11 +42,8 @@ type WatchOptions = {
 type Watcher = WatchOptions & {
   /** The rest of the initial state; undefined when all of it is sent. */
   initialState: Iterator<Service> | undefined;
-  /** The revision of the initial state, or the one that the watch resumes after. */
-  readonly startRevision: Revision;
   /** All events up to this revision are sent. Valid once the initial state is sent. */
   cursor: Revision;
-  pollDelay: Millis;
   phase: "catching_up" | "live" | "ended";
   /** Send a bookmark as soon as the watcher is live. */
   isBookmarkDue: boolean;
@@ -60,7 +53,8 @@ type Watcher = WatchOptions & {
 /**
  * Sends service events to watchers. A watcher first gets its initial state, then the events since
  * then from a limited history. Watchers that are not up to date take turns; each gets everything it
- * lacks at once, so that under load more events share a write.
+ * lacks at once, so that under load more events share a write. A watcher with a full buffer is paused, and
+ * costs nothing but its place in the history.
  */
 export class WatchHub {
   readonly #timers: Timers;
@@ -70,8 +64,12 @@ export class WatchHub {
   #queue: Watcher[] = [];
   /** Watchers in phase `live`. */
   readonly #live = new Set<Watcher>();
-  /** Watchers from a state that have never been live, oldest first. */
-  readonly #initializing = new Set<Watcher>();
+  /** Watchers with a full buffer, oldest first, and the `pushedBytes` of the history at which each ends. */
+  readonly #paused = new Map<Watcher, number>();
+  /** Watchers that have not been live since their initial state or a pause. The history grows for them. */
+  readonly #lagging = new Set<Watcher>();
+  /** No lagging watcher has a lower cursor. */
+  #neededAfter: Revision = Infinity;
   #isTurnScheduled = false;
   readonly #services = new SortedRecords<Service, ChangeOrder>((service) => service, isEarlier);
   #revision: Revision;
@@ -101,8 +99,9 @@ export class WatchHub {
   advance(revision: Revision, event: ServiceEvent | undefined): void {
     this.#revision = revision;
     if (event === undefined) return;
-    const [oldest] = this.#initializing;
-    this.#history.push(event, oldest?.startRevision);
+    if (this.#lagging.size === 0) this.#neededAfter = Infinity;
+    this.#history.push(event, this.#neededAfter);
+    this.#endTooFarBehind();
     const { kind, service, previous } = event;
     if (previous !== undefined) this.#services.remove(previous);
     if (kind !== "removed") this.#services.put(service);
@@ -145,7 +144,7 @@ export class WatchHub {
   /** Sends the matching services in order of their last change, then events. */
   watchFromState(options: WatchOptions): Cancel {
     const watcher = this.#add(options, this.#services.iterateSnapshot(), this.#revision);
-    this.#initializing.add(watcher);
+    this.#setLagging(watcher);
     return () => this.#remove(watcher);
   }
 
@@ -175,9 +174,7 @@ export class WatchHub {
       listener,
       quorum,
       initialState,
-      startRevision,
       cursor: startRevision,
-      pollDelay: READER_POLL_MS.first,
       phase: "catching_up",
       isBookmarkDue: sendBookmarks,
       cancelTimer: () => {},
@@ -198,7 +195,8 @@ export class WatchHub {
   #remove(watcher: Watcher): void {
     this.#watchers.delete(watcher);
     this.#live.delete(watcher);
-    this.#initializing.delete(watcher);
+    this.#paused.delete(watcher);
+    this.#lagging.delete(watcher);
     watcher.phase = "ended";
     watcher.cancelTimer();
   }
@@ -215,55 +213,71 @@ export class WatchHub {
     let served = 0;
     for (; served < this.#queue.length && budget > 0; served++) {
       const watcher = this.#queue[served]!;
-      if (watcher.phase === "ended" || this.#mustWait(watcher)) continue;
+      if (watcher.phase === "ended") continue;
       budget -= COST.watcher + this.#catchUp(watcher, budget);
-      if (watcher.phase === "catching_up") this.#queue.push(watcher);
+      if (watcher.phase !== "catching_up") continue;
+      const { flow } = watcher.listener;
+      if (flow?.buffer.isFull) this.#pause(watcher, flow);
+      else this.#queue.push(watcher);
     }
     this.#queue = this.#queue.slice(served);
     this.#isTurnScheduled = this.#queue.length > 0;
     if (this.#isTurnScheduled) this.#timers.after(0, () => this.#runTurn());
   }
 
-  /**
-   * Postpones the initial state while the client is not reading, because the encoded state would
-   * fill the memory. Ends the watch if the history no longer reaches back to that state.
-   */
-  #mustWait(watcher: Watcher): boolean {
-    if (!this.#initializing.has(watcher)) return false;
-    const { startRevision } = this.#history;
-    if (watcher.cursor < startRevision) {
-      this.#end(watcher, tooOld(startRevision));
-      return true;
-    }
-    if (watcher.listener.isBehind?.() !== true) {
-      watcher.pollDelay = READER_POLL_MS.first;
-      return false;
-    }
-    watcher.cancelTimer = this.#timers.after(watcher.pollDelay, () => this.#enqueue(watcher));
-    watcher.pollDelay = Math.min(2 * watcher.pollDelay, READER_POLL_MS.max);
-    return true;
+  #setLagging(watcher: Watcher): void {
+    this.#lagging.add(watcher);
+    this.#neededAfter = Math.min(this.#neededAfter, watcher.cursor);
   }
 
-  /** Sends what the watcher lacks, within `budget`. Returns the cost. */
-  #catchUp(watcher: Watcher, budget: number): number {
-    const cost = this.#sendInitialState(watcher, budget);
-    const maxEvents = Math.ceil((budget - cost) / COST.event);
-    if (maxEvents <= 0) return cost;
-    const events = this.#history.after(watcher.cursor, maxEvents);
-    if (events === undefined) {
-      this.#end(watcher, tooOld(this.#history.startRevision));
-      return cost;
+  #pause(watcher: Watcher, { buffer, maxUnreadBytes }: WatchFlow): void {
+    this.#setLagging(watcher);
+    this.#paused.set(watcher, this.#history.pushedBytes + maxUnreadBytes);
+    buffer.onRoom(() => {
+      if (this.#paused.delete(watcher)) this.#enqueue(watcher);
+    });
+  }
+
+  /** Looks only at the oldest pauses, so that a change costs the same with any number of them. */
+  #endTooFarBehind(): void {
+    const { startRevision, pushedBytes } = this.#history;
+    for (const [watcher, endBytes] of this.#paused) {
+      if (watcher.cursor >= startRevision && pushedBytes <= endBytes) return;
+      this.#endBehind(watcher);
     }
-    for (const event of events) this.#sendEvent(watcher, event);
+  }
+
+  #endBehind(watcher: Watcher): void {
+    const { flow } = watcher.listener;
+    if (flow === undefined) return this.#end(watcher, tooOld(this.#history.startRevision));
+    this.#remove(watcher);
+    flow.onTooFarBehind();
+  }
+
+  /** Sends what the watcher lacks, within `budget` and its buffer. Returns the cost. */
+  #catchUp(watcher: Watcher, budget: number): number {
+    if (watcher.cursor < this.#history.startRevision) {
+      this.#endBehind(watcher);
+      return 0;
+    }
+    let cost = this.#sendInitialState(watcher, budget);
+    const maxEvents = Math.ceil((budget - cost) / COST.event);
+    if (maxEvents <= 0 || watcher.initialState !== undefined) return cost;
+    const events = this.#history.after(watcher.cursor, maxEvents) ?? [];
+    for (const event of events) {
+      if (!canReceive(watcher)) return cost;
+      this.#sendEvent(watcher, event);
+      cost += COST.event;
+    }
     if (events.length < maxEvents) this.#setLive(watcher);
-    return cost + events.length * COST.event;
+    return cost;
   }
 
   /** Sends the initial state, within `budget`. Returns the cost. */
   #sendInitialState(watcher: Watcher, budget: number): number {
     const { initialState, listener, filter } = watcher;
     let cost = 0;
-    while (initialState !== undefined && cost < budget && watcher.phase !== "ended") {
+    while (initialState !== undefined && cost < budget && canReceive(watcher)) {
       const { done, value: service } = initialState.next();
       if (done) {
         watcher.initialState = undefined;
@@ -284,7 +298,7 @@ export class WatchHub {
     if (watcher.phase === "ended") return;
     watcher.phase = "live";
     this.#live.add(watcher);
-    this.#initializing.delete(watcher);
+    this.#lagging.delete(watcher);
     if (watcher.isBookmarkDue) this.#sendBookmark(watcher);
   }
 
@@ -302,11 +316,14 @@ export class WatchHub {
   }
 
   #sendEvent(watcher: Watcher, event: ServiceEvent): void {
-    if (watcher.phase === "ended") return;
     watcher.cursor = event.revision;
     const watched = filterEvent(watcher.filter, event);
     if (watched !== undefined) watcher.listener.next({ type: "event", ...watched });
   }
+}
+
+function canReceive({ phase, listener }: Watcher): boolean {
+  return phase !== "ended" && listener.flow?.buffer.isFull !== true;
 }
 
 type ChangeOrder = Pick<Service, "modifiedRevision" | "serviceId">;

@@ -11,7 +11,7 @@ import { sortByChange, WatchHub } from "./watch_hub.ts";
 const PER_TURN = 200;
 
 function history(events: number, start = 0): ChangeHistory<ServiceEvent> {
-  return new ChangeHistory({ events, bytes: Infinity, estimateBytes: () => 0 }, start);
+  return new ChangeHistory({ events, bytes: Infinity, estimateBytes: () => 1_000 }, start);
 }
 
 /** A replicated state and its watch hub. */
@@ -246,55 +246,106 @@ Deno.test("during an initial state the history is extended fourfold, and shrinks
   node.watch(node.revision - 100);
 });
 
-/** A watcher whose client reads only while `isReading` is true. */
+/** A watcher whose client takes only the items that `read` allows. */
 class SlowReader extends Watcher {
-  isReading = false;
-  polls = 0;
+  isTooFarBehind = false;
+  readonly flow = {
+    buffer: this,
+    maxUnreadBytes: Infinity,
+    onTooFarBehind: () => void (this.isTooFarBehind = true),
+  };
+  #allowedCount = 0;
+  #onRoom = () => {};
 
-  isBehind(): boolean {
-    this.polls++;
-    return !this.isReading;
+  get isFull(): boolean {
+    return this.items.length >= this.#allowedCount;
   }
+
+  onRoom(listener: () => void): void {
+    this.#onRoom = listener;
+  }
+
+  read(count: number): void {
+    this.#allowedCount = this.items.length + count;
+    this.#onRoom();
+  }
+}
+
+function watchSlowly(node: Node): SlowReader {
+  const reader = new SlowReader();
+  const options = { filter: ALL_SERVICES, sendBookmarks: false, listener: reader };
+  reader.cancel = node.hub.watchFromState(options);
+  return reader;
 }
 
 function setupSlowReader(historyEvents?: number) {
   const node = new Node(historyEvents);
   for (let i = 0; i < 2 * PER_TURN; i++) node.register(`s${i}`);
-  const reader = new SlowReader();
-  const options = { filter: ALL_SERVICES, sendBookmarks: false, listener: reader };
-  reader.cancel = node.hub.watchFromState(options);
-  return { node, reader };
+  return { node, reader: watchSlowly(node) };
 }
 
-Deno.test("the initial state waits until the client reads, without delaying other watchers", async () => {
+Deno.test("the initial state and events wait until the client reads, without delaying other watchers", async () => {
   const { node, reader } = setupSlowReader();
   const other = node.watch();
   await node.time.advance(1_000);
   assert.equal(reader.items.length, 0);
-  assert.ok(reader.polls > 10 && reader.polls < 40, `${reader.polls} polls`);
+  assert.equal(node.time.next, undefined, "a paused watcher has no timer");
   assert.equal(other.items.length, 2 * PER_TURN);
-  node.register("s0");
+  for (const id of ["s0", "s1", "s2"]) node.register(id);
   await settled();
-  assert.equal(other.items.length, 2 * PER_TURN + 1, "immediately");
+  assert.equal(other.items.length, 2 * PER_TURN + 3, "immediately");
 
-  reader.isReading = true;
-  await node.time.advance(100);
-  assert.deepEqual(reader.seen, other.seen);
-  reader.isReading = false;
+  for (const count of [7, 2 * PER_TURN - 7, 1, 2]) {
+    const expected = other.seen.slice(0, reader.items.length + count);
+    reader.read(count);
+    await node.time.advance(100);
+    assert.deepEqual(reader.seen, expected);
+  }
   node.register("live");
   await settled();
-  assert.equal(reader.items.length, 2 * PER_TURN + 2, "events are sent to a slow client too");
+  assert.deepEqual(reader.seen, other.seen.slice(0, -1));
+  reader.read(1);
+  await settled();
+  assert.deepEqual(reader.seen, other.seen);
 });
 
 Deno.test("a watch of a slow client ends if the history no longer reaches back to its initial state", async () => {
   const { node, reader } = setupSlowReader(100);
   for (let i = 0; i < 401; i++) node.register("busy");
   await node.time.advance(100);
-  assert.ok(fails("out_of_range", /list again/)(reader.error));
-  assert.deepEqual([reader.items.length, node.hub.size], [0, 0]);
+  assert.deepEqual([reader.isTooFarBehind, reader.items.length, node.hub.size], [true, 0, 0]);
 });
 
-Deno.test("cancelling the watch of a slow client removes its timer and its claim on the history", async () => {
+Deno.test("the history grows to four times its limit for a paused watch", async () => {
+  const node = new Node(100);
+  const returning = watchSlowly(node);
+  const stopped = watchSlowly(node);
+  for (const reader of [returning, stopped]) reader.read(1);
+  for (let i = 0; i < 401; i++) {
+    await settled();
+    node.register("busy");
+  }
+  returning.read(Infinity);
+  await settled();
+  assert.deepEqual([returning.items.length, stopped.isTooFarBehind], [401, false]);
+  node.register("busy");
+  assert.deepEqual([returning.isTooFarBehind, stopped.isTooFarBehind], [false, true]);
+});
+
+Deno.test("only the changes since a client last read count as unread", async () => {
+  const node = new Node();
+  const slow = watchSlowly(node);
+  const stopped = watchSlowly(node);
+  for (const { flow } of [slow, stopped]) flow.maxUnreadBytes = 20_000;
+  for (let i = 0; i < 1_000; i++) {
+    if (i % 5 === 0) slow.read(1);
+    await settled();
+    node.register("busy");
+  }
+  assert.deepEqual([slow.isTooFarBehind, stopped.isTooFarBehind], [false, true]);
+});
+
+Deno.test("cancelling the watch of a slow client removes its claim on the history", async () => {
   const { node, reader } = setupSlowReader(100);
   await node.time.advance(10);
   reader.cancel();

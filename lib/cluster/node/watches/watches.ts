@@ -39,7 +39,7 @@ export class Watches {
         quorum: consistency === "stale" ? undefined : quorum,
         listener: {
           next: listener.next.bind(listener),
-          isBehind: () => listener.isBehind?.() ?? false,
+          flow: listener.flow,
           end,
         },
       };

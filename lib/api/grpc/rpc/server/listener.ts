@@ -26,6 +26,8 @@ export class ConnectionListener {
     const serve = (socket: Socket) => {
       this.#destroyAfterEnd(socket);
       socket.setNoDelay();
+      // Each stream of the connection can wait for `drain`.
+      socket.setMaxListeners(0);
       coalesceWrites(socket);
       accept(socket);
     };
