@@ -42,7 +42,7 @@ const RULES: readonly SuiteRule[] = [
   {
     name: "e2e",
     purpose: "Single node processes, used through their public interfaces",
-    folders: ["tests/e2e", "tests/conformance", "tests/releases"],
+    folders: ["tests/e2e", "tests/conformance", "tests/releases", "tests/runtime"],
     program: "bundle",
   },
   {

@@ -38,7 +38,7 @@ async function openClient(node: TestNode, initialWindowSize = 65_535) {
   return {
     socket,
     async watch() {
-      const call = new PausableCall(session, WatchServices).send({ bookmarks: true });
+      const call = new PausableCall(session, WatchServices).end({ bookmarks: true });
       await eventually("the watch has its bookmark", () => call.messages.length > 0);
       return call;
     },

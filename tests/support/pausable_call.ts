@@ -23,11 +23,17 @@ export class PausableCall<In, Out> {
     this.stream.on("data", (bytes: Buffer) => this.#receive(bytes));
   }
 
-  send(request: In): this {
+  send(request: In): void {
     const message = this.method.requestSerialize(request);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeUInt32BE(message.length, 1);
-    this.stream.end(Buffer.concat([prefix, message]));
+    this.stream.write(Buffer.concat([prefix, message]));
+  }
+
+  /** Sends the last request. */
+  end(request: In): this {
+    this.send(request);
+    this.stream.end();
     return this;
   }
 
