@@ -5,6 +5,7 @@ import { parseArgs } from "@std/cli";
 import { backup } from "./bench/backup.ts";
 import { type Bench, type BenchOptions, formatTable } from "./bench/bench.ts";
 import { blocked } from "./bench/blocked.ts";
+import { connections } from "./bench/connections.ts";
 import { copies } from "./bench/copies.ts";
 import { delivery } from "./bench/delivery.ts";
 import { failover } from "./bench/failover.ts";
@@ -26,7 +27,7 @@ import { start } from "./bench/start.ts";
 import { steps } from "./bench/steps.ts";
 import { tls } from "./bench/tls.ts";
 import { MissingTool } from "./bench/support/tools.ts";
-import { unreadWatches } from "./bench/unread_watches.ts";
+import { newWatch, unreadWatches } from "./bench/unread_watches.ts";
 import { webPage } from "./bench/web_page.ts";
 import { writes } from "./bench/writes.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
@@ -38,7 +39,9 @@ const BENCHES: readonly Bench[] = [
   idle,
   blocked,
   scaling,
+  connections,
   unreadWatches,
+  newWatch,
   restart,
   largeState,
   backup,

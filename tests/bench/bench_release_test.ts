@@ -60,6 +60,14 @@ Deno.test("task bench steps shows the time of each transform per record", async 
   }
 });
 
+Deno.test("task bench shows what closed connections and stopped watches cost", async () => {
+  const args = ["task", "--quiet", "bench", "connections", "new_watch", "--scale=0.01"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^plain( +[1-9]\d*){5} +-?\d+\nTLS( +[1-9]\d*){5} +-?\d+$/m);
+  assert.match(stdout, /^\d+ +\d+ +\d+\.\d+$/m);
+});
+
 Deno.test("task bench shows what a node costs while nothing moves", async () => {
   const args = ["task", "--quiet", "bench", "idle", "blocked", "unread_watches", "--scale=0.01"];
   const { code, stdout, stderr } = await runDeno(args);
