@@ -2,6 +2,7 @@
 //
 //   deno task chaos --seconds=600 --seed=7    one run; the seed determines the faults
 //   deno task chaos --seconds=60 --runs=10    several runs with increasing seeds
+//   deno task chaos --tls                     with mutual TLS between nodes and for clients
 //   deno task chaos --records=1000000         push so many records meanwhile, and account for each
 
 import { parseArgs } from "@std/cli";
@@ -20,8 +21,13 @@ function parseNumber(name: string, flag: unknown, fallback: number): number {
 }
 
 await runProgram(async (args) => {
-  const flags = parseArgs([...args], { string: ["seconds", "seed", "runs", "records"] });
+  const flags = parseArgs([...args], {
+    string: ["seconds", "seed", "runs", "records"],
+    boolean: ["tls"],
+  });
   const records = flags.records === undefined ? 0 : parseNumber("records", flags.records, 0);
+  const usesTls = flags.tls === true;
+  if (usesTls && records > 0) throw new UsageError("--tls: cannot be combined with --records");
   const defaultSeconds = records > 0 ? LONGEST_OUTAGE : DEFAULTS.seconds;
   const seconds = parseNumber("seconds", flags.seconds, defaultSeconds);
   const runs = parseNumber("runs", flags.runs, DEFAULTS.runs);
@@ -31,13 +37,13 @@ await runProgram(async (args) => {
     try {
       const log = (line: string) => console.log(`  ${line}`);
       if (records > 0) await storm({ records, scale: seconds / LONGEST_OUTAGE, seed, log });
-      else await chaos({ seconds, seed, log });
+      else await chaos({ seconds, seed, usesTls, log });
     } catch (error) {
       console.error(
         `${error}\nrepeat with: deno task chaos ${
           [records > 0 ? `--records=${records}` : "", `--seconds=${seconds}`, `--seed=${seed}`]
             .join(" ").trim()
-        }`,
+        }${usesTls ? " --tls" : ""}`,
       );
       return 1;
     }

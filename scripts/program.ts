@@ -21,8 +21,8 @@ function resolvePath(path: string | undefined): string | undefined {
 export type Program = { readonly command: readonly string[]; readonly cwd: string };
 
 /** The program from source in the repository at `root`. */
-export function sourceProgram(root: string): Program {
-  return { command: [Deno.execPath(), ...START.slice(0, -NODE_FLAGS.length)], cwd: root };
+export function sourceProgram(root: string, deno: readonly string[] = [Deno.execPath()]): Program {
+  return { command: [...deno, ...START.slice(0, -NODE_FLAGS.length)], cwd: root };
 }
 
 /** The bundle in `folder`. */

@@ -1,6 +1,6 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join, resolve } from "@std/path";
-import { type FatalError, MIB, STOP_GRACE_MS } from "../base/mod.ts";
+import { type FatalError, MIB, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
@@ -312,6 +312,8 @@ export function logAddresses(
   logger: Logger,
   { dir, grpc, port, http, dns }: Components,
 ): void {
+  const runtimeWarning = warnOfDeno(Deno.version.deno);
+  if (runtimeWarning !== undefined) logger.warn(runtimeWarning);
   const { bytes, origin } = memoryLimit();
   logger.info(`the memory limit is ${Math.round(bytes / MIB)} MiB`, { bytes, origin });
   const data = Deno.realPathSync(node.dataDir);

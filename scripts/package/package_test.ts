@@ -6,10 +6,8 @@ import { runDeno, withTempDir } from "../../tests/support/nodes.ts";
 import { ASSETS, BUNDLE } from "../compile/bundle.ts";
 import { ROOT } from "../program.ts";
 
-Deno.test("package.json has the version of deno.json, this Deno, and all files of the program", () => {
+Deno.test("package.json has the version of deno.json, and all files of the program", () => {
   assert.equal(npmPackage.version, manifest.version);
-  assert.equal(npmPackage.peerDependencies.deno, Deno.version.deno);
-  assert.ok(npmPackage.scripts.prepare.includes(`deno@${Deno.version.deno} `));
   const folders = npmPackage.files.map((pattern) => pattern.replace("/*.proto", ""));
   assert.deepEqual(folders.sort(), [...ASSETS, BUNDLE].sort());
 });

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { integerBetween, type Rng, seededRng } from "../../lib/base/mod.ts";
-import { type TestCluster, withCluster } from "../support/cluster.ts";
+import { clientSecurity, TestAuthority, tlsFlags } from "../support/certificates.ts";
+import { type NodeAddresses, type TestCluster, withCluster } from "../support/cluster.ts";
 import { withNetLab } from "../support/network/net_lab.ts";
 import { sleep } from "../support/until.ts";
 import { type EndFault, type Fault, type FaultContext, FAULTS } from "./faults.ts";
@@ -12,6 +13,8 @@ export type ChaosOptions = {
   readonly seconds: number;
   /** Determines the faults and their times. The reaction of the nodes still differs between runs. */
   readonly seed: number;
+  /** Nodes and clients use mutual TLS. */
+  readonly usesTls?: boolean;
   readonly log: (line: string) => void;
 };
 
@@ -25,13 +28,15 @@ const MINIMUM = { writes: 2, faults: 0.05 };
 const EXTRA_ROUNDS = 20;
 
 /** Runs a cluster under faults. Throws if its clients have observed an inconsistency. */
-export async function chaos({ seconds, seed, log }: ChaosOptions): Promise<void> {
+export async function chaos({ seconds, seed, usesTls, log }: ChaosOptions): Promise<void> {
   const rng = seededRng(seed);
   const size = rng.next() < 0.3 ? 5 : 3;
   const env = { CONVEYOR_CLUSTER__SNAPSHOT_INTERVAL: String(integerBetween(rng, 100, 1_000)) };
   await withNetLab(size, async (lab) => {
     await lab.startProxies();
-    await withCluster({ size, env, addresses: lab.addresses }, async (cluster) => {
+    await using stack = new AsyncDisposableStack();
+    const addresses = usesTls ? await addTls(lab.addresses, stack) : lab.addresses;
+    await withCluster({ size, env, addresses }, async (cluster) => {
       const load = await Load.start(cluster, { seed });
       try {
         const faults = await injectFaults(seconds, { cluster, lab, rng }, load, log);
@@ -43,6 +48,20 @@ export async function chaos({ seconds, seed, log }: ChaosOptions): Promise<void>
       }
     });
   });
+}
+
+async function addTls(
+  nodes: readonly NodeAddresses[],
+  stack: AsyncDisposableStack,
+): Promise<NodeAddresses[]> {
+  const dir = stack.adopt(await Deno.makeTempDir(), (it) => Deno.remove(it, { recursive: true }));
+  const authority = await TestAuthority.create(dir);
+  // The certificate of every node has this address too.
+  const client = clientSecurity("127.0.0.1", await authority.client("client"));
+  return await Promise.all(nodes.map(async (node) => {
+    const flags = tlsFlags(await authority.node(node.raft.split(":")[0]!));
+    return { ...node, tls: { flags, client } };
+  }));
 }
 
 /** Returns the number of faults. A slow machine takes longer than `seconds` for the minimum. */

@@ -63,7 +63,9 @@ export class GroupClient {
   constructor(options: MemberOptions) {
     this.id = options.id;
     this.#options = options;
-    this.#clients = options.nodes.map(({ addresses }) => new NodeClient(addresses.grpc));
+    this.#clients = options.nodes.map(({ addresses }) =>
+      new NodeClient(addresses.grpc, addresses.tls?.client)
+    );
     options.ownership.add(this);
     this.#running = this.#run();
   }

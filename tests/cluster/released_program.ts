@@ -4,15 +4,23 @@ import { join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { run } from "../support/commands.ts";
+import { denoCommand } from "../support/deno_versions.ts";
 import { needs } from "../support/needs/mod.ts";
 
 export const RELEASE_0_4_0 = "112db96";
 export const RELEASE_0_5_0 = "74a8556";
 export const RELEASE_0_6_0 = "d1dce35c";
+export const RELEASE_0_7_0 = "079193b3";
 
-/** With today's packages and one more: its own would include a browser. */
+/** Returns the version of Deno that the README of a release names. */
+async function denoVersionOf(release: string): Promise<string> {
+  const readme = await run("git", "-C", ROOT, "show", `${release}:README.md`);
+  return /deno@(\d+\.\d+\.\d+)/.exec(readme)![1]!;
+}
+
+/** The release runs on its own Deno, with today's packages and one more: its own would include a browser. */
 export async function checkOut(dir: string, release: string): Promise<Program> {
-  await needs("git-history");
+  await needs("git-history", "oldest-deno");
   await Deno.mkdir(dir);
   const archive = join(dir, "source.tar");
   await run(
@@ -33,14 +41,15 @@ export async function checkOut(dir: string, release: string): Promise<Program> {
   const imports = { ...manifest.imports, "d3-time-format": "npm:d3-time-format@4.1.0" };
   const config = { ...manifest, imports, workspace: [], lock: { frozen: false } };
   await Deno.writeTextFile(join(dir, "deno.json"), JSON.stringify(config));
+  const deno = await denoCommand(await denoVersionOf(release), dir);
   // Otherwise every node translates the same files.
   await run(
-    Deno.execPath(),
+    ...deno,
     "cache",
     "--quiet",
     "--config",
     join(dir, "deno.json"),
     join(dir, "main.ts"),
   );
-  return sourceProgram(dir);
+  return sourceProgram(dir, deno);
 }

@@ -8,7 +8,13 @@ import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
 import { manifestOf, partitionOf, startInputs } from "./growing_inputs.ts";
-import { checkOut, RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0 } from "./released_program.ts";
+import {
+  checkOut,
+  RELEASE_0_4_0,
+  RELEASE_0_5_0,
+  RELEASE_0_6_0,
+  RELEASE_0_7_0,
+} from "./released_program.ts";
 import { applyManifest, cli, pipelineWhen, range, Receiver, request } from "./webhooks.ts";
 
 /** `canRepeat`: a source that moves reads its waiting records again. */
@@ -141,3 +147,6 @@ Deno.test("a rolling upgrade from 0.5.0 delivers the backlog and dead letters of
 
 Deno.test("a rolling upgrade from 0.6.0 delivers the backlog and dead letters of every source once", (t) =>
   testUpgrade(t, { commit: RELEASE_0_6_0, featureVersion: 6, canRepeat: false }));
+
+Deno.test("a rolling upgrade from 0.7.0 delivers the backlog and dead letters of every source once", (t) =>
+  testUpgrade(t, { commit: RELEASE_0_7_0, featureVersion: 7, canRepeat: false }));

@@ -12,7 +12,7 @@ const TASKS = Object.entries(manifest.tasks)
 /** What readers type for the program and for Deno, as scripts that are found first. */
 const SHIMS = {
   "conveyor-etl-router": (program: string) => `ROUTER_STARTED_AS=$0 exec ${program} "$@"`,
-  // `npx -y deno@2.9.6 task NAME` runs in the repository, in place of the reader's folder.
+  // `npx -y deno@VERSION task NAME` runs in the repository, in place of the reader's folder.
   npx: (_program: string, deno: string) =>
     `export INIT_CWD="$PWD"; shift 3; name=$1; shift; case $name in\n${
       TASKS.map(({ name, command }) => `${name}) exec ${inRoot(command, deno)} "$@" ;;`).join("\n")

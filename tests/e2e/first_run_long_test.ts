@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { TextLineStream } from "../../scripts/cluster/lines.ts";
 import { ROOT, runDeno, withTempDir } from "../support/nodes.ts";
 
-const DENO = "npx -y deno@2.9.6 ";
+const DENO = `npx -y deno@${Deno.version.deno} `;
 
 /** Runs `deno task start`, passes its output to `body` once it suggests a call, and stops it. */
 async function withTaskStart(

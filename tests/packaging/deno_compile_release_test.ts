@@ -8,9 +8,10 @@ import { LANGUAGES } from "../../lib/app/cli/flags.ts";
 import { createProject } from "../../lib/app/cli/starters/project.ts";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { BINARY } from "../../scripts/program.ts";
+import { denoCommand, OLDEST_DENO } from "../support/deno_versions.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
 import { UnmetNeed } from "../support/needs/mod.ts";
-import { PROTOS, runCommand, runDeno, withTempDir } from "../support/nodes.ts";
+import { PROTOS, runCommand, withTempDir } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
 import { assertManual } from "./manual.ts";
 import { assertNotices } from "./notices.ts";
@@ -22,7 +23,11 @@ async function compiledBinary(dir: string): Promise<string> {
   if (Deno.build.target !== STAND_IN_TARGET) throw new UnmetNeed("Deno's release host");
   const output = join(dir, "router");
   const env = { DENORT_BIN: await fetchStandIn(join(dir, "denort")) };
-  const { code, stderr } = await runDeno(["task", "compile", `--output=${output}`], { env });
+  // Newer versions write a format that the stand-in cannot read.
+  const deno = await denoCommand(OLDEST_DENO, dir);
+  const { code, stderr } = await runCommand([...deno, "task", "compile", `--output=${output}`], {
+    env,
+  });
   assert.equal(code, 0, stderr);
   assert.equal(await isSelfExtracting(output), false);
   return output;

@@ -1,5 +1,6 @@
 // Clusters of node processes that live as long as a test.
 
+import type { ChannelSecurity } from "../../lib/base/credentials/channel.ts";
 import { loadProtos } from "../../lib/api/grpc/rpc/protos.ts";
 import { type Exit, NodeProcess } from "../../scripts/node_process.ts";
 import { PROGRAM, type Program } from "../../scripts/program.ts";
@@ -18,6 +19,8 @@ export type NodeAddresses = {
   readonly raft: string;
   /** Command that starts the process, such as `ip netns exec …`; see `NodeProcess`. */
   readonly under?: readonly string[];
+  /** The flags of a node that uses TLS, and the credentials of its clients. */
+  readonly tls?: { readonly flags: readonly string[]; readonly client: ChannelSecurity };
 };
 
 export type StartOptions = {
@@ -42,7 +45,7 @@ export class ClusterNode {
     readonly peers: readonly string[],
     readonly env: Readonly<Record<string, string>>,
   ) {
-    this.client = new NodeClient(addresses.grpc);
+    this.client = new NodeClient(addresses.grpc, addresses.tls?.client);
   }
 
   /** The latest process. */
@@ -59,7 +62,7 @@ export class ClusterNode {
   spawn(
     { peers = this.peers, flags = [], program = PROGRAM, env }: StartOptions = {},
   ): NodeProcess {
-    const { grpc, raft, under = [] } = this.addresses;
+    const { grpc, raft, under = [], tls } = this.addresses;
     const isLocal = grpc.startsWith("127.");
     this.#process = NodeProcess.start({
       dataDir: this.dataDir,
@@ -70,6 +73,7 @@ export class ClusterNode {
         ...["--node-id", String(this.id), "--listen-addr", grpc, "--raft-addr", raft],
         ...(peers === null ? [] : ["--peers", peers.join(",")]),
         ...(isLocal ? [] : ["--insecure"]),
+        ...tls?.flags ?? [],
         ...flags,
       ],
     });

@@ -1,7 +1,6 @@
 // A gRPC client for tests: calls any method, returns errors as values and reads streams message by
 // message.
 
-import "../../lib/base/runtime/patch_http2_destroy.ts";
 import type { Buffer } from "node:buffer";
 import {
   Client,

@@ -1,14 +1,13 @@
 // A client that knows for each failed call whether the node may have applied it.
 
-import "../../lib/base/runtime/patch_http2_destroy.ts";
 import {
   Client,
   type ClientUnaryCall,
-  credentials,
   Metadata,
   type ServiceError,
   status as Code,
 } from "@grpc/grpc-js";
+import { type ChannelSecurity, PLAIN } from "../../lib/base/credentials/channel.ts";
 import { TRAILERS } from "../../lib/api/grpc/rpc/status.ts";
 import type { ClientMethod } from "./grpc_client.ts";
 import { until } from "./until.ts";
@@ -54,10 +53,11 @@ export class NodeClient {
   readonly #calls = new Set<ClientUnaryCall>();
 
   /** `address`: `host:port` */
-  constructor(readonly address: string) {}
+  constructor(readonly address: string, private readonly security: ChannelSecurity = PLAIN) {}
 
   get channel(): Client {
-    this.#channel ??= new Client(this.address, credentials.createInsecure(), CHANNEL);
+    const { credentials, options } = this.security;
+    this.#channel ??= new Client(this.address, credentials, { ...options, ...CHANNEL });
     return this.#channel;
   }
 

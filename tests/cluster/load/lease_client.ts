@@ -35,7 +35,9 @@ export class LeaseClient {
     nodes: readonly ClusterNode[],
   ) {
     this.#registeredAt = performance.now();
-    this.#clients = nodes.map(({ addresses }) => new NodeClient(addresses.grpc));
+    this.#clients = nodes.map(({ addresses }) =>
+      new NodeClient(addresses.grpc, addresses.tls?.client)
+    );
     this.#running = this.#run();
   }
 

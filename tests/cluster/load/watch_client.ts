@@ -53,7 +53,9 @@ export class WatchClient {
     nodes: readonly ClusterNode[],
     { first = 0, switchEveryMs = Infinity }: { first?: number; switchEveryMs?: number } = {},
   ) {
-    const clients = nodes.map(({ addresses }) => new NodeClient(addresses.grpc));
+    const clients = nodes.map(({ addresses }) =>
+      new NodeClient(addresses.grpc, addresses.tls?.client)
+    );
     this.#clients = [...clients.slice(first), ...clients.slice(0, first)];
     this.#switchEveryMs = switchEveryMs;
     this.#running = this.#run();

@@ -45,7 +45,9 @@ export class Worker {
 
   constructor(options: WorkerOptions) {
     this.#options = options;
-    this.#clients = options.nodes.map(({ addresses }) => new NodeClient(addresses.grpc));
+    this.#clients = options.nodes.map(({ addresses }) =>
+      new NodeClient(addresses.grpc, addresses.tls?.client)
+    );
     this.#running = this.#run();
   }
 

@@ -3,13 +3,7 @@
 const KIB = 2 ** 10;
 const MIB = 2 ** 20;
 
-/** Deno leaks 25 KiB with each gRPC connection. A node gets 20 a minute, and opens 5 to services. */
-const CLOSED_CONNECTIONS = 25 * 25 * KIB;
-
-/**
- * `allowance` is the growth over the last third of a run that still counts as noise. `known` is a growth per minute
- * that this program cannot prevent.
- */
+/** `allowance` is the growth over the last third of a run that still counts as noise. */
 export const GAUGES = {
   heapBytes: { title: "heap after a collection", unit: "MiB", allowance: 1.5 * MIB },
   descriptors: { title: "descriptors", unit: "", allowance: 8 },
@@ -18,19 +12,8 @@ export const GAUGES = {
   series: { title: "series of metrics", unit: "", allowance: 20 },
   objects: { title: "live objects", unit: "", allowance: 30 },
   stateBytes: { title: "replicated state", unit: "KiB", allowance: 32 * KIB },
-  nativeBytes: {
-    title: "resident outside the heap",
-    unit: "MiB",
-    allowance: 4 * MIB,
-    known: CLOSED_CONNECTIONS,
-  },
-  // V8 still compiles code, and the gaps in its heap come and go.
-  residentBytes: {
-    title: "resident memory",
-    unit: "MiB",
-    allowance: 12 * MIB,
-    known: CLOSED_CONNECTIONS,
-  },
+  nativeBytes: { title: "resident outside the heap", unit: "MiB", allowance: 3 * MIB },
+  residentBytes: { title: "resident memory", unit: "MiB", allowance: 3 * MIB },
 } as const;
 
 export type Gauge = keyof typeof GAUGES;
@@ -77,7 +60,7 @@ export function findTrends(
 function judge(
   points: readonly Point[],
   minutes: number,
-  { allowance, known = 0 }: { readonly allowance: number; readonly known?: number },
+  { allowance }: { readonly allowance: number },
 ): Omit<Trend, "nodeId" | "gauge"> {
   const laterHalf = points.filter(({ minute }) => minute >= minutes * 5 / 6);
   const level = median(points.map(({ value }) => value));
@@ -85,7 +68,7 @@ function judge(
   if (laterHalf.length < MIN_SAMPLES || Number.isNaN(perMinute)) {
     return { level, perMinute, verdict: "too_few_samples" };
   }
-  const growth = (Math.min(perMinute, slope(laterHalf)) - known) * minutes / 3;
+  const growth = Math.min(perMinute, slope(laterHalf)) * minutes / 3;
   return { level, perMinute, verdict: growth > allowance ? "grows" : "steady" };
 }
 

@@ -81,10 +81,10 @@ Deno.test("descriptors, files, their size, series and objects are judged too", (
   }
 });
 
-Deno.test("resident memory may grow only by the leak of closed connections", () => {
+Deno.test("resident memory is judged too", () => {
   for (const gauge of ["nativeBytes", "residentBytes"] as const) {
-    assert.deepEqual(judge(gauge, (minute) => minute * 0.6 * MIB), []);
-    assert.deepEqual(judge(gauge, (minute) => minute * 1.4 * MIB), [`${gauge} grows`]);
+    assert.deepEqual(judge(gauge, (minute) => minute * 0.1 * MIB), []);
+    assert.deepEqual(judge(gauge, (minute) => minute * 0.2 * MIB), [`${gauge} grows`]);
   }
 });
 

@@ -4,8 +4,8 @@ import manifest from "../../../deno.json" with { type: "json" };
 import { ROOT } from "../../../scripts/program.ts";
 import { toolPath } from "../../support/needs/tool_path.ts";
 
-/** The commit of 0.6.0. */
-export const LAST_RELEASE = "d1dce35";
+/** The commit of 0.7.0. */
+export const LAST_RELEASE = "079193b";
 
 export const TOOLS = {
   debian: toolPath("platform", "debian"),

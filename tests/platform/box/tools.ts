@@ -9,7 +9,7 @@ import { type Suite, SUITES } from "./needs.ts";
 type Tool = {
   readonly folder: string;
   readonly suites: readonly Suite[];
-  /** Runs in the empty folder, with the variables `ROOT` and `DENO`. */
+  /** Runs in the empty folder, with the variable `ROOT`. */
   readonly script: string;
 };
 
@@ -41,7 +41,8 @@ const ALL: readonly Tool[] = [
   {
     folder: TOOLS.release,
     suites: ["compose", "systemd", "kubernetes"],
-    script: `git -C "$ROOT" archive ${LAST_RELEASE} | tar -x\n"$DENO" task compile`,
+    script: `git -C "$ROOT" archive ${LAST_RELEASE} | tar -x
+npx -y "deno@$(node -p 'require("./package.json").peerDependencies.deno')" task compile`,
   },
 ];
 
@@ -51,8 +52,8 @@ export async function installTools(suites: readonly Suite[]): Promise<void> {
     const mark = join(folder, ".installed");
     if (await Deno.readTextFile(mark).catch(() => "") === script) continue;
     console.log(`preparing ${folder}`);
-    const prepare = 'rm -rf "$1"; mkdir -p "$1"; cd "$1"; ROOT=$2; DENO=$3; exec >&2';
-    await run("sh", "-ec", `${prepare}\n${script}`, "sh", folder, ROOT, Deno.execPath());
+    const prepare = 'rm -rf "$1"; mkdir -p "$1"; cd "$1"; ROOT=$2; exec >&2';
+    await run("sh", "-ec", `${prepare}\n${script}`, "sh", folder, ROOT);
     await Deno.writeTextFile(mark, script);
   }
 }

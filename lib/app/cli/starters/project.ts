@@ -1,6 +1,6 @@
 /** Projects for steps of one's own, from the templates in config/templates/. */
 import { join } from "@std/path";
-import { PACKAGE_DIR, PROTO_DIR } from "../../../base/mod.ts";
+import { DENO_VERSION, PACKAGE_DIR, PROTO_DIR } from "../../../base/mod.ts";
 import { Buffer } from "node:buffer";
 import { descriptorSetOf } from "../../../api/grpc/standard/descriptor_set.ts";
 import { commandLine } from "../command_line.ts";
@@ -36,7 +36,7 @@ const LAYOUTS: Readonly<Record<Language, Layout>> = {
     main: (kind) => `${kind}.ts`,
     files: ["deno.json"],
     runtime: "conveyor",
-    start: (main) => [`npx -y deno@${Deno.version.deno} run -A ${main}`],
+    start: (main) => [`npx -y deno@${DENO_VERSION} run -A ${main}`],
   },
   // The module and the classes have fixed names, since not every name of a service is valid there.
   go: {
