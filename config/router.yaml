@@ -140,9 +140,8 @@ grpc:
   # Allowed: an integer from 1 to 1000000
   max_watches: 10000
 
-  # Memory that all watches may use for clients that do not read. Above it, the watches that have
-  # sent the most end with the revision to resume from. A client that does not read this status
-  # within 20 seconds is disconnected.
+  # Memory that all watches may use for clients that do not read. A watch pauses while its client
+  # does not read. If more than this changes meanwhile, it ends with the revision to resume from.
   # Allowed: an integer from 1048576 to 17179869184
   max_unread_bytes: 67108864
 

@@ -1,4 +1,3 @@
-import type { Buffer } from "node:buffer";
 import { GRPC_LIMITS } from "../../../base/mod.ts";
 import {
   type Backpressure,
