@@ -69,7 +69,6 @@ export class PendingHandshake implements Handshake {
 
   readonly #onData = (bytes: Buffer) => {
     const received = this.#received = Buffer.concat([this.#received, bytes]);
-    freeReadBuffer(bytes);
     const { helloBytes } = TLS_LIMITS;
     if (received.length > helloBytes) return this.fail(`no handshake within ${helloBytes} bytes`);
     if (this.#state !== "reading") return;
@@ -84,12 +83,4 @@ export class PendingHandshake implements Handshake {
     // Not within this event, or later bytes of the same read would reach TLS first.
     setImmediate(() => this.#state === "read" && this.options.throttle.add(this));
   };
-}
-
-/**
- * Each read of a socket takes 64 KiB, of which Deno reports only the bytes read to V8. Thousands of them
- * would wait for a garbage collection. `bytes` is empty afterwards.
- */
-function freeReadBuffer({ buffer, length }: Buffer): void {
-  if (buffer instanceof ArrayBuffer && buffer.byteLength === length) buffer.transfer(0);
 }

@@ -32,17 +32,6 @@ Deno.test("TLS starts with the whole first record, however it is split", async (
   assert.deepEqual(events, [`TLS reads ${RECORD}`]);
 });
 
-Deno.test("a read buffer is freed at once, unless it is shared", async () => {
-  const { socket, events } = accept();
-  const [own, shared] = [Uint8Array.from(RECORD.slice(0, 3)), Uint8Array.from(RECORD)];
-  for (const bytes of [own, shared.subarray(3)]) {
-    socket.write(bytes);
-    await settled().then(settled);
-  }
-  assert.deepEqual([own.buffer.detached, shared.buffer.detached], [true, false]);
-  assert.deepEqual(events, [`TLS reads ${RECORD}`]);
-});
-
 Deno.test("garbage is rejected without TLS", async () => {
   const { socket, events, send } = accept();
   await send([71]);
