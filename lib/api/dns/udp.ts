@@ -47,7 +47,7 @@ export async function listenUdp(
     throw error;
   }
   socket.on("error", (error) => logger.warn("dns: UDP failed", { error: error.message }));
-  // Deno 2.8.3 allocates this much for every packet, 64 KiB by default. The kernel's buffer stays.
+  // Deno allocates this much for every packet, 64 KiB by default. The kernel's buffer stays.
   socket.setRecvBufferSize(DNS_LIMITS.queryBytes + 1);
   return socket;
 }

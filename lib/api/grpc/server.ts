@@ -1,5 +1,5 @@
 import "../../base/runtime/patch_http2_destroy.ts";
-import "./rpc/server/patch_http_status.ts";
+import "../../base/runtime/patch_http_status.ts";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import {
   type Admission,

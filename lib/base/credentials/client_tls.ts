@@ -4,7 +4,7 @@ import type { ConnectionOptions } from "node:tls";
 import { type Authorities, readDefaultAuthorities, toAuthorities } from "./authorities.ts";
 import { readCertificates } from "./pem.ts";
 import { serverCheck } from "./verify_chain.ts";
-import "./patch_early_alerts.ts";
+import "../runtime/patch_early_alerts.ts";
 
 /** `ca`, `cert` and `key` are valid PEM text. */
 export type ClientTls = {

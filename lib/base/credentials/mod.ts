@@ -7,6 +7,8 @@
  * Owns: the content of these files in memory.
  * Never: decides what an identified client may do; `auth/` does.
  */
+export { setTlsReading } from "../runtime/patch_tls_flow.ts";
+export { tcpSocketOf } from "../runtime/tcp_socket.ts";
 export { readDefaultAuthorities } from "./authorities.ts";
 export { hasVersion3 } from "./certificate_parts.ts";
 export { type Certificates, openCertificates } from "./certificates.ts";
@@ -22,11 +24,9 @@ export {
   commonNameOf,
   connectTls,
   superviseTls,
-  tcpSocketOf,
   type TlsServerOptions,
   tlsServerOptions,
 } from "./tls_connections.ts";
 export { explainTlsFailure, type TlsFailure, type TlsSettingNames } from "./tls_failure.ts";
-export { setTlsReading } from "./tls_flow.ts";
 export { findChainError, serverCheck } from "./verify_chain.ts";
 export { verifyServer } from "./verify_server.ts";

@@ -1,7 +1,9 @@
 /** TLS on both sides of a connection. */
-import { isIP, Socket } from "node:net";
+import { isIP, type Socket } from "node:net";
 import { connect, createServer, type Server, type TlsOptions, type TLSSocket } from "node:tls";
 import { TLS_LIMITS } from "../mod.ts";
+import { sendOwnChainOnly } from "../runtime/patch_own_chain.ts";
+import { tcpSocketOf } from "../runtime/tcp_socket.ts";
 import type { Certificates } from "./certificates.ts";
 import { type HandshakeOptions, PendingHandshake } from "./pending_handshake.ts";
 import type { Reloaded } from "./reloaded.ts";
@@ -46,28 +48,6 @@ export function superviseTls(server: Server, options: TlsServerOptions): void {
   options.certificates.onChange(() => server.setSecureContext(contextOf(options)));
   collectClosedConnections(server);
   limitHandshakes(server, options);
-}
-
-/**
- * Deno 2.8.3 appends all of `ca` to the chain that a server sends, and clients refuse a large one. For each
- * connection it copies the context and converts `ca` to a string twice: first for that chain, then to
- * verify the client.
- */
-function sendOwnChainOnly(
-  server: Server,
-  { ca, issuers }: Certificates,
-  startTls: () => void,
-): void {
-  if (ca === undefined) return startTls();
-  const { context } = Reflect.get(server, "_sharedCreds");
-  let count = 0;
-  context.ca = { toString: () => `${count++ === 0 ? issuers : ca}` };
-  try {
-    startTls();
-  } finally {
-    // `getPeerCertificate(true)` would parse all of it for every client.
-    context.ca = undefined;
-  }
 }
 
 function limitHandshakes(server: Server, options: TlsServerOptions): void {
@@ -135,12 +115,6 @@ function collectClosedConnections(server: Server): void {
     if (++count % TLS_LIMITS.connectionsPerCollection !== 0) return;
     new ArrayBuffer(TLS_LIMITS.collectionTriggerBytes);
   });
-}
-
-/** The connection below TLS, or the socket itself if it has no TLS. */
-export function tcpSocketOf(socket: Socket): Socket {
-  const parent: unknown = Reflect.get(socket, "_parent");
-  return parent instanceof Socket ? parent : socket;
 }
 
 /** Returns a function that starts TLS on an accepted connection, and passes it on once it is secure. */

@@ -1,12 +1,12 @@
 /**
- * A second check of the other side's certificate, for the cases in which Deno 2.8.3 has none:
+ * A second check of the other side's certificate, for the cases in which Deno has none:
  *
  * - A server resumes every session of the process, also of clients that it did not authorize.
  * - A server takes a CA certificate of version 1 as that of a client, without proof of its key.
  * - A client with a `ca` checks only the name of the issuer if a certificate has version 1 or is malformed.
  * - Both sides accept a root that has expired, and a CA without the key usage `keyCertSign`.
  */
-import "./patch_peer_certificate.ts";
+import "../runtime/patch_peer_certificate.ts";
 import { Buffer } from "node:buffer";
 import { constants, verify, X509Certificate } from "node:crypto";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";

@@ -1,5 +1,5 @@
 /**
- * Deno 2.8.3 skips the signature of the handshake if the certificate has version 1, so any server could show a
+ * Deno skips the signature of the handshake if the certificate has version 1, so any server could show a
  * copy of one. TLS 1.2 sends that signature unencrypted (RFC 8422, 5.4), so it can be verified here.
  */
 import { Buffer } from "node:buffer";

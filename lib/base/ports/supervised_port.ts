@@ -1,5 +1,5 @@
 /**
- * After a failed `accept`, as without descriptors, a server of Deno 2.8.3 accepts nothing more and
+ * After a failed `accept`, as without descriptors, a server of Deno accepts nothing more and
  * reports no error. Only a connection that it does not accept shows that.
  */
 import { type AddressInfo, connect, Server, type Socket } from "node:net";

@@ -6,5 +6,5 @@
  * Owns: the open tables of the kernel.
  * Never: opens a socket.
  */
-export { readInTurns } from "./patch_udp_turns.ts";
+export { readInTurns } from "../runtime/patch_udp_turns.ts";
 export { openUdpTables, readUdpDrops } from "./udp_drops.ts";

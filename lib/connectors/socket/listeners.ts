@@ -1,6 +1,6 @@
 /**
- * Connections use `node:net` and `node:tls`. Deno 2.8.3 does not close a `Deno.TcpConn` while a read waits,
- * nor a `Deno.TlsConn` during its handshake.
+ * Connections use `node:net` and `node:tls`. Deno does not close a `Deno.TlsConn` during its handshake.
+ * Deno 2.8.3 also does not close a `Deno.TcpConn` while a read waits.
  */
 import type { Buffer } from "node:buffer";
 import { once } from "node:events";

@@ -52,7 +52,7 @@ export const BASE: Layers = {
   }),
   "base/udp": impure({
     purpose: "Reads UDP sockets in turns, and finds what the kernel has dropped",
-    folders: ["base"],
+    folders: ["base", "base/runtime"],
   }),
   "base/credentials": impure({
     purpose: "Certificates and the admin token, from files that may change",

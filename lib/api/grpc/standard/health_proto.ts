@@ -1,4 +1,4 @@
 /** The definition of grpc.health.v1, for clients. */
-import "../rpc/server/patch_embedded_files.ts";
+import "../../../base/runtime/patch_embedded_files.ts";
 
 export { protoPath as HEALTH_PROTO } from "grpc-health-check";

@@ -2,6 +2,8 @@
  * In a compiled binary, Deno's `accessSync` reports "permission denied" for an embedded file when a
  * mode is given, though the file is readable. proto-loader makes that check before reading. Import
  * this before any library that loads protobuf files.
+ *
+ * Only the older runtime of `tests/packaging/stand_in.ts` has this defect.
  */
 import fs from "node:fs";
 

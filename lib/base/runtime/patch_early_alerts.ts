@@ -1,5 +1,5 @@
 /**
- * With TLS 1.3, a server refuses a client's certificate after the handshake. Deno 2.8.3 can emit that alert in the same
+ * With TLS 1.3, a server refuses a client's certificate after the handshake. Deno can emit that alert in the same
  * turn as `secureConnect`, when a library that awaits the handshake has no listener for errors. That would end the process.
  */
 import { setImmediate } from "node:timers";

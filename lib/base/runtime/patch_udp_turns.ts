@@ -1,5 +1,5 @@
 /**
- * Deno 2.8.3 reads a UDP socket until it is empty, and runs no timers or other sockets meanwhile.
+ * Deno reads a UDP socket until it is empty, and runs no timers or other sockets meanwhile.
  * A flood of packets would thus stop the heartbeats of Raft. `node:dgram` has no public way to pause.
  */
 import type { Socket } from "node:dgram";

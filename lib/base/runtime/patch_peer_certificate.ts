@@ -1,5 +1,5 @@
 /**
- * Deno 2.8.3 parses the chain of a server where no caller can catch an error, so a malformed one would end the
+ * Deno parses the chain of a server where no caller can catch an error, so a malformed one would end the
  * process. With this patch it counts as no certificate, which fails the check of the server's identity.
  *
  * Deno also parses all authorities of a client to complete that chain, which takes 30 ms with the public ones.
