@@ -59,3 +59,9 @@ export class DamagedDataError extends FatalError {}
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Throws the reason of a failed `fetch`, whose own message is only "fetch failed". */
+export function throwFetchCause(error: unknown): never {
+  const isWrapped = error instanceof TypeError && error.message === "fetch failed";
+  throw isWrapped && error.cause ? new TypeError(messageOf(error.cause), { cause: error }) : error;
+}

@@ -1,6 +1,6 @@
 import { bypassesProxy, explainTlsFailure } from "../base/credentials/mod.ts";
 import type { VerifyingAgent } from "../base/https/mod.ts";
-import { messageOf } from "../base/mod.ts";
+import { messageOf, throwFetchCause } from "../base/mod.ts";
 import { StepUnavailableError } from "./step.ts";
 import {
   forOtherOrigins,
@@ -49,7 +49,7 @@ export class HttpClient {
       return await this.#send(url, init, isOwn);
     }
     try {
-      return await fetch(url.href, { ...init, redirect: "manual" });
+      return await fetch(url.href, { ...init, redirect: "manual" }).catch(throwFetchCause);
     } catch (error) {
       if (url.protocol !== "https:") throw error;
       if (!REFUSED_BY_FETCH.test(messageOf(error))) throw this.#explain(error, url) ?? error;

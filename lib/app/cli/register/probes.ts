@@ -15,7 +15,7 @@ import {
   type TlsSettingNames,
 } from "../../../base/credentials/mod.ts";
 import { sendRequest, VerifyingAgent } from "../../../base/https/mod.ts";
-import { messageOf } from "../../../base/mod.ts";
+import { messageOf, throwFetchCause } from "../../../base/mod.ts";
 import type { Check } from "./request.ts";
 
 /** Resolves if the server is healthy, and rejects with the reason if not. */
@@ -136,7 +136,7 @@ function createSender(
   const { serverName } = readTls();
   if (url.protocol === "http:" && serverName === undefined) {
     const client = createDirectClient(url, { poolMaxIdlePerHost: 0 });
-    return (signal) => fetch(url, { client, signal, redirect: "manual" });
+    return (signal) => fetch(url, { client, signal, redirect: "manual" }).catch(throwFetchCause);
   }
   const agent = url.protocol === "http:"
     ? new Agent({ keepAlive: false })
