@@ -3,6 +3,8 @@
  * A flood of packets would thus stop the heartbeats of Raft. `node:dgram` has no public way to pause.
  */
 import type { Socket } from "node:dgram";
+// Deno emits no `close` of a UDP socket unless this module is loaded.
+import "node:process";
 import { assertInvariant, type Timers } from "../mod.ts";
 import { yieldToIo } from "../wait.ts";
 
@@ -10,15 +12,14 @@ type Handle = { recvStart(): void; recvStop(): void };
 
 /** Pauses the socket regularly. The kernel drops the packets that do not fit into its buffer meanwhile. */
 export function readInTurns(socket: Socket, timers: Timers, packetsPerTurn: number): void {
-  const handle: Handle | undefined = Object.getOwnPropertySymbols(socket)
-    .map((key) => Reflect.get(socket, key)?.handle).find(Boolean);
-  assertInvariant(handle !== undefined, "a UDP socket has no handle");
+  const state: { readonly handle: Handle | null } | undefined = Object.getOwnPropertySymbols(socket)
+    .map((key) => Reflect.get(socket, key)).find((value) => value?.handle);
+  assertInvariant(state !== undefined, "a UDP socket has no handle");
   let packetCount = 0;
-  let isClosed = false;
-  socket.once("close", () => isClosed = true);
   socket.on("message", () => {
     if (++packetCount % packetsPerTurn !== 0) return;
-    handle.recvStop();
-    void yieldToIo(timers).then(() => isClosed || handle.recvStart());
+    // Reading a closed handle loops forever. `close()` clears `handle` at once; its event can follow the pause.
+    state.handle?.recvStop();
+    void yieldToIo(timers).then(() => state.handle?.recvStart());
   });
 }
