@@ -1,5 +1,5 @@
 /** gRPC helpers for services: serve methods and call others. */
-import "../../lib/base/runtime/patch_http2_destroy.ts";
+import "../../lib/base/runtime/patch_http2.ts";
 import {
   Client,
   credentials,

@@ -4,7 +4,7 @@
  *
  * Arguments: `--events=FILE [--only=NAME] TEST_FILE...`. Tests that have a result in the events are left out.
  */
-import "../../lib/base/runtime/patch_http2_destroy.ts";
+import "../../lib/base/runtime/patch_http2.ts";
 import { parseArgs } from "@std/cli";
 import { resolve, toFileUrl } from "@std/path";
 import fc from "fast-check";

@@ -4,7 +4,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
+import { rootCertificates } from "node:tls";
 import { join } from "@std/path";
+import { freeAddress } from "../../scripts/ports.ts";
 import { ROOT } from "../../scripts/program.ts";
 import { Project } from "../cluster/generated_services/project.ts";
 import { TestAuthority } from "../support/certificates.ts";
@@ -51,4 +53,31 @@ Deno.test("a TypeScript service does not call a node whose certificate has a wro
     } finally {
       server.close();
     }
+  }));
+
+Deno.test("a TypeScript service without a CA sends only its own certificate", () =>
+  withTempDir(async (dir) => {
+    const { cert, key, ca } = await (await TestAuthority.create(dir)).node("service");
+    const roots = join(dir, "roots.pem");
+    await Deno.writeTextFile(roots, rootCertificates.join("\n"));
+    const address = freeAddress();
+    await using sink = new Project("typescript", "sink", dir);
+    await sink.create();
+    sink.start({
+      CONVEYOR_SERVER: freeAddress(),
+      SERVICE_ADDR: address,
+      SERVICE_TLS__CERT: cert,
+      SERVICE_TLS__KEY: key,
+      GRPC_DEFAULT_SSL_ROOTS_FILE_PATH: roots,
+    });
+    await until("the service has started", () => sink.read("log").includes("failed") || undefined);
+    const port = Number(address.split(":")[1]);
+    const caCerts = [await Deno.readTextFile(ca)];
+    using connection = await Deno.connectTls({
+      hostname: "127.0.0.1",
+      port,
+      caCerts,
+      alpnProtocols: ["h2"],
+    });
+    assert.equal((await connection.handshake()).alpnProtocol, "h2");
   }));

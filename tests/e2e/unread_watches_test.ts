@@ -1,7 +1,7 @@
 // Watches whose clients stop reading, beside those that read.
 
 import assert from "node:assert/strict";
-import { connect } from "node:http2";
+import { connect, constants } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { status as Code } from "@grpc/grpc-js";
 import { eventually } from "../support/eventually.ts";
@@ -101,3 +101,14 @@ Deno.test("a client with a large window that does not read its connection counts
       assert.equal(Number(trailers?.["grpc-status"]), Code.RESOURCE_EXHAUSTED);
     }
   }, LOWEST_LIMIT));
+
+Deno.test("a stop resets a paused watch with a code that clients retry", () =>
+  withNode(async (node) => {
+    using client = await openClient(node);
+    const { stream } = await client.watch();
+    stream.pause();
+    await registerLarge(node, 10);
+    await node.stop();
+    await eventually("the stream is reset", () => stream.closed);
+    assert.equal(stream.rstCode, constants.NGHTTP2_ENHANCE_YOUR_CALM);
+  }));

@@ -1,4 +1,4 @@
-import "../../lib/base/runtime/patch_http2_destroy.ts";
+import "../../lib/base/runtime/patch_http2.ts";
 import { Buffer } from "node:buffer";
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 import type { ClientMethod } from "./grpc_client.ts";

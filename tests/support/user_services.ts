@@ -1,6 +1,6 @@
 // Transform and sink services, such as users write them.
 
-import "../../lib/base/runtime/patch_http2_destroy.ts";
+import "../../lib/base/runtime/patch_http2.ts";
 import type { Buffer } from "node:buffer";
 import {
   loadPackageDefinition,

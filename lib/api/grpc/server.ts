@@ -1,4 +1,4 @@
-import "../../base/runtime/patch_http2_destroy.ts";
+import "../../base/runtime/patch_http2.ts";
 import "../../base/runtime/patch_http_status.ts";
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
 import {
@@ -130,6 +130,9 @@ export interface GrpcServer {
 /** Failed calls are logged at most this often; repeated lines are counted. */
 const ERROR_LOG_INTERVAL_MS = 1_000;
 
+/** The part of a stop's grace period in which clients can read the rest of their streams. */
+const UNREAD_SHARE_OF_GRACE = 0.8;
+
 /** Starts serving. Throws ConveyorError if it cannot listen on the address. */
 export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
   // grpc-js would write to the console.
@@ -185,6 +188,8 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<GrpcS
       stopChecks();
       health.setServing(false);
       const closed = listener.close();
+      // A client that has not read its status by the end would get CANCELLED, and not retry.
+      streams.resetAllAfter(graceMs * UNREAD_SHARE_OF_GRACE);
       streams.endAll(new ConveyorError("unavailable", "the node is stopping"));
       connections.drain(graceMs);
       const cancels = [

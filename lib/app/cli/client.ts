@@ -286,8 +286,9 @@ export function readStream<Request, Response>(
     });
     stream.on("end", resolve);
     stream.on("error", (error: ServiceError) => {
-      // grpc-js reports CANCELLED if the connection is lost.
-      const isLost = error.code === Code.CANCELLED;
+      // grpc-js reports CANCELLED if the connection is lost, and INTERNAL if a proxy resets the stream.
+      const isLost = error.code === Code.CANCELLED ||
+        (error.code === Code.INTERNAL && error.details.startsWith("Received RST_STREAM"));
       reject(isLost ? statusError(Code.UNAVAILABLE, "connection lost") : error);
     });
   });

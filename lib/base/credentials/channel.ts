@@ -2,7 +2,7 @@
  * Credentials of gRPC clients. Apart from `mod.ts`, so that what makes no gRPC calls does not load
  * grpc-js.
  */
-import "../runtime/patch_http2_destroy.ts";
+import "../runtime/patch_http2.ts";
 import { Buffer } from "node:buffer";
 import { isIP } from "node:net";
 import { env } from "node:process";

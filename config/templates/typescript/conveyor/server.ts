@@ -19,6 +19,8 @@ export type Handlers = Readonly<Record<string, (request: Message) => Promise<Mes
 
 /** The default of 4 MiB would turn larger records into dead letters. */
 const MAX_REQUEST_BYTES = 64 << 20;
+/** Time for the last answers to reach their callers. */
+const LINGER_SECONDS = 3;
 /** The answer SERVING of grpc.health.v1.Health. */
 const SERVING = Buffer.from([8, 1]);
 
@@ -26,11 +28,12 @@ export async function serve(
   serviceId: string,
   handlers: Handlers,
   stopped: AbortSignal,
-): Promise<{ server: Server; endpoint: Message }> {
+): Promise<{ shutDown: () => Promise<void>; endpoint: Message }> {
   const tls = readServerTls();
   const server = new Server({ "grpc.max_receive_message_length": MAX_REQUEST_BYTES });
+  const openCalls = new Set<object>();
   for (const [method, handle] of Object.entries(handlers)) {
-    const answer = oneAtATime(serviceId, tls, handle);
+    const answer = oneAtATime(serviceId, tls, handle, openCalls);
     server.addService({ method: findMethod(method) }, { method: answer });
   }
   addHealth(server, stopped);
@@ -42,7 +45,22 @@ export async function serve(
       resolve(port);
     });
   });
-  return { server, endpoint: { host: hostOf(address), port, use_tls: tls !== undefined } };
+  return {
+    shutDown: () => shutDown(server, openCalls),
+    endpoint: { host: hostOf(address), port, use_tls: tls !== undefined },
+  };
+}
+
+/** Waits for the open calls. A client without calls may never close its connection. */
+function shutDown(server: Server, openCalls: ReadonlySet<object>): Promise<void> {
+  return new Promise((resolve) => {
+    server.tryShutdown(() => resolve());
+    let idleSeconds = 0;
+    setInterval(() => {
+      idleSeconds = openCalls.size === 0 ? idleSeconds + 1 : 0;
+      if (idleSeconds === LINGER_SECONDS) resolve();
+    }, 1_000);
+  });
 }
 
 /** Handles one request at a time, so that the user's function runs only once at the same time. */
@@ -50,9 +68,13 @@ function oneAtATime(
   serviceId: string,
   tls: ServerTls | undefined,
   handle: Handlers[string],
+  openCalls: Set<object>,
 ): handleUnaryCall<Message, Message> {
   let last = Promise.resolve();
   return (call, reply) => {
+    openCalls.add(call);
+    // grpc-js emits this after every end of a call.
+    call.on("cancelled", () => openCalls.delete(call));
     if (tls?.accepts(call.getAuthContext().sslPeerCertificate) === false) {
       const details = "the CA has not signed the certificate of the caller";
       return reply({ code: Code.UNAUTHENTICATED, details });

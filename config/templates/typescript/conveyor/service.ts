@@ -23,16 +23,15 @@ export async function runService({ name, type, handlers = {}, work }: Service): 
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => stop.abort());
   const router = new Router();
   const service_id = `${name}-${randomUUID().slice(0, 8)}`;
-  const { server, endpoint } = await serve(service_id, handlers, stop.signal);
+  const { shutDown, endpoint } = await serve(service_id, handlers, stop.signal);
   const worked = work?.(router, stop.signal).then(() => stop.abort());
   const registration = new Registration(router, { service_id, name, service_type: type }, endpoint);
   await registration.keep(stop);
 
   log("stopping");
   const isDraining = await registration.deregister({ graceful: true });
-  const answered = new Promise((resolve) => server.tryShutdown(resolve));
   const isFinished = await Promise.race([
-    Promise.all([answered, worked]).then(() => true),
+    Promise.all([shutDown(), worked]).then(() => true),
     setTimeout(STOP_SECONDS * 1_000, false),
   ]);
   if (isDraining) await registration.deregister({ graceful: false });

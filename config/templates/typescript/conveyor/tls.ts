@@ -1,5 +1,5 @@
 /** Reads certificates from the files that environment variables name. */
-import "./patch_http2_destroy.ts";
+import "./patch_http2.ts";
 import { type ChannelOptions, Client, credentials, ServerCredentials } from "@grpc/grpc-js";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
@@ -17,7 +17,7 @@ const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 const MAX_CHAIN_LENGTH = 8;
 
 /**
- * Deno 2.8 skips the signature of some certificates, and resumes the sessions of clients that it has
+ * Deno skips the signature of some certificates, and resumes the sessions of clients that it has
  * refused. So the signatures are checked again.
  */
 function isSignedBy(ca: Buffer, peer: Chain | undefined): boolean {
@@ -93,7 +93,8 @@ export function readServerTls(): ServerTls | undefined {
   }
   const pair = { cert_chain: cert, private_key: key };
   return {
-    credentials: ServerCredentials.createSsl(ca, [pair], ca !== null),
+    // Without a CA, grpc-js can take the public ones, all of which Deno would send to each client.
+    credentials: ServerCredentials.createSsl(ca ?? Buffer.alloc(0), [pair], ca !== null),
     accepts: (caller) => ca === null || isSignedBy(ca, caller),
   };
 }

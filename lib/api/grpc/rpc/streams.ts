@@ -16,6 +16,7 @@ export type RawStream = ServerWritableStream<Buffer, Buffer> | ServerDuplexStrea
 
 interface Endable {
   end(error: Error): void;
+  resetAfter(delayMs: Millis): void;
   readonly access: Pick<CallAccess, "identity">;
 }
 
@@ -41,6 +42,10 @@ export class OpenStreams {
       if (isValid(stream.access.identity)) continue;
       stream.end(unauthenticated("the token has been revoked or has expired"));
     }
+  }
+
+  resetAllAfter(delayMs: Millis): void {
+    for (const stream of this.#open) stream.resetAfter(delayMs);
   }
 
   endAll(error: Error): void {

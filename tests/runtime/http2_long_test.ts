@@ -5,14 +5,24 @@ import { once } from "node:events";
 import http2 from "node:http2";
 import type { AddressInfo } from "node:net";
 import { join } from "@std/path";
+import { Metadata, status as Code } from "@grpc/grpc-js";
+import { readStream } from "../../lib/app/cli/client.ts";
 import { ROOT } from "../../scripts/program.ts";
 import { Project } from "../cluster/generated_services/project.ts";
 import { eventually } from "../support/eventually.ts";
+import { GrpcClient } from "../support/grpc_client.ts";
 import { needs, UnmetNeed } from "../support/needs/mod.ts";
-import { runCommand, runProgram, withNode, withTempDir } from "../support/nodes.ts";
+import {
+  PROTOS,
+  runCommand,
+  runDeno,
+  runProgram,
+  withNode,
+  withTempDir,
+} from "../support/nodes.ts";
 import { until } from "../support/until.ts";
 
-const PATCH = "lib/base/runtime/patch_http2_destroy.ts";
+const PATCH = "lib/base/runtime/patch_http2.ts";
 const env = { MALLOC_PERTURB_: "165", GLIBC_TUNABLES: "glibc.malloc.tcache_count=0" };
 
 function test(name: string, body: () => Promise<void>): void {
@@ -52,7 +62,7 @@ function endSessions(ending: string, ...flags: string[]) {
   const program = [
     "-A",
     "--v8-flags=--expose-gc",
-    "tests/runtime/http2_destroy_program.ts",
+    "tests/runtime/programs/http2_sessions.ts",
     ending,
   ];
   return runCommand([
@@ -68,7 +78,7 @@ function endSessions(ending: string, ...flags: string[]) {
 
 test("Deno crashes after a GOAWAY without the patch", async () => {
   const { code } = await endSessions("the client says GOAWAY");
-  assert.ok(code > 128, `exit code ${code}: if Deno no longer has the defect, ${PATCH} can go`);
+  assert.ok(code > 128, `exit code ${code}: if Deno no longer has the defect, the patch can go`);
 });
 
 test("with the patch, a session can end from any callback", async () => {
@@ -82,6 +92,21 @@ test("with the patch, a session can end from any callback", async () => {
     assert.deepEqual([code, stdout], [0, "alive\n"], `${ending}: ${stderr}`);
   }
 });
+
+for (
+  const [name, ending, defect] of [
+    ["a GOAWAY right behind a request ends a server", "goaway", /The stream has been destroyed/],
+    ["a stream with unsent data outlives its reset", "reset", /^kept/],
+  ] as const
+) {
+  test(`${name} only without the patch`, async () => {
+    const program = ["-A", "tests/runtime/programs/http2_frames.ts", ending];
+    const patched = await runDeno(["run", `--preload=./${PATCH}`, ...program]);
+    assert.deepEqual([patched.code, patched.stdout], [0, "gone\n"], patched.stderr);
+    const { stdout, stderr } = await runDeno(["run", ...program]);
+    assert.match(stdout + stderr, defect, "Deno no longer has the defect; the patch can go");
+  });
+}
 
 test("a node and a TypeScript service survive the GOAWAY of their clients and servers", () =>
   withNode((node) =>
@@ -97,6 +122,12 @@ test("a node and a TypeScript service survive the GOAWAY of their clients and se
       );
       assert.ok(leaving.callCount() > 0);
       await visitAndSayGoaway(address);
+      // A connection without calls must not hold up the stop.
+      using silent = await Deno.connect({
+        hostname: "127.0.0.1",
+        port: Number(address.split(":")[1]),
+      });
+      await silent.read(new Uint8Array(1));
       await sink.stop();
       await node.stop();
     }), { env }));
@@ -107,6 +138,19 @@ test("a command survives the GOAWAY of a node", async () => {
     env,
   });
   assert.deepEqual([code, leaving.callCount() > 0], [1, true], stderr);
+});
+
+test("a command takes a reset stream for a lost connection, after which a watch resumes", async () => {
+  using leaving = await startLeavingServer();
+  using client = new GrpcClient(leaving.address);
+  const read = readStream(
+    client.channel,
+    PROTOS.registry.WatchServices,
+    {},
+    new Metadata(),
+    () => true,
+  );
+  await assert.rejects(read, { code: Code.UNAVAILABLE, details: "connection lost" });
 });
 
 test("a node survives the GOAWAY of a service", () =>
@@ -135,5 +179,5 @@ test("a node survives the GOAWAY of a service", () =>
 
 Deno.test("the TypeScript starter has the same patch", () => {
   const read = (path: string) => Deno.readTextFileSync(join(ROOT, path));
-  assert.equal(read("config/templates/typescript/conveyor/patch_http2_destroy.ts"), read(PATCH));
+  assert.equal(read("config/templates/typescript/conveyor/patch_http2.ts"), read(PATCH));
 });
