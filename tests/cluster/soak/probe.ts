@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { getHeapSpaceStatistics, getHeapStatistics, writeHeapSnapshot } from "node:v8";
 
 const FOLDER = Deno.env.get("SOAK_PROBE");
-const { gc } = globalThis as unknown as { readonly gc: () => void };
+const { gc } = globalThis as unknown as { readonly gc: (options?: object) => void };
 
 /** V8 still compiles rare paths after an hour. The trusted space has their bytecode and metadata. */
 function codeBytes(): number {
@@ -19,7 +19,8 @@ async function report(): Promise<void> {
   gc();
   // Finalizers run after a collection, and release more for the next.
   await sleep(10);
-  gc();
+  // Each forced collection leaves a page that is mostly empty, 1 MiB a minute in all. This kind compacts them.
+  gc({ type: "major", flavor: "last-resort" });
   const { heapUsed, external, rss } = Deno.memoryUsage();
   const heapBytes = heapUsed + external - codeBytes();
   const nativeBytes = rss - external - getHeapStatistics().total_physical_size;
