@@ -1,5 +1,6 @@
 /** Jobs with NATS, Redis and MongoDB. Both programs wait for the server's ack of every record. */
 import { join } from "@std/path";
+import { eachVersion } from "../support/versions.ts";
 import { isMet } from "../../../tests/support/needs/mod.ts";
 import { TestMongo } from "../../../tests/support/servers/mongodb.ts";
 import { TestNats } from "../../../tests/support/servers/nats.ts";
@@ -149,7 +150,10 @@ function toRuns(dir: string, count: number, setup: Setup): Awaited<ReturnType<Jo
     : async (): Promise<boolean> => await setup.countWritten() >= keptOf(count);
   return {
     runs: new Map([
-      ["conveyor", checked("conveyor", () => runNode(dir, { ...setup.spec, steps: STEPS }, count))],
+      ...eachVersion((program) => () =>
+        runNode(dir, { ...setup.spec, steps: STEPS }, count, program)
+      )
+        .map(([name, run]) => [name, checked(name, run)] as const),
       ...ifBento(checked("bento", () => runBento(dir, config, isDone))),
     ]),
     [Symbol.asyncDispose]: () => setup.server[Symbol.asyncDispose](),
