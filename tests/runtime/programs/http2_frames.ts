@@ -21,6 +21,12 @@ const server = http2.createServer().on("stream", (stream: ServerHttp2Stream) => 
   stream.respond();
   stream.write(new Uint8Array(1_000_000));
 });
+// The native session is never freed here, so that reading freed memory cannot hide these defects.
+server.on("session", (session) => {
+  const key = Object.getOwnPropertySymbols(session).find((it) => it.description === "kHandle")!;
+  const handle = Reflect.get(session, key);
+  handle.destroy = () => setTimeout(() => handle.ondone?.());
+});
 await once(server.listen(0, "127.0.0.1"), "listening");
 const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
 client.on("error", () => {}).resume();
