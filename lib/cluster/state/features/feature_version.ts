@@ -22,8 +22,9 @@ import type { Command, CommandType } from "../command.ts";
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
  * 7: the plan of all partitions; workers; siblings of a registration; options with `since: 7`.
+ * 8: a worker's records are on two voters; nodes report their load.
  */
-export const FEATURE_VERSION = 7;
+export const FEATURE_VERSION = 8;
 
 export const COPIES_VERSION = 3;
 
