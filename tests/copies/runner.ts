@@ -2,6 +2,7 @@
  * Runs a scenario of `OwnerCore`: commands, a line `----`, and what the core does after each of them.
  *
  *   peers 2 3@7 4@9-away [old]   the other voters, with the revision of their last event
+ *   need 2                       the next `peers` asks for this many copies, as on a worker
  *   silent 2:10000               for how long nodes have not answered the leader
  *   own P EPOCH [LAST] [FACT…]   this node owns P, with records up to LAST; P is marked, and has no gap
  *   other P EPOCH [FACT…]        another node owns P
@@ -9,7 +10,7 @@
  *   done TASK [P…]               ends the open run; the owner has got the copies of these partitions
  *   store P 1-5 [2@7]            entries are on disk; that node keeps its copy
  *   commit P OFFSET
- *   sent HOLDER [P 1-5 …]        ends the open send; without spans, all of it is stored
+ *   sent 2+3 [P 1-5 …]           ends the open send; without spans, all of it is stored
  *   fail                         ends it without a holder
  *   has NODE [P 1-5 …]           ends the open comparison with that node
  *   letters LAST                 the dead letters up to LAST have to be found again
@@ -29,6 +30,7 @@ import {
   type OwnerInput,
   type Peer,
   type Portion,
+  type Range,
   type Span,
   type Task,
   type View,
@@ -42,6 +44,7 @@ const FACTS: Readonly<Record<string, Partial<View>>> = {
   unmarked: { copies: "started" },
   unwanted: { wantsCopies: false },
   "excused-5": { excused: [nodeId(5)] },
+  "one-voter": { hasTwoVoters: false },
   records: { hasRecords: true },
   copies: { hasCopies: true },
 };
@@ -60,6 +63,7 @@ class Run {
   readonly #core = new OwnerCore();
   readonly #epochs = new Map<string, number>([[NEW_LETTERS, 1]]);
   #now = 0;
+  #copyCount = 1;
   /** Of the last request. */
   #lane: Lane = "records";
   #sending: readonly Portion[] = [];
@@ -84,8 +88,16 @@ class Run {
     switch (name) {
       case "peers": {
         const peers = args.filter((it) => it !== "old").map(parsePeer);
-        return { type: "peers", peers, canCompare: !args.includes("old") };
+        return {
+          type: "peers",
+          peers,
+          copyCount: this.#copyCount,
+          canCompare: !args.includes("old"),
+        };
       }
+      case "need":
+        this.#copyCount = Number(first);
+        return { type: "tick" };
       case "silent": {
         const pairs = args.map((it) => it.split(":").map(Number) as [NodeId, number]);
         return { type: "silences", silences: new Map(pairs) };
@@ -108,10 +120,11 @@ class Run {
         return { type: "passed", lane, log: first, upTo: BigInt(second) };
       case "sent": {
         const done = args.length > 1 ? this.#parsePortions(args.slice(1)) : this.#sending;
-        return { type: "sent", lane, holder: nodeId(Number(first)), done, hasFailed: false };
+        const holders = first.split("+").map((id) => nodeId(Number(id)));
+        return { type: "sent", lane, holders, done, hasFailed: false };
       }
       case "fail":
-        return { type: "sent", lane, holder: undefined, done: [], hasFailed: true };
+        return { type: "sent", lane, holders: [], done: [], hasFailed: true };
       case "has": {
         const found = this.#parsePortions(args.slice(1));
         return { type: "compared", lane, nodeId: nodeId(Number(first)), found };
@@ -160,7 +173,8 @@ class Run {
         return `tidy ${effect.nodeId}${effect.isHolder ? " as the holder" : ""}`;
       default: {
         const portions = effect.portions.flatMap((it) => [it.log, ...it.spans.map(formatSpan)]);
-        return [effect.type, ..."nodeId" in effect ? [effect.nodeId] : [], ...portions].join(" ");
+        if (effect.type === "drop") return ["drop", effect.nodeId, ...portions].join(" ");
+        return ["send", ...portions, ...effect.keptBy.map((id) => `except to ${id}`)].join(" ");
       }
     }
   }
@@ -170,7 +184,7 @@ class Run {
     const role = roles.get(log);
     const { phase, ranges = [] } = (role ? records : letters.replication).stateOf(log) ?? {};
     if (role === undefined && ranges.length === 0) return "";
-    const places = ranges.map((it) => `${formatSpan(it)}:${it.place}`);
+    const places = ranges.map((it) => `${formatSpan(it)}:${formatPlace(it)}`);
     return [log, role?.name, phase?.name, ...places].filter(Boolean).join(" ");
   }
 }
@@ -181,7 +195,7 @@ function parseView(standing: View["standing"], [log = "", epoch, ...words]: stri
   if (unknown !== undefined) throw new Error(`unknown fact ${unknown}`);
   const view: View = {
     ...{ log, epoch: Number(epoch), standing, gap: "none", copies: "marked", wantsCopies: true },
-    ...{ excused: [], last, hasRecords: false, hasCopies: false },
+    ...{ excused: [], last, hasTwoVoters: true, hasRecords: false, hasCopies: false },
   };
   return Object.assign(view, ...words.map((word) => FACTS[word]));
 }
@@ -198,4 +212,8 @@ function parseSpan(word: string): Span {
 
 function formatSpan({ first, last }: Span): string {
   return `${first}-${last}`;
+}
+
+function formatPlace({ place: { state, holders } }: Range): string {
+  return [...holders, ...state === "copied" ? [] : [state]].join("+");
 }

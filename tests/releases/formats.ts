@@ -36,6 +36,7 @@ import {
   encodeSnapshot,
   FEATURE_VERSION,
   ReplicatedState,
+  WORKERS_VERSION,
 } from "../../lib/cluster/state/mod.ts";
 import type { DataDir, NoteChange } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
@@ -259,7 +260,7 @@ const RETENTION_HISTORY: readonly Command[] = [
 
 /** Leads to every record of workers. */
 const WORKER_HISTORY: readonly Command[] = [
-  { type: "raise_feature_version", version: FEATURE_VERSION },
+  { type: "raise_feature_version", version: WORKERS_VERSION },
   { type: "enroll_worker", incarnation: "a", members: [nodeId(1)] },
   {
     type: "claim_partitions",

@@ -290,6 +290,8 @@ export class MemoryPlane implements ControlPlane {
     return Promise.reject(new ConveyorError("unavailable", "the cluster has one member"));
   }
 
+  holdUpgradeUntil(): void {}
+
   handleMemberCalls(_answer: (request: Uint8Array) => Promise<Uint8Array>): void {}
 
   #bookmark({ request, listener }: Watcher): void {

@@ -327,6 +327,9 @@ export interface ControlPlane {
     options?: CallOptions & { readonly topic?: MemberTopic },
   ): Promise<Uint8Array>;
 
+  /** A worker keeps its cluster at feature version 7, in which its disk counts, until `isOnVoters` is true. */
+  holdUpgradeUntil(isOnVoters: () => boolean): void;
+
   /** The default topic is `records`. */
   handleMemberCalls(
     handler: (request: Uint8Array) => Promise<Uint8Array>,

@@ -14,10 +14,13 @@ import {
   checkFeature,
   type Command,
   encodeCommand,
+  FEATURE_VERSION,
   isOutcomeOf,
   type ReplicatedState,
   type SaveCheckpoint,
   SIBLINGS_VERSION,
+  TWO_VOTERS_VERSION,
+  WORKERS_VERSION,
 } from "../state/mod.ts";
 import type { Identity } from "../storage/mod.ts";
 import type { Tracing } from "../../base/telemetry/mod.ts";
@@ -110,6 +113,7 @@ export class NodeControlPlane implements ControlPlane {
   readonly #handler: RequestHandler;
   readonly #uploader: CheckpointUploader;
   #isClosed = false;
+  #isOnVoters = (): boolean => false;
 
   constructor(options: ControlPlaneOptions) {
     this.#options = options;
@@ -123,7 +127,11 @@ export class NodeControlPlane implements ControlPlane {
       timers,
       checkOpen: () => this.#checkOpen(),
     });
-    this.#handler = new RequestHandler({ ...options, status: () => this.#ownStatus() });
+    this.#handler = new RequestHandler({
+      ...options,
+      status: () => this.#ownStatus(),
+      supportedVersion: () => this.#supportedVersion(),
+    });
     const idPrefix = options.uploadIdPrefix;
     this.#uploader = new CheckpointUploader({ plane: this, clock, timers, entryBytes, idPrefix });
   }
@@ -406,6 +414,17 @@ export class NodeControlPlane implements ControlPlane {
         waiter.reject,
       );
     }, () => controller.abort());
+  }
+
+  holdUpgradeUntil(isOnVoters: () => boolean): void {
+    this.#isOnVoters = isOnVoters;
+  }
+
+  #supportedVersion(): number {
+    const { nodeId } = this.#options.identity;
+    const mayUpgrade = this.localState.featureVersion >= TWO_VOTERS_VERSION ||
+      !this.localMembers.some(({ id, worker }) => id === nodeId && worker) || this.#isOnVoters();
+    return mayUpgrade ? FEATURE_VERSION : WORKERS_VERSION;
   }
 
   handleMemberCalls(

@@ -14,6 +14,7 @@ import {
   RESETS_VERSION,
   RETENTION_VERSION,
   STAMPS_VERSION,
+  TWO_VOTERS_VERSION,
 } from "./features/feature_version.ts";
 import { checkGroupFence, checkPartitionOwner } from "./groups/fences.ts";
 import * as groups from "./groups/rules.ts";
@@ -32,6 +33,7 @@ import { reportPresence } from "./sources/presence_rules.ts";
 import * as sources from "./sources/rules.ts";
 import type { CreateToken } from "./tokens/commands.ts";
 import * as tokens from "./tokens/rules.ts";
+import { endVersion7, workerRulesOf } from "./sources/version_7_workers.ts";
 import { confirmWorker, enrollWorker } from "./sources/worker_rules.ts";
 
 /** The outcome of one command, and what it changed. */
@@ -112,6 +114,7 @@ function sourceTables(parts: StateParts): sources.SourceTables {
     pipelines: parts.pipelines,
     keepsResets: parts.featureVersion >= RESETS_VERSION,
     reopensReleased: parts.featureVersion >= STAMPS_VERSION,
+    workerRules: workerRulesOf(parts.featureVersion),
   };
 }
 
@@ -262,9 +265,12 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: tokens.revokeToken(parts.tokens, command) };
     case "raise_feature_version": {
       const changed = command.version > parts.featureVersion;
+      const endsVersion7 = parts.featureVersion < TWO_VOTERS_VERSION &&
+        command.version >= TWO_VOTERS_VERSION;
+      const ownershipChanges = endsVersion7 ? endVersion7(parts) : NO_CHANGES;
       if (changed) parts.featureVersion = command.version;
       if (parts.featureVersion >= CONTENT_KEYS_VERSION) parts.contentKeysAt ??= context.time;
-      return { outcome: { ok: true, result: { changed } } };
+      return { outcome: { ok: true, result: { changed } }, ownershipChanges };
     }
     default: {
       const unknown: never = command;

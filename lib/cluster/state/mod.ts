@@ -45,6 +45,7 @@ export {
   SAFE_REMOVALS_VERSION,
   SIBLINGS_VERSION,
   STAMPS_VERSION,
+  TWO_VOTERS_VERSION,
   UNSTARTED_VERSION,
   WORKERS_VERSION,
 } from "./features/feature_version.ts";
@@ -126,4 +127,3 @@ export {
   isReservedId,
   isWorker,
 } from "./sources/workers.ts";
-export { wouldLoseRecords } from "./sources/rules.ts";

@@ -2,11 +2,12 @@ import type { NodeId } from "../../base/mod.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
 import {
   canSpare,
-  findWorker,
   getOwnedPartitions,
   getOwnership,
   getUnsettledPartitions,
+  isWorker,
   type PartitionId,
+  TWO_VOTERS_VERSION,
 } from "../../cluster/state/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { findHolders } from "./copied_letters.ts";
@@ -26,6 +27,8 @@ export async function isDispensable(
 ): Promise<boolean> {
   const { copies: { placement }, pipelines } = records;
   if (!placement.isPossible) return false;
+  const { featureVersion, removedNodes } = plane.localState;
+  if (featureVersion >= TWO_VOTERS_VERSION && isWorker(removedNodes.workers, id)) return true;
   const { holders } = await findHolders(calls, records, id, []);
   const silent = plane.localMembers.filter((it) => it.voter && it.id !== id).map((it) => it.id)
     .filter((other) => !holders.some(({ nodeId }) => nodeId === other));
@@ -44,10 +47,9 @@ export async function isDispensable(
         (owner === id || owner === other || earlier.includes(other));
       return canSpare(state, ownership, id) && (excused.includes(id) || !silent.some(mayHold));
     };
-    // A worker can vanish before a holder has learned that it has no dead letters.
-    const worker = findWorker(state.removedNodes.workers, id);
-    const hasLetterCopies = (worker?.uncopiedSince === 0 && silent.length === 0) ||
-      holders.some((it) => it.isComplete && it.removalCount === state.removedNodes.removalCount);
+    const hasLetterCopies = holders.some((it) =>
+      it.isComplete && it.removalCount === state.removedNodes.removalCount
+    );
     return hasLetterCopies &&
       [...getOwnedPartitions(state, id), ...getUnsettledPartitions(state, id)].every(hasCopies);
   }, { ...options, consistency: "linearizable" });

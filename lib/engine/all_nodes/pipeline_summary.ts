@@ -1,7 +1,7 @@
 import { type NodeId, nodeId } from "../../base/mod.ts";
 import {
+  findAwaitedNodes,
   findLostRecords,
-  isGapOpen,
   type Pipeline,
   publicSourceOf,
   type ReplicatedState,
@@ -149,8 +149,8 @@ export function findMissingRecords(
   for (const { sourceId, partitions } of state.offsets.hasUnsettled ? state.offsets.values() : []) {
     const nodeIds = new Set<NodeId>();
     for (const { ownership } of partitions.values()) {
-      if (ownership === undefined || !isGapOpen(state, ownership)) continue;
-      for (const nodeId of ownership.earlier) nodeIds.add(nodeId);
+      if (ownership === undefined) continue;
+      for (const nodeId of findAwaitedNodes(state, ownership)) nodeIds.add(nodeId);
     }
     for (
       const nodeId of nodeIds.size === 0

@@ -1,9 +1,9 @@
 import type { NodeId } from "../../base/mod.ts";
 import {
+  canSpare,
   findPartitionsOn,
   getOwnership,
   isGapOpen,
-  isOnTwoDisks,
   type ReplicatedState,
 } from "../../cluster/state/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -51,7 +51,7 @@ export function findStrandedPartitions(
     (ownership, sourceId) =>
       absent.filter((id) =>
         id === ownership.owner
-          ? copiedSources?.has(sourceId) !== false || !isOnTwoDisks(state, ownership)
+          ? copiedSources?.has(sourceId) !== false || !canSpare(state, ownership, id)
           : ownership.earlier.includes(id) && copiedSources?.has(sourceId) &&
             !isGapOpen(state, ownership)
       ),

@@ -34,15 +34,7 @@ export async function departWorker(
 }
 
 async function leave(options: DepartureOptions): Promise<void> {
-  await checkHolders(options);
   await options.plane.changeMembers({ type: "leave", id: options.nodeId });
-}
-
-/** A holder of dead letters counts for some seconds after its failure. Fails with ConveyorError. */
-async function checkHolders({ nodeId, records: { copies } }: DepartureOptions): Promise<undefined> {
-  for (const id of copies.driver.core.letters.holders ?? []) {
-    await copies.holders.call(id, "letters/stages", { origin: nodeId });
-  }
 }
 
 /** Returns why it has not ended in time. */
@@ -54,8 +46,7 @@ async function handOver(options: DepartureOptions): Promise<string | undefined> 
     const failure = await retire(options).catch(reasonOf);
     const now = clock.monotonic();
     if (failure === undefined) answeredAt = now;
-    const obstacle = failure ?? findObstacle(options) ??
-      await checkHolders(options).catch(reasonOf);
+    const obstacle = failure ?? findObstacle(options);
     // Without a leader, the whole cluster is probably stopping.
     const isLate = now >= deadline || now - answeredAt >= WAIT_LIMITS.leaderMs;
     if (obstacle === undefined || isLate) return obstacle;

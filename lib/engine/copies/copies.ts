@@ -37,6 +37,7 @@ import { ReplayedLetters } from "./letters/replayed_letters.ts";
 import { Tasks } from "./tasks.ts";
 import { Upkeep } from "./upkeep.ts";
 import { Verification } from "./verification.ts";
+import { WorkerUpgrade } from "./worker_upgrade.ts";
 
 /** What ownership and copies use of the record path, and the events that they report to it. */
 export type CopiesPorts =
@@ -71,6 +72,7 @@ export class Copies {
   readonly copyStore: CopyStore;
   readonly replayed: ReplayedLetters;
   readonly #comparisons: Comparisons;
+  readonly #adoption: LetterAdoption;
   readonly #offers: Offers;
   readonly #lostKeys: LostKeys;
   readonly #verification: Verification;
@@ -124,6 +126,7 @@ export class Copies {
       writer,
       deadLetterIndex,
       copyStore,
+      holders,
       placement,
       start,
       syncedRevision: recovered.syncedRevision,
@@ -205,7 +208,13 @@ export class Copies {
       copyStore,
       driver,
     });
-    const adoption = new LetterAdoption({ ...node, holders, placement, letterStore, driver });
+    const adoption = this.#adoption = new LetterAdoption({
+      ...node,
+      holders,
+      placement,
+      letterStore,
+      driver,
+    });
     const letters = this.letters = new LetterCopies({
       ...node,
       holders,
@@ -216,8 +225,10 @@ export class Copies {
       state: driver.core.letters,
     });
 
+    const upgrade = new WorkerUpgrade({ ...node, driver });
+    plane.holdUpgradeUntil(() => upgrade.isOnVoters);
     const upkeep = this.#upkeep = new Upkeep({
-      nodeId,
+      upgrade,
       plane,
       timers,
       ownerTimeoutMs,
@@ -301,7 +312,7 @@ export class Copies {
       "letters/compare": ifMember(letterStore.handlers["letters/compare"]),
       "letters/complete": ifMember(letterStore.handlers["letters/complete"]),
       "letters/stages": ifRunning(letterStore.handlers["letters/stages"]),
-      "letters/digests": ifRunning(letterStore.handlers["letters/digests"]),
+      "letters/digests": ifRunning((request) => this.#adoption.listDigests(request)),
       "letters/list": ifRunning(letterStore.handlers["letters/list"]),
       inventory: ifRunning(({ origin, partitions }) => copyStore.inventory(origin, partitions)),
       drop: ifRunning(({ origin, token, partitions }) => copyStore.drop(origin, token, partitions)),

@@ -55,8 +55,8 @@ export class CopyStatus {
         });
       }
     }
-    // The dead letters of the only voter can get no copy, so they would keep a warning up for ever.
-    const letters = placement.isWanted && holders.all.length > 0
+    // With one voter, dead letters stay on one disk, so they would keep a warning up for ever.
+    const letters = placement.isWanted && holders.hasTwoVoters
       ? replayed.withOwn.deadLetterCounts()
       : [];
     if (letters.length > 0 && !(placement.isOn && this.#areLettersCopied())) {
@@ -91,7 +91,7 @@ export class CopyStatus {
       for (const { key, committedOffset, isEmpty } of source.partitions()) {
         if (isEmpty) continue;
         for (const { last, place } of driver.core.records.stateOf(key)?.ranges ?? []) {
-          if (last > committedOffset) places.add(place);
+          for (const id of last > committedOffset ? place.holders : []) places.add(id);
         }
       }
       const ids = pipelines.allPipelinesOf(localState, publicSourceOf(source.id));
@@ -149,7 +149,7 @@ export class CopyStatus {
           yield { parts: numbered.parts(), hasCopies: ownership?.copies !== undefined };
         } else if (state.phase.name !== "copied") {
           for (const { first, last, place } of state.ranges) {
-            if (typeof place !== "number") {
+            if (place.state !== "copied") {
               yield { parts: numbered.partsIn(first, last), hasCopies: true };
             }
           }

@@ -3,7 +3,6 @@ import type { Partition } from "../buffer/mod.ts";
 import type { LogId, OwnerEffect, View } from "./core/mod.ts";
 import {
   committedOffsetsOf,
-  findPresence,
   GENERATION_SHIFT,
   getOwnership,
   hasEndedEpoch,
@@ -11,7 +10,6 @@ import {
   isGapOpen,
   isInternalSource,
   isOnTwoDisks,
-  isWorker,
   type PartitionId,
   publicSourceOf,
 } from "../../cluster/state/mod.ts";
@@ -22,6 +20,7 @@ import { encodeJson, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import { keysOf } from "../store/run_parts.ts";
 import type { CopyStore } from "./records/copy_store.ts";
+import type { Holders } from "./nodes/holders.ts";
 import type { NodeStart } from "./nodes/node_start.ts";
 import type { CopyPlacement } from "./nodes/placement.ts";
 
@@ -29,6 +28,7 @@ export type EpochsOptions = NodeParts & {
   readonly writer: RecordWriter;
   readonly deadLetterIndex: DeadLetterIndex;
   readonly copyStore: CopyStore;
+  readonly holders: Holders;
   readonly placement: CopyPlacement;
   readonly start: NodeStart;
   /** Up to this revision, records on disk have the status of their current epoch. */
@@ -214,9 +214,6 @@ export class Epochs {
     const { workers } = state.removedNodes;
     // The start of the copies tells the only voter which dead letters of a removed worker count.
     const keepsCopies = copies !== undefined && hasHadWorkers(workers) && !placement.hasHolder;
-    const absentWorkers = earlier.filter((id) =>
-      isWorker(workers, id) && findPresence(state.presences, id)?.isAway
-    );
     return {
       log: partitionKey(id),
       epoch,
@@ -224,8 +221,8 @@ export class Epochs {
       gap: isGapOpen(state, ownership) ? "open" : earlier.length > 0 ? "closed" : "none",
       copies: copies === undefined ? "off" : isOnTwoDisks(state, ownership) ? "marked" : "started",
       wantsCopies: wantsCopies || keepsCopies,
+      hasTwoVoters: this.options.holders.hasTwoVoters,
       excused: copies?.excused ?? NO_NODES,
-      ...(absentWorkers.length > 0 && { absentWorkers }),
       last: partition?.numbered.lastNumber ?? 0n,
       hasRecords: isOwner
         ? partition?.unnumbered.isEmpty === false &&

@@ -1,7 +1,8 @@
 import { crc32 } from "node:zlib";
-import { COPY_LIMITS, NO_BYTES, type NodeId } from "../../base/mod.ts";
+import { appendTo, COPY_LIMITS, NO_BYTES, type NodeId } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import {
+  type Demand,
   LETTERS,
   type LogEpoch,
   NEW_LETTERS,
@@ -44,8 +45,8 @@ const FOUND_SPANS = 100;
 export class LetterCopies {
   /** Dead letters between the start of their write and their copy, in the order of their positions. */
   readonly #new = new Set<readonly NewDeadLetter[]>();
-  /** Their copies can be deleted without a comparison. */
-  #removed: DeadLetterKey[] = [];
+  /** By holder, the copies that can be deleted without a comparison. */
+  readonly #removed = new Map<NodeId, DeadLetterKey[]>();
   readonly #lock = new Semaphore(1);
 
   constructor(private readonly options: LetterCopiesOptions) {}
@@ -63,10 +64,11 @@ export class LetterCopies {
       ![...buffer.backlogs()].some(({ replays }) => replays.waiting > 0);
   }
 
-  /** Replayed or discarded dead letters that the holder would still adopt. */
+  /** Replayed or discarded dead letters that a holder would still adopt. */
   get staleCount(): number {
     const { replayed, state } = this.options;
-    return replayed.count + (state.holders?.length === 1 ? this.#removed.length : 0);
+    const counts = state.holders?.map((id) => this.#removed.get(id)?.length ?? 0) ?? [];
+    return replayed.count + Math.max(0, ...counts);
   }
 
   /** Whether this node has dead letters of a removed one that are not its own yet. */
@@ -93,15 +95,20 @@ export class LetterCopies {
   /** Returns whether any of them has a copy to delete. */
   onRemoved(keys: readonly DeadLetterKey[]): boolean {
     const own = keys.filter(({ pipelineId }) => !originOfCopy(pipelineId)?.nodeId);
-    for (const { pipelineId, stageId, position } of own) {
-      if (!originOfCopy(pipelineId)) this.#removed.push({ pipelineId, stageId, position });
+    const { state, holders } = this.options;
+    for (const id of state.holders ?? holders.all) {
+      for (const { pipelineId, stageId, position } of own) {
+        if (!originOfCopy(pipelineId)) {
+          appendTo(this.#removed, id, { pipelineId, stageId, position });
+        }
+      }
+      if ((this.#removed.get(id)?.length ?? 0) > REMOVALS) this.#removed.delete(id);
     }
-    if (this.#removed.length > REMOVALS) this.#removed = [];
     return own.length > 0;
   }
 
   /** Sends a page of each log. */
-  send(portions: readonly Portion[]): Promise<Sent> {
+  send(portions: readonly Portion[], demand: Demand): Promise<Sent> {
     const { nodeId: origin, holders, replayed } = this.options;
     return this.#lock.run(async () => {
       const [letters, done]: [NewDeadLetter[], Portion[]] = [[], []];
@@ -117,11 +124,12 @@ export class LetterCopies {
         letters.push(...page.letters);
         done.push({ log, epoch, spans: [{ first: span.first, last: BigInt(page.upTo) }] });
       }
-      if (letters.length === 0) return { holder: undefined, done, hasFailed: false };
+      if (letters.length === 0) return { holders: [], done, hasFailed: false };
       // A holder would store a dead letter of both logs twice.
       const distinct = [...new Map(letters.map((it) => [it.position, it])).values()];
-      const { holder } = await holders.send("letters/store", { origin, letters: distinct });
-      return { holder, done, hasFailed: false };
+      const answers = await holders.send("letters/store", { origin, letters: distinct }, demand);
+      const hasFailed = answers.length < demand.count;
+      return { holders: answers.map(({ holder }) => holder), done, hasFailed };
     }).catch((error: unknown) => ignoreConveyorError(error) ?? FAILED);
   }
 
@@ -170,8 +178,10 @@ export class LetterCopies {
     if (isHolder && !isComplete) return "failed";
     const mayDelete = () =>
       this.areReplaysFinished && replayed.isEmpty && state.holders !== undefined;
-    while (state.holders?.[0] === id && this.#removed.length > 0 && mayDelete()) {
-      const [removed, keys] = [this.#removed, this.#removed.slice(0, PAGE_LETTERS)];
+    if (!isHolder) this.#removed.delete(id);
+    const removed = this.#removed.get(id) ?? [];
+    while (state.holders?.includes(id) && removed.length > 0 && mayDelete()) {
+      const keys = removed.slice(0, PAGE_LETTERS);
       await this.#lock.run(() => holders.call(id, "letters/remove", { origin, keys }));
       removed.splice(0, keys.length);
     }

@@ -225,6 +225,7 @@ export class OwnerDriver implements Copier, Roles {
     this.#step({
       type: "peers",
       peers: holders.peers,
+      copyCount: holders.copyCount,
       canCompare: featureVersion >= PRESENCE_VERSION,
     });
     this.#handlers.upkeep.schedule();
@@ -349,8 +350,8 @@ export class OwnerDriver implements Copier, Roles {
       const found = await copies.compare(effect.nodeId, effect.logs.filter(isCurrent));
       return this.#step({ type: "compared", lane, nodeId: effect.nodeId, found });
     }
-    const sent = await copies.send(effect.portions.filter(isCurrent));
-    if (sent.hasFailed && sent.holder === undefined && lane === "records") {
+    const sent = await copies.send(effect.portions.filter(isCurrent), effect);
+    if (sent.hasFailed && sent.holders.length < effect.count && lane === "records") {
       this.#waiters.reportSlow();
     }
     this.#step({ type: "sent", lane, ...sent });

@@ -1,13 +1,6 @@
-import {
-  appendTo,
-  type Cancel,
-  type Millis,
-  type NodeId,
-  type Revision,
-  type Timers,
-} from "../../base/mod.ts";
+import { appendTo, type Cancel, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { findWorker, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
+import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import type { Claims } from "./ownership/claims.ts";
 import type { StoredCopy } from "../store/recovery.ts";
 import {
@@ -29,9 +22,9 @@ import type { NodeStart } from "./nodes/node_start.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
 import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
+import type { WorkerUpgrade } from "./worker_upgrade.ts";
 
 export type UpkeepOptions = {
-  readonly nodeId: NodeId;
   readonly plane: ControlPlane;
   readonly timers: Timers;
   readonly ownerTimeoutMs: Millis;
@@ -44,6 +37,7 @@ export type UpkeepOptions = {
   readonly letters: LetterCopies;
   readonly replayed: ReplayedLetters;
   readonly adoption: LetterAdoption;
+  readonly upgrade: WorkerUpgrade;
 };
 
 /** Per log entry. */
@@ -58,11 +52,11 @@ export class Upkeep {
   readonly #needs: UpkeepNeeds;
 
   constructor(private readonly options: UpkeepOptions) {
-    const { start, health, driver, copyStore, adoption, replayed, placement } = options;
+    const { start, health, driver, copyStore, adoption, replayed, placement, upgrade } = options;
     this.#needs = {
       hasChores: () =>
         !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn ||
-        this.#uncopiedSince > 0,
+        upgrade.mustConfirmLetters,
       dependsOnOthers: () =>
         !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
         driver.hasRecords(),
@@ -97,12 +91,12 @@ export class Upkeep {
   }
 
   async #run(): Promise<void> {
-    const { plane, start, health, driver, adoption, letters, replayed, ownerTimeoutMs } =
+    const { plane, start, health, driver, adoption, letters, replayed, upgrade, ownerTimeoutMs } =
       this.options;
     if (!start.isRunning) return void await health.check();
     driver.updateNodes();
     if (start.mustReturn) await start.reportReturn();
-    if (this.#uncopiedSince > 0) await this.#confirmLetters();
+    if (upgrade.mustConfirmLetters) await upgrade.confirmLetters();
     // Both wait while the disk cannot be written.
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);
@@ -113,18 +107,6 @@ export class Upkeep {
     if (silences === undefined) return;
     driver.onSilences(silences);
     for (const id of findOverdue(silences, ownerTimeoutMs)) await this.#claim(id, stalled.get(id));
-  }
-
-  /** See `EnrolledWorker`. 0 on a voter. */
-  get #uncopiedSince(): Revision {
-    const { nodeId, plane } = this.options;
-    return findWorker(plane.localState.removedNodes.workers, nodeId)?.uncopiedSince ?? 0;
-  }
-
-  async #confirmLetters(): Promise<void> {
-    const { nodeId, plane, driver } = this.options;
-    if (!driver.core.letters.isComplete) return;
-    await plane.propose({ type: "confirm_worker", nodeId, uncopiedSince: this.#uncopiedSince });
   }
 
   /** Deletes finished copies. Returns the partitions whose copies are stalled, by their owners. */

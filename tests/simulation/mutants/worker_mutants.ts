@@ -1,20 +1,23 @@
 /** Each bug leaves out one rule of workers. */
 import type { NodeId } from "../../../lib/base/mod.ts";
-import { isWorker, type Ownership, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
-import {
-  findPartitions,
-  type SourceOffsetTable,
-} from "../../../lib/cluster/state/sources/source_offset_table.ts";
+import { hasGap } from "../../../lib/cluster/state/sources/ownership.ts";
+import { WORKER_RULES } from "../../../lib/cluster/state/sources/worker_ownership.ts";
+import { LetterLogs } from "../../../lib/engine/copies/core/letter_logs.ts";
 import { Holders } from "../../../lib/engine/copies/nodes/holders.ts";
 import type { NodeParts } from "../../../lib/engine/node_parts.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import type { ScenarioOverrides } from "../record_path/scenario.ts";
-import { patch } from "./mutant.ts";
+import { all, patch, patchValue } from "./mutant.ts";
 import type { RecordPathMutant } from "./record_path_mutants.ts";
 
 const BACKLOG: ScenarioOverrides = {
   features: ["workers", "outages", "pauses"],
   faults: ["isolated_owner", "slow_disk", "crash"],
+  nodes: 3,
+};
+const LOST_MACHINES: ScenarioOverrides = {
+  features: ["workers", "lost nodes", "outages", "pauses"],
+  faults: [],
   nodes: 3,
 };
 const AT_RISK = [CHECKS.twoDisks, CHECKS.loss, CHECKS.order, CHECKS.ledger];
@@ -36,50 +39,52 @@ export const WORKER_MUTANTS: readonly RecordPathMutant[] = [
     },
   },
   {
-    name: "a claim does not ask the workers that have owned the partition",
-    scenario: BACKLOG,
+    name: "a worker's disk counts as one of two",
+    scenario: LOST_MACHINES,
+    foundBy: AT_RISK,
+    apply: () => patchValue(Holders.prototype, "copyCount", 1),
+  },
+  {
+    name: "the dead letters of a worker have one holder",
+    scenario: { ...LOST_MACHINES, features: ["workers", "lost nodes", "refusals"] },
     foundBy: AT_RISK,
     apply: () =>
-      changeOwnerships((it, workers) =>
-        it.owner === undefined
-          ? it
-          : { ...it, earlier: it.earlier.filter((id) => !workers.includes(id)) }
+      patch(LetterLogs.prototype, "step", (original) =>
+        function (now, input) {
+          original.call(this, now, input.type === "peers" ? { ...input, copyCount: 1 } : input);
+        }),
+  },
+  {
+    name: "a worker marks a partition although the cluster has one voter",
+    scenario: { ...BACKLOG, nodes: 1 },
+    foundBy: [CHECKS.twoDisks],
+    apply: () =>
+      all(
+        patchValue(Holders.prototype, "hasTwoVoters", true),
+        patchValue(Holders.prototype, "copyCount", 1),
       ),
   },
   {
-    name: "a gap closes without the workers although a voter has lost its copies",
-    scenario: { features: ["workers", "bad disks", "outages", "pauses"], nodes: 3 },
-    foundBy: AT_RISK,
+    name: "a gap waits for workers",
+    scenario: LOST_MACHINES,
+    foundBy: [CHECKS.progress],
     apply: () =>
-      changeOwnerships((it, _, { removedNodes: { removalCount } }) =>
-        it.copies ? { ...it, copies: { ...it.copies, onVotersAt: removalCount } } : it
+      patch(
+        WORKER_RULES,
+        "findAwaited",
+        () => ({ removalCount }, ownership, isAbsent) =>
+          hasGap(ownership, removalCount, isAbsent) ? ownership.earlier : [],
       ),
   },
   {
-    name: "a former owner is excused before its records have another copy",
-    scenario: BACKLOG,
-    foundBy: AT_RISK,
+    name: "the removal of a worker clears the marks of its partitions",
+    scenario: LOST_MACHINES,
+    foundBy: [CHECKS.progress],
     apply: () =>
-      changeOwnerships((it, excused) =>
-        it.copies ? { ...it, copies: { ...it.copies, excused } } : it
+      patch(
+        WORKER_RULES,
+        "withoutWorkerDisk",
+        () => (_, it) => it.copies ? { ...it, copies: { since: it.copies.since } } : it,
       ),
   },
 ];
-
-/** After every command, changes the partitions that have `workers` among their earlier nodes. */
-function changeOwnerships(
-  change: (ownership: Ownership, workers: readonly NodeId[], state: ReplicatedState) => Ownership,
-): () => void {
-  return patch(ReplicatedState.prototype, "apply", (original) =>
-    function (stamped, index) {
-      const result = original.call(this, stamped, index);
-      const offsets = this.offsets as SourceOffsetTable;
-      for (const { sourceId, partition, ownership } of findPartitions(offsets, () => true)) {
-        const workers = ownership.earlier.filter((id) => isWorker(this.removedNodes.workers, id));
-        if (workers.length === 0) continue;
-        const entry = offsets.get(sourceId)!.get(partition)!;
-        offsets.put(sourceId, partition, { ...entry, ownership: change(ownership, workers, this) });
-      }
-      return result;
-    });
-}

@@ -3,6 +3,7 @@ import { sleep } from "../../../lib/base/wait.ts";
 import { STAMPS_VERSION } from "../../../lib/cluster/state/mod.ts";
 import { crashProcess, startProcess, stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
+import { destroyWorker } from "../workers.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -79,7 +80,8 @@ export class BadDisks extends ClusterClient {
     await sleep(world.time, random.pick([0, 0, 300, 3_000]));
     machine.isOff = false;
     if (!machine.isRunning) startProcess(world, machine);
-    if (absent !== undefined) {
+    if (absent?.isWorker && random.chance(0.5)) destroyWorker(world, absent);
+    else if (absent !== undefined) {
       await sleep(world.time, world.settings.ownerTimeout + random.between(0, 5_000));
       absent.isOff = false;
       if (!absent.isRunning) startProcess(world, absent);

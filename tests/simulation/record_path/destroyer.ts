@@ -9,6 +9,7 @@ import {
 import { startProcess, switchOff } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import type { Random } from "../random.ts";
+import { destroyWorker } from "../workers.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -17,7 +18,7 @@ const RETRY_MS: Millis = 100;
 const POLL_MS: Millis = 3;
 
 /**
- * Destroys a node with its disk, removes it without `--force` and adds another one. Once the cluster
+ * Destroys a voter and any workers with their disks, removes it without `--force` and adds another. Once the cluster
  * reports that everything is on two disks again, it destroys the next. With the feature `members`, it also replaces
  * a node that runs, and adds and removes one that never starts.
  */
@@ -115,8 +116,6 @@ export class Destroyer extends ClusterClient {
       world.coverage.of("records accepted") + world.coverage.of("records duplicate");
     const [acks, end] = [countAcks(), world.now + random.pick([0, 1_000])];
     while (countAcks() === acks && world.now < end) await sleep(world.time, POLL_MS);
-    // The dead letters of a removed worker are on one disk until their holder has copied them.
-    if (this.surroundings.scenario.features.has("workers")) await this.waitForProtection();
     const { activeVoters: all, ledger: { reference } } = world;
     const owners = all.filter(({ nodeId }) => reference.offsets.ownedCount(nodeId) > 0);
     const machine = random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
@@ -126,6 +125,17 @@ export class Destroyer extends ClusterClient {
     world.hasChangedMembers = true;
     if (this.surroundings.history) this.surroundings.history.hasLostWrites = true;
     switchOff(world, this.absent = machine);
+    this.#destroyWorkers();
+  }
+
+  /** Any workers can share the machine of the voter. */
+  #destroyWorkers(): void {
+    const { world, random } = this;
+    for (const worker of world.activeMachines.filter((it) => it.isWorker && random.chance(0.7))) {
+      const isOwner = world.ledger.reference.offsets.ownedCount(worker.nodeId) > 0;
+      if (isOwner) world.coverage.count("owning workers destroyed with a voter");
+      destroyWorker(world, worker);
+    }
   }
 
   async #remove(): Promise<void> {
@@ -184,6 +194,9 @@ export class Destroyer extends ClusterClient {
           .every((id) => isOnTwoDisks(state, getOwnership(state, id)));
     };
     await this.#until("protection does not come back", () => {
+      const { current } = world.ledger.reference.removedNodes.workers;
+      const lost = current.find(({ nodeId }) => world.machineOf(nodeId)?.isOff);
+      if (lost !== undefined) return `worker ${lost.nodeId} is gone, and is not removed`;
       const machine = world.activeMachines.find((machine) => !hasCopies(machine));
       return machine === undefined || `n${machine.nodeId} has records on one disk`;
     }, 10 * POLL_MS);

@@ -40,7 +40,7 @@ export const FEATURES = [
   "releases",
   /** Nodes are added, and removed without `--force`. */
   "members",
-  /** Nodes are destroyed with their disks, one after the other, and replaced. */
+  /** Machines are destroyed, each with a voter and any workers, one after the other. The voter is replaced. */
   "lost nodes",
   /** Record stores come back older, empty or with a flipped bit, one after the other. */
   "bad disks",
@@ -95,9 +95,6 @@ const FAULTS: readonly FaultKind[] = [
   "transfer_leadership",
 ];
 
-/** With these, no worker is destroyed: the guarantee for workers needs the disks of the voters. */
-export const VOTER_LOSSES: readonly Feature[] = ["members", "lost nodes", "bad disks"];
-
 /** Adds "workers" to the features of some runs. */
 export function drawWorkers(seed: number, features: Set<Feature>): void {
   const random = new Random(seed, "has workers");
@@ -105,7 +102,7 @@ export function drawWorkers(seed: number, features: Set<Feature>): void {
   features.add("workers");
   if (random.chance(0.3)) return;
   // Workers get nothing of a pipeline that belongs to a node.
-  for (const it of [...VOTER_LOSSES, "fixed nodes"] as const) features.delete(it);
+  features.delete("fixed nodes");
 }
 
 /** Derives a scenario from its seed. Each has only some features, because one can hide another. */

@@ -8,7 +8,7 @@ import { all, patchValue } from "../mutants/mutant.ts";
 import { addWorker, destroyWorker, stopWorker } from "../workers.ts";
 import type { World } from "../world.ts";
 import { CHECKS } from "./oracle/audit.ts";
-import { type Scenario, VOTER_LOSSES } from "./scenario.ts";
+import type { Scenario } from "./scenario.ts";
 
 const MAX_WORKERS = 4;
 const RETIREMENT_MS = 1_200;
@@ -68,9 +68,8 @@ export class WorkerChurn extends Client {
     if (random.chance(1 - workers.length / MAX_WORKERS)) return void await addWorker(world);
     const candidates = owners.length > 0 && random.chance(0.5) ? owners : workers;
     const chosen = random.shuffle(candidates).slice(0, random.pick([1, 1, 2, MAX_WORKERS]));
-    // After the loss of a voter's disk, a worker can have the only disk of a record for a moment.
-    const mayVanish = !scenario.settings.isOrderly &&
-      !VOTER_LOSSES.some((it) => scenario.features.has(it));
+    // `BadDisks` destroys workers itself.
+    const mayVanish = !scenario.settings.isOrderly && !scenario.features.has("bad disks");
     if (mayVanish && random.chance(0.6)) return this.#destroy(chosen);
     // A bad disk waits until all nodes serve.
     if (scenario.features.has("bad disks") && random.chance(0.9)) return;

@@ -9,7 +9,6 @@ import {
   type ClaimPartitions,
   type Command,
   decodeProposal,
-  FEATURE_VERSION,
   type RegisterService,
 } from "../../state/mod.ts";
 import type { MembershipChange, RaftCore } from "../../raft/mod.ts";
@@ -47,6 +46,7 @@ export type RequestHandlerOptions = {
   readonly owners: OwnerActivity;
   readonly memberManager: MemberManager;
   readonly status: () => ClusterStatus;
+  readonly supportedVersion: () => number;
   readonly tracing: Tracing | undefined;
 };
 
@@ -94,7 +94,7 @@ export class RequestHandler {
       case "status":
         return encodeStatus(status());
       case "feature_version":
-        return encodeRevision(FEATURE_VERSION);
+        return encodeRevision(this.#options.supportedVersion());
       case "member":
         return await this.#callMemberHandler(request.topic, request.request);
       default: {
@@ -122,11 +122,11 @@ export class RequestHandler {
     );
   }
 
-  /** A worker can claim for the only voter, which has no holder. */
+  /** With one voter, no record is on two disks that count. */
   #withPossibleCopies(claim: ClaimPartitions): ClaimPartitions {
     const members = this.#options.core.membership?.members ?? [];
     const lacksHolder = members.some(({ worker }) => worker) &&
-      !members.some(({ id, voter }) => voter && id !== claim.nodeId);
+      members.filter(({ voter }) => voter).length < 2;
     if (!lacksHolder || claim.copies === undefined) return claim;
     return { ...claim, copies: { ...claim.copies, isWanted: false } };
   }

@@ -5,7 +5,7 @@ import {
   type Timers,
   WORKER_LIMITS,
 } from "../../../base/mod.ts";
-import { wouldLoseRecords } from "../../state/mod.ts";
+import { TWO_VOTERS_VERSION } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 
@@ -73,8 +73,8 @@ export class VanishedWorkers {
     this.#isRemoving = true;
     for (const [id, checks] of this.#silentChecks) {
       if (checks < WORKER_LIMITS.silentTimeouts * CHECKS_PER_TIMEOUT || isHealthy(id)) continue;
-      // If an absent voter has its copies and never returns, the worker's disk is the last one.
-      if (!otherVoters().every(isHealthy) || wouldLoseRecords(applier.state, id)) continue;
+      const countsItsDisk = applier.state.featureVersion < TWO_VOTERS_VERSION;
+      if (countsItsDisk && !otherVoters().every(isHealthy)) continue;
       // The next check repeats a failed removal.
       await remove(id).catch(() => {});
       if (applier.state.removedNodes.has(id)) {

@@ -85,6 +85,9 @@ export const FENCING_VERSION = 6;
 /** Members can be workers. */
 export const WORKERS_VERSION = 7;
 
+/** A worker's disk does not count: all that it has is on two voters. */
+export const TWO_VOTERS_VERSION = 8;
+
 /** A forwarded registration names the services that it does not suspend. */
 export const SIBLINGS_VERSION = 7;
 

@@ -10,7 +10,7 @@ import { FinishedCountTable, type PipelineCounts } from "../sources/finished_cou
 import { isVacant, type Ownership } from "../sources/ownership.ts";
 import { findPresence } from "../sources/presence.ts";
 import type { FrozenRemovedNodes, LostRecords } from "../sources/removed_nodes.ts";
-import { isOnVoters } from "../sources/worker_ownership.ts";
+import { workerRulesOf } from "../sources/version_7_workers.ts";
 import { isWorker } from "../sources/workers.ts";
 import type { FrozenState } from "../state.ts";
 
@@ -123,7 +123,8 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
       if (ownership === undefined) continue;
       const { owner, earlier } = ownership;
       const hasCopies = (id: NodeId): boolean =>
-        isOnlyVoter && isWorker(workers, id) && isOnVoters({ workers, removalCount }, ownership);
+        isOnlyVoter && isWorker(workers, id) &&
+        workerRulesOf(state.featureVersion).survivesLoss({ workers, removalCount }, ownership, id);
       const lost: LostRecords[] = [...earlier, ...(owner === undefined ? [] : [owner])]
         .filter((nodeId) => nodeId !== recordsOf && !hasCopies(nodeId))
         .map((nodeId) => ({ nodeId, afterOffset }));

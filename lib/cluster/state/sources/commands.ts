@@ -24,7 +24,7 @@ export type ClaimPartitions = {
   readonly nodeId: NodeId;
   /** `epoch` is the one that the claim replaces, 0 for a partition that never had an owner. */
   readonly partitions: readonly PartitionEpoch[];
-  /** From `COPIES_VERSION` on. The leader sets `members`. Among workers, a claim without `isWanted` clears the mark. */
+  /** From `COPIES_VERSION` on. The leader sets `members`. A worker's claim without `isWanted` clears the mark. */
   readonly copies?: { readonly isWanted: boolean; readonly members: readonly NodeId[] };
 };
 
@@ -76,7 +76,7 @@ export type EnrollWorker = {
   readonly members: readonly NodeId[];
 };
 
-/** The dead letters of the worker are on a voter again. Refused unless it names the last loss of a disk. */
+/** Only in feature version 7: the worker's dead letters are on a voter again. It must name the last loss of a disk. */
 export type ConfirmWorker = {
   readonly type: "confirm_worker";
   readonly nodeId: NodeId;

@@ -25,7 +25,7 @@ export type Copies = {
   readonly since: Revision;
   /** The `removalCount` when all unfinished records were on two disks. The mark holds until that rises. */
   readonly markedAt?: number;
-  /** As `markedAt`, when all were on a voter. The mark implies it. Only in a cluster with workers. */
+  /** As `markedAt`, when all were on a voter. The mark implies it. Only in feature version 7. */
   readonly onVotersAt?: number;
   /** Nodes that are away, and without which all unfinished records were on two disks. Never empty. */
   readonly excused?: readonly NodeId[];
@@ -181,4 +181,16 @@ function earlierWithOwner(
 function without(nodeIds: readonly NodeId[], ...others: NodeId[]): readonly NodeId[] {
   const rest = nodeIds.filter((id) => !others.includes(id));
   return rest.length === 0 ? NEVER_OWNED.earlier : rest;
+}
+
+/** Returns the same result for the same object, so that partitions share it. */
+export function share<T>(change: (current: Ownership) => T): (current: Ownership) => T {
+  const results = new Map<Ownership, T>();
+  return (current) => {
+    const known = results.get(current);
+    if (known !== undefined) return known;
+    const result = change(current);
+    results.set(current, result);
+    return result;
+  };
 }

@@ -1,17 +1,11 @@
 /** How the starts and stops of nodes change the owners of source partitions. */
 import type { ApplyContext } from "../command.ts";
-import { possibleHolders, withoutWorkerDisk } from "./worker_ownership.ts";
-import { hasHadWorkers, isWorker, withoutCopies } from "./workers.ts";
+import { possibleHolders } from "./worker_ownership.ts";
+import { hasHadWorkers, isWorker } from "./workers.ts";
 import type { ReportPresence } from "./commands.ts";
-import { changeCopies, endExcuse, type Ownership, reopenReleased } from "./ownership.ts";
+import { changeCopies, endExcuse, type Ownership, reopenReleased, share } from "./ownership.ts";
 import { findPresence, lastStart, type Presences, withEvent } from "./presence.ts";
-import {
-  claimPartitions,
-  setOwnership,
-  share,
-  type SourceEffect,
-  type SourceTables,
-} from "./rules.ts";
+import { claimPartitions, setOwnership, type SourceEffect, type SourceTables } from "./rules.ts";
 import { findPartitions } from "./source_offset_table.ts";
 
 /** O(partitions). */
@@ -20,7 +14,7 @@ export function reportPresence(
   { nodeId, event, knownRevision, members }: ReportPresence,
   context: ApplyContext,
 ): SourceEffect<ReportPresence> & { readonly presences: Presences } {
-  const { offsets, removedNodes, presences: before } = tables;
+  const { offsets, removedNodes, workerRules, presences: before } = tables;
   const newest = Math.max(findPresence(before, nodeId)?.since ?? 0, lastStart(before));
   if (removedNodes.has(nodeId) || (event === "leave" && newest > knownRevision)) {
     const outcome = { ok: true, result: { changed: false } } as const;
@@ -37,18 +31,21 @@ export function reportPresence(
   const voters = possibleHolders(removedNodes, members);
   const isOnlyVoter = hasHadWorkers(workers) && voters.length === 1 && voters[0] === nodeId;
   if (event === "empty_start" && !isWorker(workers, nodeId)) {
-    removedNodes.workers = withoutCopies(workers, context.revision);
+    removedNodes.workers = workerRules.withoutVoterDisk(workers, context.revision);
   }
-  const hadOnlyDisk = ({ owner, earlier, copies }: Ownership) =>
-    event === "empty_start" && (copies === undefined || isOnlyVoter) &&
-    (owner === nodeId || earlier.includes(nodeId));
+  const hadOnlyDisk = (it: Ownership): boolean =>
+    event === "empty_start" && (it.copies === undefined || isOnlyVoter) &&
+    (it.owner === nodeId || it.earlier.includes(nodeId) ||
+      workerRules.dependsOnHolders(removedNodes, it));
   for (const { sourceId, partition, offset } of findPartitions(offsets, hadOnlyDisk)) {
     removedNodes.removeLoss(sourceId, partition, nodeId);
     removedNodes.addLoss(sourceId, partition, { nodeId, afterOffset: offset });
   }
   const changeMark = (current: Ownership): Ownership => {
     if (event !== "empty_start") return endExcuse(current, nodeId);
-    if (isWorker(workers, nodeId)) return withoutWorkerDisk(removedNodes, current, nodeId);
+    if (isWorker(workers, nodeId)) {
+      return workerRules.withoutWorkerDisk(removedNodes, current, nodeId);
+    }
     // The disk that is known to be empty may have been the second one of any partition.
     return changeCopies(current, "unmark", 0) ?? current;
   };
@@ -56,13 +53,7 @@ export function reportPresence(
   const change = share((current) => reopenReleased(changeMark(current), nodeId, holders));
   const isClaimed = ({ owner, copies }: Ownership) =>
     event !== "return" && owner === nodeId && copies !== undefined;
-  // Their owners have to stop asking to excuse the worker.
-  const listsWorker = ({ earlier }: Ownership): boolean =>
-    isWorker(workers, nodeId) && earlier.includes(nodeId);
-  const changed = findPartitions(
-    offsets,
-    (it) => isClaimed(it) || listsWorker(it) || change(it) !== it,
-  );
+  const changed = findPartitions(offsets, (it) => isClaimed(it) || change(it) !== it);
   for (const entry of changed) setOwnership(tables, entry, change(entry.ownership));
   const partitions = changed.filter(({ ownership }) => isClaimed(ownership))
     .map(({ sourceId, partition, ownership: { epoch } }) => ({ sourceId, partition, epoch }));

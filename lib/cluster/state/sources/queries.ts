@@ -3,9 +3,9 @@ import { HELD_PARTITIONS_PER_SOURCE, type NodeId, type Revision } from "../../..
 import { selectPartitions } from "../checkpoints/partition_table.ts";
 import { PRESENCE_VERSION } from "../features/feature_version.ts";
 import type { ReplicatedState } from "../state.ts";
-import { lacksOnlyWorkers, survivesLoss } from "./worker_ownership.ts";
+import { workerRulesOf } from "./version_7_workers.ts";
 import type { PartitionEpoch, PartitionId } from "./commands.ts";
-import { hasGap, isMarked, isVacant, type Ownership } from "./ownership.ts";
+import { isMarked, isVacant, type Ownership } from "./ownership.ts";
 import { isAbsent } from "./presence.ts";
 import type { LostRecords } from "./removed_nodes.ts";
 import { findPartitions, type SourceOffset, type SourcePartition } from "./source_offset_table.ts";
@@ -26,17 +26,21 @@ export function isOnTwoDisks({ removedNodes }: ReplicatedState, ownership: Owner
 
 /** Whether the owner has to wait for nodes in `earlier`. */
 export function isGapOpen(state: ReplicatedState, ownership: Ownership): boolean {
+  return findAwaitedNodes(state, ownership).length > 0;
+}
+
+/** The nodes for which the gap waits; empty once it is closed. */
+export function findAwaitedNodes(state: ReplicatedState, ownership: Ownership): readonly NodeId[] {
   const { removedNodes, presences, featureVersion } = state;
-  if (ownership.earlier.length === 0) return false;
+  if (ownership.earlier.length === 0) return ownership.earlier;
   const isAway = (id: NodeId): boolean =>
     featureVersion < PRESENCE_VERSION || isAbsent(presences, id);
-  return hasGap(ownership, removedNodes.removalCount, isAway) &&
-    !lacksOnlyWorkers(removedNodes, ownership, isAway);
+  return workerRulesOf(featureVersion).findAwaited(removedNodes, ownership, isAway);
 }
 
 /** Whether the partition loses no acknowledged record with the disk of the node. */
 export function canSpare(state: ReplicatedState, ownership: Ownership, id: NodeId): boolean {
-  return survivesLoss(state.removedNodes, ownership, id);
+  return workerRulesOf(state.featureVersion).survivesLoss(state.removedNodes, ownership, id);
 }
 
 /** Copies of `epoch` are needed above this offset. Undefined if they are void. */
@@ -141,10 +145,7 @@ export function findHeldPartitions(
   state: ReplicatedState,
 ): readonly (PartitionId & LostRecords)[] {
   if (!state.offsets.hasUnsettled) return [];
-  return findPartitionsOn(
-    state,
-    (ownership) => isGapOpen(state, ownership) ? ownership.earlier : [],
-  );
+  return findPartitionsOn(state, (ownership) => findAwaitedNodes(state, ownership));
 }
 
 /** One entry per partition and each of `nodesOf` it, up to `HELD_PARTITIONS_PER_SOURCE` for each node. */

@@ -12,14 +12,10 @@ import {
   refuse,
 } from "../command.ts";
 import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
-import {
-  claimAmongWorkers,
-  possibleHolders,
-  survivesLoss,
-  withoutWorkerDisk,
-} from "./worker_ownership.ts";
+import { workerRulesOf } from "./version_7_workers.ts";
+import { possibleHolders, type WorkerRules } from "./worker_ownership.ts";
 import { compactRemovedWorkers } from "./worker_rules.ts";
-import { findWorker, isRemovedWorker, isWorker, withoutCopies, type Workers } from "./workers.ts";
+import { findWorker, isRemovedWorker, isWorker, type Workers } from "./workers.ts";
 import type {
   ClaimPartitions,
   ClearLost,
@@ -42,6 +38,7 @@ import {
   type Ownership,
   releaseOwnership,
   settleOwnership,
+  share,
 } from "./ownership.ts";
 import type { Presences } from "./presence.ts";
 import type { Tombstones } from "./tombstones.ts";
@@ -72,6 +69,7 @@ export type SourceTables = {
   readonly keepsResets: boolean;
   /** Whether a start makes all members hand over their copies of what the node has released. */
   readonly reopensReleased: boolean;
+  readonly workerRules: WorkerRules;
 };
 
 /** The outcome of a command, and the partitions of which it changed owner, epoch or earlier owners. */
@@ -95,7 +93,7 @@ export function claimPartitions(
   const effect = changeOwnerships(tables, partitions, (current) => {
     const cannotAskAll = current.copies !== undefined && context.members.length === 0;
     if (removedNodes.has(nodeId) || cannotAskAll) return undefined;
-    return claimAmongWorkers(removedNodes, current, nodeId, context);
+    return tables.workerRules.claim(removedNodes, current, nodeId, context);
   });
   for (const { sourceId, partition, epoch: replaced } of tables.keepsResets ? partitions : []) {
     const entry = offsets.get(sourceId)?.get(partition);
@@ -131,9 +129,7 @@ export function setCopies(
     presences.every(({ since }) => since <= knownRevision);
   const away = presences.filter(({ isAway }) => isAway).map(({ nodeId }) => nodeId);
   const effect = changeOwnerships(tables, partitions, (current) => {
-    const excused = away.filter((id) =>
-      !isWorker(removedNodes.workers, id) || current.earlier.includes(id)
-    );
+    const excused = away.filter((id) => tables.workerRules.mayExcuse(removedNodes, current, id));
     return (current.owner === nodeId && knowsNodes) || change === "unmark"
       ? changeCopies(current, change, removalCount, excused)
       : undefined;
@@ -236,7 +232,8 @@ export function commitSourceOffset(
 
 /** Whether the node may have the only copy of a record. Each claim and each start can make it so. */
 export function wouldLoseRecords(
-  { offsets, removedNodes }: {
+  { offsets, removedNodes, featureVersion }: {
+    readonly featureVersion: number;
     readonly offsets: ReadonlySourceOffsetTable;
     readonly removedNodes: ReadonlyRemovedNodes;
   },
@@ -246,36 +243,38 @@ export function wouldLoseRecords(
   return findPartitions(offsets, (ownership) => {
     const { owner, earlier, copies } = ownership;
     return copies !== undefined && (owner === nodeId || earlier.includes(nodeId)) &&
-      !survivesLoss(removedNodes, ownership, nodeId);
+      !workerRulesOf(featureVersion).survivesLoss(removedNodes, ownership, nodeId);
   }).length > 0;
 }
 
 /** O(partitions). */
 export function forgetNode(
   tables: SourceTables,
-  { nodeId, members = [], isUnstarted }: ForgetNode,
+  { nodeId, members = [], isUnstarted, keepsRecords }: ForgetNode,
   { revision }: ApplyContext,
 ): SourceEffect<ForgetNode> {
-  const { offsets, removedNodes } = tables;
+  const { offsets, removedNodes, workerRules } = tables;
   const isNew = !removedNodes.has(nodeId);
   const before = { removalCount: removedNodes.removalCount, workers: removedNodes.workers };
   const wasWorker = isWorker(before.workers, nodeId);
   removedNodes.add(nodeId, isUnstarted);
   if (wasWorker) compactRemovedWorkers(tables, members);
-  if (removedNodes.removalCount > before.removalCount) {
-    removedNodes.workers = withoutCopies(before.workers, revision);
-  }
+  const losesVoter = removedNodes.removalCount > before.removalCount;
+  if (losesVoter) removedNodes.workers = workerRules.withoutVoterDisk(before.workers, revision);
   const others = possibleHolders(removedNodes, members);
+  // Without force, a voter is removed only while all workers respond, and can copy their records again.
+  const mayHaveHeld = (it: Ownership): boolean =>
+    losesVoter && !keepsRecords && workerRules.dependsOnHolders(before, it);
   const affected = findPartitions(
     offsets,
-    ({ owner, earlier }) => owner === nodeId || earlier.includes(nodeId),
+    (it) => it.owner === nodeId || it.earlier.includes(nodeId) || mayHaveHeld(it),
   );
   const forget = share((current) => {
-    const left = wasWorker ? withoutWorkerDisk(before, current, nodeId) : current;
+    const left = wasWorker ? workerRules.withoutWorkerDisk(before, current, nodeId) : current;
     return forgetOwner(left, nodeId, revision, others);
   });
   for (const { sourceId, partition, ownership, offset } of affected) {
-    if (!survivesLoss(before, ownership, nodeId)) {
+    if (!workerRules.survivesLoss(before, ownership, nodeId)) {
       removedNodes.addLoss(sourceId, partition, { nodeId, afterOffset: offset });
     }
     const removed = members.length > 0 ? nodeId : undefined;
@@ -405,18 +404,6 @@ function endEpoch(
 
 function withEpochEnds(epochEnds: readonly EpochEnd[] = []): Pick<SourceOffset, "epochEnds"> {
   return epochEnds.length === 0 ? {} : { epochEnds };
-}
-
-/** Returns the same result for the same object, so that partitions share it. */
-export function share<T>(change: (current: Ownership) => T): (current: Ownership) => T {
-  const results = new Map<Ownership, T>();
-  return (current) => {
-    const known = results.get(current);
-    if (known !== undefined) return known;
-    const result = change(current);
-    results.set(current, result);
-    return result;
-  };
 }
 
 export function checkUnowned(

@@ -3,7 +3,7 @@ import { type NodeId, type Revision, WORKER_LIMITS } from "../../../base/mod.ts"
 export type EnrolledWorker = {
   readonly nodeId: NodeId;
   readonly incarnation: string;
-  /** When a voter's disk was last lost, until the worker has copied its dead letters again; otherwise 0. */
+  /** Only in feature version 7: when a voter's disk was lost, until the dead letters are copied again; otherwise 0. */
   readonly uncopiedSince: Revision;
 };
 
@@ -60,9 +60,4 @@ export function findFreeBase(lowest: number, taken: readonly number[]): number {
 
 function isInRange(baseId: number, id: number): boolean {
   return id >= baseId && id <= baseId + WORKER_LIMITS.idCount;
-}
-
-/** A voter has lost its disk, which may have had the copies of any worker. */
-export function withoutCopies(workers: Workers, uncopiedSince: Revision): Workers {
-  return { ...workers, current: workers.current.map((it) => ({ ...it, uncopiedSince })) };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type NodeId, nodeId, WORKER_LIMITS } from "../../../base/mod.ts";
-import { FEATURE_VERSION } from "../features/feature_version.ts";
+import { FEATURE_VERSION, WORKERS_VERSION } from "../features/feature_version.ts";
 import { FULL_PIPELINE, Replica } from "../fixtures_test.ts";
 import { SnapshotDecoder } from "../snapshot/decoder.ts";
 import { encodeSnapshot } from "../snapshot/encoder.ts";
@@ -14,13 +14,14 @@ import { isReservedId } from "./workers.ts";
 
 const ONE = nodeId(1);
 const TWO = nodeId(2);
+const THREE = nodeId(3);
 const P0 = { sourceId: "s", partition: 0 };
 
 /** Commands about one partition, in a cluster with these voters. */
 class Cluster extends Replica {
-  constructor(private readonly voters: readonly NodeId[]) {
+  constructor(private readonly voters: readonly NodeId[], version = FEATURE_VERSION) {
     super();
-    this.apply({ type: "raise_feature_version", version: FEATURE_VERSION });
+    this.apply({ type: "raise_feature_version", version });
   }
 
   get ownership(): Ownership {
@@ -84,8 +85,56 @@ Deno.test("ids of workers avoid those of voters, and end at the limit of workers
   assert.equal(cluster.state.removedNodes.workers.current.length, WORKER_LIMITS.count);
 });
 
-Deno.test("a gap waits for all voters, and for the former owners that are present", () => {
-  const cluster = new Cluster([ONE, TWO]);
+Deno.test("a gap closes without one voter and all workers, whose removal clears no mark", () => {
+  const cluster = new Cluster([ONE, TWO, THREE]);
+  const workers = [cluster.enroll(), cluster.enroll()];
+  for (const id of [...workers, TWO]) cluster.claim(id);
+  cluster.report(ONE, "leave");
+  assert.ok(cluster.hasGap);
+  cluster.settle(THREE);
+  assert.ok(!cluster.hasGap);
+  for (const id of workers) cluster.forget(id);
+  assert.ok(!cluster.hasGap && isOnTwoDisks(cluster.state, cluster.ownership));
+});
+
+Deno.test("a worker can be removed right after a voter, and nothing is listed as lost", () => {
+  const cluster = new Cluster([ONE, TWO, THREE]);
+  const worker = cluster.enroll();
+  cluster.claim(worker);
+  cluster.forget(ONE);
+  assert.ok(!wouldLoseRecords(cluster.state, worker));
+  cluster.forget(worker);
+  assert.deepEqual(findLostRecords(cluster.state), []);
+});
+
+Deno.test("the records of a worker are listed as lost with the disks of all their voters", () => {
+  const three = new Cluster([ONE, TWO, THREE]);
+  three.claim(three.enroll());
+  for (const id of [ONE, TWO]) three.forget(id);
+  assert.deepEqual(findLostRecords(three.state).map((it) => it.nodeId), [TWO]);
+
+  const one = new Cluster([ONE]);
+  one.claim(one.enroll());
+  assert.ok(!isOnTwoDisks(one.state, one.ownership));
+  one.report(ONE, "empty_start");
+  assert.deepEqual(findLostRecords(one.state).map((it) => it.nodeId), [ONE]);
+});
+
+Deno.test("the upgrade from version 7 clears all that has counted a worker's disk", () => {
+  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
+  const worker = cluster.enroll();
+  cluster.report(TWO, "empty_start");
+  cluster.claim(worker);
+  assert.ok(isOnTwoDisks(cluster.state, cluster.ownership));
+  assert.ok(wouldLoseRecords(cluster.state, worker));
+  cluster.snapshotBytes();
+  cluster.apply({ type: "raise_feature_version", version: FEATURE_VERSION });
+  assert.deepEqual(cluster.ownership.copies, { since: cluster.ownership.epoch });
+  assert.ok(!wouldLoseRecords(cluster.state, worker));
+});
+
+Deno.test("version 7: a gap waits for all voters, and for the former owners that are present", () => {
+  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
   const first = cluster.enroll();
   const second = cluster.enroll();
   cluster.enroll();
@@ -99,8 +148,8 @@ Deno.test("a gap waits for all voters, and for the former owners that are presen
   assert.ok(cluster.hasGap);
 });
 
-Deno.test("after a voter has lost its copies, a worker is needed until it has copied again", () => {
-  const cluster = new Cluster([ONE, TWO]);
+Deno.test("version 7: after a voter has lost its copies, a worker is needed until it has copied again", () => {
+  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
   const owner = cluster.enroll();
   const idle = cluster.enroll();
   cluster.claim(owner);
@@ -119,8 +168,8 @@ Deno.test("after a voter has lost its copies, a worker is needed until it has co
   assert.ok(wouldLoseRecords(cluster.state, owner));
 });
 
-Deno.test("the removal of a worker clears only the marks of its own partitions", () => {
-  const cluster = new Cluster([ONE, TWO]);
+Deno.test("version 7: the removal of a worker clears only the marks of its own partitions", () => {
+  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
   const owner = cluster.enroll();
   cluster.claim(owner);
   cluster.forget(cluster.enroll());

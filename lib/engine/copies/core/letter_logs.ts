@@ -27,7 +27,7 @@ const NOT_CLEANED: CleanupState = { isClean: false, retryAt: -Infinity };
 
 /**
  * Copies dead letters like records, with two more rules. No offset deletes their copies, so each node is tidied
- * once all have one. And they end up on one holder, which answers for them while this node is away.
+ * once all have one. And they end up on the same holders, which answer for them while this node is away.
  */
 export class LetterLogs {
   readonly replication = new Replication("letters", (effect) => {
@@ -39,7 +39,7 @@ export class LetterLogs {
   #epoch = 0;
   /** The last one in which it was complete. */
   #completeEpoch = 0;
-  #lastHolder: NodeId | undefined;
+  #lastHolders: readonly NodeId[] = [];
 
   constructor(private readonly emit: (effect: OwnerEffect) => void) {
     this.replication.open({ log: NEW_LETTERS, epoch: 1 }, 0n);
@@ -53,7 +53,7 @@ export class LetterLogs {
   get holders(): readonly NodeId[] | undefined {
     const { phase, ranges = [] } = this.replication.stateOf(LETTERS) ?? {};
     if (phase?.name !== "copied") return undefined;
-    return [...new Set(ranges.map(({ place }) => place as NodeId))];
+    return [...new Set(ranges.flatMap(({ place }) => place.holders))];
   }
 
   /** Whether all have a copy, and a node has been notified. */
@@ -101,14 +101,14 @@ export class LetterLogs {
         break;
       }
       default:
-        if (input.type === "sent") this.#lastHolder = input.holder ?? this.#lastHolder;
+        if (input.type === "sent" && input.holders.length > 0) this.#lastHolders = input.holders;
         this.replication.step(now, input.type === "peers" ? { ...input, canCompare: true } : input);
     }
     this.#gather();
     if (input.type === "tick") this.#startTidying(now);
   }
 
-  /** New dead letters with a copy join the others, and those follow to the same holder. */
+  /** New dead letters with a copy join the others, and those follow to the same holders. */
   #gather(): void {
     const { replication } = this;
     for (const range of replication.stateOf(NEW_LETTERS)?.ranges ?? []) {
@@ -117,8 +117,9 @@ export class LetterLogs {
       replication.pass(NEW_LETTERS, range.last);
     }
     const { holders = [] } = this;
-    const holder = holders.find((id) => id === this.#lastHolder) ?? holders.at(-1);
-    for (const id of holders) if (id !== holder) replication.forget(LETTERS, id);
+    const latest = this.#lastHolders.filter((id) => holders.includes(id));
+    const ranked = [...new Set([...latest, ...holders.toReversed()])];
+    for (const id of ranked.slice(replication.copyCount)) replication.forget(LETTERS, id);
   }
 
   #startTidying(now: Millis): void {
@@ -143,7 +144,7 @@ export class LetterLogs {
   #targets() {
     const { holders } = this;
     return holders === undefined ? [] : this.replication.reachable.map(({ nodeId, since }) => {
-      const isHolder = this.#wantsCopies && holders.every((id) => id === nodeId);
+      const isHolder = this.#wantsCopies && (holders.length === 0 || holders.includes(nodeId));
       const generation = `${this.#epoch} ${since} ${holders}`;
       const state = this.#nodes.get(nodeId) ?? NOT_CLEANED;
       const isNotified = state.notified === generation;

@@ -77,7 +77,7 @@ export class OwnerCore {
       case "tick":
         this.#records.step(now, input);
         this.#letters.step(now, input);
-        if (input.type === "peers") this.#onPeers(input.peers);
+        if (input.type === "peers") this.#onPeers(input.peers, input.copyCount);
         if (input.type === "tick") this.#startTasks(now);
         return;
       case "stored":
@@ -133,10 +133,10 @@ export class OwnerCore {
     this.#tasks.end(now, task);
   }
 
-  #onPeers(peers: readonly Peer[]): void {
+  #onPeers(peers: readonly Peer[], copyCount: number): void {
     this.#peers = peers;
-    // With three nodes, a second absence stops the cluster.
-    this.#excusable = peers.length < 3
+    // With three voters, a second absence stops the cluster.
+    this.#excusable = peers.length - copyCount < 2
       ? []
       : peers.filter((it) => it.isAway).map((it) => it.nodeId);
     for (const log of this.#roles.keys()) this.#plan(log);
@@ -145,7 +145,7 @@ export class OwnerCore {
   #plan(log: LogId): void {
     const isCopied = () => this.#records.stateOf(log)?.phase.name === "copied";
     const isPresent = ({ place }: Range) =>
-      typeof place === "number" && this.#records.isPresent(place);
+      place.state === "copied" && place.holders.every((id) => this.#records.isPresent(id));
     const isOnPresentNodes = () => this.#records.stateOf(log)?.ranges.every(isPresent) === true;
     const protection = { isCopied, isOnPresentNodes, excusable: this.#excusable };
     this.#tasks.set(log, tasksOf(this.#roles.get(log), protection));

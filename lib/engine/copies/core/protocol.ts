@@ -22,6 +22,9 @@ export type LogEpoch = { readonly log: LogId; readonly epoch: Revision };
 
 export type Portion = LogEpoch & { readonly spans: readonly Span[] };
 
+/** A request needs `count` more holders, other than those that have its entries already. */
+export type Demand = { readonly count: number; readonly keptBy: readonly NodeId[] };
+
 /** What the replicated state and the disk of this node say about a partition. */
 export type View = LogEpoch & {
   /** This node is the owner, one of the earlier nodes, or neither. */
@@ -30,9 +33,9 @@ export type View = LogEpoch & {
   readonly gap: "open" | "closed" | "none";
   readonly copies: "off" | "started" | "marked";
   readonly wantsCopies: boolean;
+  /** Without two voters, no partition gets a mark. */
+  readonly hasTwoVoters: boolean;
   readonly excused: readonly NodeId[];
-  /** The earlier nodes that are workers, and away. */
-  readonly absentWorkers?: readonly NodeId[];
   /** The highest number on disk; 0 without records. */
   readonly last: bigint;
   /** Whether it has records to hand over. Those of an owner have no numbers, and move to the internal source. */
@@ -55,8 +58,15 @@ export const TASKS = [
 export type Task = typeof TASKS[number];
 
 export type ReplicationInput =
-  /** The other voters. Nodes of older versions cannot list their copies of records. */
-  | { readonly type: "peers"; readonly peers: readonly Peer[]; readonly canCompare: boolean }
+  | {
+    readonly type: "peers";
+    /** The other voters. */
+    readonly peers: readonly Peer[];
+    /** How many of them must have a copy of each entry. */
+    readonly copyCount: number;
+    /** Nodes of older versions cannot list their copies of records. */
+    readonly canCompare: boolean;
+  }
   /** How long each node has not answered the leader; without those that do. */
   | { readonly type: "silences"; readonly silences: ReadonlyMap<NodeId, Millis> }
   /** Entries are on disk. `keptBy` has handed them over, and keeps its copy. */
@@ -70,13 +80,13 @@ export type ReplicationInput =
   /** No entry up to this number needs a copy any more. */
   | { readonly type: "passed"; readonly lane: Lane; readonly log: LogId; readonly upTo: bigint }
   /**
-   * Ends a `send`. `holder` has stored the spans of `done`; without one, they have no entries. If it has
+   * Ends a `send`. `holders` have stored the spans of `done`; without any, they have no entries. If it has
    * failed, the rest is sent after a pause.
    */
   | {
     readonly type: "sent";
     readonly lane: Lane;
-    readonly holder: NodeId | undefined;
+    readonly holders: readonly NodeId[];
     readonly done: readonly Portion[];
     readonly hasFailed: boolean;
   }
@@ -112,8 +122,8 @@ export type OwnerInput =
   | { readonly type: "done"; readonly task: Task; readonly finished: readonly LogEpoch[] };
 
 export type ReplicationEffect =
-  /** Copy the entries in these spans to any holder, lowest first, as many as fit into a request. */
-  | { readonly type: "send"; readonly lane: Lane; readonly portions: readonly Portion[] }
+  /** Copy the entries in these spans, lowest first, as many as fit into a request. */
+  | Demand & { readonly type: "send"; readonly lane: Lane; readonly portions: readonly Portion[] }
   /** Ask the node which copies it has. */
   | {
     readonly type: "compare";

@@ -1,12 +1,9 @@
-import type { NodeId } from "../../../base/mod.ts";
+import { isSamePlace, type Place } from "./places.ts";
 
 /** The sequence numbers from `first` to `last`. Not all of them need to have a record. */
 export type Span = { readonly first: bigint; readonly last: bigint };
 
-/** The holder of a copy, or why there is none. */
-export type CopyState = NodeId | "missing" | "sending";
-
-export type Range = Span & { readonly place: CopyState };
+export type Range = Span & { readonly place: Place };
 
 /** Ascending, without overlaps. Neighbours have different places. */
 export type Ranges = readonly Range[];
@@ -14,7 +11,7 @@ export type Ranges = readonly Range[];
 export const ALL: Span = { first: 0n, last: 2n ** 64n };
 
 export function isCopied({ place }: Range): boolean {
-  return typeof place === "number";
+  return place.state === "copied";
 }
 
 /** Sets the place of all numbers of a span. */
@@ -28,7 +25,7 @@ export function put(ranges: Ranges, range: Range): Ranges {
 export function move(
   ranges: Ranges,
   { first, last }: Span,
-  change: (place: CopyState) => CopyState | undefined,
+  change: (place: Place) => Place | undefined,
   joins = true,
 ): Ranges {
   const moved: Range[] = [];
@@ -47,7 +44,7 @@ export function move(
   return joins ? join(moved) : moved;
 }
 
-export function placesIn(ranges: Ranges, { first, last }: Span): CopyState[] {
+export function placesIn(ranges: Ranges, { first, last }: Span): Place[] {
   return ranges.filter((it) => it.last >= first && it.first <= last).map(({ place }) => place);
 }
 
@@ -56,8 +53,9 @@ function join(ranges: Ranges): Ranges {
   const joined: Range[] = [];
   for (const range of ranges) {
     const before = joined.at(-1);
-    if (before?.place === range.place) joined[joined.length - 1] = { ...before, last: range.last };
-    else joined.push(range);
+    if (before && isSamePlace(before.place, range.place)) {
+      joined[joined.length - 1] = { ...before, last: range.last };
+    } else joined.push(range);
   }
   return joined;
 }

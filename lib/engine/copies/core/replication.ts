@@ -1,4 +1,5 @@
 import { COPY_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
+import { NOWHERE, type Place, withHolders } from "./places.ts";
 import type {
   Holder,
   Lane,
@@ -11,7 +12,6 @@ import type {
 } from "./protocol.ts";
 import {
   ALL,
-  type CopyState,
   isCopied,
   move,
   placesIn,
@@ -26,7 +26,7 @@ type Phase =
   | { readonly name: "comparing"; readonly pending: ReadonlySet<NodeId> }
   /** Missing ranges are sent, lowest first. */
   | { readonly name: "copying" }
-  /** Every entry has a copy. */
+  /** Every entry has its copies. */
   | { readonly name: "copied" };
 
 type LogState = { readonly epoch: Revision; readonly ranges: Ranges; readonly phase: Phase };
@@ -51,7 +51,7 @@ const NO_NODES: ReadonlySet<NodeId> = new Set();
 const RETRY_MS: Millis = 100;
 
 /**
- * Knows the holder of each range of numbers. One `send` is open at a time and takes the lowest missing numbers, so
+ * Knows the holders of each range of numbers. One `send` is open at a time and takes the lowest missing numbers, so
  * no entry has a copy before the earlier ones of its log.
  */
 export class Replication {
@@ -60,6 +60,7 @@ export class Replication {
   readonly #copying = new Set<LogId>();
   readonly #peers = new Map<NodeId, PeerState>();
   #canCompare = false;
+  #copyCount = 1;
   #send: Send | undefined;
   #retryAt = -Infinity;
 
@@ -74,6 +75,10 @@ export class Replication {
     const hasQuestions = this.#peers.values().some((it) => !it.request && it.unasked.size > 0);
     if (hasQuestions) return -Infinity;
     return this.#send === undefined && this.#copying.size > 0 ? this.#retryAt : Infinity;
+  }
+
+  get copyCount(): number {
+    return this.#copyCount;
   }
 
   /** Undefined unless the log is open. */
@@ -102,7 +107,7 @@ export class Replication {
 
   /** No entry of a new epoch counts as copied until a node has listed or stored it. */
   open({ log, epoch }: LogEpoch, last: bigint): void {
-    const ranges: Ranges = last === 0n ? [] : [{ first: 1n, last, place: "missing" }];
+    const ranges: Ranges = last === 0n ? [] : [{ first: 1n, last, place: NOWHERE }];
     this.#logs.set(log, { epoch, ranges, phase: COPIED });
     const asked = [...this.#peers.values()].filter((it) => last > 0n && this.#canAsk(it));
     for (const { unasked } of asked) unasked.add(log);
@@ -125,7 +130,7 @@ export class Replication {
 
   /** The entries that the node holds are sent again. */
   forget(log: LogId, id: NodeId): void {
-    this.#replace(log, ALL, id, "missing");
+    this.#change(log, (ranges) => this.#withoutHolder(ranges, id));
   }
 
   step(now: Millis, input: ReplicationInput): void {
@@ -136,8 +141,8 @@ export class Replication {
         return this.#onSilences(input.silences);
       case "stored": {
         const { log, span, keptBy } = input;
-        const place = keptBy !== undefined && this.#counts(keptBy) ? keptBy.nodeId : "missing";
-        return this.put(log, { ...span, place });
+        const holders = keptBy !== undefined && this.#counts(keptBy) ? [keptBy.nodeId] : [];
+        return this.put(log, { ...span, place: this.#addHolders(NOWHERE, holders) });
       }
       case "passed":
         return this.pass(input.log, input.upTo);
@@ -154,7 +159,7 @@ export class Replication {
     }
   }
 
-  #onPeers({ peers, canCompare }: Input<"peers">): void {
+  #onPeers({ peers, copyCount, canCompare }: Input<"peers">): void {
     this.#canCompare = canCompare;
     for (const id of [...this.#peers.keys()]) {
       if (peers.some(({ nodeId }) => nodeId === id)) continue;
@@ -172,11 +177,15 @@ export class Replication {
       state.isGone = false;
       this.#uncount(peer.nodeId);
     }
+    if (copyCount === this.#copyCount) return;
+    this.#copyCount = copyCount;
+    const recount = (place: Place): Place => withHolders(place, place.holders, copyCount);
+    for (const log of this.#logs.keys()) this.#change(log, (ranges) => move(ranges, ALL, recount));
   }
 
   #onSilences(silences: ReadonlyMap<NodeId, Millis>): void {
     const isGone = (id: NodeId) => (silences.get(id) ?? 0) >= COPY_LIMITS.absenceMs;
-    if (this.#peers.keys().every(isGone)) return;
+    if ([...this.#peers.keys()].filter((id) => !isGone(id)).length < this.#copyCount) return;
     for (const [id, state] of this.#peers) {
       if (state.isGone ? silences.has(id) : !isGone(id)) continue;
       state.isGone = !state.isGone;
@@ -196,7 +205,7 @@ export class Replication {
       if (canAsk) state.unasked.add(log);
       this.#change(
         log,
-        () => move(ranges, ALL, (place) => place === id ? "missing" : place),
+        () => this.#withoutHolder(ranges, id),
         (pending) => canAsk ? new Set([...pending, id]) : without(pending, id),
       );
     }
@@ -218,19 +227,35 @@ export class Replication {
     const logs = takeFirst(this.#copying);
     this.#send = { logs, voided: new Set() };
     const portions = logs.flatMap((it) => this.#missingOf(it));
-    for (const log of logs) this.#replace(log, ALL, "missing", "sending");
-    this.emit({ type: "send", lane: this.lane, portions });
+    const keptBy = this.#findCommonHolders(logs);
+    for (const log of logs) {
+      this.#replace(log, ALL, "missing", (it) => ({ ...it, state: "sending" }));
+    }
+    const count = this.#copyCount - keptBy.length;
+    this.emit({ type: "send", lane: this.lane, portions, count, keptBy });
   }
 
-  #onSent(now: Millis, { holder, done, hasFailed }: Input<"sent">): void {
+  /** The nodes that have all missing entries of these logs. */
+  #findCommonHolders(logs: readonly LogId[]): NodeId[] {
+    const places = logs.flatMap((log) => placesIn(this.#logs.get(log)?.ranges ?? [], ALL))
+      .filter(({ state }) => state === "missing");
+    return (places[0]?.holders ?? [])
+      .filter((id) => this.isPresent(id) && places.every(({ holders }) => holders.includes(id)));
+  }
+
+  #onSent(now: Millis, { holders, done, hasFailed }: Input<"sent">): void {
     const { logs = [], voided = NO_NODES } = this.#send ?? {};
     this.#send = undefined;
-    const counts = holder === undefined || (!voided.has(holder) && this.isPresent(holder));
-    if (hasFailed || !counts) this.#retryAt = now + RETRY_MS;
-    for (const { log, spans } of counts ? this.#current(done) : []) {
-      for (const span of spans) this.#replace(log, span, "sending", holder);
+    const counted = holders.filter((id) => !voided.has(id) && this.isPresent(id));
+    if (hasFailed || counted.length < holders.length) this.#retryAt = now + RETRY_MS;
+    const count = (place: Place): Place | undefined =>
+      holders.length === 0 ? undefined : this.#addHolders(place, counted);
+    for (const { log, spans } of this.#current(done)) {
+      for (const span of spans) this.#replace(log, span, "sending", count);
     }
-    for (const log of logs) this.#replace(log, ALL, "sending", "missing");
+    for (const log of logs) {
+      this.#replace(log, ALL, "sending", (it) => ({ ...it, state: "missing" }));
+    }
   }
 
   #onCompared({ nodeId, found }: Input<"compared">): void {
@@ -238,15 +263,16 @@ export class Replication {
     if (state?.request === undefined) return;
     const { logs, isVoid } = state.request;
     state.request = undefined;
-    const isElsewhere = (place: CopyState) =>
-      typeof place === "number" && place !== nodeId && this.isPresent(place);
+    const isElsewhere = ({ state, holders }: Place): boolean =>
+      state === "copied" && holders.every((id) => id !== nodeId && this.isPresent(id));
     const surplus: Portion[] = [];
     for (const portion of isVoid || !this.isPresent(nodeId) ? [] : this.#current(found)) {
       const { log } = portion;
       const spans = portion.spans.filter((span) => {
         const places = placesIn(this.#logs.get(log)?.ranges ?? [], span);
         if (places.length > 0 && places.every(isElsewhere)) return true;
-        const count = (place: CopyState) => isElsewhere(place) ? place : nodeId;
+        const count = (place: Place): Place =>
+          isElsewhere(place) ? place : this.#addHolders(place, [nodeId]);
         this.#change(log, (ranges) => move(ranges, span, count));
         return false;
       });
@@ -258,8 +284,25 @@ export class Replication {
     }
   }
 
-  #replace(log: LogId, span: Span, from: CopyState, to?: CopyState): void {
-    this.#change(log, (ranges) => move(ranges, span, (place) => place === from ? to : place));
+  /** A holder that is away may be excused, so it does not complete the copies of an entry. */
+  #addHolders(place: Place, added: readonly NodeId[]): Place {
+    const kept = place.holders.filter((id) => this.isPresent(id));
+    return withHolders(place, [...added, ...kept], this.#copyCount);
+  }
+
+  #withoutHolder(ranges: Ranges, id: NodeId): Ranges {
+    const remove = (place: Place): Place =>
+      withHolders(place, place.holders.filter((it) => it !== id), this.#copyCount);
+    return move(ranges, ALL, remove);
+  }
+
+  #replace(
+    log: LogId,
+    span: Span,
+    from: Place["state"],
+    change: (place: Place) => Place | undefined,
+  ): void {
+    this.#change(log, (ranges) => move(ranges, span, (it) => it.state === from ? change(it) : it));
   }
 
   /** The only change of a log's state. */
@@ -280,7 +323,7 @@ export class Replication {
       ? { name: "comparing", pending }
       : COPYING;
     this.#logs.set(log, { epoch: before.epoch, ranges, phase });
-    const hasMissing = phase === COPYING && ranges.some(({ place }) => place === "missing");
+    const hasMissing = phase === COPYING && ranges.some(({ place }) => place.state === "missing");
     if (hasMissing) this.#copying.add(log);
     else this.#copying.delete(log);
     const upTo = copiedUpTo(ranges);
@@ -291,7 +334,7 @@ export class Replication {
   #missingOf(log: LogId): Portion[] {
     const state = this.#logs.get(log);
     if (state === undefined) return [];
-    const spans = state.ranges.filter(({ place }) => place === "missing")
+    const spans = state.ranges.filter(({ place }) => place.state === "missing")
       .map(({ first, last }) => ({ first, last }));
     return [{ log, epoch: state.epoch, spans }];
   }

@@ -90,8 +90,8 @@ function changesOf({ name, view }: OwnerRole, protection: Protection): Task[] {
   if (view.copies === "off") return view.wantsCopies ? ["start"] : [];
   if (name !== "owning") return [];
   if (!view.wantsCopies) return view.gap === "none" ? ["end"] : [];
+  if (!view.hasTwoVoters) return [];
   if (view.copies === "started") return protection.isCopied() ? ["mark"] : [];
-  const excusable = [...protection.excusable, ...view.absentWorkers ?? []];
-  const hasExcusedAll = excusable.every((id) => view.excused.includes(id));
+  const hasExcusedAll = protection.excusable.every((id) => view.excused.includes(id));
   return !hasExcusedAll && protection.isOnPresentNodes() ? ["excuse"] : [];
 }

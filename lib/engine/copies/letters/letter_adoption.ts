@@ -4,6 +4,7 @@ import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
 import { decodeDeadLetterInfo, letterIdOf } from "../../store/dead_letter_info.ts";
+import type { OwnerCore } from "../core/mod.ts";
 import type { Holders } from "../nodes/holders.ts";
 import { digestOf } from "./letter_digests.ts";
 import { type LetterRequestType, type LetterStore, readStage } from "./letter_store.ts";
@@ -15,7 +16,7 @@ export type LetterAdoptionOptions = NodeParts & {
   readonly holders: Holders;
   readonly placement: CopyPlacement;
   readonly letterStore: LetterStore;
-  readonly driver: { onLettersChanged(): void };
+  readonly driver: { readonly core: Pick<OwnerCore, "letters">; onLettersChanged(): void };
 };
 
 const ADOPTED =
@@ -67,7 +68,10 @@ export class LetterAdoption {
           await letterStore.adopt(origin, stage, obsolete, remembers);
           count += stage.count - obsolete.size;
         }
-        if (count > 0) logger.warn(ADOPTED, { removed_node: origin, count });
+        if (count > 0) {
+          logger.warn(ADOPTED, { removed_node: origin, count });
+          driver.onLettersChanged();
+        }
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
         if (!isEmptyWorker) driver.onLettersChanged();
       }
@@ -79,6 +83,16 @@ export class LetterAdoption {
     } finally {
       this.#isRunning = false;
     }
+  }
+
+  /** The node that asks deletes its copies of what this one has adopted, so those need their new copy first. */
+  async listDigests(request: RequestOf<"letters/digests">): Promise<ResponseOf<"letters/digests">> {
+    const { letterStore, placement, driver } = this.options;
+    const page = await letterStore.handlers["letters/digests"](request);
+    if (page.adopted?.length && placement.isOn && driver.core.letters.holders === undefined) {
+      throw new ConveyorError("unavailable", "the adopted dead letters have no copy yet");
+    }
+    return page;
   }
 
   #goneOrigins(): NodeId[] {

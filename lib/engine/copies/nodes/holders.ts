@@ -1,6 +1,6 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
-import type { Peer } from "../core/mod.ts";
-import { findPresence } from "../../../cluster/state/mod.ts";
+import type { Demand, Peer } from "../core/mod.ts";
+import { findPresence, isWorker } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import {
   type CopyRequestType,
@@ -14,13 +14,14 @@ type HolderResponse<T> = { readonly holder: NodeId; readonly response: T };
 /** A request that has failed is repeated within this time, if it is still needed. */
 const RETRY_WITHIN_MS: Millis = 500;
 
-/** The nodes that can hold copies for this one. It keeps using one while that answers. */
+/** The nodes that can hold copies for this one. It keeps using the same ones while they answer. */
 export class Holders {
   #failure: { readonly reason: string; readonly since: Millis; readonly at: Millis } | undefined;
   /** Every partition asks for it. */
   #all: { members: unknown; removedCount: number; ids: readonly NodeId[] } | undefined;
   #openRequests = 0;
-  #preferred: NodeId | undefined;
+  /** The holders of the last request. */
+  #preferred: readonly NodeId[] = [];
 
   constructor(private readonly options: NodeParts) {}
 
@@ -30,16 +31,30 @@ export class Holders {
     return this.#openRequests > 0 || age < RETRY_WITHIN_MS ? this.#failure : undefined;
   }
 
-  /** The other voters, starting behind this node, so that the copies of all nodes are spread evenly. */
+  /** The other voters, in an order that depends on this node, so that the copies of all nodes are spread evenly. */
   get all(): readonly NodeId[] {
     const { nodeId, plane: { localMembers, localState: { removedNodes } } } = this.options;
     const { members, removedCount, ids: known = [] } = this.#all ?? {};
     if (members === localMembers && removedCount === removedNodes.ids.size) return known;
     const ids = localMembers.filter(({ id, voter }) => voter && !removedNodes.has(id))
       .map(({ id }) => id).sort((a, b) => a - b);
-    const all = [...ids.filter((id) => id > nodeId), ...ids.filter((id) => id < nodeId)];
+    const start = ids.includes(nodeId) ? ids.indexOf(nodeId) : nodeId % ids.length;
+    const all = [...ids.slice(start), ...ids.slice(0, start)].filter((id) => id !== nodeId);
     this.#all = { members: localMembers, removedCount: removedNodes.ids.size, ids: all };
     return all;
+  }
+
+  /** How many holders an entry needs to be on two voters, or on the only one. */
+  get copyCount(): number {
+    return this.#isWorker && this.hasTwoVoters ? 2 : 1;
+  }
+
+  get hasTwoVoters(): boolean {
+    return this.all.length >= (this.#isWorker ? 2 : 1);
+  }
+
+  get #isWorker(): boolean {
+    return isWorker(this.options.plane.localState.removedNodes.workers, this.options.nodeId);
   }
 
   /** As `all`, with their last start or stop. */
@@ -57,26 +72,29 @@ export class Holders {
   }
 
   /**
-   * Resolves with the first response. If a node fails or is slow, the next one gets the request too. Fails
-   * with ConveyorError `unavailable` if all have failed.
+   * Resolves with the first `count` responses, or with fewer if all other nodes have failed. If a node fails or
+   * is slow, the next one gets the request too. Fails with ConveyorError `unavailable` without any response.
    */
   async send<T extends CopyRequestType>(
     type: T,
     request: RequestOf<T>,
-  ): Promise<HolderResponse<ResponseOf<T>>> {
+    { count, keptBy }: Demand,
+  ): Promise<HolderResponse<ResponseOf<T>>[]> {
     const { plane, timers } = this.options;
     const call = prepareCall(plane, type, request);
-    const all = this.present;
-    const waiting = [...new Set([...all.filter((id) => id === this.#preferred), ...all])];
-    const { promise, resolve, reject } = Promise.withResolvers<HolderResponse<ResponseOf<T>>>();
+    const all = this.present.filter((id) => !keptBy.includes(id));
+    const waiting = [...new Set([...this.#preferred.filter((id) => all.includes(id)), ...all])];
+    const { promise, resolve } = Promise.withResolvers<void>();
     const abort = new AbortController();
+    const answers: HolderResponse<ResponseOf<T>>[] = [];
     const errors: string[] = [];
+    const hasEnded = (): boolean =>
+      answers.length >= count || answers.length + errors.length === all.length;
     let cancelTimer = () => {};
     const askNext = () => {
       cancelTimer();
+      if (hasEnded()) return resolve();
       const holder = waiting.shift();
-      if (abort.signal.aborted) return;
-      if (errors.length === all.length) return reject(this.#fail(errors));
       if (holder === undefined) {
         const report = () => this.#fail([...errors, "no answer in time"]);
         cancelTimer = timers.after(COPY_LIMITS.catchUpMs, report);
@@ -84,7 +102,10 @@ export class Holders {
       }
       cancelTimer = timers.after(COPY_LIMITS.answerMs, askNext);
       call(holder, abort).then(
-        (response) => resolve({ holder, response }),
+        (response) => {
+          if (!hasEnded()) answers.push({ holder, response });
+          if (hasEnded()) resolve();
+        },
         (error: unknown) => {
           errors.push(`node ${holder}: ${error instanceof Error ? error.message : error}`);
           askNext();
@@ -93,17 +114,15 @@ export class Holders {
     };
     this.#failure = this.problem && this.#failure;
     this.#openRequests++;
-    askNext();
-    try {
-      const answered = await promise;
-      this.#preferred = answered.holder;
-      this.#failure = undefined;
-      return answered;
-    } finally {
-      this.#openRequests--;
-      abort.abort();
-      cancelTimer();
-    }
+    for (let i = 0; i < count; i++) askNext();
+    await promise;
+    this.#openRequests--;
+    abort.abort();
+    cancelTimer();
+    if (answers.length === 0) throw this.#fail(errors);
+    this.#preferred = [...answers.map(({ holder }) => holder), ...keptBy];
+    if (answers.length === count) this.#failure = undefined;
+    return answers;
   }
 
   /** Sends a request to one node. Fails with ConveyorError. */

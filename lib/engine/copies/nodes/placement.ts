@@ -80,7 +80,7 @@ export class CopyPlacement implements Placement {
   /** On a worker: the owner for a pipeline with files and without `node`, which dates from a single node. */
   voterFor(sourceId: string): NodeId | undefined {
     const hasFiles = this.isWorker && this.#specsOf(publicSourceOf(sourceId)).some(staysWithOwner);
-    return hasFiles ? this.options.holders.all[0] : undefined;
+    return hasFiles ? this.options.holders.all.toSorted((a, b) => a - b)[0] : undefined;
   }
 
   #specsOf(sourceId: string): PipelineSpec[] {

@@ -1,6 +1,6 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
 import type { Partition, RunPart } from "../../buffer/mod.ts";
-import type { Range } from "../core/mod.ts";
+import { isCopied, type Range } from "../core/mod.ts";
 import {
   getOwnership,
   type PartitionEpoch,
@@ -109,7 +109,7 @@ export class Comparisons {
     if (partition?.epoch !== epoch) {
       throw new ConveyorError("unavailable", "this node doesn't own the partition");
     }
-    const uncopied = driver.rangesOf(partition)?.filter(({ place }) => typeof place !== "number");
+    const uncopied = driver.rangesOf(partition)?.filter((range) => !isCopied(range));
     return spans.map(unpackSpan).map((span) => {
       if (!hasAll(partition, span)) return "missing";
       return uncopied?.every(({ first }) => first > span.last) ? "copied" : "stored";

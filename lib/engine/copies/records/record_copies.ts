@@ -1,5 +1,5 @@
 import { ConveyorError, type NodeId } from "../../../base/mod.ts";
-import type { LogEpoch, Portion, ReplicationInput } from "../core/mod.ts";
+import type { Demand, LogEpoch, Portion, ReplicationInput } from "../core/mod.ts";
 import { PRESENCE_VERSION } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import { findLog, idOf } from "../ownership/partition_queue.ts";
@@ -17,7 +17,7 @@ export type RecordCopiesOptions = NodeParts & {
 
 export type Sent = Omit<Extract<ReplicationInput, { type: "sent" }>, "type" | "lane">;
 
-export const FAILED: Sent = { holder: undefined, done: [], hasFailed: true };
+export const FAILED: Sent = { holders: [], done: [], hasFailed: true };
 
 /** Carries out the effects of the core on the copies of this node's records. */
 export class RecordCopies {
@@ -27,20 +27,20 @@ export class RecordCopies {
 
   constructor(private readonly options: RecordCopiesOptions) {}
 
-  async send(portions: readonly Portion[]): Promise<Sent> {
+  async send(portions: readonly Portion[], demand: Demand): Promise<Sent> {
     const { plane, buffer, writer, holders, start, logger } = this.options;
     const hasIndex = plane.localState.featureVersion >= PRESENCE_VERSION;
     try {
       const { copies, logs, done } = await readCopies(writer, buffer, portions, hasIndex);
-      if (copies.length === 0) return { holder: undefined, done, hasFailed: false };
-      const { holder, response } = await holders.send("records", copies);
-      this.#hasFailed = false;
+      if (copies.length === 0) return { holders: [], done, hasFailed: false };
+      const answers = await holders.send("records", copies, demand);
+      if (answers.length === demand.count) this.#hasFailed = false;
       // The holder knows that their epochs have ended, and this node does not yet.
-      const refused = new Set(response.map((i) => logs[i]));
+      const refused = new Set(answers.flatMap(({ response }) => response.map((i) => logs[i])));
       return {
-        holder,
+        holders: answers.map(({ holder }) => holder),
         done: done.filter(({ log }) => !refused.has(log)),
-        hasFailed: refused.size > 0,
+        hasFailed: refused.size > 0 || answers.length < demand.count,
       };
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;

@@ -2,6 +2,7 @@ import { appendTo, nodeId } from "../../../../lib/base/mod.ts";
 import { decodeCopyHead } from "../../../../lib/engine/mod.ts";
 import { decodeItemHead } from "../../../../lib/engine/store/item_head.ts";
 import {
+  findHeldPartitions,
   getOwnership,
   hasHadWorkers,
   internalSourceOf,
@@ -32,7 +33,7 @@ type Contents = Map<number | string | RecordWrite, Entry>;
 
 /**
  * While the state says so of a partition, each acknowledged record above its offset is on the disks of two
- * members. This models the loss of any node at this moment.
+ * voters. This models the loss of any voter and all workers at this moment.
  */
 export class TwoDisks implements Invariant {
   readonly name = CHECKS.twoDisks;
@@ -106,7 +107,7 @@ export class TwoDisks implements Invariant {
     let disks: ReadonlySet<string>[] | undefined;
     for (const [id, records] of this.unfinished()) {
       if (members.length < 2 || !isOnTwoDisks(state, getOwnership(state, id))) continue;
-      disks ??= this.#memberIds().map((nodeId) => this.keysOn(nodeId, ["item", "unknown"]));
+      disks ??= this.#voterIds().map((nodeId) => this.keysOn(nodeId, ["item", "unknown"]));
       for (const key of records.map(recordKey)) {
         const count = disks.filter((keys) => keys.has(key)).length;
         if (count < 2) return world.fail(this.name, `${key} is on ${count}`);
@@ -114,30 +115,17 @@ export class TwoDisks implements Invariant {
     }
   }
 
-  /** Models the loss of all workers at this moment. A worker that is excused counts as no disk. */
+  /** Models the loss of all workers at this moment, also for partitions without a mark. */
   #checkWorkers(): void {
     const { world } = this.history;
-    const { reference: state } = world.ledger;
-    if (!hasHadWorkers(state.removedNodes.workers)) return;
-    const isWorker = (id: number): boolean => world.machineOf(id)?.isWorker === true;
-    const disks = this.#memberIds().map((id) => ({
-      id,
-      keys: this.keysOn(id, ["item", "unknown"]),
-    }));
-    for (const [partition, records] of this.unfinished()) {
-      const ownership = getOwnership(state, partition);
-      const excused: number[] = ownership.copies?.excused?.filter(isWorker) ?? [];
-      const isMarked = isOnTwoDisks(state, ownership);
-      if (state.removedNodes.removalCount > 0 && !isMarked) continue;
-      for (const key of records.map(recordKey)) {
-        const ids = disks.filter(({ id, keys }) => keys.has(key) && !excused.includes(id)).map((
-          { id },
-        ) => id);
-        if (ids.every(isWorker)) return world.fail(this.name, `${key} is on no voter`);
-        if (isMarked && excused.length > 0 && ids.length < 2) {
-          return world.fail(this.name, `${key} needs the excused worker ${excused}`);
-        }
-      }
+    if (!hasHadWorkers(world.ledger.reference.removedNodes.workers)) return;
+    const awaited = findHeldPartitions(world.ledger.reference)
+      .find(({ nodeId }) => world.machineOf(nodeId)?.isWorker);
+    if (awaited) return world.fail(CHECKS.progress, `a gap waits for worker ${awaited.nodeId}`);
+    const disks = this.#voterIds().map((id) => this.keysOn(id, ["item", "unknown"]));
+    for (const [, records] of this.unfinished()) {
+      const key = records.map(recordKey).find((it) => !disks.some((keys) => keys.has(it)));
+      if (key !== undefined) return world.fail(this.name, `${key} is on no voter`);
     }
   }
 
@@ -151,13 +139,17 @@ export class TwoDisks implements Invariant {
     const voters = members.filter(({ id, voter }) => voter && !removedNodes.has(id));
     if (!this.isActive || voters.length < 2) return;
     const acked = [...streams.values()].flat().filter(({ ackedAt }) => ackedAt !== undefined);
-    const ids = this.#memberIds();
-    const disks = ids.map((id) => this.keysOn(id, ["item", "unknown", "letter", "copied letter"]));
-    for (const id of ids) {
+    const disks = this.#voterIds().map((id) =>
+      this.keysOn(id, ["item", "unknown", "letter", "copied letter"])
+    );
+    for (const id of this.#memberIds()) {
       for (const key of this.keysOn(id, ["letter"]).intersection(new Set(acked.map(recordKey)))) {
         world.coverage.count("dead letters and replays found on two disks");
         if (disks.filter((keys) => keys.has(key)).length >= 2) continue;
-        return world.fail(this.name, `the dead letter or replay ${key} is only on n${id}`);
+        return world.fail(
+          this.name,
+          `the dead letter or replay ${key} of n${id} is not on two voters`,
+        );
       }
     }
   }
@@ -188,6 +180,10 @@ export class TwoDisks implements Invariant {
   keysOn(nodeId: number, kinds: readonly Entry["kind"][]): Set<string> {
     const entries = [...this.#disks.get(nodeId)?.values() ?? []];
     return new Set(entries.flatMap(({ kind, keys }) => kinds.includes(kind) ? keys : []));
+  }
+
+  #voterIds(): number[] {
+    return this.#memberIds().filter((id) => !this.history.world.machineOf(id)?.isWorker);
   }
 
   /** The mark counts a removed node until the state has forgotten it. */
