@@ -1,7 +1,7 @@
 import { DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
+import { countsDiskOf, findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Holder } from "../copies/core/mod.ts";
 import { ignoreConveyorError } from "../copies/nodes/holders.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -199,7 +199,7 @@ export class ClusterProgress {
     nodeIds: Iterable<NodeId> | undefined,
     findMissing: (state: ReplicatedState, stranded: readonly HeldPartition[]) => T,
   ): Promise<readonly [Answers<Type>, T]> {
-    const { plane, records: { copies: { placement } } } = this.options;
+    const { plane } = this.options;
     const first = await this.calls.callAll(type, request, nodeIds);
     const { responders } = first;
     // Its answer can lack records, as that of an absent node does.
@@ -212,18 +212,30 @@ export class ClusterProgress {
     if (absent.every((id) => offsets.ownedCount(id) + offsets.unsettledCount(id) === 0)) {
       return [first, await plane.read((state) => findMissing(state, []), { consistency: "stale" })];
     }
-    const [owner] = absent;
-    // With two absent nodes, one can be the holder of the other.
-    const held = owner !== undefined && absent.length === 1 && placement.isPossible
-      ? await this.calls.callAll("copied_sources", { owner }, responders)
-      : undefined;
-    const sources = held?.unreachable.length === 0 ? new Set(held.responses.flat()) : undefined;
+    const sources = await this.#findCopiedSources(absent, responders);
     const missing = await plane.read(
       (state) => findMissing(state, findStrandedPartitions(state, absent, sources)),
       { consistency: "stale" },
     );
     const second = await this.calls.callAll(type, request, responders);
     return [{ ...second, unreachable: [...first.unreachable, ...second.unreachable] }, missing];
+  }
+
+  /** By absent node. It has no entry if the voters that respond cannot rule out records of it. */
+  async #findCopiedSources(
+    absent: readonly NodeId[],
+    responders: readonly NodeId[],
+  ): Promise<ReadonlyMap<NodeId, ReadonlySet<string>>> {
+    const { state, copies: { placement } } = this.options.records;
+    const counts = (id: NodeId): boolean => countsDiskOf(state, id);
+    const found = new Map<NodeId, ReadonlySet<string>>();
+    // Two absent disks can have all copies of a record.
+    if (absent.filter(counts).length > 1 || !placement.isPossible) return found;
+    await Promise.all(absent.map(async (owner) => {
+      const held = await this.calls.callAll("copied_sources", { owner }, responders.filter(counts));
+      if (held.unreachable.length === 0) found.set(owner, new Set(held.responses.flat()));
+    }));
+    return found;
   }
 
   #possibleOwners(): NodeId[] {

@@ -2,12 +2,11 @@ import type { NodeId } from "../../base/mod.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
 import {
   canSpare,
+  countsDiskOf,
   getOwnedPartitions,
   getOwnership,
   getUnsettledPartitions,
-  isWorker,
   type PartitionId,
-  TWO_VOTERS_VERSION,
 } from "../../cluster/state/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { findHolders } from "./copied_letters.ts";
@@ -27,8 +26,7 @@ export async function isDispensable(
 ): Promise<boolean> {
   const { copies: { placement }, pipelines } = records;
   if (!placement.isPossible) return false;
-  const { featureVersion, removedNodes } = plane.localState;
-  if (featureVersion >= TWO_VOTERS_VERSION && isWorker(removedNodes.workers, id)) return true;
+  if (!countsDiskOf(plane.localState, id)) return true;
   const { holders } = await findHolders(calls, records, id, []);
   const silent = plane.localMembers.filter((it) => it.voter && it.id !== id).map((it) => it.id)
     .filter((other) => !holders.some(({ nodeId }) => nodeId === other));

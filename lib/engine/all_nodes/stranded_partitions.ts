@@ -38,21 +38,22 @@ export function findCopiedSources(
 }
 
 /**
- * Partitions that may have records of an absent owner, other than those with an open gap. `copiedSources` is
- * what `findCopiedSources` returns on the other nodes; undefined if they cannot rule records out.
+ * Partitions that may have records of an absent owner, other than those with an open gap. `copiedSources` has,
+ * by owner, what `findCopiedSources` returns on the other nodes; no entry if they cannot rule records out.
  */
 export function findStrandedPartitions(
   state: ReplicatedState,
   absent: readonly NodeId[],
-  copiedSources: ReadonlySet<string> | undefined,
+  copiedSources: ReadonlyMap<NodeId, ReadonlySet<string>>,
 ): HeldPartition[] {
   return findPartitionsOn(
     state,
     (ownership, sourceId) =>
       absent.filter((id) =>
         id === ownership.owner
-          ? copiedSources?.has(sourceId) !== false || !canSpare(state, ownership, id)
-          : ownership.earlier.includes(id) && copiedSources?.has(sourceId) &&
+          ? copiedSources.get(id)?.has(sourceId) !== false ||
+            !absent.every((it) => canSpare(state, ownership, it))
+          : ownership.earlier.includes(id) && copiedSources.get(id)?.has(sourceId) &&
             !isGapOpen(state, ownership)
       ),
   );

@@ -5,7 +5,7 @@ import {
   type Timers,
   WORKER_LIMITS,
 } from "../../../base/mod.ts";
-import { TWO_VOTERS_VERSION } from "../../state/mod.ts";
+import { countsDiskOf } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 
@@ -73,8 +73,7 @@ export class VanishedWorkers {
     this.#isRemoving = true;
     for (const [id, checks] of this.#silentChecks) {
       if (checks < WORKER_LIMITS.silentTimeouts * CHECKS_PER_TIMEOUT || isHealthy(id)) continue;
-      const countsItsDisk = applier.state.featureVersion < TWO_VOTERS_VERSION;
-      if (countsItsDisk && !otherVoters().every(isHealthy)) continue;
+      if (countsDiskOf(applier.state, id) && !otherVoters().every(isHealthy)) continue;
       // The next check repeats a failed removal.
       await remove(id).catch(() => {});
       if (applier.state.removedNodes.has(id)) {

@@ -1,9 +1,10 @@
 /** Queries of the owners of source partitions. Results are copies. */
 import { HELD_PARTITIONS_PER_SOURCE, type NodeId, type Revision } from "../../../base/mod.ts";
 import { selectPartitions } from "../checkpoints/partition_table.ts";
-import { PRESENCE_VERSION } from "../features/feature_version.ts";
+import { PRESENCE_VERSION, TWO_VOTERS_VERSION } from "../features/feature_version.ts";
 import type { ReplicatedState } from "../state.ts";
 import { workerRulesOf } from "./version_7_workers.ts";
+import { isWorker } from "./workers.ts";
 import type { PartitionEpoch, PartitionId } from "./commands.ts";
 import { isMarked, isVacant, type Ownership } from "./ownership.ts";
 import { isAbsent } from "./presence.ts";
@@ -22,6 +23,14 @@ export function getOwnership(
 /** Whether every acknowledged record that is not finished is on two disks. */
 export function isOnTwoDisks({ removedNodes }: ReplicatedState, ownership: Ownership): boolean {
   return isMarked(ownership, removedNodes.removalCount);
+}
+
+/** Whether the node's disk can be one of the two of a record. A worker's can only in feature version 7. */
+export function countsDiskOf(
+  { featureVersion, removedNodes }: ReplicatedState,
+  id: NodeId,
+): boolean {
+  return featureVersion < TWO_VOTERS_VERSION || !isWorker(removedNodes.workers, id);
 }
 
 /** Whether the owner has to wait for nodes in `earlier`. */

@@ -16,10 +16,12 @@ export class NodeHealth {
 
   constructor(private readonly options: NodeHealthOptions) {}
 
-  /** Whether a node that has left before the last start has to be reported again. */
+  /** Whether a node may have to be reported: it has left before the last start, or a partition waits for it. */
   get hasUnconfirmedAbsence(): boolean {
-    const { presences } = this.options.plane.localState;
-    return presences.some(({ nodeId, isAway }) => isAway && !isAbsent(presences, nodeId));
+    const { presences, offsets } = this.options.plane.localState;
+    return presences.some(({ nodeId, isAway }) =>
+      (isAway || offsets.unsettledCount(nodeId) > 0) && !isAbsent(presences, nodeId)
+    );
   }
 
   /** Whether this node does without an answer of the other one, as of the last check. */
