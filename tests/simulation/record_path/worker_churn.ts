@@ -53,6 +53,11 @@ export class WorkerChurn extends Client {
       worker && world.machineOf(id)?.isOff
     );
     if (gone !== undefined) return `worker ${gone.id} is gone, and is not removed`;
+    // A holder waits some seconds for an absent voter, and lists name the worker as unreachable meanwhile.
+    const lacksVoter = world.ledger.members.some(({ id }) => world.machineOf(id)?.isOff);
+    if (lacksVoter && world.processes.some((it) => it.records?.router.copies.letters.isAdopting)) {
+      return "dead letters are not adopted";
+    }
     return this.isBusy ? "a worker gets no id" : undefined;
   }
 

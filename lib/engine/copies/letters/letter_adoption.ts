@@ -1,5 +1,16 @@
-import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
-import { ADOPTIONS_VERSION, isInSpans, isWorker } from "../../../cluster/state/mod.ts";
+import {
+  ConveyorError,
+  COPY_LIMITS,
+  type Millis,
+  type NodeId,
+  type Revision,
+} from "../../../base/mod.ts";
+import {
+  ADOPTIONS_VERSION,
+  findPresence,
+  isInSpans,
+  isWorker,
+} from "../../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
@@ -33,6 +44,8 @@ type Candidates = { readonly positions: number[]; readonly epoch: number };
 export class LetterAdoption {
   /** Since when each node has not responded. */
   readonly #silentSince = new Map<NodeId, Millis>();
+  /** When this node has learned of the removal of each origin. */
+  readonly #goneAt = new Map<NodeId, Revision>();
   #isRunning = false;
 
   constructor(private readonly options: LetterAdoptionOptions) {}
@@ -51,6 +64,9 @@ export class LetterAdoption {
     const { nodeId, plane, letterStore, driver, logger } = this.options;
     if (this.#isRunning || !this.isPending) return;
     this.#isRunning = true;
+    for (const origin of this.#goneOrigins().filter((it) => !this.#goneAt.has(it))) {
+      this.#goneAt.set(origin, plane.localState.revision);
+    }
     try {
       await plane.read(() => {}, { consistency: "linearizable" }).catch((error: unknown) => {
         // This node may be the one that is cut off.
@@ -73,6 +89,7 @@ export class LetterAdoption {
           driver.onLettersChanged();
         }
         await this.#ask(nodeId, "letters/complete", { origin, removalCount: null });
+        this.#goneAt.delete(origin);
         if (!isEmptyWorker) driver.onLettersChanged();
       }
       const { workers } = plane.localState.removedNodes;
@@ -194,10 +211,12 @@ export class LetterAdoption {
         }
       }
     }
+    const absent = new Set<NodeId>();
     for (const id of [nodeId, ...holders.all, ...this.#presentWorkers()]) {
       for (let after: number | null = 0; after !== null && missing.size > 0;) {
         const request: RequestOf<"letters/digests"> = { origin, stage, after };
         const page = await this.#ask(id, "letters/digests", request);
+        if (page === undefined) absent.add(id);
         for (const [position, at] of page?.adopted ? failedAt : []) {
           if (isInSpans(page?.adopted ?? [], position, at)) obsolete.add(position);
         }
@@ -214,7 +233,26 @@ export class LetterAdoption {
         after = page?.next ?? null;
       }
     }
+    for await (const letter of this.#readCopiesOfAbsent(absent, stage)) {
+      const info = decodeDeadLetterInfo(letter.info);
+      const position = missing.get(digestOf(letter, info))?.positions
+        .find((it) => !obsolete.has(it) && failedAt.get(it) === info.failedAt);
+      if (position !== undefined) obsolete.add(position);
+    }
     return obsolete;
+  }
+
+  /** A voter can stop right after an adoption, as when its machine shuts down. Its copies show what it has taken. */
+  async *#readCopiesOfAbsent(
+    absent: ReadonlySet<NodeId>,
+    stage: StageKey,
+  ): AsyncGenerator<NewDeadLetter> {
+    const { nodeId, holders } = this.options;
+    for (const origin of holders.all.filter((id) => absent.has(id))) {
+      for (const id of [nodeId, ...holders.all.filter((id) => !absent.has(id))]) {
+        yield* this.#readCopies(id, origin, stage);
+      }
+    }
   }
 
   /** Undefined if the node is absent: it compares its copies when it returns. */
@@ -223,8 +261,9 @@ export class LetterAdoption {
     type: T,
     request: RequestOf<T>,
   ): Promise<ResponseOf<T> | undefined> {
-    const { nodeId, plane, clock, holders, letterStore } = this.options;
+    const { nodeId, clock, holders, letterStore } = this.options;
     if (id === nodeId) return await letterStore.handlers[type](request);
+    if (await this.#hasLeftBefore(id, request.origin)) return undefined;
     try {
       const response = await holders.call(id, type, request);
       this.#silentSince.delete(id);
@@ -233,10 +272,22 @@ export class LetterAdoption {
       const since = this.#silentSince.get(id) ?? clock.monotonic();
       this.#silentSince.set(id, since);
       if (clock.monotonic() - since < COPY_LIMITS.absenceMs) throw error;
-      // A node that responds to the leader may be adopting right now.
-      const { members } = await plane.status();
-      if (members.some((it) => it.nodeId === id && it.healthy)) throw error;
+      if (await this.#isHealthy(id)) throw error;
       return undefined;
     }
+  }
+
+  /** A node that has been away since before the removal has adopted nothing, as when a machine is lost with both. */
+  async #hasLeftBefore(id: NodeId, origin: NodeId): Promise<boolean> {
+    const { presences, removedNodes: { workers } } = this.options.plane.localState;
+    const presence = findPresence(presences, id);
+    if (!isWorker(workers, origin) || !presence?.isAway) return false;
+    return presence.since <= (this.#goneAt.get(origin) ?? 0) && !await this.#isHealthy(id);
+  }
+
+  /** A node that responds to the leader may be adopting right now. */
+  async #isHealthy(id: NodeId): Promise<boolean> {
+    const { members } = await this.options.plane.status();
+    return members.some((it) => it.nodeId === id && it.healthy);
   }
 }
