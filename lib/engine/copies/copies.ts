@@ -37,6 +37,7 @@ import { ReplayedLetters } from "./letters/replayed_letters.ts";
 import { Tasks } from "./tasks.ts";
 import { Upkeep } from "./upkeep.ts";
 import { Verification } from "./verification.ts";
+import { WorkerKeys } from "./records/worker_keys.ts";
 import { WorkerUpgrade } from "./worker_upgrade.ts";
 
 /** What ownership and copies use of the record path, and the events that they report to it. */
@@ -225,9 +226,11 @@ export class Copies {
       state: driver.core.letters,
     });
 
-    const upgrade = new WorkerUpgrade({ ...node, driver });
+    const keys = new WorkerKeys({ ...node, holders, placement });
+    const upgrade = new WorkerUpgrade({ ...node, driver, keys });
     plane.holdUpgradeUntil(() => upgrade.isOnVoters);
     const upkeep = this.#upkeep = new Upkeep({
+      keys,
       upgrade,
       plane,
       timers,

@@ -14,6 +14,7 @@ import {
   type UpkeepNeeds,
 } from "./core/mod.ts";
 import type { CopyStore } from "./records/copy_store.ts";
+import type { WorkerKeys } from "./records/worker_keys.ts";
 import { ignoreConveyorError } from "./nodes/holders.ts";
 import type { LetterAdoption } from "./letters/letter_adoption.ts";
 import type { LetterCopies } from "./letter_copies.ts";
@@ -37,6 +38,7 @@ export type UpkeepOptions = {
   readonly letters: LetterCopies;
   readonly replayed: ReplayedLetters;
   readonly adoption: LetterAdoption;
+  readonly keys: WorkerKeys;
   readonly upgrade: WorkerUpgrade;
 };
 
@@ -56,7 +58,7 @@ export class Upkeep {
     this.#needs = {
       hasChores: () =>
         !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn ||
-        upgrade.mustConfirmLetters,
+        options.keys.isPending || upgrade.mustConfirmLetters,
       dependsOnOthers: () =>
         !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
         driver.hasRecords(),
@@ -97,6 +99,8 @@ export class Upkeep {
     driver.updateNodes();
     if (start.mustReturn) await start.reportReturn();
     if (upgrade.mustConfirmLetters) await upgrade.confirmLetters();
+    // Until its gaps are closed, it can know keys of records that it does not have.
+    if (!driver.core.hasGaps) void this.options.keys.send();
     // Both wait while the disk cannot be written.
     void adoption.run();
     void replayed.removeAll(() => letters.areReplaysFinished);

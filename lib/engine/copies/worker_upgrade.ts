@@ -4,8 +4,12 @@ import type { Partition } from "../buffer/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { isCopied } from "./core/mod.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
+import type { WorkerKeys } from "./records/worker_keys.ts";
 
-export type WorkerUpgradeOptions = NodeParts & { readonly driver: OwnerDriver };
+export type WorkerUpgradeOptions = NodeParts & {
+  readonly driver: OwnerDriver;
+  readonly keys: WorkerKeys;
+};
 
 /** What a worker does while its cluster has feature version 7, in which its disk counts as one of two. */
 export class WorkerUpgrade {
@@ -13,8 +17,8 @@ export class WorkerUpgrade {
 
   /** Whether all that it has accepted, also as a program of 0.7.0, has its copies. O(partitions). */
   get isOnVoters(): boolean {
-    const { buffer, driver } = this.options;
-    return driver.core.letters.isComplete && !driver.core.hasGaps &&
+    const { buffer, driver, keys } = this.options;
+    return driver.core.letters.isComplete && !driver.core.hasGaps && !keys.isPending &&
       [...buffer.partitions()].every((it) => it.isEmpty || this.#isCopied(it));
   }
 
