@@ -25,6 +25,7 @@ export * from "./time.ts";
 export * from "./stage_figures.ts";
 export { TransientMap } from "./transient_map.ts";
 export * from "./values.ts";
+export * from "./work.ts";
 export {
   foldParameter,
   hideInArgument,

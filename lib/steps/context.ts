@@ -23,6 +23,8 @@ export type StepContext = {
   readonly files: FileAccess;
   /** The folder for temporary files; by default the system's. */
   readonly spoolDir?: string | undefined;
+  /** Returns how much memory steps may still take; by default there is no limit. Each call reads system files. */
+  readonly freeMemoryBytes?: () => number;
   readonly env: (name: string) => string | undefined;
   /** Removes the values of the step's references from a text. Errors, notices and logs need no such call. */
   readonly redact?: (text: string) => string;
@@ -46,11 +48,7 @@ export type SourceContext<Names = never> =
 /** The context of a transform that declares the capabilities `Names`. */
 export type TransformContext<Names = never> =
   & StepContext
-  & capabilities.Parts<capabilities.TransformCapabilities, "context", Names>
-  & {
-    /** Returns how much memory steps may still take; by default there is no limit. Each call reads system files. */
-    readonly freeMemoryBytes?: () => number;
-  };
+  & capabilities.Parts<capabilities.TransformCapabilities, "context", Names>;
 
 /** The context of a sink that declares the capabilities `Names`. */
 export type SinkContext<Names = never> =

@@ -1,11 +1,10 @@
-import { type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { type Millis, STEP_LIMITS, type Work } from "../base/mod.ts";
 import { yieldToIo } from "../base/wait.ts";
 import type { StepContext } from "./step.ts";
 
-/** Synchronous work that yields wherever it may pause. */
-export type Work<T> = Generator<void, T, void>;
+export { finish, type Work } from "../base/mod.ts";
 
-type Time = Pick<StepContext, "clock" | "timers">;
+export type Time = Pick<StepContext, "clock" | "timers">;
 
 /** About the time of a request to a server nearby. */
 const SHORT_SLICE_MS: Millis = 0.5;
@@ -35,21 +34,16 @@ export class Slices {
     this.#lengthMs = Math.min(2 * this.#lengthMs, STEP_LIMITS.sliceMs);
     this.#until = clock.monotonic() + this.#lengthMs;
   }
-}
 
-export async function inSlices<T>(time: Time, work: Work<T>): Promise<T> {
-  const slices = new Slices(time);
-  for (;;) {
-    const next = work.next();
-    if (next.done) return next.value;
-    if (slices.isOver()) await slices.pause();
+  async run<T>(work: Work<T>): Promise<T> {
+    for (;;) {
+      const next = work.next();
+      if (next.done) return next.value;
+      if (this.isOver()) await this.pause();
+    }
   }
 }
 
-/** Runs the work without a pause. */
-export function finish<T>(work: Work<T>): T {
-  for (;;) {
-    const next = work.next();
-    if (next.done) return next.value;
-  }
+export function inSlices<T>(time: Time, work: Work<T>): Promise<T> {
+  return new Slices(time).run(work);
 }

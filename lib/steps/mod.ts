@@ -24,7 +24,7 @@ export type {
 
 export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
 export { type Hold, holdOf } from "./hold.ts";
-export { Slices } from "./in_slices.ts";
+export { inSlices, Slices } from "./in_slices.ts";
 export * from "./loads.ts";
 export * from "./ranges.ts";
 export { keepState } from "./keep_state.ts";

@@ -130,7 +130,13 @@ export type JoinPass = <T>(
   pass: (each: EachRecord) => Promise<T>,
 ) => Promise<T>;
 
-export type EachRecord = (record: StepRecord, work: Work) => StepResult;
+export type EachRecord = (record: StepRecord, work: Work) => StepResult | OutputStream;
+
+/**
+ * The outputs of a record, one at a time. Undefined between them is a chance to pause. It returns why the record is a
+ * dead letter, if it is; its outputs are dropped then.
+ */
+export type OutputStream = Generator<StepRecord | void, string | void, void>;
 
 /** Counts the evaluation steps of expressions, so that a long pass can pause. */
 export type Work = { steps: number };

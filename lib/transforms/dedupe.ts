@@ -17,7 +17,7 @@ import {
   type TransformContext,
 } from "../steps/step.ts";
 import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
-import { transformEach } from "./transform_each.ts";
+import { evaluating, transformEach } from "./transform_each.ts";
 import { DeadOriginals } from "./dead_originals.ts";
 import { Originals } from "./originals.ts";
 import { UnknownKeys } from "./unknown_keys.ts";
@@ -111,15 +111,19 @@ class Dedupe {
       ? undefined
       : context.backlog && new UnknownKeys(context.backlog, options.within);
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
-    this.step = transformEach(context, (record, _, values) => {
-      const json = options.key.evaluate(values);
-      this.#hasRecords = true;
-      if (EMPTY_KEY.test(json)) return [record];
-      this.#hasKeys = true;
-      const id = idOf(record);
-      if (id === undefined) values.warn(UNNUMBERED);
-      return id === undefined || this.#isFirst(json, id, record) ? [record] : [];
-    }, (count, _, pass) => this.#around(count, pass));
+    this.step = transformEach(
+      context,
+      evaluating((record, _, values) => {
+        const json = options.key.evaluate(values);
+        this.#hasRecords = true;
+        if (EMPTY_KEY.test(json)) return [record];
+        this.#hasKeys = true;
+        const id = idOf(record);
+        if (id === undefined) values.warn(UNNUMBERED);
+        return id === undefined || this.#isFirst(json, id, record) ? [record] : [];
+      }),
+      (count, _, pass) => this.#around(count, pass),
+    );
   }
 
   async #around<T>(count: number, pass: () => Promise<T>): Promise<T> {

@@ -3,7 +3,7 @@ import { transform } from "../steps/define_step.ts";
 import { checkExpression } from "../steps/options/check_expression.ts";
 import { condition } from "../steps/options/schema.ts";
 import { filterChanges } from "./filter_changes.ts";
-import { transformEach } from "./transform_each.ts";
+import { evaluating, transformEach } from "./transform_each.ts";
 
 export const FILTER = transform({
   name: "filter",
@@ -39,5 +39,5 @@ table behind a filter.`,
   create: ({ where, deletes }, context) =>
     deletes
       ? filterChanges(where, context)
-      : transformEach(context, (record, _, values) => where(values) ? [record] : []),
+      : transformEach(context, evaluating((record, _, values) => where(values) ? [record] : [])),
 });

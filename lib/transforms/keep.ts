@@ -1,15 +1,21 @@
 import * as z from "zod";
-import { STEP_LIMITS } from "../base/mod.ts";
+import type { Work } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import {
+  checkListDepth,
   type Entry,
+  isLarge,
   itemsOf,
   membersOf,
-  RecordError,
+  openerOf,
+  rewriteEntries,
+  type StepRecord,
   withOnlyFields,
 } from "../model/record/mod.ts";
 import { fields } from "../steps/options/schema.ts";
 import { checkFields, fieldPath } from "../steps/options/field_paths.ts";
+import type { MissingFields } from "../steps/missing_fields.ts";
+import type { OutputStream } from "../steps/step.ts";
 import { reshapeEach } from "./transform_each.ts";
 
 export const KEEP = transform({
@@ -29,10 +35,17 @@ export const KEEP = transform({
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
-    return reshapeEach(context, (shape) => withOnlyFields(shape, paths), (record, missing) => {
-      const text = keepFields(record.object.fields, selection, found);
+    const toOutput = (record: StepRecord, text: string, missing: MissingFields): StepRecord => {
       for (const path of paths) missing.note(path, found.has(path), record);
-      return [record.withPayload(text)];
+      return record.withPayload(text);
+    };
+    function* keepLarge(record: StepRecord, missing: MissingFields): OutputStream {
+      const text = yield* keepYielding(record.object.toString(), selection, found, 0);
+      yield toOutput(record, text ?? "{}", missing);
+    }
+    return reshapeEach(context, (shape) => withOnlyFields(shape, paths), (record, missing) => {
+      if (record.isLarge) return keepLarge(record, missing);
+      return [toOutput(record, keepFields(record.object.fields, selection, found), missing)];
     });
   },
 });
@@ -90,10 +103,34 @@ function keepBelow(
   if (fields !== undefined) return keepFields(fields, selection, found);
   const items = itemsOf(value);
   if (items === undefined) return value === "null" ? value : undefined;
-  if (listDepth >= STEP_LIMITS.nestedLists) {
-    throw new RecordError(
-      `the payload is nested too deeply: the limit is ${STEP_LIMITS.nestedLists} lists in a list`,
-    );
-  }
+  checkListDepth(listDepth);
   return `[${items.flatMap(({ text }) => keepBelow(text, selection, found, listDepth + 1) ?? [])}]`;
+}
+
+/** As `keepBelow`. */
+function* keepYielding(
+  value: string,
+  selection: Selection,
+  found: Set<string>,
+  listDepth: number,
+): Work<string | undefined> {
+  const opener = isLarge(value) ? openerOf(value) : "";
+  if (opener === "[") {
+    checkListDepth(listDepth);
+    const list = yield* rewriteEntries(
+      value,
+      (item) => keepYielding(item, selection, found, listDepth + 1),
+    );
+    return list.text;
+  }
+  if (opener !== "{") return keepBelow(value, selection, found, listDepth);
+  const object = yield* rewriteEntries(value, function* (whole, key) {
+    const path = selection.pathTo(key);
+    const below = selection.below(key);
+    const part = below && (yield* keepYielding(whole, below, found, 0));
+    if (path === undefined) return part;
+    found.add(path);
+    return whole;
+  });
+  return object.text;
 }

@@ -4,6 +4,7 @@ import { transform } from "../steps/define_step.ts";
 import { stringOf, withoutFields } from "../model/record/mod.ts";
 import { fields, integer } from "../steps/options/schema.ts";
 import { checkFields, fieldPath } from "../steps/options/field_paths.ts";
+import { editFields } from "./edit_fields.ts";
 import { hmacSha256 } from "./hmac.ts";
 import { reshapeEach } from "./transform_each.ts";
 
@@ -43,13 +44,12 @@ fields that a record does not have are ignored. Numbers, lists and maps are mask
   create: ({ fields, with: kind, keep, secret }, context) => {
     const paths = fields.map(fieldPath);
     const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);
-    return reshapeEach(context, (shape) => withoutFields(shape, paths), (record, missing) => {
-      const { object } = record;
-      for (const path of paths) {
-        missing.note(path, object.edit(path, (value) => maskValue(value, mask)), record);
-      }
-      return [record.withPayload(object)];
-    });
+    const edits = paths.map((path) => ({ path, edit: (value: string) => maskValue(value, mask) }));
+    return reshapeEach(
+      context,
+      (shape) => withoutFields(shape, paths),
+      (record, missing) => editFields(record, edits, missing),
+    );
   },
 });
 
@@ -60,12 +60,18 @@ function maskValue(json: string, mask: Mask): string {
 
 function starsMask(keep: number): Mask {
   return (value) => {
-    const characters = [...value];
+    const count = countCharacters(value);
     // A value that is hardly longer than what is kept would stay readable.
-    const kept = characters.length >= 2 * keep ? keep : 0;
-    return "*".repeat(characters.length - kept) +
-      characters.slice(characters.length - kept).join("");
+    if (keep === 0 || count < 2 * keep) return "*".repeat(count);
+    return "*".repeat(count - keep) + [...value.slice(-2 * keep)].slice(-keep).join("");
   };
+}
+
+function countCharacters(value: string): number {
+  if (!/[\ud800-\udbff]/.test(value)) return value.length;
+  let count = 0;
+  for (let at = 0; at < value.length; count++) at += (value.codePointAt(at) ?? 0) > 0xffff ? 2 : 1;
+  return count;
 }
 
 function hashMask(secret: string): Mask {

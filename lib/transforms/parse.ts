@@ -5,9 +5,11 @@ import { csvObject, parseCsvRow } from "../formats/csv/csv.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   type FieldType,
+  type JsonObject,
   quoteString,
   RecordError,
   type Shape,
+  type StepRecord,
   stringOf,
   withoutFields,
 } from "../model/record/mod.ts";
@@ -18,6 +20,7 @@ import { parseAccessLog, parseLogfmt, regexParser } from "./parse_lines.ts";
 import { numberParser, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
 import { dateParser, isoParser, patternParser } from "./timestamps.ts";
 import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
+import { editFields } from "./edit_fields.ts";
 import { transformEach } from "./transform_each.ts";
 
 /** Returns JSON text. Throws RecordError for text that is not in the format. */
@@ -210,6 +213,11 @@ and in a registered schema. A field within an object has none.`,
     const hasTimes = Object.values(members).some(isTime);
     const hasRegex = Object.values(members).some(({ isRegex }) => isRegex);
     const shapes = new ParsedShapes(parsers.map(([path, { type }]) => [path, type]));
+    const toOutput = (record: StepRecord, object: JsonObject): StepRecord => {
+      const output = record.withPayload(object);
+      output.adoptShape(shapes.of(record.shape, object));
+      return output;
+    };
     return transformEach(context, (record, missing, values) => {
       if (hasRegex) values.consumeSteps(record.size / 2);
       const nowMs = hasTimes ? context.clock.wall() : 0;
@@ -217,18 +225,15 @@ and in a registered schema. A field within an object has none.`,
         isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values.warn),
       );
       if (parsers.length === 0) return [parsed];
-      const { object } = parsed;
-      for (const [path, parse] of parsers) {
-        const isFound = object.edit(path, (value) => {
+      const edits = parsers.map(([path, parse]) => ({
+        path,
+        edit(value: string): string {
           // Before the value can fail.
           missing.note(path, true, parsed);
           return parseMember(path, value, parse, nowMs, values.warn);
-        });
-        if (!isFound) missing.note(path, false, parsed);
-      }
-      const output = parsed.withPayload(object);
-      output.adoptShape(shapes.of(parsed.shape, object));
-      return [output];
+        },
+      }));
+      return editFields(parsed, edits, missing, toOutput);
     });
   },
 });

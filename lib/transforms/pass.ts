@@ -1,16 +1,19 @@
 /** Runs consecutive built-in transforms on one record after the other, so that no form in between is kept. */
-import { DELIVERY_LIMITS } from "../base/mod.ts";
+import { DELIVERY_LIMITS, KIB, type Work as Pausable } from "../base/mod.ts";
 import {
+  describeGrowth,
   DONE,
+  growthOf,
   type InnerStep,
   type LayoutMatcher,
   Outputs,
   type RecordList,
+  rejected,
   type StepRecord,
   type StepResult,
 } from "../model/record/mod.ts";
 import type { Slices } from "../steps/in_slices.ts";
-import type { EachRecord, JoinPass, Work } from "../steps/step.ts";
+import type { EachRecord, JoinPass, OutputStream, Work } from "../steps/step.ts";
 
 export type PassMember = { readonly id: string; readonly join: JoinPass };
 
@@ -20,6 +23,8 @@ export type PassOptions = {
   readonly matcher: LayoutMatcher;
   /** Whether the result has all steps of each record, and not only those that fail. */
   readonly isTraced: boolean;
+  /** The pass ends early once its outputs exceed their inputs by so much. The other records have no result. */
+  readonly maxGrowthBytes: number;
 };
 
 /** Of one member. */
@@ -37,6 +42,17 @@ export type PassOutcome =
 
 /** In steps of expressions: the least that a record costs, and the work between two looks at the clock. */
 const [RECORD_STEPS, CLOCK_STEPS] = [20, 4_000];
+
+/** An output that was larger at any step is compacted, since its text can be a slice of that form. */
+const COMPACTED_BYTES = 2 * KIB;
+
+/** The member `at` streams the outputs of `record`. */
+type Streaming = {
+  readonly kind: "streaming";
+  readonly at: number;
+  readonly record: StepRecord;
+  readonly outputs: OutputStream;
+};
 
 /** The result of a record is that of the first member if that fails on it, else that of the last. */
 export function runPass(
@@ -71,6 +87,13 @@ class Pass {
   /** Of the current record. */
   #inner: InnerStep<StepRecord>[] | undefined;
   #isSplit = false;
+  /** Memory of the outputs and dead letters of the current record, and its limit. */
+  #keptBytes = 0;
+  #maxKeptBytes = 0;
+  /** The largest form of the current output. */
+  #peakBytes = 0;
+  #growthBytes = 0;
+  #tracedBytes = 0;
 
   constructor(
     private readonly members: readonly PassMember[],
@@ -86,7 +109,8 @@ class Pass {
     // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
     if (records.length > DELIVERY_LIMITS.batchRecords) slices.startShort();
     try {
-      while (!this.#runSlice(records, results, outputs)) {
+      for (const _ of this.#runAll(records, results, outputs)) {
+        if (!slices.isOver()) continue;
         // Expressions can be expensive; the node must answer heartbeats in between.
         await slices.pause();
         signal.throwIfAborted();
@@ -97,66 +121,164 @@ class Pass {
     }
   }
 
-  /** Returns whether all records have a result. */
-  #runSlice(records: RecordList, results: StepResult[], outputs: Outputs): boolean {
-    const work = this.#work;
-    while (results.length < records.length) {
+  *#runAll(records: RecordList, results: StepResult[], outputs: Outputs): Pausable<void> {
+    const { matcher, maxGrowthBytes } = this.options;
+    while (results.length < records.length && this.#growthBytes < maxGrowthBytes) {
       const record = records.at(results.length);
-      const result = this.#resultOf(record);
+      const { entry } = record;
+      this.#inner = undefined;
+      this.#isSplit = false;
+      this.#keptBytes = this.#peakBytes = 0;
+      record.findFields(matcher);
+      let result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
+      if (result.kind === "streaming") {
+        this.#maxKeptBytes = record.size + DELIVERY_LIMITS.recordGrowthBytes;
+        result = yield* this.#follow(result, true);
+      }
       const isPlain = this.#inner === undefined && !this.#isSplit;
-      results.push(isPlain ? outputs.add(results.length, record, result) : result);
-      // Reading the clock costs as much as a simple transform.
-      if ((work.steps += RECORD_STEPS + record.size / 16) < CLOCK_STEPS) continue;
-      work.steps = 0;
-      if (this.options.slices.isOver()) break;
+      result = isPlain ? outputs.add(results.length, record, result) : this.#withSteps(result);
+      results.push(result);
+      const growthBytes = growthOf(result, record.size);
+      this.#growthBytes += growthBytes;
+      if (this.#isClockDue(record.size + growthBytes) && results.length < records.length) yield;
     }
-    return results.length === records.length;
   }
 
-  #resultOf(record: StepRecord): StepResult {
-    const { matcher } = this.options;
-    const { entry } = record;
-    this.#inner = undefined;
-    this.#isSplit = false;
-    record.findFields(matcher);
-    const result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
-    if (this.#inner === undefined && !this.#isSplit) return result;
+  /** Reading the clock costs as much as a simple transform. */
+  #isClockDue(size: number): boolean {
+    if ((this.#work.steps += RECORD_STEPS + size / 16) < CLOCK_STEPS) return false;
+    this.#work.steps = 0;
+    return true;
+  }
+
+  #withSteps(result: StepResult): StepResult {
+    if (result.kind === "failed") return result;
     const records = result.kind === "outputs" ? result.records : [];
     return { kind: "outputs", records, inner: this.#inner ?? [], isSplit: this.#isSplit };
   }
 
-  /** Takes the record from the member `at` to the end. */
-  #apply(at: number, record: StepRecord): StepResult {
+  /** Takes the record from the member `at` to the end, or to a member that streams its outputs. */
+  #apply(at: number, record: StepRecord): StepResult | Streaming {
+    if (record.size > this.#peakBytes) this.#peakBytes = record.size;
     const result = (this.steps[this.#at = at] as EachRecord)(record, this.#work);
-    const counts = this.#counts[at] as PassCounts;
-    const isFailed = result.kind === "failed";
-    const isLast = at === this.steps.length - 1;
-    if (isFailed && at === 0) return result;
-    if (isFailed || (this.options.isTraced && this.steps.length > 1)) {
-      (this.#inner ??= []).push({ stageId: (this.members[at] as PassMember).id, record, result });
+    if ("next" in result) return { kind: "streaming", at, record, outputs: result };
+    if (result.kind === "failed") return this.#fail(at, record, result);
+    const count = result.kind === "outputs" ? result.records.length : 0;
+    if (result.kind === "outputs" && count > 1) {
+      return { kind: "streaming", at, record, outputs: streamOf(result.records) };
     }
-    counts.lastFailures = isFailed ? counts.lastFailures + 1 : 0;
-    if (!isFailed) counts.processed++;
-    if (result.kind !== "outputs") return DONE;
-    const { records } = result;
-    counts.outputs += records.length;
-    if (isLast) return result;
-    return records.length === 1
-      ? this.#apply(at + 1, records[0] as StepRecord)
-      : this.#applyToParts(at + 1, records);
+    this.#countSuccess(at, count);
+    if (this.#mayTrace(record)) this.#addStep(at, record, result);
+    if (result.kind !== "outputs" || count === 0) return DONE;
+    if (at === this.steps.length - 1) return result;
+    return this.#apply(at + 1, result.records[0] as StepRecord);
+  }
+
+  /**
+   * Takes each output to the end before the next is made, so only their last forms are in memory. If these exceed the
+   * limit, the record of the outermost stream fails as a whole.
+   */
+  *#follow({ at, record, outputs }: Streaming, isOutermost: boolean): Pausable<StepResult> {
+    const undo = this.#mark(at);
+    const records: StepRecord[] = [];
+    const traced: StepRecord[] = [];
+    const stepIndex = this.#inner?.length ?? 0;
+    const peakBytes = isOutermost ? 0 : Math.max(this.#peakBytes, record.size);
+    let count = 0;
+    let error: string | void;
+    yield;
+    for (;;) {
+      this.#at = at;
+      const next = outputs.next();
+      if (next.done) {
+        error = next.value;
+        break;
+      }
+      const output = next.value;
+      if (!output || this.#isClockDue(output.size)) yield;
+      if (!output) continue;
+      if (++count > 1) this.#isSplit = true;
+      if (this.#mayTrace(output)) traced.push(output);
+      this.#peakBytes = Math.max(peakBytes, output.size);
+      const result = at === this.steps.length - 1 ? undefined : this.#apply(at + 1, output);
+      if (result === undefined) records.push(this.#keep(output));
+      else if (result.kind === "outputs") records.push(this.#keep(result.records[0] as StepRecord));
+      else if (result.kind === "streaming") {
+        const last = yield* this.#follow(result, false);
+        if (last.kind === "outputs") { for (const it of last.records) records.push(it); }
+      }
+      if (this.#keptBytes <= this.#maxKeptBytes) continue;
+      if (!isOutermost) return DONE;
+      error = describeGrowth(DELIVERY_LIMITS.recordGrowthBytes);
+      break;
+    }
+    if (typeof error === "string") {
+      undo();
+      return this.#fail(at, record, rejected(error));
+    }
+    this.#countSuccess(at, count);
+    if (traced.length > 0 || this.#mayTrace(record)) {
+      this.#addStep(
+        at,
+        record,
+        count === 0 ? DONE : { kind: "outputs", records: traced },
+        stepIndex,
+      );
+    }
+    return records.length === 0 ? DONE : { kind: "outputs", records };
+  }
+
+  /** Returns a function that forgets what the members behind `at` have done since. */
+  #mark(at: number): () => void {
+    const counts = this.#counts.slice(at + 1).map((it) => ({ ...it }));
+    const stepCount = this.#inner?.length ?? 0;
+    const keptBytes = this.#keptBytes;
+    return () => {
+      this.#counts.splice(at + 1, counts.length, ...counts);
+      this.#inner?.splice(stepCount);
+      this.#keptBytes = keptBytes;
+    };
+  }
+
+  #keep(record: StepRecord): StepRecord {
+    this.#keptBytes += record.size + DELIVERY_LIMITS.recordOverheadBytes;
+    const hasShrunk = this.#peakBytes > 2 * record.size;
+    const isCompacted = this.#peakBytes > COMPACTED_BYTES && (this.#isSplit || hasShrunk);
+    return isCompacted ? record.compact() : record;
+  }
+
+  #fail(at: number, record: StepRecord, result: StepResult): StepResult {
+    if (at === 0) return result;
+    this.#addStep(at, this.#keep(record), result);
+    (this.#counts[at] as PassCounts).lastFailures++;
+    return DONE;
+  }
+
+  #countSuccess(at: number, outputCount: number): void {
+    const counts = this.#counts[at] as PassCounts;
+    counts.lastFailures = 0;
+    counts.processed++;
+    counts.outputs += outputCount;
+  }
+
+  /** A trace keeps every form of a record, so it ends at a limit of its own. It never changes a result. */
+  #mayTrace({ size }: StepRecord): boolean {
+    if (!this.options.isTraced || this.steps.length === 1) return false;
+    this.#tracedBytes += size + DELIVERY_LIMITS.recordOverheadBytes;
+    return this.#tracedBytes <= DELIVERY_LIMITS.recordGrowthBytes;
+  }
+
+  #addStep(at: number, record: StepRecord, result: StepResult, index = Infinity): void {
+    const stageId = (this.members[at] as PassMember).id;
+    (this.#inner ??= []).splice(index, 0, { stageId, record, result });
   }
 
   // A function with a closure allocates at every call, so rare cases have methods of their own.
   #indexOf(stageId: string): number {
     return Math.max(0, this.members.findIndex(({ id }) => id === stageId));
   }
+}
 
-  #applyToParts(at: number, parts: readonly StepRecord[]): StepResult {
-    this.#isSplit = true;
-    const outputs = parts.flatMap((part) => {
-      const next = this.#apply(at, part);
-      return next.kind === "outputs" ? next.records : [];
-    });
-    return { kind: "outputs", records: outputs };
-  }
+function* streamOf(records: readonly StepRecord[]): OutputStream {
+  yield* records;
 }

@@ -3,6 +3,7 @@ import { withoutFields } from "../model/record/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import { fields } from "../steps/options/schema.ts";
 import { checkFields, fieldPath } from "../steps/options/field_paths.ts";
+import { editFields } from "./edit_fields.ts";
 import { reshapeEach } from "./transform_each.ts";
 
 export const REMOVE = transform({
@@ -19,10 +20,11 @@ export const REMOVE = transform({
   rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
-    return reshapeEach(context, (shape) => withoutFields(shape, paths), (record, missing) => {
-      const { object } = record;
-      for (const path of paths) missing.note(path, object.edit(path, () => undefined), record);
-      return [record.withPayload(object)];
-    });
+    const edits = paths.map((path) => ({ path, edit: () => undefined }));
+    return reshapeEach(
+      context,
+      (shape) => withoutFields(shape, paths),
+      (record, missing) => editFields(record, edits, missing),
+    );
   },
 });

@@ -1,9 +1,16 @@
 import { formatName } from "../base/config/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import { field, nonEmptyMap } from "../steps/options/schema.ts";
-import { RecordError, type Shape, withRenamedField } from "../model/record/mod.ts";
-import type { Finding } from "../steps/step.ts";
+import {
+  RecordError,
+  type RenameOutcome,
+  type Shape,
+  type StepRecord,
+  withRenamedField,
+} from "../model/record/mod.ts";
+import type { Finding, OutputStream } from "../steps/step.ts";
 import { checkPath, fieldPath } from "../steps/options/field_paths.ts";
+import type { MissingFields } from "../steps/missing_fields.ts";
 import { reshapeEach } from "./transform_each.ts";
 
 export const RENAME = transform({
@@ -22,17 +29,40 @@ such as \`items.sku: id\` renames the field where it is; to move a field, use [s
   create: (names, context) => {
     const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
     return reshapeEach(context, (shape) => renameIn(shape, names), (record, missing) => {
+      if (record.isLarge) return renameLarge(record, renames, missing);
       const { object } = record;
       for (const [path, name] of renames) {
-        const outcome = object.rename(path, name);
-        missing.note(path, outcome !== "missing", record);
-        if (outcome !== "taken") continue;
-        throw new RecordError(`cannot rename ${path}: there is already a field "${name}"`);
+        noteOutcome(object.rename(path, name), path, name, record, missing);
       }
       return [record.withPayload(object)];
     });
   },
 });
+
+function* renameLarge(
+  record: StepRecord,
+  renames: readonly (readonly [path: string, name: string])[],
+  missing: MissingFields,
+): OutputStream {
+  const { object } = record;
+  for (const [path, name] of renames) {
+    noteOutcome(yield* object.renameYielding(path, name), path, name, record, missing);
+    yield;
+  }
+  yield record.withPayload(object);
+}
+
+function noteOutcome(
+  outcome: RenameOutcome,
+  path: string,
+  name: string,
+  record: StepRecord,
+  missing: MissingFields,
+): void {
+  missing.note(path, outcome !== "missing", record);
+  if (outcome !== "taken") return;
+  throw new RecordError(`cannot rename ${path}: there is already a field "${name}"`);
+}
 
 function renameIn(shape: Shape, names: Readonly<Record<string, string>>): Shape {
   return Object.entries(names)

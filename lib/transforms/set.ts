@@ -3,8 +3,14 @@ import { jsonExpression, nonEmptyMap } from "../steps/options/schema.ts";
 import { RecordError, type Shape, withoutFields } from "../model/record/mod.ts";
 import { fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
 import { readText } from "../steps/options/read_text.ts";
-import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
-import { reshapeEach } from "./transform_each.ts";
+import {
+  assignedShape,
+  checkAssignments,
+  evaluateFields,
+  setFields,
+  toAssignments,
+} from "./set_fields.ts";
+import { evaluating, reshapeEach } from "./transform_each.ts";
 
 export const SET = transform({
   name: "set",
@@ -39,12 +45,12 @@ such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In 
     return reshapeEach(
       context,
       (shape) => assignedShape(assignments, shape),
-      (record, _, values) => {
+      evaluating((record, _, values) => {
         const target = payload?.(values) ?? record.object;
-        const changed = setFields(target, fields, fields.map((it) => it.evaluate(values)));
+        const changed = setFields(target, fields, evaluateFields(fields, values));
         if (changed !== undefined) return [record.withPayload(changed)];
         throw new RecordError('the result for "." is not a JSON object, so it cannot get fields');
-      },
+      }),
     );
   },
 });

@@ -1,6 +1,7 @@
 /** What `set` and the option `set` of `split` share. */
+import { RECORD_LIMITS } from "../base/mod.ts";
 import { formatName } from "../base/config/mod.ts";
-import type { JsonEvaluator } from "../model/expressions/mod.ts";
+import type { EvaluationContext, JsonEvaluator } from "../model/expressions/mod.ts";
 import {
   type Field,
   JsonObject,
@@ -57,6 +58,20 @@ export function checkAssignments(map: object, parent = ""): Finding[] {
     ...checkExpression(parent + formatName(key), expression),
     ...checkLiteral(parent + formatName(key), expression),
   ]);
+}
+
+/** Throws RecordError as soon as the values cannot fit into a record. */
+export function evaluateFields(
+  fields: Assignments["fields"],
+  context: EvaluationContext,
+): string[] {
+  const { recordBytes, payloadBytes } = RECORD_LIMITS;
+  let chars = 0;
+  return fields.map(({ evaluate }) => {
+    const value = evaluate(context);
+    if ((chars += value.length) <= payloadBytes) return value;
+    throw new RecordError(`the result is larger than ${recordBytes} bytes`);
+  });
 }
 
 /** `values` are those of `fields`. Returns undefined if there are any, and `target` is no object. */

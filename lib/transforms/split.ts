@@ -1,14 +1,26 @@
 import { hash } from "node:crypto";
 import * as z from "zod";
-import { DELIVERY_LIMITS } from "../base/mod.ts";
+import { DELIVERY_LIMITS, type Work } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
-import { cachedByShape, itemsOf, RecordError, type StepRecord } from "../model/record/mod.ts";
+import {
+  cachedByShape,
+  itemsYielding,
+  openerOf,
+  RecordError,
+  type StepRecord,
+} from "../model/record/mod.ts";
 import { field, jsonExpression } from "../steps/options/schema.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
 import type { MissingFields } from "../steps/missing_fields.ts";
 import { readText } from "../steps/options/read_text.ts";
 import { itemFields } from "./copies.ts";
-import { assignedShape, checkAssignments, setFields, toAssignments } from "./set_fields.ts";
+import {
+  assignedShape,
+  checkAssignments,
+  evaluateFields,
+  setFields,
+  toAssignments,
+} from "./set_fields.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const SPLIT = transform({
@@ -43,70 +55,83 @@ Items and copied fields keep their digits and [types](../types.md).`,
     const shapeOf = cachedByShape((shape) =>
       assignedShape(assignments, shape, itemFields(path, shape))
     );
-    return transformEach(context, (record, missing, ofRecord) => {
-      const items = itemsAt(record, path, missing);
-      if (items.length === 0) return [];
+    const hasExpressions = payload !== undefined || fields.length > 0;
+    return transformEach(context, function* (record, missing, ofRecord) {
+      const items = yield* itemsAt(record, path, missing);
+      if (items.length === 0) return;
+      if (hasExpressions && record.isLarge) yield* record.prepareJson();
       const replacement = payload?.(ofRecord);
-      const values = fields.map(({ evaluate }) => evaluate(ofRecord));
-      const labels = labelsOf(items, record.delivery?.splitVersion);
+      const values = evaluateFields(fields, ofRecord);
+      // Later steps must not see the first items of a record that then fails.
+      if (fields.length > 0 && items.some((item) => openerOf(replacement ?? item) !== "{")) {
+        throw new RecordError(NO_OBJECT);
+      }
+      const labelOf = labeler(record.delivery?.splitVersion);
       const shape = record.shape && shapeOf(record.shape);
-      return items.map((item, i) => {
+      for (let i = 0; i < items.length; i++) {
+        const item = items[i] as string;
         const text = setFields(replacement ?? item, fields, values);
-        if (text === undefined) {
-          throw new RecordError("only items that are JSON objects can get fields");
-        }
-        const output = record.withPayload(text, i + 1, labels[i]);
+        if (text === undefined) throw new RecordError(NO_OBJECT);
+        const output = record.withPayload(text, i + 1, labelOf?.(item));
         output.adoptShape(shape);
-        return output;
-      });
+        yield output;
+      }
     });
   },
 });
 
+const NO_OBJECT = "only items that are JSON objects can get fields";
+
 /** After an edit, `exactlyOnce` knows an item by its content. Equal items are told apart by counting them. */
-function labelsOf(items: readonly string[], version: string | undefined): string[] {
-  if (version === undefined) return [];
+function labeler(version: string | undefined): ((item: string) => string) | undefined {
+  if (version === undefined) return undefined;
   const counts = new Map<string, number>();
-  return items.map((item) => {
+  return (item) => {
     const count = counts.get(item) ?? 0;
     counts.set(item, count + 1);
     return `=${version}.${hash("sha256", `${count} ${item}`, "base64url").slice(0, 10)}`;
-  });
+  };
 }
 
-function itemsAt(record: StepRecord, path: string, missing: MissingFields): string[] {
+function* itemsAt(record: StepRecord, path: string, missing: MissingFields): Work<string[]> {
   // The source `file` has split the list of its file already.
   if (path === PAYLOAD && record.metadata.has("array_item") && !record.text.startsWith("[")) {
     return [record.text];
   }
-  const lists = path === PAYLOAD ? [record.text] : valuesAt(record, path);
+  const lists = path === PAYLOAD ? [record.text] : yield* valuesAt(record, path);
   missing.note(path, lists.length > 0, record);
-  if (lists.length === 0 && !leadsThroughEmptyList(record, path)) {
+  if (lists.length === 0 && !(yield* leadsThroughEmptyList(record, path))) {
     throw new RecordError(`the record has no "${path}"`);
   }
-  const items = lists.flatMap((list) => {
-    const items = itemsOf(list);
-    if (items === undefined) throw new RecordError(`${path} is not a list`);
-    return items;
-  });
   const { outputsPerRecord } = DELIVERY_LIMITS;
-  if (items.length <= outputsPerRecord) return items.map(({ text }) => text);
-  throw new RecordError(`${path} has ${items.length} items, the limit is ${outputsPerRecord}`);
+  const items: string[] = [];
+  let count = 0;
+  for (const list of lists) {
+    if (openerOf(list) !== "[") throw new RecordError(`${path} is not a list`);
+    const found = yield* itemsYielding(list, outputsPerRecord - count);
+    for (const text of found.texts) items.push(text);
+    count += found.count;
+    if (record.isLarge) yield;
+  }
+  if (count <= outputsPerRecord) return items;
+  throw new RecordError(`${path} has ${count} items, the limit is ${outputsPerRecord}`);
 }
 
-function valuesAt({ object }: StepRecord, path: string): string[] {
+function* valuesAt({ object, isLarge }: StepRecord, path: string): Work<string[]> {
   const values: string[] = [];
-  object.edit(path, (value) => {
+  const collect = (value: string): string => {
     values.push(value);
     return value;
-  });
+  };
+  if (isLarge) yield* object.editYielding(path, collect);
+  else object.edit(path, collect);
   return values;
 }
 
-function leadsThroughEmptyList(record: StepRecord, path: string): boolean {
+function* leadsThroughEmptyList(record: StepRecord, path: string): Work<boolean> {
   const dot = path.lastIndexOf(".");
   if (dot < 0) return false;
-  const parents = valuesAt(record, path.slice(0, dot));
-  if (parents.length === 0) return leadsThroughEmptyList(record, path.slice(0, dot));
+  const parents = yield* valuesAt(record, path.slice(0, dot));
+  if (parents.length === 0) return yield* leadsThroughEmptyList(record, path.slice(0, dot));
   return parents.every((value) => /^\[\s*\]$/.test(value));
 }

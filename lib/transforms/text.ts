@@ -5,7 +5,7 @@ import { shortValue } from "../steps/changed_values.ts";
 import { transform } from "../steps/define_step.ts";
 import { checkExpression } from "../steps/options/check_expression.ts";
 import { jsonExpression } from "../steps/options/schema.ts";
-import { transformEach } from "./transform_each.ts";
+import { evaluating, transformEach } from "./transform_each.ts";
 
 export const TEXT = transform({
   name: "text",
@@ -30,15 +30,18 @@ For \`http\`, set the \`Content-Type\` in \`headers\`.`,
   }),
   check: ({ value }) => checkExpression("value", value),
   create: ({ value }, context) =>
-    transformEach(context, (record, _, values) => {
-      const json = value(values);
-      if (!json.startsWith('"')) {
-        throw new RecordError(
-          `the result is ${shortValue(json)}, not a string; convert it with string()`,
-        );
-      }
-      const text = textOf(json);
-      if (text === undefined) throw new RecordError("the result is not valid Unicode");
-      return [record.withPayload(text)];
-    }),
+    transformEach(
+      context,
+      evaluating((record, _, values) => {
+        const json = value(values);
+        if (!json.startsWith('"')) {
+          throw new RecordError(
+            `the result is ${shortValue(json)}, not a string; convert it with string()`,
+          );
+        }
+        const text = textOf(json);
+        if (text === undefined) throw new RecordError("the result is not valid Unicode");
+        return [record.withPayload(text)];
+      }),
+    ),
 });

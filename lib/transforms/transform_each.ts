@@ -8,26 +8,32 @@ import {
   type RecordList,
   rejected,
   type Reshape,
+  type Shape,
   type StepRecord,
   type StepResult,
 } from "../model/record/mod.ts";
 import {
   type EachRecord,
   type JoinPass,
+  type OutputStream,
   type PassStep,
   type StepContext,
   warnOnce,
+  type Work,
 } from "../steps/step.ts";
 import { Slices } from "../steps/in_slices.ts";
 import { MissingFields } from "../steps/missing_fields.ts";
 import { runPass } from "./pass.ts";
 
-/** Returns the records that a record becomes; none filters it out. `context` is for expressions. */
+/** The records that a record becomes; none filters it out. A transform streams them if they are many, or take long. */
+export type Transformed = readonly StepRecord[] | OutputStream;
+
+/** `context` is for expressions. */
 type Transform = (
   record: StepRecord,
   missing: MissingFields,
   context: EvaluationContext,
-) => readonly StepRecord[];
+) => Transformed;
 
 /** Prepares the step for `count` records, and then runs `pass`. */
 type Around = <T>(count: number, signal: AbortSignal, pass: () => Promise<T>) => Promise<T>;
@@ -42,9 +48,8 @@ export function transformEach(
   const warn = warnOnce(status);
   const eachAt = (nowMs: number): EachRecord => (record, work) => {
     const context = new EvaluationContext(record, nowMs, warn);
-    const result = resultOf(transform, record, missing, context);
-    work.steps += context.usedSteps;
-    return result;
+    if (record.isLarge) return guard(transformLarge(transform, record, missing, context));
+    return resultOf(transform, record, missing, context, work);
   };
   const join: JoinPass = (count, signal, pass) =>
     around(count, signal, async () => {
@@ -56,6 +61,7 @@ export function transformEach(
     slices: new Slices({ clock, timers }),
     matcher: new LayoutMatcher(),
     isTraced: false,
+    maxGrowthBytes: Infinity,
   } as const;
   return {
     join,
@@ -78,9 +84,56 @@ export function reshapeEach(
   return transformEach(context, (record, missing, values) => {
     const outputs = transform(record, missing, values);
     const { shape } = record;
-    if (shape !== undefined && outputs[0] !== record) outputs[0]?.adoptShape(shapeOf(shape));
+    if (shape === undefined) return outputs;
+    if ("next" in outputs) return withShape(outputs, record, shapeOf(shape));
+    if (outputs[0] !== record) outputs[0]?.adoptShape(shapeOf(shape));
     return outputs;
   }, around);
+}
+
+/** For a transform with expressions, which cannot pause: a large payload is parsed before they run. */
+export function evaluating(transform: Transform): Transform {
+  function* parseFirst(
+    record: StepRecord,
+    missing: MissingFields,
+    context: EvaluationContext,
+  ): OutputStream {
+    yield* record.prepareJson();
+    yield* transform(record, missing, context);
+  }
+  return (record, missing, context) =>
+    (record.isLarge ? parseFirst : transform)(record, missing, context);
+}
+
+function* transformLarge(
+  transform: Transform,
+  record: StepRecord,
+  missing: MissingFields,
+  context: EvaluationContext,
+): OutputStream {
+  yield* record.prepareObject();
+  yield* transform(record, missing, context);
+}
+
+function* withShape(
+  outputs: OutputStream,
+  input: StepRecord,
+  shape: Shape | undefined,
+): OutputStream {
+  for (const output of outputs) {
+    if (output && output !== input) output.adoptShape(shape);
+    yield output;
+  }
+}
+
+function* guard(outputs: OutputStream): OutputStream {
+  try {
+    yield* outputs;
+    return undefined;
+  } catch (error) {
+    if (isRecordError(error)) return error.message;
+    throw error;
+  }
 }
 
 function resultOf(
@@ -88,13 +141,17 @@ function resultOf(
   record: StepRecord,
   missing: MissingFields,
   context: EvaluationContext,
-): StepResult {
+  work: Work,
+): StepResult | OutputStream {
   try {
     const records = transform(record, missing, context);
+    if ("next" in records) return guard(records);
     return records.length === 0 ? DONE : { kind: "outputs", records };
   } catch (error) {
     if (isRecordError(error)) return rejected(error.message);
     throw error;
+  } finally {
+    work.steps += context.usedSteps;
   }
 }
 

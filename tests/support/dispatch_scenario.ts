@@ -89,6 +89,14 @@ export class Scenario {
     this.#step({ type: "records", lane: this.#lane });
   }
 
+  /** Adds a batch with the parts of one source record for each argument. */
+  pushParts(...records: string[]): void {
+    this.#batches.push(
+      records.flatMap((names, index) => [...names].map((name) => ({ name, index, size: 1 }))),
+    );
+    this.push();
+  }
+
   edit(plan: Plan): void {
     this.#step({ type: "plan", plan: this.plan = plan });
   }
@@ -106,6 +114,16 @@ export class Scenario {
         if (busy.includes(name)) return { kind: "failed", error: "busy", isRetryable: true };
         return { kind: "done" };
       }),
+    }));
+  }
+
+  /** Each of the first `count` records grows by 100 bytes. The others get no answer, as from a pass that is full. */
+  grow(call: string, count: number): void {
+    this.#end(call, (records) => ({
+      verdicts: records.slice(0, count).map((it) => ({
+        kind: "outputs",
+        records: [{ ...it, size: it.size + 100 }],
+      })),
     }));
   }
 

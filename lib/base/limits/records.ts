@@ -117,6 +117,14 @@ export const DELIVERY_LIMITS = {
   connectionsPerAddress: 8,
   /** Outputs of a transform for one record; above it the record becomes a dead letter. */
   outputsPerRecord: 10_000,
+  /** Bytes that a stage may add to one record, with `recordOverheadBytes` for each further output. */
+  recordGrowthBytes: 32 * MIB,
+  /** Bytes that a stage adds to a batch before the rest of the batch waits for the next round. */
+  roundGrowthBytes: 8 * MIB,
+  /** Bytes that all stages of a pipeline have added, from which only its oldest batch is transformed. */
+  pipelineGrowthBytes: 32 * MIB,
+  /** Bytes of the dead letters of a batch, from which it gets no further round. */
+  batchLetterBytes: 32 * MIB,
   /** UTF-8 bytes of a service's error message that are kept. */
   errorBytes: 2 * KIB,
   /**

@@ -19,6 +19,10 @@ export const STEP_LIMITS = {
   redactedValues: 100,
   /** Time that a step works before other work runs. A pause costs it half a millisecond. */
   sliceMs: 20,
+  /** Characters of JSON that a step scans or edits without a chance to pause. */
+  unpausedChars: 64 * KIB,
+  /** The same for `JSON.parse`, which is faster. */
+  unpausedParseChars: 1 * MIB,
   /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
   sourceRecordBytes: 8 * MIB - 4 * KIB,
   /** Bytes that the dead letter of a larger record keeps. */

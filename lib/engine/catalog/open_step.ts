@@ -22,6 +22,7 @@ import {
   NO_PLAN,
   ONLY_PARTITION,
   OptionsError,
+  type OutputStream,
   type PassStep,
   PermanentError,
   type Progress,
@@ -66,7 +67,11 @@ export function openStep(
       }),
     join: (count, signal, pass) =>
       opener.use((step) =>
-        step.join(count, signal, (each) => pass((it, work) => opener.redactResult(each(it, work))))
+        step.join(count, signal, (each) =>
+          pass((it, work) => {
+            const result = each(it, work);
+            return "next" in result ? opener.redactStream(result) : opener.redactResult(result);
+          }))
       ),
     probe: (signal) => opener.use((step) => step.probe?.(signal) ?? Promise.resolve()),
     plan: (input, signal) =>
@@ -187,6 +192,11 @@ class Opener<T extends Step | SourceStep> {
     const { error: text, options } = result;
     if (options !== undefined) this.#context.status.report({ kind: "error", text, options });
     return { ...result, error: this.#redactor.redact(text) };
+  }
+
+  *redactStream(outputs: OutputStream): OutputStream {
+    const error = yield* outputs;
+    return typeof error === "string" ? this.#redactor.redact(error) : undefined;
   }
 
   redactPlan({ tables, refusals, warnings, notes }: LoadPlan): LoadPlan {

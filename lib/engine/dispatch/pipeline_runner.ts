@@ -303,11 +303,12 @@ export class PipelineRunner implements PipelinePorts {
     }
     const pass = kind === "records" ? this.#passes.get(stageId) : undefined;
     if (pass === undefined) return callStage(pool, kind, batch, { ...this.options, signal });
-    const { clock, taps } = this.options;
+    const { clock, taps, limits } = this.options;
     return pass.call(batch, clock.monotonic(), {
       slices: this.#slices,
       signal,
       isTraced: taps.isOpen,
+      maxGrowthBytes: limits.roundGrowthBytes,
     });
   }
 

@@ -192,7 +192,9 @@ export class BatchRouter {
       end += countAt(i);
       const found: (readonly string[])[] = [];
       for (let position = first; position < end; position++) {
-        const context = budget.contextOf(outputs.at(position), warn);
+        const output = outputs.at(position);
+        if (output.isLarge) await budget.prepare(output);
+        const context = budget.contextOf(output, warn);
         try {
           found.push(routes.next(stageId, context, onCondition));
         } catch (error) {

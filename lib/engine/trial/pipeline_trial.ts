@@ -211,6 +211,7 @@ export class PipelineTrial {
       slices: new Slices(CONTEXT),
       signal,
       isTraced: true,
+      maxGrowthBytes: CONTEXT.limits.roundGrowthBytes,
     });
     if (outcome?.failure !== undefined) {
       throw new TrialError(

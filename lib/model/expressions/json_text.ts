@@ -1,9 +1,19 @@
 import { Optional } from "@marcbachmann/cel-js";
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
+import { KIB, RECORD_LIMITS } from "../../base/mod.ts";
 import { isMap } from "./cel_values.ts";
 import { Duration, Time } from "./time/values.ts";
 
 const IGNORE = (): void => {};
+
+/** A result can have one value thousands of times. From this length on, its text is made once. */
+const REUSED_CHARS = 1 * KIB;
+
+type Printing = {
+  readonly isKey: boolean;
+  readonly onCut: () => void;
+  texts: Map<unknown, string> | undefined;
+};
 
 /** JSON that stays as it is written. */
 export class Verbatim {
@@ -26,7 +36,7 @@ export function jsonText(value: unknown, isKey = false, onCut: () => void = IGNO
       if (Number.isFinite(value)) return JSON.stringify(value);
       throw new RangeError(`the result is ${value}, which JSON cannot represent`);
     default:
-      return value === null ? "null" : objectText(value, isKey, onCut);
+      return value === null ? "null" : objectText(value, { isKey, onCut, texts: undefined });
   }
 }
 
@@ -37,19 +47,41 @@ export function quoteString(text: string): string {
   return NEEDS_ESCAPE.test(text) ? JSON.stringify(text) : `"${text}"`;
 }
 
-function objectText(value: unknown, isKey: boolean, onCut: () => void): string {
+function innerText(value: unknown, printing: Printing): string {
+  if (typeof value !== "object" || value === null) return jsonText(value);
+  const text = printing.texts?.get(value) ?? objectText(value, printing);
+  if (text.length >= REUSED_CHARS) (printing.texts ??= new Map()).set(value, text);
+  return text;
+}
+
+function checkLength(chars: number): void {
+  if (chars <= RECORD_LIMITS.payloadBytes) return;
+  throw new RangeError(`the result is larger than ${RECORD_LIMITS.recordBytes} bytes`);
+}
+
+function objectText(value: unknown, printing: Printing): string {
+  const { isKey, onCut } = printing;
   if (value instanceof Verbatim) return value.text;
+  let chars = 0;
   if (Array.isArray(value)) {
-    return `[${value.map((item) => jsonText(item, isKey, onCut)).join(",")}]`;
+    const items: string[] = [];
+    for (const item of value) {
+      const text = innerText(item, printing);
+      checkLength(chars += text.length);
+      items.push(text);
+    }
+    return `[${items.join(",")}]`;
   }
   if (isMap(value)) {
     const fields: string[] = [];
     for (const [key, item] of value instanceof Map ? value : Object.entries(value)) {
-      fields.push(`${JSON.stringify(String(key))}:${jsonText(item, isKey, onCut)}`);
+      const text = `${JSON.stringify(String(key))}:${innerText(item, printing)}`;
+      checkLength(chars += text.length);
+      fields.push(text);
     }
     return `{${(isKey ? fields.sort() : fields).join(",")}}`;
   }
-  if (value instanceof Optional) return jsonText(value.orValue(null), isKey, onCut);
+  if (value instanceof Optional) return innerText(value.orValue(null), printing);
   if (value instanceof UnsignedInt) return String(value);
   if (value instanceof Duration) return `"${value}"`;
   if (value instanceof Time) {

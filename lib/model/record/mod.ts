@@ -18,7 +18,9 @@ export type { Change, ChangeOp } from "./change.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
+export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
 export * from "./json/find_error.ts";
+export * from "./json/large_json.ts";
 export { JsonObject } from "./json/json_object.ts";
 export {
   type Fields,
@@ -31,7 +33,7 @@ export {
 } from "./json/layout.ts";
 export { type Row, TextRow } from "./json/row.ts";
 export * from "./json/scan.ts";
-export { countOutputs, Outputs, outputsOf } from "./outputs.ts";
+export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";
 export * from "./record_id.ts";
 export { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";

@@ -1,8 +1,9 @@
 /** The outputs of a pass, while they wait for the next stage: their payloads as lines of a few strings. */
+import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import type { Layout } from "./json/layout.ts";
 import type { StepRecord } from "./record.ts";
-import { type Lines, RecordList, type RecordOrigin } from "./record_list.ts";
+import { type Lines, type Listed, RecordList, type RecordOrigin } from "./record_list.ts";
 import type { Result, StepResult } from "./result.ts";
 import type { Shape } from "./shape.ts";
 
@@ -61,6 +62,10 @@ export class Outputs implements RecordOrigin<StepRecord> {
   get list(): RecordList {
     this.#endPage();
     return this.#list ??= RecordList.from(this, this.#indexes, this.#sizes);
+  }
+
+  sizeAt(at: number): number {
+    return this.#sizes[at] as number;
   }
 
   recordAt(at: number): StepRecord {
@@ -149,6 +154,25 @@ export function outputsOf(results: readonly AnyResult[]): RecordList {
 /** Costs less than `records.length`. */
 export function countOutputs<R>(result: Result<R> & { readonly kind: "outputs" }): number {
   return result instanceof OneOutput ? 1 : result.records.length;
+}
+
+/** The memory that a result takes beyond that of its input, which has `inputSize` bytes. */
+export function growthOf(result: Result<Listed>, inputSize: number): number {
+  if (result instanceof OneOutput) return Math.max(0, result.outputs.sizeAt(result.at) - inputSize);
+  if (result.kind !== "outputs") return 0;
+  const { recordOverheadBytes } = DELIVERY_LIMITS;
+  let bytes = -inputSize - recordOverheadBytes;
+  for (const { size } of result.records) bytes += size + recordOverheadBytes;
+  for (const step of result.inner ?? []) {
+    if (step.result.kind === "failed") bytes += step.record.size + recordOverheadBytes;
+  }
+  return Math.max(0, bytes);
+}
+
+/** The reason of a dead letter whose outputs exceed `limitBytes`. */
+export function describeGrowth(limitBytes: number): string {
+  return `the outputs of the record need too much memory: the limit is ${limitBytes} bytes more ` +
+    "than the record; copy fewer fields to each output, or send smaller records";
 }
 
 function countLines(text: string): number {

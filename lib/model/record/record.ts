@@ -1,5 +1,12 @@
 import { Buffer } from "node:buffer";
-import { ConveyorError, MessageError, RECORD_LIMITS, type Timestamp } from "../../base/mod.ts";
+import {
+  ConveyorError,
+  MessageError,
+  RECORD_LIMITS,
+  STEP_LIMITS,
+  type Timestamp,
+  type Work,
+} from "../../base/mod.ts";
 import { type ConditionRecord, explainPayload, parseJson } from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
@@ -12,6 +19,7 @@ import {
   ReadBatch,
 } from "./envelope.ts";
 import { JsonObject } from "./json/json_object.ts";
+import { parseYielding } from "./json/large_json.ts";
 import type { Layout, LayoutMatcher } from "./json/layout.ts";
 import { findPlain } from "./json/scan.ts";
 import type { Shape } from "./shape.ts";
@@ -269,6 +277,35 @@ export class StepRecord implements ConditionRecord {
     if (fit !== undefined) this.#object = JsonObject.ofFit(fit, text);
   }
 
+  /** Whether a step has to pause within this record. */
+  get isLarge(): boolean {
+    return this.size > STEP_LIMITS.unpausedChars;
+  }
+
+  /** Does the work of `object` in advance. */
+  *prepareObject(): Work<void> {
+    if (this.#object !== undefined) return;
+    this.#object = yield* JsonObject.parseYielding((this.#text ??= this.#decode()) ?? "");
+  }
+
+  /** Does the work of `json` in advance, if that would take too long without a pause. */
+  *prepareJson(): Work<void> {
+    if (this.#json !== NOT_PARSED || this.size <= STEP_LIMITS.unpausedParseChars) return;
+    try {
+      this.#json = yield* parseYielding((this.#text ??= this.#decode()) ?? "");
+    } catch (error) {
+      // The payload is nested too deeply, which the expression that reads it reports.
+      if (!(error instanceof RangeError)) throw error;
+    }
+  }
+
+  /** The same record with only its encoded form. A text can be a slice that keeps a much larger one in memory. */
+  compact(): StepRecord {
+    const record = this.#withOrigin(this.bytes, this.firstPayload, "");
+    record.#shape = this.shape;
+    return record;
+  }
+
   /** Of `text`, if its fields are known. */
   get layout(): Layout | undefined {
     return this.#object?.layout;
@@ -359,17 +396,16 @@ export class StepRecord implements ConditionRecord {
   withPayload(payload: string | JsonObject, part?: number, label = ""): StepRecord {
     // As if it had been encoded: half of a surrogate pair has no UTF-8.
     const text = typeof payload === "string" ? payload.toWellFormed() : undefined;
-    const origin = part === undefined ? this.#origin : this.#encode(text ?? `${payload}`, part);
+    const origin = part === undefined ? this.#origin : this.#encode("", part);
     const record = part === undefined
       ? this.#withOrigin(origin, this.#rare?.firstPayload, "")
       : this.#withOrigin(origin, this.firstPayload, `/${part}${label}`);
     record.#payloadSize = payload.length;
     record.#text = text;
     if (typeof payload !== "string") record.#object = payload;
-    if (part === undefined) {
-      record.#isChanged = true;
-      record.size = this.size + payload.length - this.payloadSize;
-    }
+    record.#isChanged = true;
+    record.size = payload.length +
+      (part === undefined ? this.size - this.payloadSize : record.size);
     // A UTF-16 unit has at most 3 bytes in UTF-8.
     const { recordBytes } = RECORD_LIMITS;
     if (4 * record.size <= recordBytes || record.bytes.length <= recordBytes) return record;

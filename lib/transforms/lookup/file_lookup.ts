@@ -16,6 +16,7 @@ import { isLasting } from "../../formats/files/real_path.ts";
 import { FileError } from "../../formats/file_text.ts";
 import { extensionOf } from "../../formats/formats.ts";
 import { noticesFor } from "../../formats/read_options.ts";
+import { Slices } from "../../steps/in_slices.ts";
 import { fieldPath } from "../../steps/options/field_paths.ts";
 import { evaluateParts, type RecordKey } from "../../steps/options/record_key.ts";
 import {
@@ -25,7 +26,7 @@ import {
   StepUnavailableError,
   type TransformContext,
 } from "../../steps/step.ts";
-import { transformEach } from "../transform_each.ts";
+import { evaluating, transformEach } from "../transform_each.ts";
 import { toKey } from "./lookup_key.ts";
 import { LookupTable } from "./lookup_table.ts";
 import type { Options } from "./options.ts";
@@ -45,24 +46,28 @@ export function lookUpInFile(
   const table = new CurrentTable(options, context);
   const into = fieldPath(options.into);
   let shapes = shapesFor(into, undefined);
-  const step = transformEach(context, (record, _, values) => {
-    const parts = evaluateParts(options.key, columns.length, values);
-    const key = toKey(parts);
-    const row = key && table.current?.find(key);
-    if (row === undefined && missing === "dead_letter") {
-      const wanted = columns.map((name, i) =>
-        `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`
-      );
-      throw new RecordError(
-        `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
-      );
-    }
-    const nullRow = missing === "dead_letter" ? undefined : table.current?.nullRow;
-    if (nullRow !== shapes.nullRow) shapes = shapesFor(into, nullRow);
-    const output = withRow(record, into, row ?? "null");
-    output.adoptShape(shapes.after(record.shape));
-    return [output];
-  }, (_, signal, pass) => table.use(signal, pass));
+  const step = transformEach(
+    context,
+    evaluating((record, _, values) => {
+      const parts = evaluateParts(options.key, columns.length, values);
+      const key = toKey(parts);
+      const row = key && table.current?.find(key);
+      if (row === undefined && missing === "dead_letter") {
+        const wanted = columns.map((name, i) =>
+          `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`
+        );
+        throw new RecordError(
+          `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
+        );
+      }
+      const nullRow = missing === "dead_letter" ? undefined : table.current?.nullRow;
+      if (nullRow !== shapes.nullRow) shapes = shapesFor(into, nullRow);
+      const output = withRow(record, into, row ?? "null");
+      output.adoptShape(shapes.after(record.shape));
+      return [output];
+    }),
+    (_, signal, pass) => table.use(signal, pass),
+  );
   return {
     ...step,
     probe: (signal) => table.use(signal, () => Promise.resolve()),
@@ -155,6 +160,7 @@ class CurrentTable {
         name,
         format: isTsv ? "tsv" : format,
         keyColumns,
+        slices: new Slices(this.context),
         freeMemoryBytes,
         grantedBytes: this.#granted.bytes,
         notices: noticesFor(status, name),

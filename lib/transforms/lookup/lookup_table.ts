@@ -6,10 +6,12 @@ import { ContentError, FileError } from "../../formats/file_text.ts";
 import { compareKeys, hashOf, type Key, toKey } from "./lookup_key.ts";
 import type { OpenFile } from "../../formats/files/open_file.ts";
 import { PackedRows } from "./packed_rows.ts";
+import type { Slices } from "../../steps/in_slices.ts";
 import type { RecordReader } from "../../formats/input.ts";
 import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
 
 export type TableOptions = ReadOptions & {
+  readonly slices: Slices;
   readonly keyColumns: readonly string[];
   /** What the table may take however little memory is left. */
   readonly grantedBytes: number;
@@ -63,12 +65,13 @@ export class LookupTable {
   }
 
   async #read(reader: RecordReader): Promise<void> {
-    const { keyColumns } = this.options;
+    const { keyColumns, slices } = this.options;
     const unseen = new Set(keyColumns);
     let [count, bytes] = [0, 0];
     let names: readonly string[] | undefined;
     for (let records; (records = await reader.read("final")).length > 0;) {
       for (const { payload, error, line } of records) {
+        if (slices.isOver()) await slices.pause();
         const row = error === undefined ? JsonObject.parse(DECODER.decode(payload)) : undefined;
         if (row === undefined) throw new ContentError(`line ${line}: ${error ?? NO_OBJECT}`);
         checkSize(count, bytes += payload.length);

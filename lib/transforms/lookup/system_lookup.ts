@@ -1,9 +1,11 @@
 /** `lookup` in another system: finds the keys of a batch, asks for those that the cache lacks, and adds the answers. */
+import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { EvaluationContext } from "../../model/expressions/mod.ts";
 import {
   cachedByShape,
   type FieldType,
+  growthOf,
   LayoutMatcher,
   NO_SHAPE,
   Outputs,
@@ -99,6 +101,7 @@ export class SystemLookup implements Step {
     for (let i = 0; i < records.length; i++) {
       if (i % SLICE_RECORDS === 0) yield;
       const record = records.at(i);
+      if (record.isLarge) yield* record.prepareJson();
       try {
         items.push(this.#toItem(record, nowMs, questions));
       } catch (error) {
@@ -145,19 +148,22 @@ export class SystemLookup implements Step {
     }, signal);
   }
 
-  /** A record whose question has no answer gets no result. */
+  /** A record whose question has no answer gets no result. Nor do those behind outputs that fill a round. */
   *#toResults(records: RecordList, items: readonly Item[]): Work<(StepResult | undefined)[]> {
     const outputs = new Outputs(records);
     const results: (StepResult | undefined)[] = [];
     const counts = { hits: 0, misses: 0 };
-    for (let i = 0; i < items.length; i++) {
+    let growthBytes = 0;
+    for (let i = 0; i < items.length && growthBytes < DELIVERY_LIMITS.roundGrowthBytes; i++) {
       if (i % SLICE_RECORDS === 0) yield;
       const item = items[i] as Item;
       const result = "result" in item ? item.result : this.#resultOf(item.record, item.question);
       results.push(result && outputs.add(i, item.record, result));
+      if (result !== undefined) growthBytes += growthOf(result, item.record.size);
       if (result === undefined || "result" in item || item.question === WITHOUT_KEY) continue;
       counts[item.question.isHit ? "hits" : "misses"]++;
     }
+    results.length = items.length;
     this.context.status.countCacheUse(counts);
     return results;
   }

@@ -2,6 +2,7 @@ import { assertInvariant, type DeliveryLimits } from "../../../base/mod.ts";
 import { type Outcome, STATUS } from "../../buffer/mod.ts";
 import { countOutputs, RecordList } from "../../../model/record/mod.ts";
 import type { Delivery } from "./delivery.ts";
+import type { Growth } from "./growth.ts";
 import {
   type BatchResult,
   type BatchSize,
@@ -24,6 +25,10 @@ export type Visit<R extends Item> = {
   readonly upstream: readonly Visit<R>[];
   /** What has arrived so far. */
   records: RecordList<R>;
+  /** The first source record that is not part of this round; Infinity in the last round. */
+  roundEnd: number;
+  /** What has arrived for later rounds. */
+  deferred: RecordList<R>;
   /** Source records with a dead letter in the stage or at its edges. */
   readonly failed: Set<number>;
   /** Source records for which the stage has returned several outputs. */
@@ -58,6 +63,7 @@ export class Batch<R extends Item> {
     public written: Written<R>,
     /** Equal for the batches of a lane that can be merged. */
     readonly series: number,
+    readonly growth: Growth,
   ) {
     this.#outcomes = new Array(size.count).fill(STATUS.filtered);
     for (const index of written.delivered) this.#outcomes[index] = STATUS.delivered;
@@ -70,6 +76,8 @@ export class Batch<R extends Item> {
         plan,
         upstream,
         records,
+        roundEnd: Infinity,
+        deferred: records,
         failed: new Set(),
         split: new Set(),
         state: { kind: "waiting" },
@@ -123,6 +131,52 @@ export class Batch<R extends Item> {
     return sorted;
   }
 
+  /** Keeps the records of the visit from its `roundEnd` on for the next round. */
+  defer(visit: Visit<R>): void {
+    const { records, roundEnd } = visit;
+    if (roundEnd === Infinity) return;
+    visit.deferred = RecordList.concat([
+      records.filter((index) => index >= roundEnd),
+      visit.deferred,
+    ]);
+    visit.records = records.filter((index) => index < roundEnd);
+  }
+
+  get hasNextRound(): boolean {
+    for (const { roundEnd } of this.visits.values()) if (roundEnd < Infinity) return true;
+    return false;
+  }
+
+  /** Frees the outputs of the round that has passed all stages. Its dead letters stay until the batch is settled. */
+  startNextRound(): void {
+    this.written = this.written.withoutRecords();
+    const letterBytes = this.deadLetters.reduce((sum, { record }) => sum + record.size, 0);
+    this.growth.clear();
+    this.growth.add(letterBytes);
+    for (const visit of this.visits.values()) {
+      if (visit.roundEnd === Infinity) continue;
+      visit.records = visit.deferred;
+      visit.deferred = RecordList.of<R>([]);
+      visit.roundEnd = Infinity;
+      visit.state = { kind: "waiting" };
+      if (letterBytes > visit.stage.limits.batchLetterBytes) this.#refuseRest(visit);
+    }
+  }
+
+  #refuseRest(visit: Visit<R>): void {
+    const { stage, plan, records, failed } = visit;
+    const error =
+      `earlier records of its batch have made more than ${stage.limits.batchLetterBytes} ` +
+      "bytes of dead letters, which is the limit; correct their cause, and replay this record";
+    this.#addDeadLetters(
+      Array.from(records, (it) => toLetter(plan, it, { error, attempts: 0 })),
+      failed,
+    );
+    stage.health.deadLetterCount += records.length;
+    stage.count(records, -1);
+    visit.records = RecordList.of<R>([]);
+  }
+
   startDelivery(visit: Visit<R>, sorted: Sorted<R>, delivery: Delivery<R>): void {
     visit.state = { kind: "delivering", delivery };
     this.written.add(sorted, delivery);
@@ -164,8 +218,12 @@ export class Batch<R extends Item> {
 
   /** Takes the records out of all stages, and returns the next attempt. */
   restart(stages: Iterable<Stage<R>>): Batch<R> {
-    for (const visit of this.visits.values()) this.pass(visit);
-    return new Batch(this.id, this.size, stages, this.written.next(), this.series);
+    for (const visit of this.visits.values()) {
+      visit.stage.count(visit.deferred, -1);
+      this.pass(visit);
+    }
+    this.growth.clear();
+    return new Batch(this.id, this.size, stages, this.written.next(), this.series, this.growth);
   }
 
   /** Whether both wait before the same stages, are in none, and fit into one batch. */
@@ -174,6 +232,7 @@ export class Batch<R extends Item> {
     if (this.state.kind !== "running" || next.state.kind !== "running") return false;
     if (this.size.count + next.size.count > batchRecords) return false;
     if (this.size.bytes + next.size.bytes > batchBytes) return false;
+    if (this.hasNextRound || next.hasNextRound) return false;
     return this.visits.entries().every(([id, { state: { kind } }]) =>
       (kind === "waiting" || kind === "passed") && next.visits.get(id)?.state.kind === kind
     );
@@ -196,6 +255,8 @@ export class Batch<R extends Item> {
     this.deadLetters = this.deadLetters.concat(next.deadLetters.map(moveLetter));
     this.#stored = this.#stored.concat(next.#stored.map(moveLetter));
     this.#outcomes = this.#outcomes.concat(next.#outcomes);
+    this.growth.add(next.growth.bytes);
+    next.growth.clear();
     this.written = this.written.concat(next.written, offset);
     this.size = { count: offset + next.size.count, bytes: this.size.bytes + next.size.bytes };
   }

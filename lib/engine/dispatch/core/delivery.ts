@@ -5,7 +5,14 @@ import {
   type Millis,
   type Rng,
 } from "../../../base/mod.ts";
-import { FaultSearch, type RecordList, type Result } from "../../../model/record/mod.ts";
+import {
+  describeGrowth,
+  FaultSearch,
+  growthOf,
+  type RecordList,
+  type Result,
+} from "../../../model/record/mod.ts";
+import { findRoundEnd } from "./growth.ts";
 import { countForCall, type OpenRequests } from "./open_requests.ts";
 import { OutageDetector } from "./outage_detector.ts";
 import type { CallFailure, Instant, Item, RetryPolicy, StageResult } from "./protocol.ts";
@@ -43,6 +50,7 @@ export type DeliveryState =
  * them only after the retry, apart from those that test for an outage.
  */
 export class Delivery<R extends Item> {
+  /** Shorter than `records` if the delivery has ended early, since its outputs fill the round of its batch. */
   readonly results: StageResult<R>[];
   readonly detector: OutageDetector;
   /** Its calls are not merged with others, since one of them broke. */
@@ -70,6 +78,9 @@ export class Delivery<R extends Item> {
   #overtakenEnd = 0;
   /** Records per call while looking ahead: as many as the sink has failed in one call. */
   trialRecords = 1;
+  /** The memory that the outputs take beyond that of the records. */
+  growthBytes = 0;
+  #growthWhenFull: number | undefined;
 
   constructor(
     private readonly stage: DeliveryStage,
@@ -143,6 +154,7 @@ export class Delivery<R extends Item> {
       this.trialRecords = failedCount;
       this.#search.onFailed(failedCount);
     } else if (open.length > 0) {
+      if (open.length < state.indexes.length && this.#endsEarly()) return true;
       this.#state = { kind: "sending", indexes: open };
       return false;
     }
@@ -335,13 +347,40 @@ export class Delivery<R extends Item> {
   #goOn(now: Instant): void {
     this.isAlone = this.#search.isNarrow;
     if (this.#waitsForRetries && this.#failed.length > 0) return this.#goOnBehindFailure(now);
-    if (this.#search.openCount > 0) return this.#send();
+    if (this.#search.openCount > 0) return this.#endsEarly() ? undefined : this.#send();
     if (this.#failed.length > 0) return this.#backOff(now);
     this.#round = this.#overtakers();
     this.#lateSuccess = Infinity;
     this.stage.health.countRepeats("repeated", this.#round.length);
     if (this.#round.length > 0) this.#startPass(this.#round);
     else this.#state = { kind: "done" };
+  }
+
+  /** Once the outputs are large, sends only the records that cannot wait. Returns whether it has set the state. */
+  #endsEarly(): boolean {
+    const { limits } = this.stage;
+    if (this.growthBytes < limits.roundGrowthBytes) return false;
+    const { open } = this.#search;
+    const next = this.records.length - open.length;
+    // A retry has to keep its order within this delivery.
+    if (this.#lateSuccess < Infinity && this.stage.isOrdered) return false;
+    if (next === 0 || open.some((it, i) => it !== next + i) || this.retriedIndexes.length > 0) {
+      return false;
+    }
+    this.#growthWhenFull ??= this.growthBytes;
+    const end = findRoundEnd(this.records, next, this.growthBytes - this.#growthWhenFull, limits);
+    if (end.kind === "after_sending") {
+      const indexes = this.#search.next(Math.min(end.count, this.stage.callRecords));
+      this.#state = { kind: "sending", indexes: this.#limitBytes(indexes) };
+      return true;
+    }
+    const refused = end.kind === "now" ? [] : open.slice(0, end.count);
+    const error = describeGrowth(limits.recordGrowthBytes);
+    for (const i of refused) this.results[i] = { kind: "dead", error, attempts: 0 };
+    this.stage.health.deadLetterCount += refused.length;
+    this.results.length = next + refused.length;
+    this.#state = { kind: "done" };
+    return true;
   }
 
   #goOnBehindFailure(now: Instant): void {
@@ -392,6 +431,7 @@ export class Delivery<R extends Item> {
     if (verdict.kind !== "failed") {
       if (this.requests.size > 0) this.requests.delete(index);
       this.results[index] = verdict;
+      this.growthBytes += growthOf(verdict, this.records.sizes[index] as number);
       // If it has to come again behind a retried record, it has all its retries again.
       if (this.#attempts.size > 0 && this.#attempts.delete(index)) {
         this.#lateSuccess = Math.min(this.#lateSuccess, index);

@@ -46,7 +46,8 @@ function progressOf<R extends Item>({ result, size, visits }: Batch<R>) {
   // Indexes of source records.
   const open: number[] = [];
   const retried: number[] = [];
-  for (const [stageId, { plan: { isSink }, state, records }] of visits) {
+  for (const [stageId, { plan: { isSink }, state, records, deferred }] of visits) {
+    for (const index of deferred.indexes) open.push(index);
     if (stageId === DEAD_LETTER_STAGE) {
       if (state.kind === "passed") continue;
       for (const { record } of deadLetters) retried.push(record.index);

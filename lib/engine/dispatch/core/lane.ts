@@ -63,6 +63,10 @@ export class Lane<R extends Item> {
     const occupied = new Map<Stage<R>, "entered" | "pending">();
     for (const [i, batch] of this.batches.entries()) {
       if (!batch.hasResult) this.#advanceBatch(batch, i, occupied, context);
+      if (isBetweenRounds(batch)) {
+        batch.startNextRound();
+        return this.advance(context);
+      }
       // If it were finished before an earlier batch, a restart would repeat that one without it.
       if (batch.state.kind !== "complete" || (i > 0 && context.isOrdered)) continue;
       batch.state = { kind: "settling" };
@@ -95,16 +99,20 @@ export class Lane<R extends Item> {
       if (state.kind === "delivering" && state.delivery.state.kind === "done") {
         this.#onDelivered(batch, visit, state.delivery.results, context);
       }
+      for (const { roundEnd } of upstream) visit.roundEnd = Math.min(visit.roundEnd, roundEnd);
       const before = stage.isOrdered ? occupied.get(stage) : undefined;
       if (before === undefined || visit.state.kind !== "delivering") this.#release(visit);
       const isNext = state.kind === "waiting" && batch.state.kind === "running" &&
         (before === undefined || (before === "entered" && stage.lookAheadCount > 0)) &&
         (position < stage.laneBatches || !occupied.has(stage)) && upstream.every(hasPassed);
       if (isNext) this.#enter(batch, visit, before !== undefined, context);
-      if (hasPassed(visit)) continue;
+      const comesAgain = visit.roundEnd < Infinity;
+      if (hasPassed(visit) && !comesAgain) continue;
       occupied.set(
         stage,
-        before === "pending" || visit.state.kind === "waiting" ? "pending" : "entered",
+        before === "pending" || comesAgain || visit.state.kind === "waiting"
+          ? "pending"
+          : "entered",
       );
       isComplete = false;
     }
@@ -127,7 +135,10 @@ export class Lane<R extends Item> {
     { describeFailure, keepsDeadLetters }: LaneContext<R>,
   ): void {
     const { stage } = visit;
+    batch.defer(visit);
+    // The dead-letter sink gets the dead letters of all rounds in the last one.
     if (stage.plan.id === DEAD_LETTER_STAGE) {
+      if (visit.roundEnd < Infinity) return batch.pass(visit);
       batch.addTo(visit, RecordList.of(batch.deadLetters.map(describeFailure)));
     }
     const sorted = batch.skipAnswered(visit, keepsDeadLetters);
@@ -171,6 +182,8 @@ export class Lane<R extends Item> {
     results: readonly StageResult<R>[],
     { keepsDeadLetters, emit }: LaneContext<R>,
   ): void {
+    visit.roundEnd = visit.records.indexes[results.length] ?? visit.roundEnd;
+    batch.defer(visit);
     const { records, stage: { plan: { id: stageId } } } = visit;
     if (stageId !== DEAD_LETTER_STAGE) {
       batch.onDelivered(visit, results);
@@ -192,4 +205,8 @@ const SHOWN_CHARS = 1_000;
 
 function hasPassed({ state }: Visit<Item>): boolean {
   return state.kind === "passed";
+}
+
+function isBetweenRounds<R extends Item>(batch: Batch<R>): boolean {
+  return batch.hasNextRound && batch.visits.values().every(hasPassed);
 }

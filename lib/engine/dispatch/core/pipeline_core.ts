@@ -9,6 +9,7 @@ import type { Part, Receipt } from "../../buffer/mod.ts";
 import { Admission } from "./admission.ts";
 import { Batch } from "./batch.ts";
 import { finishedRecords } from "./finished_records.ts";
+import { Growth } from "./growth.ts";
 import { Lane, type LaneContext } from "./lane.ts";
 import { Lead } from "./lead.ts";
 import { Overflow } from "./overflow.ts";
@@ -60,6 +61,7 @@ export class PipelineCore<R extends Item> {
   readonly #admission: Admission<R>;
   readonly #overflow: Overflow;
   readonly #lead = new Lead();
+  readonly #growth = new Growth();
   #context: LaneContext<R>;
   #laneBatches = 0;
   #callCount = 0;
@@ -151,7 +153,14 @@ export class PipelineCore<R extends Item> {
         const lane = this.#admission.onTaken(input.size);
         const written = new Written(input.receipts ?? [], this.options.describePart);
         const { series = input.batch } = input;
-        const batch = new Batch(input.batch, input.size, this.#stages.values(), written, series);
+        const batch = new Batch(
+          input.batch,
+          input.size,
+          this.#stages.values(),
+          written,
+          series,
+          new Growth(this.#growth),
+        );
         this.#lead.onTaken(batch.id);
         this.#batches.set(batch.id, { lane, batch });
         lane.batches.push(batch);
@@ -291,6 +300,12 @@ export class PipelineCore<R extends Item> {
   }
 
   #startCall(stage: Stage<R>, now: Instant): void {
+    if (!stage.plan.isSink) {
+      // The oldest batch waits for no other, so it ends and frees memory.
+      const isFull = this.#growth.bytes >= this.options.limits.pipelineGrowthBytes;
+      const [oldest] = isFull ? this.#batches.values() : [];
+      stage.restrictTo(oldest?.batch.id);
+    }
     const call = stage.nextCall(now);
     if (call === undefined) return;
     const { kind, records, jobs } = call;
@@ -305,7 +320,11 @@ export class PipelineCore<R extends Item> {
     const { stage, call } = this.#takeCall(id);
     const { health, plan } = stage;
     const { lastError, processedCount } = health;
+    const before = call.jobs.map(({ delivery }) => delivery.growthBytes);
     stage.onEnded(call, outcome, now);
+    call.jobs.forEach(({ batch, delivery }, i) =>
+      this.#find(batch).batch.growth.add(delivery.growthBytes - (before[i] ?? 0))
+    );
     const stageId = (stage.culprit = outcome.failure?.stageId) ?? plan.id;
     if (health.lastError !== lastError) {
       const error = health.lastError;
@@ -381,6 +400,7 @@ export class PipelineCore<R extends Item> {
     if (kind === "loading") lane.openWork--;
     this.#batches.delete(batch.id);
     lane.batches.splice(lane.batches.indexOf(batch), 1);
+    batch.growth.clear();
     this.#lead.onEnded(batch.id);
     this.#admission.onEnded(lane, batch.size);
     this.#advance(lane);

@@ -105,7 +105,7 @@ export type CallFailure = {
 };
 
 export type CallOutcome<R> = {
-  /** In the order of the call. Complete unless there is a failure. */
+  /** In the order of the call. Complete unless there is a failure, or the outputs of a transform fill a round. */
   readonly verdicts: readonly (Result<R> | undefined)[];
   readonly failure?: CallFailure;
   readonly unanswered?: readonly UnansweredRequest[] | undefined;

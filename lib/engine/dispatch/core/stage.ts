@@ -61,6 +61,8 @@ export class Stage<R extends Item> implements DeliveryStage {
   #outageRounds = 0;
   readonly #queue = new Queue<Job<R>>();
   #backingOff: Job<R>[] = [];
+  /** See `restrictTo`. */
+  #withheld: Job<R>[] = [];
   #firstRetryAt = Infinity;
   #openCalls = 0;
   /** The last call has neither started nor been deferred yet. */
@@ -143,6 +145,18 @@ export class Stage<R extends Item> implements DeliveryStage {
 
   add(job: Job<R>): void {
     this.#schedule(job);
+  }
+
+  /** Only the jobs of this batch get calls; those of all batches if it is undefined. */
+  restrictTo(batch: number | undefined): void {
+    if (batch === undefined && this.#withheld.length === 0) return;
+    const jobs = this.#withheld;
+    for (let job; (job = this.#queue.shift()) !== undefined;) jobs.push(job);
+    this.#withheld = [];
+    for (const job of jobs) {
+      if (batch === undefined || job.batch === batch) this.#queue.push(job);
+      else if (!job.isCancelled()) this.#withheld.push(job);
+    }
   }
 
   wake(): void {

@@ -108,6 +108,11 @@ export class Written<R extends Item> {
     return new Written(this.receipts(true), this.describePart);
   }
 
+  /** For the next round. No delivery may be open. A receipt for each part would take the memory that this frees. */
+  withoutRecords(): Written<R> {
+    return new Written(this.receipts(false), this.describePart);
+  }
+
   /** For a merged batch, in which the records of `next` start at `offset`. No delivery may be open. */
   concat(next: Written<R>, offset: number): Written<R> {
     const receipts = concatReceipts(this.receipts(true), next.receipts(true), offset);

@@ -1,4 +1,5 @@
-/** JSON.parse names no position for most errors. */
+/** JSON.parse names no position for most errors, and cannot pause. */
+import { finish, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 
 const SPACE = /[ \t\r\n]*/y;
 const SCALAR = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
@@ -16,9 +17,19 @@ export function isJson(text: string): boolean {
   }
 }
 
+/** As `isJson`. A large text is not parsed, which would take many times its size in memory. */
+export function* isJsonYielding(text: string): Work<boolean> {
+  if (text.length <= STEP_LIMITS.unpausedParseChars) return isJson(text);
+  return (yield* findError(text)) === undefined;
+}
+
 /** The first error of a text that is not JSON, such as `unexpected "}" in line 4, column 1`. */
 export function describeJsonError(text: string, firstLine = 1): string {
-  const at = findError(text);
+  return finish(describeJsonErrorYielding(text, firstLine));
+}
+
+export function* describeJsonErrorYielding(text: string, firstLine = 1): Work<string> {
+  const at = (yield* findError(text)) ?? text.length;
   let [line, lineStart] = [firstLine, 0];
   for (let end = text.indexOf("\n"); end >= 0 && end < at; end = text.indexOf("\n", end + 1)) {
     [line, lineStart] = [line + 1, end + 1];
@@ -27,8 +38,12 @@ export function describeJsonError(text: string, firstLine = 1): string {
   return `unexpected ${found} in line ${line}, column ${at - lineStart + 1}`;
 }
 
-function findError(text: string): number {
-  const closers: string[] = [];
+/** Undefined for valid JSON. */
+function* findError(text: string): Work<number | undefined> {
+  /** By depth. */
+  const isObject = new Uint8Array(text.length + 1);
+  let depth = 0;
+  let yieldAt = STEP_LIMITS.unpausedChars;
   let at = 0;
   let expected: Expected = "value";
   let mayClose = false;
@@ -39,12 +54,16 @@ function findError(text: string): number {
     return true;
   };
   for (;; at++) {
-    skip(SPACE);
+    if (at >= yieldAt) {
+      yieldAt = at + STEP_LIMITS.unpausedChars;
+      yield;
+    }
+    if (text.charCodeAt(at) <= 0x20) skip(SPACE);
     const character = text[at];
-    const closer = closers.at(-1);
-    if (character === undefined) return at;
+    const closer = depth === 0 ? undefined : isObject[depth] ? "}" : "]";
+    if (character === undefined) return depth === 0 && expected === "comma" ? undefined : at;
     if (character === closer && (mayClose || expected === "comma")) {
-      closers.pop();
+      depth--;
       expected = "comma";
     } else if (expected === "comma") {
       if (character !== "," || closer === undefined) return at;
@@ -54,13 +73,13 @@ function findError(text: string): number {
       expected = "value";
     } else if (character === '"') {
       at++;
-      do skip(PLAIN_CHARACTERS); while (skip(ESCAPE));
+      do skip(PLAIN_CHARACTERS); while (text[at] === "\\" && skip(ESCAPE));
       if (text[at] !== '"') return at;
       expected = expected === "key" ? "colon" : "comma";
     } else if (expected === "key") {
       return at;
     } else if (character === "{" || character === "[") {
-      closers.push(character === "{" ? "}" : "]");
+      isObject[++depth] = character === "{" ? 1 : 0;
       expected = character === "{" ? "key" : "value";
     } else {
       if (!skip(SCALAR)) return at;

@@ -1,19 +1,21 @@
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import type { Work } from "../../../base/mod.ts";
+import {
+  type Change,
+  changeMembers,
+  changeMembersYielding,
+  changeNested,
+  type Edit,
+  editing,
+  joinTexts,
+  type RenameOutcome,
+  renaming,
+  setMember,
+  valueOf,
+} from "./changes.ts";
+import { membersYielding } from "./large_json.ts";
 import type { Fit, Layout } from "./layout.ts";
 import { ExtendedRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
-import {
-  type Entry,
-  findPlain,
-  InvalidJsonError,
-  itemsOf,
-  membersOf,
-  quoteString,
-} from "./scan.ts";
-
-/** Returns the new text of a value, or undefined to remove it. */
-export type Edit = (value: string) => string | undefined;
-
-export type RenameOutcome = "renamed" | "missing" | "taken";
+import { type Entry, findPlain, InvalidJsonError, membersOf, quoteString } from "./scan.ts";
 
 const NO_NAMES: readonly string[] = [];
 
@@ -73,6 +75,17 @@ export class JsonObject {
   static parse(text: string): JsonObject | undefined {
     try {
       const members = membersOf(text);
+      return members && new JsonObject(text, members);
+    } catch (error) {
+      if (error instanceof InvalidJsonError) return undefined;
+      throw error;
+    }
+  }
+
+  /** As `parse`, for a large text. */
+  static *parseYielding(text: string): Work<JsonObject | undefined> {
+    try {
+      const members = yield* membersYielding(text);
       return members && new JsonObject(text, members);
     } catch (error) {
       if (error instanceof InvalidJsonError) return undefined;
@@ -178,16 +191,16 @@ export class JsonObject {
   }
 
   #editMembers(path: string, edit: Edit): boolean {
-    let isFound = false;
-    const change: Change = (members, name) =>
-      mapEntries(members, (member) => {
-        if (member.key !== name) return member;
-        isFound = true;
-        const value = edit(valueOf(member));
-        return value === undefined ? undefined : withValue(member, value);
-      });
-    this.#change(path, change);
-    return isFound;
+    const tracked = editing(edit);
+    this.#change(path, tracked.change);
+    return tracked.outcome;
+  }
+
+  /** As `edit`, for a large object. */
+  *editYielding(path: string, edit: Edit): Work<boolean> {
+    const tracked = editing(edit);
+    this.#replace(yield* changeMembersYielding(this.#members, path, tracked.change));
+    return tracked.outcome;
   }
 
   /** Renames every member at `path`. `taken`: an object has a member with the new name. */
@@ -206,16 +219,16 @@ export class JsonObject {
   }
 
   #renameMembers(path: string, newName: string): RenameOutcome {
-    let outcome: RenameOutcome = "missing";
-    const change: Change = (members, name) => {
-      if (members.some(({ key }) => key === newName)) outcome = "taken";
-      else if (outcome === "missing") outcome = "renamed";
-      return mapEntries(members, (member) => {
-        return member.key === name ? newMember(newName, valueOf(member)) : member;
-      });
-    };
-    this.#change(path, change);
-    return outcome;
+    const tracked = renaming(newName);
+    this.#change(path, tracked.change);
+    return tracked.outcome;
+  }
+
+  /** As `rename`, for a large object. */
+  *renameYielding(path: string, newName: string): Work<RenameOutcome> {
+    const tracked = renaming(newName);
+    this.#replace(yield* changeMembersYielding(this.#members, path, tracked.change));
+    return tracked.outcome;
   }
 
   /** A change within one value leaves a row a row. */
@@ -304,86 +317,4 @@ function textOf({ layout: { separators }, values }: Row): string {
   let text = "{";
   for (let i = 0; i < values.length; i++) text += (separators[i] as string) + values[i];
   return `${text}}`;
-}
-
-function valueOf({ text, valueAt }: Entry): string {
-  return text.slice(valueAt);
-}
-
-function withValue(entry: Entry, value: string): Entry {
-  if (value === valueOf(entry)) return entry;
-  const { text, key, valueAt } = entry;
-  return { text: text.slice(0, valueAt) + value, key, valueAt };
-}
-
-function newMember(key: string, value: string): Entry {
-  const prefix = `${quoteString(key)}:`;
-  return { text: prefix + value, key, valueAt: prefix.length };
-}
-
-/** Changes the members of an object, one of which is `name`. Returns them as they are for no change. */
-type Change = (members: Entry[], name: string) => Entry[];
-
-/** Applies `change` to every object that has the last member of `path`. */
-function changeMembers(members: Entry[], path: string, change: Change): Entry[] {
-  const changed = members.some(({ key }) => key === path) ? change(members, path) : members;
-  if (!path.includes(".")) return changed;
-  return mapEntries(changed, (entry) => {
-    const { key } = entry;
-    if (path[key.length] !== "." || !path.startsWith(key)) return entry;
-    return withValue(entry, changeNested(valueOf(entry), path.slice(key.length + 1), change, 0));
-  });
-}
-
-function changeNested(value: string, path: string, change: Change, listDepth: number): string {
-  const members = membersOf(value);
-  if (members !== undefined) {
-    const changed = changeMembers(members, path, change);
-    return changed === members ? value : `{${joinTexts(changed)}}`;
-  }
-  const items = itemsOf(value);
-  if (items === undefined) return value;
-  if (listDepth >= STEP_LIMITS.nestedLists) {
-    throw new InvalidJsonError(
-      `the payload is nested too deeply: the limit is ${STEP_LIMITS.nestedLists} lists in a list`,
-    );
-  }
-  const changed = mapEntries(items, (item) => {
-    return withValue(item, changeNested(valueOf(item), path, change, listDepth + 1));
-  });
-  return changed === items ? value : `[${joinTexts(changed)}]`;
-}
-
-/** Returns `entries` itself if nothing changes. `map` returns undefined to remove an entry. */
-function mapEntries(entries: Entry[], map: (entry: Entry) => Entry | undefined): Entry[] {
-  let mapped: Entry[] | undefined;
-  for (let i = 0; i < entries.length; i++) {
-    const entry = map(entries[i] as Entry);
-    if (entry !== entries[i]) mapped ??= entries.slice(0, i);
-    if (entry !== undefined) mapped?.push(entry);
-  }
-  return mapped ?? entries;
-}
-
-function joinTexts(entries: readonly Entry[]): string {
-  return entries.map(({ text }) => text).join(",");
-}
-
-function setMember(members: Entry[], path: string, value: string): Entry[] | undefined {
-  const dot = path.indexOf(".");
-  const isName = dot < 0 || members.some(({ key }) => key === path);
-  const name = isName ? path : path.slice(0, dot);
-  const index = members.findLastIndex(({ key }) => key === name);
-  const member = members[index];
-  const text = isName ? value : setNested(member && valueOf(member), path.slice(dot + 1), value);
-  if (text === undefined) return undefined;
-  if (member === undefined) return [...members, newMember(name, text)];
-  return members.with(index, withValue(member, text));
-}
-
-/** `object` is undefined for a new object. Returns undefined if it is not an object. */
-function setNested(object: string | undefined, path: string, value: string): string | undefined {
-  const members = object === undefined ? [] : membersOf(object);
-  const changed = members && setMember(members, path, value);
-  return changed && `{${joinTexts(changed)}}`;
 }

@@ -1,4 +1,6 @@
 /** Finds the boundaries of JSON values in text without parsing them. */
+import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
+
 export { quoteString } from "../../expressions/mod.ts";
 
 /** The text ends within a value, or has no value where one must be. */
@@ -86,6 +88,40 @@ function entriesOf(text: string, open: number, close: number): Entry[] | undefin
   return entries;
 }
 
+/**
+ * The entries of a large object or list, one at a time. Undefined between them is a chance to pause.
+ * `entriesOf` does not use it, since a generator would slow down the usual small records.
+ */
+export function* scanEntries(text: string): Generator<Entry | void, void, void> {
+  let at = skipSpace(text, 0);
+  const close = text.charCodeAt(at) === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
+  at = skipSpace(text, at + 1);
+  for (let hasMore = text.charCodeAt(at) !== close; hasMore;) {
+    const start = at;
+    let key = "";
+    if (close === CLOSE_BRACE) {
+      const end = skipString(text, at);
+      key = keyOf(text, at, end);
+      at = skipSpace(text, end);
+      if (text.charCodeAt(at) !== COLON) throw invalid(text, at);
+      at = skipSpace(text, at + 1);
+    }
+    const isNested = text[at] === "{" || text[at] === "[";
+    const end = isNested ? yield* skipNestedYielding(text, at) : skipValue(text, at);
+    yield { text: text.slice(start, end), key, valueAt: at - start };
+    at = skipSpace(text, end);
+    hasMore = text.charCodeAt(at) === COMMA;
+    if (hasMore) at = skipSpace(text, at + 1);
+  }
+  if (text.charCodeAt(at) !== close) throw invalid(text, at);
+  if (skipSpace(text, at + 1) < text.length) throw invalid(text, at + 1);
+}
+
+/** The first character of the value that `text` consists of. */
+export function openerOf(text: string): string {
+  return text.charAt(skipSpace(text, 0));
+}
+
 function keyOf(text: string, start: number, end: number): string {
   const key = text.slice(start + 1, end - 1);
   return key.includes("\\") ? stringOf(text.slice(start, end)) : key;
@@ -144,14 +180,35 @@ function isEndOfScalar(unit: number): boolean {
 
 /** Counts brackets without telling braces from brackets: what is inside stays as it was written. */
 function skipNested(text: string, start: number): number {
-  let depth = 0;
-  for (let at = start; at < text.length; at++) {
+  const nesting = { at: start, depth: 0 };
+  advance(text, nesting, text.length);
+  return nesting.at;
+}
+
+function* skipNestedYielding(text: string, start: number): Work<number> {
+  const nesting = { at: start, depth: 0 };
+  while (!advance(text, nesting, Math.min(text.length, nesting.at + STEP_LIMITS.unpausedChars))) {
+    yield;
+  }
+  return nesting.at;
+}
+
+/** Moves `nesting` to the end of its value, or else to about `until`. Returns whether the value has ended. */
+function advance(text: string, nesting: { at: number; depth: number }, until: number): boolean {
+  let { at, depth } = nesting;
+  for (; at < until; at++) {
     const unit = text.charCodeAt(at);
     if (unit === QUOTE) at = skipString(text, at) - 1;
     else if (unit === OPEN_BRACE || unit === OPEN_BRACKET) depth++;
-    else if ((unit === CLOSE_BRACE || unit === CLOSE_BRACKET) && --depth === 0) return at + 1;
+    else if ((unit === CLOSE_BRACE || unit === CLOSE_BRACKET) && --depth === 0) {
+      nesting.at = at + 1;
+      return true;
+    }
   }
-  throw invalid(text, text.length);
+  if (at >= text.length) throw invalid(text, text.length);
+  nesting.at = at;
+  nesting.depth = depth;
+  return false;
 }
 
 function invalid(text: string, at: number): InvalidJsonError {

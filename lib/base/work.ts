@@ -1,0 +1,34 @@
+/** Synchronous work that yields wherever it may pause. */
+export type Work<T> = Generator<void, T, void>;
+
+/** Cheap items between two yields. */
+const ITEMS_PER_YIELD = 64;
+
+/** Runs the work without a pause. */
+export function finish<T>(work: Work<T>): T {
+  for (;;) {
+    const next = work.next();
+    if (next.done) return next.value;
+  }
+}
+
+/** As `Array.forEach`, for a list that can be long. */
+export function* forEachYielding<T>(
+  items: readonly T[],
+  visit: (item: T, index: number) => void,
+): Work<void> {
+  for (let i = 0; i < items.length; i++) {
+    if (i % ITEMS_PER_YIELD === 0) yield;
+    visit(items[i] as T, i);
+  }
+}
+
+/** As `Array.map`, for a list that can be long. */
+export function* mapYielding<T, U>(
+  items: readonly T[],
+  map: (item: T, index: number) => U,
+): Work<U[]> {
+  const mapped = new Array<U>(items.length);
+  yield* forEachYielding(items, (item, i) => mapped[i] = map(item, i));
+  return mapped;
+}
