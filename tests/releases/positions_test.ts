@@ -1,6 +1,7 @@
 // Positions of sources as releases store them. Never change these bytes.
 
 import assert from "node:assert/strict";
+import { finish } from "../../lib/base/mod.ts";
 import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import * as binlog from "../../lib/connectors/mysql/binlog/position.ts";
@@ -66,7 +67,7 @@ Deno.test("a position of the poll source of 0.3.0 can be read", () => {
   );
   assert.ok(decoded);
   assert.equal(decoded.page.href, "https://example.com/a?key=secret&page=2");
-  assert.deepEqual(findSeen(decoded.seen, ["3", "1"].map(digestOf)), [false, true]);
+  assert.deepEqual(finish(findSeen(decoded.seen, ["3", "1"].map(digestOf))), [false, true]);
 });
 
 Deno.test("a pending position of the file source of 0.4.0 can be read", () => {
@@ -128,7 +129,7 @@ Deno.test("a position of the poll source of 0.4.0 can be read", () => {
   assert.ok(decoded);
   assert.deepEqual(decoded.place, { kind: "link", text: `${url}&page=2` });
   assert.deepEqual([decoded.read, decoded.isDoubtful], [{ rows: 5, pages: 1 }, false]);
-  assert.deepEqual(findSeen(decoded.seen, ["3", "1"].map(digestOf)), [false, true]);
+  assert.deepEqual(finish(findSeen(decoded.seen, ["3", "1"].map(digestOf))), [false, true]);
 });
 
 for (const release of RELEASES.filter((it) => existsSync(join(DIR, it, POSITIONS_FILE)))) {

@@ -2,13 +2,20 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createInflate } from "node:zlib";
-import { RECORD_LIMITS } from "../../base/mod.ts";
+import { mapYielding, RECORD_LIMITS, type Work } from "../../base/mod.ts";
 import { readBodyRecords } from "../../formats/body.ts";
 import { unpackBytes } from "../../formats/compression.ts";
 import { FileError } from "../../formats/file_text.ts";
+import type { FileRecord } from "../../formats/input.ts";
 import type { ReadOptions } from "../../formats/record_reader.ts";
-import { describeJsonError, isJson, itemsOf } from "../../model/record/mod.ts";
+import {
+  describeJsonErrorYielding,
+  isJsonYielding,
+  itemsYielding,
+} from "../../model/record/mod.ts";
+import type { Slices } from "../../steps/in_slices.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
+import { linesOf } from "./text_lines.ts";
 
 /** A request that is not accepted. */
 export class RequestError extends Error {
@@ -67,22 +74,26 @@ export function isCompressed(header: string): boolean {
 export async function readAsFile(
   { buffer, byteOffset, length }: Uint8Array,
   options: Omit<ReadOptions, "name">,
+  slices: Slices,
 ): Promise<Uint8Array[]> {
   const bytes = Buffer.from(buffer, byteOffset, length);
-  const records = await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes)
+  const payloads: Uint8Array[] = [];
+  const add = ({ payload, error, line }: FileRecord): void => {
+    if (error !== undefined) throw new RequestError(400, `line ${line} of the body: ${error}`);
+    checkCount(payloads.push(payload));
+  };
+  await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
     .catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
       const { code, text } = error.about("the body");
       throw new RequestError(code === "unpacked_too_large" ? 413 : 400, text);
     });
-  const bad = records.find(({ error }) => error !== undefined);
-  if (bad !== undefined) throw new RequestError(400, `line ${bad.line} of the body: ${bad.error}`);
   if (length === 0) throw new RequestError(400, "the request has no body");
-  return records.map(({ payload }) => payload);
+  return payloads;
 }
 
 /** Throws RequestError. */
-export function splitBody(bytes: Uint8Array, contentType: string): Uint8Array[] {
+export function* splitBody(bytes: Uint8Array, contentType: string): Work<Uint8Array[]> {
   const type = contentType.replace(/;.*/s, "").trim().toLowerCase();
   const body = toUtf8(bytes, /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1]);
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString()
@@ -93,13 +104,13 @@ export function splitBody(bytes: Uint8Array, contentType: string): Uint8Array[] 
   if (!hasLines && !/^[[{]/.test(trimmed)) return [body];
   let payloads: string[];
   try {
-    payloads = splitJson(text, hasLines);
+    payloads = yield* splitJson(text, hasLines);
   } catch (error) {
     if (!hasLines && !JSON_TYPE.test(type) && !JSON_START.test(trimmed)) return [body];
     throw error;
   }
   checkCount(payloads.length);
-  if (isUtf8(body)) return payloads.map((payload) => Buffer.from(payload));
+  if (isUtf8(body)) return yield* mapYielding(payloads, (payload) => Buffer.from(payload));
   throw notIn("UTF-8");
 }
 
@@ -140,18 +151,28 @@ function notIn(charset: string): RequestError {
   );
 }
 
-function splitJson(text: string, hasLines: boolean): string[] {
+/** Returns at most one payload more than a request may have. */
+function* splitJson(text: string, hasLines: boolean): Work<string[]> {
+  const limit = RECORD_LIMITS.batchRecords + 1;
   const trimmed = text.trim();
-  if ((!hasLines || trimmed.includes("\n")) && isJson(trimmed)) {
-    return itemsOf(trimmed)?.map(({ text }) => text) ?? [trimmed];
+  if ((!hasLines || trimmed.includes("\n")) && (yield* isJsonYielding(trimmed))) {
+    return trimmed.startsWith("[") ? (yield* itemsYielding(trimmed, limit)).texts : [trimmed];
   }
-  const lines = text.split("\n");
-  const invalid = lines.findIndex((line) => line.trim() !== "" && !isJson(line.trim()));
-  if (invalid < 0) return lines.map((line) => line.trim()).filter((line) => line !== "");
-  const isOneValue = !hasLines && invalid === lines.findIndex((line) => line.trim() !== "");
-  const error = isOneValue
-    ? describeJsonError(text)
-    : describeJsonError(lines[invalid] ?? "", invalid + 1);
-  const hint = JSON_START.test(trimmed) ? "" : "; send text with Content-Type: text/plain";
-  throw new RequestError(400, `the body is not JSON: ${error}${hint}`);
+  const payloads: string[] = [];
+  for (const line of linesOf(text)) {
+    yield;
+    if (line === undefined) continue;
+    const payload = line.text.trim();
+    if (yield* isJsonYielding(payload)) {
+      if (payloads.push(payload) < limit) continue;
+      break;
+    }
+    const isOneValue = !hasLines && payloads.length === 0;
+    const error = isOneValue
+      ? yield* describeJsonErrorYielding(text)
+      : yield* describeJsonErrorYielding(line.text, line.number);
+    const hint = JSON_START.test(trimmed) ? "" : "; send text with Content-Type: text/plain";
+    throw new RequestError(400, `the body is not JSON: ${error}${hint}`);
+  }
+  return payloads;
 }

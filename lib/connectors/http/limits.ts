@@ -38,6 +38,9 @@ export const HTTP_STEP_LIMITS = {
   formFields: 10_000,
   /** Bytes of a response to the `poll` source, unpacked. */
   pollPageBytes: 32 * MIB,
+  /** Items that a page can always have. It can have more if the node has `memoryPerItem` free for each. */
+  pollPageItems: 500_000,
+  memoryPerItem: 600,
   /** Default and limit of the pages of one poll. */
   pollPages: 10_000,
   pollPagesMax: 1_000_000,

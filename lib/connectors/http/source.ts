@@ -1,9 +1,18 @@
 import { Buffer } from "node:buffer";
 import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
-import { type Clock, concatBytes, ConveyorError, NO_BYTES, RECORD_LIMITS } from "../../base/mod.ts";
+import {
+  concatBytes,
+  ConveyorError,
+  forEachYielding,
+  mapYielding,
+  NO_BYTES,
+  RECORD_LIMITS,
+  type Work,
+} from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { type FormatOptions, noticesFor } from "../../formats/read_options.ts";
+import { Slices, type Time } from "../../steps/in_slices.ts";
 import type { Finding, HttpRequest, HttpResponse, Push, SourceRecord } from "../../steps/step.ts";
 import {
   checkCount,
@@ -136,11 +145,11 @@ A request waits until there is room for all its records. Only one that could nev
   },
   create: (options, context) => ({
     async run({ push, signal }) {
-      const { http, pipelineId, clock } = context;
+      const { http, pipelineId } = context;
       if (options.signature !== undefined) refusePublicKeys(options.signature);
       const refusals = new Refusals(context);
       const notices = noticesFor(context.status, "a request");
-      const receiver = new Receiver({ ...options, notices }, push, clock, refusals);
+      const receiver = new Receiver({ ...options, notices }, push, context, refusals);
       const path = pushPath(options.path ?? pipelineId);
       const sourceId = (options.token ?? options.signature) === undefined ? pipelineId : undefined;
       const remove = http.add(
@@ -190,7 +199,7 @@ class Receiver {
   constructor(
     private readonly options: Options & Pick<FormatOptions, "notices">,
     private readonly push: Push,
-    private readonly clock: Clock,
+    private readonly time: Time,
     private readonly refusals: Refusals,
   ) {}
 
@@ -231,6 +240,7 @@ class Receiver {
     const { sourceRequestBytes, memoryPerByte, memoryPerRecord } = HTTP_STEP_LIMITS;
     const announced = Number(headers["content-length"] ?? 0);
     let bytes = 0;
+    const slices = new Slices(this.time);
     const read = async (parts: AsyncIterable<Uint8Array>, name: string) => {
       const chunks: Uint8Array[] = [];
       const start = bytes;
@@ -243,6 +253,7 @@ class Receiver {
         const restBytes = Math.max(0, announced - bytes);
         request.reserve?.(chunk.length * memoryPerByte, restBytes * memoryPerByte);
         chunks.push(chunk);
+        if (slices.isOver()) await slices.pause();
       }
       return concatBytes(chunks);
     };
@@ -250,14 +261,19 @@ class Receiver {
       const sent = await read(body, "request");
       if (signature !== undefined) {
         if (isCertificateCheck(signature, sent)) return { accepted: 0 };
-        verifyClaim(claim ?? readClaim(signature, headers), sent, signature, this.clock.wall());
+        verifyClaim(
+          claim ?? readClaim(signature, headers),
+          sent,
+          signature,
+          this.time.clock.wall(),
+        );
         const challenge = challengeOf(signature, sent);
         if (challenge !== undefined) return { challenge };
       }
       const unpacked = isCompressed(encoding)
         ? await read(decompress(sent, encoding), "unpacked request")
         : sent;
-      const objectBytes = memoryForObjects(unpacked);
+      const objectBytes = await slices.run(memoryForObjects(unpacked));
       if (objectBytes > 0) request.reserve?.(objectBytes);
       const { "content-type": type = "" } = headers;
       const fields = form ? await readForm(unpacked, type) : undefined;
@@ -265,21 +281,12 @@ class Receiver {
         fields !== undefined
           ? [fields]
           : this.options.format === undefined
-          ? splitBody(unpacked, type)
-          : await readAsFile(unpacked, this.options),
+          ? await slices.run(splitBody(unpacked, type))
+          : await readAsFile(unpacked, this.options, slices),
       );
       request.reserve?.(payloads.length * memoryPerRecord);
-      const prefix = keyPrefix(key, payloads);
-      const outcome = await this.push(
-        payloads.map((payload, i): SourceRecord => ({
-          sequence: 0n,
-          position: NO_BYTES,
-          payload,
-          metadata,
-          idempotencyKey: Buffer.from(`${prefix}/${i}`),
-        })),
-        request.signal,
-      );
+      const records = await slices.run(toRecords(payloads, key, metadata));
+      const outcome = await this.push(records, request.signal);
       // Without a key, only the node itself can have repeated the request, for a new owner.
       const duplicates = key === "" ? 0 : outcome?.duplicateCount ?? 0;
       return { accepted: payloads.length, ...(duplicates > 0 && { duplicates }) };
@@ -315,24 +322,41 @@ class Receiver {
 /** Leaves room for the number of the record in the request, and for the suffix that the engine adds. */
 const MAX_KEY_BYTES = RECORD_LIMITS.keyBytes - 10;
 
+function* toRecords(
+  payloads: readonly Uint8Array[],
+  key: string,
+  metadata: ReturnType<typeof metadataOf>,
+): Work<SourceRecord[]> {
+  const prefix = yield* keyPrefix(key, payloads);
+  return yield* mapYielding(payloads, (payload, i) => ({
+    sequence: 0n,
+    position: NO_BYTES,
+    payload,
+    metadata,
+    idempotencyKey: Buffer.from(`${prefix}/${i}`),
+  }));
+}
+
 /**
  * Records need a key, since they have no number. Those of a request with other records differ in all
  * keys: otherwise a part of it would be taken for a repeat.
  */
-function keyPrefix(key: string, payloads: readonly Uint8Array[]): string {
+function* keyPrefix(key: string, payloads: readonly Uint8Array[]): Work<string> {
   if (key === "" || key === '""') return randomUUID();
   if (payloads.length === 1) return key;
   const digest = createHash("sha256").update(key);
-  for (const payload of payloads) digest.update("\n").update(payload);
+  yield* forEachYielding(payloads, (payload) => digest.update("\n").update(payload));
   return digest.digest("hex").slice(0, 32);
 }
 
 /** What parsing takes beyond the memory for the bytes, in a body with very many small objects or lists. */
-function memoryForObjects(body: Uint8Array): number {
+function* memoryForObjects(body: Uint8Array): Work<number> {
   const { memoryPerByte, memoryPerObject } = HTTP_STEP_LIMITS;
   let count = 0;
   for (const opening of [0x5b, 0x7b]) {
-    for (let at = body.indexOf(opening); at >= 0; at = body.indexOf(opening, at + 1)) count++;
+    for (let at = body.indexOf(opening); at >= 0; at = body.indexOf(opening, at + 1)) {
+      if (++count % 1_024 === 0) yield;
+    }
   }
   return Math.max(0, count * memoryPerObject - body.length * memoryPerByte / 2);
 }

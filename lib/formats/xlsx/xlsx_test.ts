@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
+import { systemClock, systemTimers } from "../../base/system.ts";
+import { Slices } from "../../steps/in_slices.ts";
+import type { FileRecord } from "../input.ts";
 import { readBodyRecords } from "../body.ts";
 import { fileOf } from "../input.ts";
 import { openReader } from "../record_reader.ts";
@@ -8,7 +11,15 @@ import { partsOf, rowsOf, workbookOf, type WorkbookOptions, zipOf } from "./fixt
 
 /** Payloads, and dead letters as `LINE: ERROR`. */
 async function read(bytes: Buffer, options: object = {}): Promise<string[]> {
-  const records = await readBodyRecords(bytes, { skipRows: 0, ...options }, 1_000_000);
+  const records: FileRecord[] = [];
+  const slices = new Slices({ clock: systemClock, timers: systemTimers });
+  await readBodyRecords(
+    bytes,
+    { skipRows: 0, ...options },
+    1_000_000,
+    slices,
+    (it) => records.push(it),
+  );
   return records.map(({ payload, error, line }) => error ? `${line}: ${error}` : `${payload}`);
 }
 

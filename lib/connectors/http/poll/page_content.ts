@@ -1,13 +1,19 @@
 /** The records in the body of a response. */
 import { Buffer } from "node:buffer";
-import { brotliDecompressSync, inflateSync } from "node:zlib";
-import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
+import { createBrotliDecompress, createInflate } from "node:zlib";
+import { finish, mapYielding, messageOf, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../formats/body.ts";
 import { blockFormatOf, formatOfContentType, FORMATS } from "../../../formats/formats.ts";
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
-import { describeJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
+import {
+  describeJsonErrorYielding,
+  isJsonYielding,
+  itemsYielding,
+  membersYielding,
+} from "../../../model/record/mod.ts";
+import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";
 import { PageError, type PageResponse } from "./page_fetch.ts";
@@ -19,6 +25,8 @@ import {
   type Leaf,
   leavesOf,
 } from "./page_signs.ts";
+import { outlineOf } from "./page_outline.ts";
+import { linesOf } from "../text_lines.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { findEncoding } from "../response_encoding.ts";
@@ -36,7 +44,7 @@ export type Content = {
   /** The entries of the outermost list, which are what the API counts. */
   readonly rows: readonly string[];
   readonly items: readonly Item[];
-  /** The response, if it is one JSON value. */
+  /** The response, if it is one JSON value. See `outlineOf`. */
   readonly json?: string;
   /** Its fields that can tell of more pages. */
   readonly leaves: readonly Leaf[];
@@ -48,19 +56,49 @@ export type Content = {
 type Options =
   & Pick<PollOptions, "items" | "format" | "encoding" | "skipRows">
   & CsvOptions
-  & Pick<FormatOptions, "notices">;
+  & Pick<FormatOptions, "notices">
+  & { readonly maxItems: number };
+
+/** Text that counts as one item against the limit of a page. */
+const CHARS_PER_ITEM = 256;
 
 const EMPTY: Content = { rows: [], items: [], leaves: [] };
 
+/** Each item takes memory, however short it is. */
+export function findItemLimit(freeMemoryBytes: number = Infinity): number {
+  const { pollPageItems, memoryPerItem } = HTTP_STEP_LIMITS;
+  return Math.max(pollPageItems, Math.floor(freeMemoryBytes / memoryPerItem));
+}
+
+function checkCount(count: number, maxItems: number): void {
+  if (count <= maxItems) return;
+  const message =
+    `a page needs too much memory: the limit on this node is ${maxItems} short items; ` +
+    "request smaller pages, or raise the memory limit";
+  throw new PageError(message, "none");
+}
+
 /** Removes gzip or zstd from a file that is served as it is, and reads formats without fields for pages. */
-export async function unpackPage(response: PageResponse, options: Options): Promise<PageResponse> {
+export async function unpackPage(
+  response: PageResponse,
+  options: Options,
+  slices: Slices,
+): Promise<PageResponse> {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
   try {
-    const bytes = await unpackBody(decodeBody(response), pollPageBytes);
+    const bytes = await unpackBody(await decodeBody(response, slices), pollPageBytes, slices);
     const format = options.format ?? blockFormatOf(bytes) ?? "json";
     const isGeneric = FORMATS[format].kind === "blocks" || format === "text";
     if (!isGeneric || bytes.length === 0) return { ...response, bytes };
-    return { ...response, records: await readBodyRecords(bytes, options, pollPageBytes) };
+    const records: Item[] = [];
+    await readBodyRecords(bytes, options, pollPageBytes, slices, ({ payload, error, line }) => {
+      records.push({
+        text: Buffer.from(payload).toString(),
+        ...error && { error: `row ${line} from ${response.url.host}: ${error}` },
+      });
+      checkCount(records.length, options.maxItems);
+    });
+    return { ...response, records };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new PageError(error.about(`the response of ${response.url.host}`).text, "doubtful");
@@ -68,33 +106,43 @@ export async function unpackPage(response: PageResponse, options: Options): Prom
 }
 
 /** Removes the encodings that the first bytes do not show. Throws FileError. */
-function decodeBody({ bytes, headers }: PageResponse): Buffer {
+async function decodeBody({ bytes, headers }: PageResponse, slices: Slices): Promise<Buffer> {
   const encoding = headers.get("content-encoding")?.toLowerCase();
   if (bytes.length === 0 || (encoding !== "br" && encoding !== "deflate")) return bytes;
-  const unpack = encoding === "br" ? brotliDecompressSync : inflateSync;
+  const { pollPageBytes } = HTTP_STEP_LIMITS;
+  const unpacker = encoding === "br" ? createBrotliDecompress() : createInflate();
+  const parts: Buffer[] = [];
+  let length = 0;
   try {
-    return unpack(bytes, { maxOutputLength: HTTP_STEP_LIMITS.pollPageBytes });
+    for await (const part of unpacker.end(bytes)) {
+      if ((length += part.length) > pollPageBytes) {
+        throw new RangeError(`it is larger than ${pollPageBytes} bytes`);
+      }
+      parts.push(part);
+      if (slices.isOver()) await slices.pause();
+    }
+    return Buffer.concat(parts);
   } catch (error) {
     throw new ContentError(`cannot be unpacked as ${encoding}: ${messageOf(error)}`);
   }
 }
 
 /** Throws PageError. */
-export function readContent(response: PageResponse, options: Options, isFirst: boolean): Content {
+export function* readContent(
+  response: PageResponse,
+  options: Options,
+  isFirst: boolean,
+): Work<Content> {
   const { status, headers, url: { host } } = response;
   if (response.records !== undefined) {
-    const items = response.records.map(({ payload, error, line }): Item => {
-      return {
-        text: Buffer.from(payload).toString(),
-        ...error && { error: `row ${line} from ${host}: ${error}` },
-      };
-    });
+    const items = response.records;
     return { rows: items.map(({ text }) => text), items, leaves: [] };
   }
   const type = headers.get("content-type") ?? "";
   const whole = decode(response, type, options.encoding);
+  yield;
   const text = whole.trim();
-  const isValid = isJson(text);
+  const isValid = yield* isJsonYielding(text);
   const format = options.format ??
     (isValid ? undefined : formatOfContentType(type)) ?? "json";
   if (text === "") {
@@ -104,22 +152,22 @@ export function readContent(response: PageResponse, options: Options, isFirst: b
     throw new PageError(message, "doubtful");
   }
   if (format === "json") {
-    if (isValid) return readJson(text, options.items, host);
+    if (isValid) return yield* readJson(text, options, host);
     throw new PageError(
-      `the response of ${host} is not JSON: ${
-        describeJsonError(text)
-      }; for CSV or JSON lines, set format`,
+      `the response of ${host} is not JSON: ${yield* describeJsonErrorYielding(
+        text,
+      )}; for CSV or JSON lines, set format`,
       "doubtful",
     );
   }
   const isOther = format === "jsonl"
-    ? !text.split("\n").some(isJson)
+    ? !(yield* hasJsonLine(text))
     : (isValid && /^[[{]/.test(text)) || /^<(!doctype|html|\?xml)/i.test(text);
   if (isOther) {
     throw new PageError(`the response of ${host} is not ${format}: ${excerptOf(text)}`, "doubtful");
   }
-  if (format === "jsonl") return readLines(text, options.items, host);
-  return readCsv(whole, format === "tsv" ? { ...options, delimiter: "\t" } : options, host);
+  if (format === "jsonl") return yield* readLines(text, options, host);
+  return yield* readCsv(whole, format === "tsv" ? { ...options, delimiter: "\t" } : options, host);
 }
 
 function decode({ bytes, url }: PageResponse, type: string, given: string | undefined): string {
@@ -131,11 +179,12 @@ function decode({ bytes, url }: PageResponse, type: string, given: string | unde
   }
 }
 
-function readJson(json: string, path: string, host: string): Content {
-  const found = descend(json, path === PAYLOAD ? "" : path);
+function* readJson(whole: string, { items: path, maxItems }: Options, host: string): Work<Content> {
+  const json = yield* outlineOf(whole);
+  const found = yield* descend(whole, path === PAYLOAD ? "" : path);
   const isList = found?.value.startsWith("[") === true;
   const isObject = found?.value.startsWith("{") === true;
-  const rows = isList ? textsOf(found.value) : isObject ? [found.value] : [];
+  const rows = isList ? yield* textsOf(found.value, maxItems) : isObject ? [found.value] : [];
   const error = findError(json, path);
   const reported = error && `${host} responded with an error: ${error}`;
   if (reported && rows.length === 0) {
@@ -149,11 +198,16 @@ function readJson(json: string, path: string, host: string): Content {
       "doubtful",
     );
   }
-  const inner = found?.rest ? itemsWithin(rows, found.rest) : undefined;
+  const inner = found?.rest ? yield* itemsWithin(rows, found.rest, maxItems) : undefined;
   // The fields of a record say nothing about pages, unless it is a page that was taken for one.
   const isRecord = isObject && !leaves.some(({ json }) => json.startsWith("["));
   return {
-    ...{ rows, json, items: rows.map((text) => ({ text })), leaves: isRecord ? [] : leaves },
+    ...{
+      rows,
+      json,
+      items: yield* mapYielding(rows, (text) => ({ text })),
+      leaves: isRecord ? [] : leaves,
+    },
     ...inner,
     warning: reported
       ? `${reported}; its items are delivered, but some can be missing`
@@ -163,10 +217,12 @@ function readJson(json: string, path: string, host: string): Content {
 
 /** Undefined unless `json` has a list on the path. */
 export function findItems(json: string, path: string): string[] | undefined {
-  const found = descend(json, path);
+  const found = finish(descend(json, path));
   if (!found?.value.startsWith("[")) return undefined;
-  const rows = textsOf(found.value);
-  return found.rest === "" ? rows : itemsWithin(rows, found.rest).items.map(({ text }) => text);
+  const rows = finish(textsOf(found.value, Infinity));
+  return found.rest === ""
+    ? rows
+    : finish(itemsWithin(rows, found.rest, Infinity)).items.map(({ text }) => text);
 }
 
 export function describeFields(json: string, leaves = leavesOf(json)): string {
@@ -177,29 +233,33 @@ export function describeFields(json: string, leaves = leavesOf(json)): string {
 }
 
 /** Follows `path` up to its end or to the first list. A name can contain a dot. */
-function descend(value: string, rest: string): { value: string; rest: string } | undefined {
+function* descend(value: string, rest: string): Work<{ value: string; rest: string } | undefined> {
   if (rest === "" || value.startsWith("[")) return { value, rest };
-  for (const { key, text, valueAt } of membersOf(value)?.toReversed() ?? []) {
+  for (const { key, text, valueAt } of (yield* membersYielding(value))?.toReversed() ?? []) {
     if (rest !== key && !rest.startsWith(`${key}.`)) continue;
-    const found = descend(text.slice(valueAt), rest.slice(key.length + 1));
+    const found = yield* descend(text.slice(valueAt), rest.slice(key.length + 1));
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function textsOf(list: string): string[] {
-  return itemsOf(list)?.map(({ text }) => text) ?? [];
+function* textsOf(list: string, maxItems: number): Work<string[]> {
+  const { texts, count } = yield* itemsYielding(list, maxItems);
+  checkCount(count, maxItems);
+  return texts;
 }
 
 /** The items at `path` in each row. */
-function itemsWithin(
+function* itemsWithin(
   rows: readonly string[],
   path: string,
-): Pick<Content, "items" | "lacksPath" | "warning"> {
+  maxItems: number,
+): Work<Pick<Content, "items" | "lacksPath" | "warning">> {
   const items: Item[] = [];
   let [lacksPath, warning]: [boolean, string | undefined] = [rows.length > 0, undefined];
-  const collect = (json: string, path: string, parent: string, depth: number): void => {
-    const { value, rest = "" } = descend(json, path) ?? {};
+  function* collect(json: string, path: string, parent: string, depth: number): Work<void> {
+    yield;
+    const { value, rest = "" } = (yield* descend(json, path)) ?? {};
     if (value === undefined) return;
     if (depth > STEP_LIMITS.nestedLists) {
       throw new PageError(`items is within more than ${STEP_LIMITS.nestedLists} lists`, "none");
@@ -211,46 +271,63 @@ function itemsWithin(
     }
     // The fields beside a list, such as `lines.has_more` for `lines.data`.
     const prefix = path.slice(0, path.length - rest.length).replace(/[^.]*\.?$/, "");
-    const beside = prefix === "" ? [] : leavesOf(json).filter((it) => it.path.startsWith(prefix));
+    const beside = prefix === ""
+      ? []
+      : leavesOf(yield* outlineOf(json)).filter((it) => it.path.startsWith(prefix));
     const sign = findSignOfMore(beside, undefined);
     warning ??= sign &&
       `a list within an item is incomplete: ${sign}; read it with a poll of its own`;
-    for (const text of textsOf(value)) {
+    for (const text of yield* textsOf(value, maxItems)) {
       if (rest === "") items.push({ text, parent });
-      else collect(text, rest, parent, depth + 1);
+      else yield* collect(text, rest, parent, depth + 1);
     }
-  };
-  for (const row of rows) collect(row, path, row, 0);
+    checkCount(items.length, maxItems);
+  }
+  for (const row of rows) yield* collect(row, path, row, 0);
   return { items, lacksPath, warning };
 }
 
-function readLines(text: string, path: string, host: string): Content {
-  const rows = text.split("\n").map((line) => line.trim()).filter((line) => line !== "");
+function* hasJsonLine(text: string): Work<boolean> {
+  for (const line of linesOf(text)) {
+    if (line !== undefined && (yield* isJsonYielding(line.text))) return true;
+    yield;
+  }
+  return false;
+}
+
+function* readLines(body: string, { items: path, maxItems }: Options, host: string): Work<Content> {
+  const rows: string[] = [];
+  const items: Item[] = [];
   let [lacksPath, warning]: [boolean, string | undefined] = [path !== PAYLOAD, undefined];
-  const items = rows.flatMap((text, i): readonly Item[] => {
-    if (!isJson(text)) {
-      return [{
-        text,
-        error: `line ${i + 1} from ${host} is not JSON: ${describeJsonError(text)}`,
-      }];
+  for (const line of linesOf(body)) {
+    yield;
+    if (line === undefined) continue;
+    const text = line.text.trim();
+    rows.push(text);
+    if (!(yield* isJsonYielding(text))) {
+      const reason = yield* describeJsonErrorYielding(text);
+      items.push({ text, error: `line ${rows.length} from ${host} is not JSON: ${reason}` });
+    } else if (path === PAYLOAD) items.push({ text });
+    else {
+      const inner = yield* itemsWithin([text], path, maxItems);
+      lacksPath &&= inner.lacksPath === true;
+      warning ??= inner.warning;
+      for (const item of inner.items) items.push(item);
     }
-    if (path === PAYLOAD) return [{ text }];
-    const inner = itemsWithin([text], path);
-    lacksPath &&= inner.lacksPath === true;
-    warning ??= inner.warning;
-    return inner.items;
-  });
-  const error = rows.length === 1 ? findError(text, path) : undefined;
+    checkCount(Math.max(rows.length, items.length), maxItems);
+  }
+  const error = rows.length === 1 ? findError(yield* outlineOf(body), path) : undefined;
   if (error !== undefined) warning = `the only line from ${host} looks like an error: ${error}`;
   return { rows, items, leaves: [], lacksPath, warning };
 }
 
-function readCsv(whole: string, options: Options, host: string): Content {
+function* readCsv(whole: string, options: Options, host: string): Work<Content> {
   const all = new FileText(Buffer.from(whole), "final");
   let start = 0;
   for (let i = 0; i < options.skipRows; i++) start = all.nextLine(all.lineEnd(start));
   const text = new FileText(all.bytes.subarray(start), "final");
   const items: Item[] = [];
+  let chars = 0;
   try {
     const format = csvRows(options)(text);
     let at = text.skipEmptyLines(format?.start ?? 0);
@@ -261,6 +338,10 @@ function readCsv(whole: string, options: Options, host: string): Content {
         const error = `row ${items.length + 1} from ${host}: ${cut.error}`;
         items.push({ text: text.decode(at, cut.end), error });
       } else if (cut.payload) items.push({ text: Buffer.from(cut.payload).toString() });
+      // Each row repeats the names of the header, so a long header multiplies the page.
+      chars += items.at(-1)?.text.length ?? 0;
+      checkCount(Math.max(items.length, chars / CHARS_PER_ITEM), options.maxItems);
+      yield;
       at = text.skipEmptyLines(text.nextLine(cut.end));
     }
   } catch (error) {

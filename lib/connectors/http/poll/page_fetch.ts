@@ -1,7 +1,6 @@
 /** Sends the request for a page, and follows its redirections. */
 import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
-import type { FileRecord } from "../../../formats/input.ts";
 import type { HttpClient } from "../../../steps/http_client.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { type PageRequest, withoutUser } from "./page_request.ts";
@@ -24,7 +23,7 @@ export type PageResponse = {
   readonly headers: Headers;
   readonly bytes: Buffer;
   /** Set for a format whose body is nothing but records. */
-  readonly records?: readonly FileRecord[];
+  readonly records?: readonly { readonly text: string; readonly error?: string }[];
   /** Time for which the API wants no further request. */
   readonly pauseMs: Millis;
 };

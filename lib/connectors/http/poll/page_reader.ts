@@ -1,5 +1,5 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
-import { backoffPause, type Millis } from "../../../base/mod.ts";
+import { backoffPause, type Millis, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
   endsWithInput,
@@ -9,8 +9,9 @@ import {
 } from "../../../steps/step.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
+import { Slices } from "../../../steps/in_slices.ts";
 import { AccessTokens } from "../access_tokens.ts";
-import { unpackPage } from "./page_content.ts";
+import { findItemLimit, unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
 import type { PageCursor, PageRequest } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -46,7 +47,11 @@ export class PageReader {
    * Retries until `parse` accepts the response. A job gets a PermanentError if no retry can help. A node
    * retries here: a run that fails starts again within seconds, whatever the API asks for.
    */
-  read<T>(place: PageCursor, request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
+  read<T>(
+    place: PageCursor,
+    request: PageRequest,
+    parse: (it: PageResponse) => Work<T>,
+  ): Promise<T> {
     return this.#retry(place, false, () => this.readOnce(request, parse));
   }
 
@@ -54,7 +59,7 @@ export class PageReader {
   readUnlessExpired<T>(
     place: PageCursor,
     request: PageRequest,
-    parse: (it: PageResponse) => T,
+    parse: (it: PageResponse) => Work<T>,
     isStored: boolean,
   ): Promise<T | undefined> {
     const sentAt = Math.max(this.context.clock.monotonic(), this.#pausedUntil);
@@ -95,7 +100,7 @@ export class PageReader {
   }
 
   /** Throws StepUnavailableError. */
-  async readOnce<T>(request: PageRequest, parse: (it: PageResponse) => T): Promise<T> {
+  async readOnce<T>(request: PageRequest, parse: (it: PageResponse) => Work<T>): Promise<T> {
     const { options: { url, timeoutMs }, context, signal } = this;
     const { clock, timers, status } = context;
     const { host, origin } = new URL(url);
@@ -117,7 +122,10 @@ export class PageReader {
       });
     this.#pausedUntil = clock.monotonic() + response.pauseMs;
     const notices = noticesFor(status, `the response of ${response.url.host}`);
-    const page = parse(await unpackPage(response, { ...this.options, notices }));
+    const slices = new Slices(context);
+    const maxItems = findItemLimit(context.freeMemoryBytes?.());
+    const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices);
+    const page = await slices.run(parse(unpacked));
     status.report({ kind: "wait", key: "request", text: undefined });
     this.#readAt = clock.monotonic();
     return page;

@@ -1,7 +1,7 @@
 /** Which items of a page `poll` has read, and version 1 of its position: that page and those items. */
 import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { createHash, hash } from "node:crypto";
+import { forEachYielding, mapYielding, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
 
 const VERSION = 1;
@@ -14,6 +14,31 @@ const SECRET_NAME = /key|token|secret|password|sig|auth/i;
 
 export function digestOf(text: string): string {
   return hash("sha256", text, "base64").slice(0, DIGEST_CHARS);
+}
+
+/** The digest of the texts with `separator` between them. */
+export function* digestOfAll(texts: readonly string[], separator: string): Work<string> {
+  const digest = createHash("sha256");
+  let pending = "";
+  yield* forEachYielding(texts, (text, i) => {
+    pending += i === 0 ? text : separator + text;
+    if (pending.length < STEP_LIMITS.unpausedChars) return;
+    digest.update(pending);
+    pending = "";
+  });
+  return digest.update(pending).digest("base64").slice(0, DIGEST_CHARS);
+}
+
+/** Returns a function for the digest of the first `count` digests. It is cheap while the counts rise. */
+export function prefixDigests(digests: readonly string[]): (count: number) => string {
+  let digest = createHash("sha256");
+  let end = 0;
+  return (count) => {
+    if (count < end) digest = createHash("sha256");
+    digest.update(digests.slice(count < end ? 0 : end, count).join(""));
+    end = count;
+    return digest.copy().digest("base64").slice(0, DIGEST_CHARS);
+  };
 }
 
 export function shortDigestOf(text: string): string {
@@ -30,11 +55,15 @@ export type Seen = {
 export const NOTHING_SEEN: Seen = { count: 0, prefix: "", digests: [] };
 
 /** For each item of the page, whether it was read. Equal items count one by one. */
-export function findSeen({ count, prefix, digests }: Seen, items: readonly string[]): boolean[] {
-  const start = count > 0 && digestOf(items.slice(0, count).join("")) === prefix ? count : 0;
+export function* findSeen(
+  { count, prefix, digests }: Seen,
+  items: readonly string[],
+): Work<boolean[]> {
+  const start = count > 0 && (yield* digestOfAll(items.slice(0, count), "")) === prefix ? count : 0;
+  if (start >= items.length) return items.map(() => true);
   const left = new Map<string, number>();
-  for (const digest of digests) left.set(digest, (left.get(digest) ?? 0) + 1);
-  return items.map((item, i) => {
+  yield* forEachYielding(digests, (digest) => left.set(digest, (left.get(digest) ?? 0) + 1));
+  return yield* mapYielding(items, (item, i) => {
     const digest = item.slice(0, digests[0]?.length);
     const times = left.get(digest) ?? 0;
     if (times > 0) left.set(digest, times - 1);
@@ -43,9 +72,14 @@ export function findSeen({ count, prefix, digests }: Seen, items: readonly strin
 }
 
 /** Those of `known` that a page with `digests` does not have. */
-export function without(known: readonly string[], digests: readonly string[]): string[] {
-  const met = new Set(digests.map((digest) => digest.slice(0, known[0]?.length)));
-  return known.filter((digest) => !met.has(digest));
+export function* without(known: readonly string[], digests: readonly string[]): Work<string[]> {
+  if (known.length === 0) return [];
+  const unmet = new Set<string>();
+  yield* forEachYielding(known, (digest) => unmet.add(digest));
+  yield* forEachYielding(digests, (digest) => unmet.delete(digest.slice(0, known[0]?.length)));
+  const rest: string[] = [];
+  yield* forEachYielding(known, (digest) => unmet.has(digest) && rest.push(digest));
+  return rest;
 }
 
 /** Positions are stored and shown, so they leave out what a page shares with `url`, which can be a secret. */

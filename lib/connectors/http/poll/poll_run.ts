@@ -6,8 +6,10 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 import type { Item } from "./page_content.ts";
 import type { PageCursor } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
+import { prefixDigests, without } from "./poll_position.ts";
 import { NO_SCAN, NOTHING_KNOWN } from "./poll_scan.ts";
 import { type PollState, PollStates, resumesAtPage, START } from "./poll_state.ts";
+import { Slices } from "../../../steps/in_slices.ts";
 import { baseNumber } from "../../../steps/numbering.ts";
 import { reportReadAgain } from "../../../steps/read_again.ts";
 
@@ -98,6 +100,9 @@ export class PollRun {
     const { state } = this;
     const obstacle = this.#checkStorable(state.place);
     const earlier = this.#point?.position ?? NO_BYTES;
+    const slices = new Slices(this.context);
+    const moved = state.scan ? await slices.run(without(state.seen.digests, digests)) : [];
+    const prefixOf = prefixDigests(digests);
     let [records, bytes]: [SourceRecord[], number] = [[], 0];
     const flush = async () => {
       const last = records.at(-1);
@@ -108,13 +113,21 @@ export class PollRun {
     };
     for (const [i, item] of items.entries()) {
       if (wasSeen[i]) continue;
-      const encode = () => this.#states.encode(state, { digests, count: i + 1, wasSeen });
+      const encode = () =>
+        this.#states.encode(state, {
+          digests,
+          count: i + 1,
+          wasSeen,
+          prefix: prefixOf(i + 1),
+          moved,
+        });
       records.push(
         new PolledRecord(++this.#sequence, item, () => obstacle ? earlier : encode() ?? earlier),
       );
       bytes += item.text.length;
       if (records.length >= STEP_LIMITS.pushRecords || bytes >= STEP_LIMITS.pushBytes) {
         await flush();
+        if (slices.isOver()) await slices.pause();
       }
     }
     await flush();

@@ -1,5 +1,5 @@
 /** Polls that start at the first page, and leave out the items that the previous poll had. */
-import type { Millis } from "../../../base/mod.ts";
+import { mapYielding, type Millis, type Work } from "../../../base/mod.ts";
 import { formatLevel, type Level, levelOf, nextLevel, type SinceOptions } from "./since.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
@@ -36,6 +36,7 @@ export const NO_SCAN: Scan = { known: NOTHING_KNOWN, found: NOTHING_KNOWN };
 
 /** Items that are kept though the next poll should not get them: APIs round times. */
 const SPARE_ITEMS = 200;
+const ADDED_ITEMS = 10_000;
 const KNOWN_PAGES = 500;
 /** Of a list with the newest first: more than a page has. */
 const NEWEST_ITEMS = 1_000;
@@ -50,15 +51,15 @@ export type ScannedPage = {
   readonly scan: Scan;
 };
 
-export function scanPage(
+export function* scanPage(
   scan: Scan,
   page: string,
   items: readonly Trace[],
   rule: ScanRule,
-): ScannedPage {
+): Work<ScannedPage> {
   const { known, found } = scan;
   const left = Map.groupBy(known.items.keys(), (i) => known.items[i]?.digest);
-  const matches = items.map(({ digest }) => left.get(digest)?.shift());
+  const matches = yield* mapYielding(items, ({ digest }) => left.get(digest)?.shift());
   const last = matches.findLastIndex((it) => it !== undefined);
   // What follows the oldest known item is older still.
   const isCut = rule.stopsEarly && known.forgotten !== undefined && last >= 0 &&
@@ -67,8 +68,10 @@ export function scanPage(
   const hasIdentity = rule.stopsEarly || rule.since?.field !== undefined;
   const moved = new Set(hasIdentity ? found.items.map(({ digest }) => digest) : []);
   const isSamePage = known.pages.includes(page);
-  const isKnown = items.map(({ digest }, i) =>
-    isSamePage || matches[i] !== undefined || moved.has(digest) || (isCut && i > last)
+  const isKnown = yield* mapYielding(
+    items,
+    ({ digest }, i) =>
+      isSamePage || matches[i] !== undefined || moved.has(digest) || (isCut && i > last),
   );
   const { forgotten } = known;
   const mayRepeat = forgotten !== undefined && !rule.stopsEarly &&
@@ -76,8 +79,14 @@ export function scanPage(
       !isKnown[i] && (forgotten === "any" || level === undefined || level <= forgotten)
     );
   const highest = items.reduce((max, { level }) => higher(max, level), scan.highest);
-  const added = items.filter(({ digest }) => !moved.has(digest));
   const pages = rule.stopsEarly ? [] : [...found.pages, page].slice(-KNOWN_PAGES);
+  let all: Known = { ...found, pages };
+  // `add` sorts, so it gets a large page in parts.
+  for (let at = 0; at === 0 || at < items.length; at += ADDED_ITEMS) {
+    yield;
+    const added = items.slice(at, at + ADDED_ITEMS).filter(({ digest }) => !moved.has(digest));
+    all = add(all, added, { ...scan, highest }, rule);
+  }
   const met = new Set(matches);
   return {
     isKnown,
@@ -87,7 +96,7 @@ export function scanPage(
       ...scan,
       highest,
       known: { ...known, items: known.items.filter((_, i) => !met.has(i)) },
-      found: add({ ...found, pages }, added, { ...scan, highest }, rule),
+      found: all,
     },
   };
 }

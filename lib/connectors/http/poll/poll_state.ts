@@ -6,14 +6,7 @@ import { FIRST, type PageCursor, requestFor, templatesIn, withoutUser } from "./
 import type { Counts } from "./page_signs.ts";
 import { type Hidden, identify, OptionWords } from "./poll_identity.ts";
 import type { PollOptions } from "./poll_options.ts";
-import {
-  digestOf,
-  NOTHING_SEEN,
-  PollPositions,
-  type Seen,
-  STORED_CHARS,
-  without,
-} from "./poll_position.ts";
+import { NOTHING_SEEN, PollPositions, type Seen, STORED_CHARS } from "./poll_position.ts";
 import type { Known, Scan } from "./poll_scan.ts";
 import { parsePollTemplate } from "./poll_template.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
@@ -39,6 +32,10 @@ export type PageProgress = {
   readonly digests: readonly string[];
   readonly count: number;
   readonly wasSeen: readonly boolean[];
+  /** The digest of the first `count` digests. */
+  readonly prefix: string;
+  /** Items that new ones have pushed to a later page. */
+  readonly moved: readonly string[];
 };
 
 const VERSION = 2;
@@ -118,10 +115,8 @@ export class PollStates {
         writer1.encode(this.#urlOf(place), progress.digests, progress.count, progress.wasSeen);
     }
     const seen = progress === undefined ? state.seen : seenOf(progress);
-    // Items that new ones have pushed to a later page.
-    const moved = scan && progress ? without(state.seen.digests, progress.digests) : [];
     const lists = [
-      [...seen.digests, ...moved].slice(0, HTTP_STEP_LIMITS.pollKnownItems),
+      seen.digests.concat(progress?.moved ?? []).slice(0, HTTP_STEP_LIMITS.pollKnownItems),
       head ?? [],
       ...(scan ? [scan.known, scan.found] : [])
         .flatMap(({ items, pages }) => [items.map(({ digest }) => digest), pages]),
@@ -202,7 +197,8 @@ export class PollStates {
   }
 }
 
-export function seenOf({ digests, count, wasSeen }: PageProgress): Seen {
-  const prefix = digestOf(digests.slice(0, count).join(""));
-  return { count, prefix, digests: digests.filter((_, i) => i < count || wasSeen[i]) };
+/** Has only as many digests as a position can store. */
+function seenOf({ digests, count, wasSeen, prefix }: PageProgress): Seen {
+  const read = digests.values().filter((_, i) => i < count || wasSeen[i]);
+  return { count, prefix, digests: read.take(HTTP_STEP_LIMITS.pollKnownItems).toArray() };
 }

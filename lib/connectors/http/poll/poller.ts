@@ -1,4 +1,5 @@
 /** Goes through the pages of an API, again and again. */
+import { mapYielding, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { JsonObject } from "../../../model/record/mod.ts";
 import {
@@ -7,17 +8,31 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../../steps/step.ts";
-import { type Content, describeFields, type Item, readContent } from "./page_content.ts";
+import { inSlices } from "../../../steps/in_slices.ts";
+import {
+  type Content,
+  describeFields,
+  findItemLimit,
+  type Item,
+  readContent,
+} from "./page_content.ts";
 import { PageError, type PageResponse } from "./page_fetch.ts";
 import { PageReader } from "./page_reader.ts";
 import { FIRST, type PageCursor, type PageRequest, requestFor, textOf } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { findSequel, type Sequel, valueAt } from "./pages.ts";
 import type { PollOptions } from "./poll_options.ts";
-import { digestOf, findSeen, NOTHING_SEEN, shortDigestOf, without } from "./poll_position.ts";
+import {
+  digestOf,
+  digestOfAll,
+  findSeen,
+  NOTHING_SEEN,
+  shortDigestOf,
+  without,
+} from "./poll_position.ts";
 import type { PollRun } from "./poll_run.ts";
 import { endScan, scanPage, type ScanRule, type Trace } from "./poll_scan.ts";
-import { type PollState, seenOf, START } from "./poll_state.ts";
+import { type PollState, START } from "./poll_state.ts";
 import { formatLevel, levelOf } from "./since.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 
@@ -112,7 +127,7 @@ export class Poller {
         return `${pagesOf} do not end: two in a row have the same items; ${remedy}`;
       }
       if (open !== undefined && rows.length > 0) await this.#complete(open.page, open.state);
-      const wasSeen = findSeen(seen, digests);
+      const wasSeen = await inSlices(this.context, findSeen(seen, digests));
       if (count === 1) this.#checkResumedPage(page, wasSeen);
       if (isRepeat && this.#reader.tryCount > 1) {
         this.#warn(
@@ -150,9 +165,10 @@ export class Poller {
         return `${pagesOf} do not end: page ${count} leads back to an earlier one; check next or cursor`;
       }
       // Items that have left their page can have moved to the next.
-      seen = isRepeat
-        ? run.state.seen
-        : { ...NOTHING_SEEN, digests: without(seen.digests, digests) };
+      seen = isRepeat ? run.state.seen : {
+        ...NOTHING_SEEN,
+        digests: await inSlices(this.context, without(seen.digests, digests)),
+      };
       [place, read, previous] = [next, isRepeat && !hasNew ? read : page.read, page.digest];
       if (!isCounted || run.state.scan) run.state = { ...run.state, place, read, seen };
       if (sequel.kind === "end") return undefined;
@@ -194,12 +210,12 @@ export class Poller {
   /** Delivers the items that a page has got before the next one was started. `state` is behind the page. */
   async #complete(before: Page, { place, read, seen }: PollState): Promise<void> {
     const { run } = this;
-    const parse = (it: PageResponse): Page => this.#parse(it, place, read);
+    const parse = (it: PageResponse): Work<Page> => this.#parse(it, place, read);
     const page = await this.#reader.read(place, this.#requestFor(place), parse);
     this.#fullRowCount = Math.max(this.#fullRowCount ?? 0, page.rows.length);
     if (page.rows.length <= before.rows.length) return;
     run.state = { ...run.state, place, read, seen };
-    await this.#deliver(page, place, findSeen(seen, page.digests));
+    await this.#deliver(page, place, await inSlices(this.context, findSeen(seen, page.digests)));
   }
 
   /** Pushes the new items, and moves the state behind the page. */
@@ -216,7 +232,8 @@ export class Poller {
           describeFields(page.rows[0] ?? "");
       this.#warn("path", message, true);
     }
-    const scanned = scan && scanPage(scan, shortDigestOf(page.digest), traces, this.#rule);
+    const scanned = scan &&
+      await inSlices(this.context, scanPage(scan, shortDigestOf(page.digest), traces, this.#rule));
     const isOld = wasSeen.map((it, i) => it || scanned?.isKnown[i] === true);
     if (scanned?.mayRepeat && isOld.includes(false)) {
       this.#warn("repeats", repeatWarning("the previous poll", "shorten since.overlap, or "));
@@ -225,7 +242,8 @@ export class Poller {
     await run.pushNew(items, digests, isOld);
     // A page that is empty for a moment does not make its items new.
     if (items.length > 0) {
-      run.state = { ...run.state, seen: seenOf({ digests, count: digests.length, wasSeen }) };
+      const prefix = await inSlices(this.context, digestOfAll(digests, ""));
+      run.state = { ...run.state, seen: { count: digests.length, prefix, digests } };
     }
     if (scanned) run.state = { ...run.state, scan: scanned.scan };
     return { isEnd: scanned?.isEnd === true, hasNew: wasSeen.includes(false) };
@@ -311,26 +329,31 @@ export class Poller {
     return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0, warn });
   }
 
-  #parse(response: PageResponse, place: PageCursor, before: Counts): Page {
-    const content = readContent(response, this.options, place.kind === "first");
+  *#parse(response: PageResponse, place: PageCursor, before: Counts): Work<Page> {
+    const maxItems = findItemLimit(this.context.freeMemoryBytes?.());
+    const content = yield* readContent(
+      response,
+      { ...this.options, maxItems },
+      place.kind === "first",
+    );
     const { rows, items } = content;
-    const digests = items.map(({ text }) => digestOf(text));
+    const digests = yield* mapYielding(items, ({ text }) => digestOf(text));
     const read = before && { rows: before.rows + rows.length, pages: before.pages + 1 };
     return {
-      ...{ ...content, digests, read, digest: digestOf(rows.join("\n")) },
-      traces: this.run.state.scan ? this.#tracesOf(items) : [],
+      ...{ ...content, digests, read, digest: yield* digestOfAll(rows, "\n") },
+      traces: this.run.state.scan ? yield* this.#tracesOf(items) : [],
       sequel: findSequel(place, response, content, read, this.options),
     };
   }
 
   /** Throws PageError if `since.field` is wrong. */
-  #tracesOf(items: readonly Item[]): Trace[] {
+  *#tracesOf(items: readonly Item[]): Work<Trace[]> {
     const { since } = this.options;
     const field = since?.field;
     const parents = new Map<string | undefined, { digest: string; json: string | undefined }>();
     const at = (text: string) => field && valueAt(JsonObject.parse(text), field);
     let hasField = field === undefined;
-    const traces = items.map(({ text, parent = "", error }) => {
+    const traces = yield* mapYielding(items, ({ text, parent = "", error }) => {
       const outer = parents.get(parent) ?? { digest: digestOf(parent), json: at(parent) };
       parents.set(parent, outer);
       // Equal lines of two orders are two items.
