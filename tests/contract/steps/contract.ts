@@ -24,8 +24,15 @@ import { until } from "../../support/until.ts";
 export const TEXT = "Zoë 😀 'a' \"b\" \\ \n\t; -- %s $1";
 export const AMOUNT = "12345678901234567890.123456789";
 
+/** From this id on, the text of a record has as many characters as its id says. */
+const LARGE_ID = 1_000_000;
+
+export function textOf(id: number): string {
+  return id >= LARGE_ID ? TEXT.padEnd(id, "x") : TEXT;
+}
+
 export function payloadOf(id: number): string {
-  return `{"id":${id},"text":${JSON.stringify(TEXT)},"amount":${AMOUNT}}`;
+  return `{"id":${id},"text":${JSON.stringify(textOf(id))},"amount":${AMOUNT}}`;
 }
 
 /** Causes a fault, and returns what ends it. */
@@ -53,6 +60,8 @@ export type SourceSystem = System & {
   readonly add: (ids: readonly (number | "bad")[]) => Promise<unknown>;
   /** Whether the source refuses a bad record to its client, and makes no dead letter. */
   readonly refusesBad?: boolean;
+  /** Set if the source has a lower limit than others. */
+  readonly maxRecordBytes?: number;
   /** Where a first run starts. */
   readonly from?: ResumePoint;
 };
@@ -254,6 +263,17 @@ export async function testSource(
     // A client that is refused keeps its record.
     assert.deepEqual(results, expected.filter((one) => one !== "dead" || !it.system.refusesBad));
     await run.stop();
+  });
+
+  await withRuns("the largest record arrives whole", async (start, { system }) => {
+    const run = start();
+    // The rest is for its other fields, its key and its metadata.
+    const id = (system.maxRecordBytes ?? STEP_LIMITS.sourceRecordBytes) - 1_024;
+    await system.add([id]);
+    const [payload = ""] = await read(run, 1);
+    // A table numbers its rows itself.
+    const numbered = payload.replace('{"id":1,', `{"id":${id},`);
+    assert.ok(numbered === payloadOf(id), payload.slice(0, 200));
   });
 
   if (!lacks.resume) {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../lib/base/mod.ts";
+import { SOCKET_LIMITS } from "../../../lib/connectors/socket/limits.ts";
 import type { TestRoutes } from "../../../lib/steps/fixtures_test.ts";
 import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { connectWhenOpen, freePort } from "../../support/servers/server_process.ts";
@@ -66,7 +67,12 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
       const lines = ids.map((id) => Buffer.from(`${id === "bad" ? '{"id":"' : payloadOf(id)}\n`));
       await ReadableStream.from(lines).pipeTo((await connectWhenOpen(port)).writable);
     };
-    return Promise.resolve({ options: { listen }, add });
+    const maxRecordBytes = SOCKET_LIMITS.lineBytesMax;
+    return Promise.resolve({
+      options: { listen, maxLineBytes: maxRecordBytes },
+      add,
+      maxRecordBytes,
+    });
   },
   http(_, context) {
     const { handlers } = context.http as TestRoutes;

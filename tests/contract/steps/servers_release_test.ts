@@ -9,7 +9,7 @@ import { TestKafka } from "../../support/kafka/start.ts";
 import { NO_FAULT, TcpProxy } from "../../support/network/tcp_proxy.ts";
 import { TestPostgres } from "../../support/postgres/start.ts";
 import { until } from "../../support/until.ts";
-import { AMOUNT, type Fault, payloadOf, testSink, testSource, TEXT } from "./contract.ts";
+import { AMOUNT, type Fault, payloadOf, testSink, testSource, textOf } from "./contract.ts";
 import { assertPauseRepeatsNothing } from "./pause.ts";
 import { createTopics } from "../../support/kafka/topics.ts";
 import { ON_NODE } from "../../../lib/steps/mod.ts";
@@ -64,7 +64,7 @@ Deno.test("the contract of the postgres steps", async (t) => {
       const system = await open();
       const add = async (ids: readonly (number | "bad")[]) => {
         const insert = `insert into ${system.table} (text, amount) values ($1, ${AMOUNT})`;
-        for (const id of ids) await sql.unsafe(insert, [id === "bad" ? TOO_LARGE : TEXT]);
+        for (const id of ids) await sql.unsafe(insert, [id === "bad" ? TOO_LARGE : textOf(id)]);
       };
       return { ...system, add };
     };

@@ -10,7 +10,7 @@ import {
   payloadOf,
   testSink,
   testSource,
-  TEXT,
+  textOf,
 } from "../../contract/steps/contract.ts";
 import { assertPauseRepeatsNothing } from "../../contract/steps/pause.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
@@ -56,7 +56,7 @@ export async function testContract(t: Deno.TestContext, server: TestMysql): Prom
     const system = await open("int auto_increment");
     const add = async (ids: readonly (number | "bad")[]) => {
       for (const id of ids) {
-        const text = id === "bad" ? `repeat('x', ${9 << 20})` : quoteText(TEXT);
+        const text = id === "bad" ? `repeat('x', ${9 << 20})` : quoteText(textOf(id));
         await session.run(`insert into ${system.table} values (null, ${text}, ${AMOUNT})`);
       }
     };
