@@ -158,3 +158,12 @@ Deno.test("task bench scale shows the gain of a worker and the cost of many pipe
   assert.match(stdout, /^records\/s without and with a worker +[1-9]\d* +[1-9]\d* +\d/m);
   assert.match(stdout, /^seconds of get pipelines, 4 and 40 pipelines +\d\.\d+ +\d/m);
 });
+
+Deno.test("task bench inputs leaves a node with 512 MiB alive", async () => {
+  await needs("cgroups");
+  const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", "inputs"]);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, /^order of 316 KB, .* +delivered +\d+ /m);
+  assert.match(stdout, /^the same, not cut +dead letter +\d+ /m);
+  assert.doesNotMatch(stdout, /NODE DIED|UNFINISHED|status \d/);
+});
