@@ -31,6 +31,8 @@ export const RECORD_LIMITS = {
   unreportedLetterBytes: 4 * MIB,
   /** Records per pushed batch. */
   batchRecords: 100_000,
+  /** Records of a post above which other work runs between its steps. */
+  unpausedRecords: 2_000,
   /** Bytes of an idempotency key. */
   keyBytes: 256,
   /** Idempotency keys kept for deduplication. */

@@ -286,6 +286,7 @@ class Receiver {
       );
       request.reserve?.(payloads.length * memoryPerRecord);
       const records = await slices.run(toRecords(payloads, key, metadata));
+      if (records.length > RECORD_LIMITS.unpausedRecords) await slices.pause();
       const outcome = await this.push(records, request.signal);
       // Without a key, only the node itself can have repeated the request, for a new owner.
       const duplicates = key === "" ? 0 : outcome?.duplicateCount ?? 0;

@@ -6,7 +6,8 @@ const BLANK_LINES = 4_096;
 
 /** Yields the lines one at a time, since a body can have millions. Undefined is a chance to pause. */
 export function* linesOf(body: string): Generator<TextLine | undefined> {
-  for (let start = 0, number = 1; start < body.length; number++) {
+  let start = 0;
+  for (let number = 1; start < body.length; number++) {
     const newline = body.indexOf("\n", start);
     const end = newline < 0 ? body.length : newline;
     const text = body.slice(start, end);

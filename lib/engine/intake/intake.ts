@@ -1,5 +1,11 @@
-import { type Clock, ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
-import { sleep, unlessAborted } from "../../base/wait.ts";
+import {
+  type Clock,
+  ConveyorError,
+  type Millis,
+  RECORD_LIMITS,
+  type Timers,
+} from "../../base/mod.ts";
+import { sleep, unlessAborted, yieldToIo } from "../../base/wait.ts";
 import type {
   Backpressure,
   CreditPriority,
@@ -145,7 +151,11 @@ export class Intake {
     { canWait = true, pipelineIds, ...origin }: PushOptions = {},
   ): Promise<PushResult> {
     const push = new PushProgress(batches);
+    // A built-in source has just encoded the records, which takes as long as admitting them.
+    const isLong = client.isBuiltIn &&
+      batches.some(({ records }) => records.length > RECORD_LIMITS.unpausedRecords);
     for (;;) {
+      if (isLong) await yieldToIo(this.#options.timers);
       const releaseCount = this.#releaseCount;
       const pipelines = pipelineIds === undefined
         ? await this.findPipelines(push.sourceIds, client.isDraining)

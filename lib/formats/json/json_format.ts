@@ -1,6 +1,12 @@
 /** JSON values in a file: one per line, indented over several lines, or as the items of an array. */
 import { Buffer } from "node:buffer";
-import { LayoutMatcher, MAX_MATCHED_CHARS, RecordError } from "../../model/record/mod.ts";
+import { finish, STEP_LIMITS } from "../../base/mod.ts";
+import {
+  isJsonYielding,
+  LayoutMatcher,
+  MAX_MATCHED_CHARS,
+  RecordError,
+} from "../../model/record/mod.ts";
 import {
   type Cut,
   cutAt,
@@ -189,7 +195,9 @@ function toPayload(text: FileText, start: number, end: number, isItem = false): 
   if (isPlain && text.isUtf8(start, end)) return text.view(start, end);
   const json = text.decode(start, end);
   try {
-    JSON.parse(json);
+    // Parsing a large value takes many times its size in memory, so that only names the error.
+    const isLarge = json.length > STEP_LIMITS.unpausedParseChars;
+    if (!isLarge || !finish(isJsonYielding(json))) JSON.parse(json);
   } catch (error) {
     if (!isItem && !/^\s*(\{|\[\s*["[{])/.test(json)) {
       throw new RecordError({

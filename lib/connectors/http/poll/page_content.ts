@@ -1,5 +1,5 @@
 /** The records in the body of a response. */
-import { Buffer } from "node:buffer";
+import { Buffer, isAscii } from "node:buffer";
 import { createBrotliDecompress, createInflate } from "node:zlib";
 import { finish, mapYielding, messageOf, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../formats/body.ts";
@@ -172,6 +172,8 @@ export function* readContent(
 
 function decode({ bytes, url }: PageResponse, type: string, given: string | undefined): string {
   const encoding = findEncoding(bytes, type, given);
+  // A decoder makes a copy in between.
+  if (/^utf-?8$/i.test(encoding) && isAscii(bytes)) return bytes.toString("latin1");
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {

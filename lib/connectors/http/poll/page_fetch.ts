@@ -148,7 +148,7 @@ export function resolveLink(target: string, base: URL): URL {
 
 async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
   const { pollPageBytes } = HTTP_STEP_LIMITS;
-  const parts: Uint8Array[] = [];
+  const parts: Uint8Array<ArrayBuffer>[] = [];
   // Without a buffer of ours, each part of 4 KiB would get one of 64 KiB.
   const reader = body?.getReader({ mode: "byob" });
   let buffer = new ArrayBuffer(READ_BYTES);
@@ -166,5 +166,8 @@ async function readBody({ body }: Response, { host }: URL): Promise<Buffer> {
     parts.push(value.slice());
     buffer = value.buffer;
   }
-  return Buffer.concat(parts);
+  const bytes = Buffer.concat(parts);
+  // Returns the memory now: a collection may come only after the page has been parsed.
+  for (const part of parts) part.buffer.transfer(0);
+  return bytes;
 }

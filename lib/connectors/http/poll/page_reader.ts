@@ -1,5 +1,5 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
-import { backoffPause, type Millis, type Work } from "../../../base/mod.ts";
+import { backoffPause, type Millis, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
   endsWithInput,
@@ -125,6 +125,7 @@ export class PageReader {
     const slices = new Slices(context);
     const maxItems = findItemLimit(context.freeMemoryBytes?.());
     const unpacked = await unpackPage(response, { ...this.options, notices, maxItems }, slices);
+    if (unpacked.bytes.length > STEP_LIMITS.unpausedParseChars) await slices.pause();
     const page = await slices.run(parse(unpacked));
     status.report({ kind: "wait", key: "request", text: undefined });
     this.#readAt = clock.monotonic();

@@ -13,7 +13,9 @@ const RESERVED_BYTES = 64;
 const SECRET_NAME = /key|token|secret|password|sig|auth/i;
 
 export function digestOf(text: string): string {
-  return hash("sha256", text, "base64").slice(0, DIGEST_CHARS);
+  const whole = hash("sha256", text, "base64");
+  // One long slice would keep the whole string, which triples the memory for the digests of a page.
+  return [whole.slice(0, STORED_CHARS), whole.slice(STORED_CHARS, DIGEST_CHARS)].join("");
 }
 
 /** The digest of the texts with `separator` between them. */

@@ -28,6 +28,7 @@ import {
   findSeen,
   NOTHING_SEEN,
   shortDigestOf,
+  STORED_CHARS,
   without,
 } from "./poll_position.ts";
 import type { PollRun } from "./poll_run.ts";
@@ -341,23 +342,25 @@ export class Poller {
     const read = before && { rows: before.rows + rows.length, pages: before.pages + 1 };
     return {
       ...{ ...content, digests, read, digest: yield* digestOfAll(rows, "\n") },
-      traces: this.run.state.scan ? yield* this.#tracesOf(items) : [],
+      traces: this.run.state.scan ? yield* this.#tracesOf(items, digests) : [],
       sequel: findSequel(place, response, content, read, this.options),
     };
   }
 
   /** Throws PageError if `since.field` is wrong. */
-  *#tracesOf(items: readonly Item[]): Work<Trace[]> {
+  *#tracesOf(items: readonly Item[], digests: readonly string[]): Work<Trace[]> {
     const { since } = this.options;
     const field = since?.field;
     const parents = new Map<string | undefined, { digest: string; json: string | undefined }>();
     const at = (text: string) => field && valueAt(JsonObject.parse(text), field);
     let hasField = field === undefined;
-    const traces = yield* mapYielding(items, ({ text, parent = "", error }) => {
+    const traces = yield* mapYielding(items, ({ text, parent = "", error }, i) => {
       const outer = parents.get(parent) ?? { digest: digestOf(parent), json: at(parent) };
       parents.set(parent, outer);
       // Equal lines of two orders are two items.
-      const digest = shortDigestOf(parent === "" ? text : outer.digest + text);
+      const digest = parent === ""
+        ? (digests[i] as string).slice(0, STORED_CHARS)
+        : shortDigestOf(outer.digest + text);
       const json = outer.json ?? at(text);
       hasField ||= json !== undefined || error !== undefined;
       if (!since || json === undefined || json === "null" || json === '""') return { digest };
