@@ -11,7 +11,7 @@ import { MissingTool } from "./support/tools.ts";
 import { usageOf } from "./support/usage.ts";
 
 const MEMORY_BYTES = 512 * MIB;
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 300_000;
 const WATCHER = import.meta.resolve("./inputs/watch_holds.ts");
 
 export const inputs: Bench = {

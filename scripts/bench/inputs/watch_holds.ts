@@ -16,7 +16,7 @@ await (await fetch(url)).bytes();
 console.log("ready");
 let longestMs = 0;
 try {
-  for (let beforeMs = readCpuMs(); isWatching; await sleep(10)) {
+  for (let beforeMs = readCpuMs(); isWatching; await sleep(2)) {
     await (await fetch(url)).bytes();
     const nowMs = readCpuMs();
     longestMs = Math.max(longestMs, nowMs - beforeMs);
