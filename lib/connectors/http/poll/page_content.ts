@@ -127,7 +127,7 @@ async function decodeBody({ bytes, headers }: PageResponse, slices: Slices): Pro
   }
 }
 
-/** Throws PageError. */
+/** Uses up the bytes of the response. Throws PageError. */
 export function* readContent(
   response: PageResponse,
   options: Options,
@@ -140,6 +140,7 @@ export function* readContent(
   }
   const type = headers.get("content-type") ?? "";
   const whole = decode(response, type, options.encoding);
+  freeIfLarge(response.bytes);
   yield;
   const text = whole.trim();
   const isValid = yield* isJsonYielding(text);
@@ -168,6 +169,12 @@ export function* readContent(
   }
   if (format === "jsonl") return yield* readLines(text, options, host);
   return yield* readCsv(whole, format === "tsv" ? { ...options, delimiter: "\t" } : options, host);
+}
+
+/** Returns the memory before the items need theirs. A small buffer can be part of a pool. */
+function freeIfLarge({ buffer, length }: Buffer): void {
+  const isOwn = length > STEP_LIMITS.unpausedParseChars && length === buffer.byteLength;
+  if (isOwn) (buffer as ArrayBuffer).transfer(0);
 }
 
 function decode({ bytes, url }: PageResponse, type: string, given: string | undefined): string {
