@@ -1,7 +1,7 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join, resolve } from "@std/path";
 import { type FatalError, MIB, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
-import { systemClock, systemRng, systemTimers } from "../base/system.ts";
+import { readBusyMs, systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import { freeMemoryForSteps, MemoryGuard, memoryLimit } from "../base/memory/mod.ts";
@@ -38,7 +38,7 @@ import { PipelineFiles } from "./pipeline_files/mod.ts";
 import { AllowedFiles } from "../formats/mod.ts";
 import { ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
-import { FILE_NAMES } from "../cluster/storage/mod.ts";
+import { FILE_NAMES, openCrashCounter } from "../cluster/storage/mod.ts";
 import { type Logger, openTracing, type Tracing } from "../base/telemetry/mod.ts";
 
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
@@ -209,6 +209,10 @@ export async function start(
     stepAccess,
     logger,
     movesPartitions: config.records.balance,
+    prefersWorkers: config.records.preferWorkers,
+    dispatcher,
+    readBusyMs,
+    crashCounter: openCrashCounter(dir.path),
   });
   const stats = new PipelineStatsReader(records, dispatcher);
   const { buffer: recordBuffer, intake } = records;

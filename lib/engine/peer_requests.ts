@@ -74,7 +74,7 @@ const BALANCE_ROWS = {
   "balance/assign": row(c.fields<balance.AssignRequest>(), c.EMPTY),
   "balance/move": row(c.fields<balance.MoveRequest>(), c.EMPTY),
   /** Returns the sources whose partitions the node can take now. */
-  "balance/offer": row(c.fields<{ sourceIds: readonly string[] }>(), c.json<readonly string[]>()),
+  "balance/offer": row(c.fields<balance.OfferRequest>(), c.json<readonly string[]>()),
 };
 
 const ROWS = {

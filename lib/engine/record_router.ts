@@ -7,7 +7,7 @@ import {
   type NodeId,
   type Timers,
 } from "../base/mod.ts";
-import { type BufferSettings, type Partition, RecordBuffer } from "./buffer/mod.ts";
+import { type BufferSettings, type Partition, RecordBuffer, type Slice } from "./buffer/mod.ts";
 import type { ControlPlane } from "../cluster/node/api.ts";
 import {
   ANNOTATIONS_VERSION,
@@ -121,6 +121,8 @@ export class RecordRouter {
   readonly sourceNotices = new Map<string, StageNotices>();
   /** Set if the stop could not store the progress. */
   progressError: string | undefined;
+  /** Set while the load of the node is measured. */
+  onBatchEnded: ((partition: Partition, slice: Slice) => void) | undefined;
   readonly #options: RecordRouterOptions;
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;

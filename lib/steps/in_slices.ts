@@ -13,6 +13,7 @@ const SHORT_SLICE_MS: Millis = 0.5;
 export class Slices {
   #until: Millis;
   #lengthMs: Millis = STEP_LIMITS.sliceMs;
+  #timedMs: Millis = 0;
 
   constructor(private readonly time: Time) {
     this.#until = time.clock.monotonic() + STEP_LIMITS.sliceMs;
@@ -20,6 +21,20 @@ export class Slices {
 
   isOver(): boolean {
     return this.time.clock.monotonic() >= this.#until;
+  }
+
+  /** Runs `work`, and adds its duration to the result of `takeTimedMs`. */
+  timed<T>(work: () => T): T {
+    const startedAt = this.time.clock.monotonic();
+    const result = work();
+    this.#timedMs += this.time.clock.monotonic() - startedAt;
+    return result;
+  }
+
+  takeTimedMs(): Millis {
+    const timedMs = this.#timedMs;
+    this.#timedMs = 0;
+    return timedMs;
   }
 
   /** The next slice is short, and each one after it twice as long. */

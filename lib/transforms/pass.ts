@@ -109,8 +109,8 @@ class Pass {
     // A bulk sink starts a call at the same time. Its server is idle until it has handled a few short answers.
     if (records.length > DELIVERY_LIMITS.batchRecords) slices.startShort();
     try {
-      for (const _ of this.#runAll(records, results, outputs)) {
-        if (!slices.isOver()) continue;
+      const work = this.#runAll(records, results, outputs);
+      while (!slices.timed(() => this.#runSlice(work))) {
         // Expressions can be expensive; the node must answer heartbeats in between.
         await slices.pause();
         signal.throwIfAborted();
@@ -119,6 +119,12 @@ class Pass {
     } catch (error) {
       return { failedAt: this.#at, error };
     }
+  }
+
+  /** Returns whether the work has ended. */
+  #runSlice(work: Pausable<void>): boolean {
+    while (!work.next().done) if (this.options.slices.isOver()) return false;
+    return true;
   }
 
   *#runAll(records: RecordList, results: StepResult[], outputs: Outputs): Pausable<void> {

@@ -7,7 +7,12 @@ import {
   type NodeId,
   type Timers,
 } from "../../lib/base/mod.ts";
-import type { ClusterRecords, PipelineStatsReader, RecordRouter } from "../../lib/engine/mod.ts";
+import type {
+  Balancer,
+  ClusterRecords,
+  PipelineStatsReader,
+  RecordRouter,
+} from "../../lib/engine/mod.ts";
 import type { ControlPlane, Node } from "../../lib/cluster/node/mod.ts";
 import type { RaftStatus } from "../../lib/cluster/raft/mod.ts";
 import type { IdentityStore } from "../../lib/cluster/storage/mod.ts";
@@ -114,6 +119,7 @@ function hasEntry({ log, snapshots }: Disk, index: number, term: number): boolea
 export type RunningRecords = {
   readonly router: RecordRouter;
   readonly cluster: ClusterRecords;
+  readonly balancer: Balancer;
   readonly stats: PipelineStatsReader;
   /** A worker hands over first, and leaves the cluster. */
   readonly stop: () => Promise<void>;

@@ -56,6 +56,7 @@ export type Config = {
   readonly records: {
     readonly ownerTimeoutSecs: number;
     readonly balance: boolean;
+    readonly preferWorkers: boolean;
     readonly copies: number;
     readonly maxDeadLetterBytes: number;
     readonly maxDeadLettersInARow: number;
@@ -150,6 +151,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     records: {
       ownerTimeoutSecs: records.owner_timeout_secs,
       balance: records.balance,
+      preferWorkers: records.prefer_workers,
       copies: node.worker ? 2 : records.copies,
       maxDeadLetterBytes: records.max_dead_letter_bytes,
       maxDeadLettersInARow: records.max_dead_letters_in_a_row,

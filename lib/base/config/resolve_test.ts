@@ -42,6 +42,7 @@ Deno.test("only the node id is required", () => {
     records: {
       ownerTimeoutSecs: 10,
       balance: true,
+      preferWorkers: false,
       copies: 2,
       maxDeadLetterBytes: 1_073_741_824,
       maxDeadLettersInARow: 1_000,

@@ -237,9 +237,13 @@ const records = z.strictObject({
       "all nodes.",
   }),
   balance: allows(z.boolean(), "true or false").default(true).meta({
-    description: "Move partitions between running nodes until all have an equal share",
+    description: "Move partitions between running nodes to even out their load and their shares",
     details: "With false, a partition moves only when its node stops, fails or is removed. " +
       "The leader's value counts, so set it on all voters.",
+  }),
+  prefer_workers: allows(z.boolean(), "true or false").default(false).meta({
+    description: "Run no movable pipeline on a voter while a worker can run it",
+    details: "The leader's value counts, so set it on all voters.",
   }),
   max_dead_letter_bytes: integer(CONFIG_LIMITS.maxDeadLetterBytes).default(1_073_741_824).meta({
     description: "Maximum size of the dead letters on this node",

@@ -29,3 +29,4 @@ export * from "./snapshots/kv_snapshot_store.ts";
 export * from "./snapshots/snapshot_store.ts";
 export { copiedPipelineId, originOfCopy, REPLAYED } from "./records/copied_letters.ts";
 export { prepareWorkerDir } from "./worker_dir.ts";
+export { type CrashCounter, openCrashCounter } from "./crash_counter.ts";

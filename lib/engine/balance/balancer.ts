@@ -1,16 +1,13 @@
 import {
   type Cancel,
-  type Clock,
   ConveyorError,
   type Millis,
   type NodeId,
   type Timers,
 } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
-import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { getOwnership } from "../../cluster/state/mod.ts";
-import type { ReferenceAccess } from "../catalog/mod.ts";
+import { getOwnership, LOAD_VERSION } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../copies/nodes/holders.ts";
 import {
   type BalanceRequestType,
@@ -19,26 +16,26 @@ import {
   type RequestOf,
   type ResponseOf,
 } from "../peer_requests.ts";
-import type { RecordRouter } from "../record_router.ts";
 import { watchChanges } from "../routing/watch_changes.ts";
 import { findPlanRole } from "../sources/plan_role.ts";
 import type { SourceManager } from "../sources/source_manager.ts";
-import type { AssignRequest, Workload } from "./messages.ts";
+import { countNeededNodes, LoadMemory, type PlannedPartition } from "./core/mod.ts";
+import { Fitness, type FitnessOptions, type NodeProblems } from "./fitness.ts";
+import { LoadMeter, type LoadMeterOptions } from "./load_meter.ts";
+import type { AssignRequest, OfferRequest, Workload } from "./messages.ts";
 import { Mover } from "./mover.ts";
-import { findPlanInput } from "./plan_input.ts";
+import { findDemands, findPlanInput } from "./plan_input.ts";
 import { Planner } from "./planner.ts";
-import { findRunnable } from "./runnable_sources.ts";
+import { findStandIns } from "./stand_ins.ts";
 
-export type BalancerOptions = {
+export type BalancerOptions = LoadMeterOptions & Omit<FitnessOptions, "onChange"> & {
   readonly plane: ControlPlane;
-  readonly records: RecordRouter;
   readonly sources: SourceManager;
-  readonly stepAccess: ReferenceAccess;
-  readonly clock: Clock;
   readonly timers: Timers;
-  readonly logger: Logger;
   /** False for `records.balance: false`. */
   readonly movesPartitions: boolean;
+  /** `records.prefer_workers`. */
+  readonly prefersWorkers: boolean;
 };
 
 /** How soon a new leader, a silent node or a changed workload is noticed. */
@@ -54,6 +51,8 @@ const ANSWER_MS: Millis = 1_000;
 export class Balancer {
   readonly handlers: PeerHandlers<BalanceRequestType>;
   readonly #mover: Mover;
+  readonly #meter: LoadMeter;
+  readonly #fitness: Fitness;
   readonly #startedAt: Millis;
   readonly #subscriptions: readonly Cancel[];
   readonly #reporting = new Semaphore(1);
@@ -69,22 +68,31 @@ export class Balancer {
   #isStopped = false;
 
   private constructor(private readonly options: BalancerOptions) {
-    const { plane, sources } = options;
+    const { plane, records, sources } = options;
     this.#startedAt = options.clock.monotonic();
     const onChange = (): void => void (this.#mayHaveChanged = true);
+    this.#meter = new LoadMeter(options);
+    const fitness = this.#fitness = new Fitness({ ...options, onChange });
+    const offer = async (target: NodeId, request: OfferRequest): Promise<readonly string[]> =>
+      await this.#call(target, "balance/offer", request) ?? [];
+    records.copies.claims.findStandIns = async (intended, sourceIds) =>
+      this.#reportsFitness
+        ? await findStandIns({ plane, records, fitness, offer }, intended, sourceIds)
+        : new Map();
     this.#mover = new Mover({
       ...options,
       onChange,
       isEnding: () => this.#isEnding,
       mustKeepReading: (id) => sources.mustKeepReading(id),
-      offer: async (target, sourceIds) =>
-        await this.#call(target, "balance/offer", { sourceIds }) ?? [],
+      offer,
     });
     this.handlers = this.#createHandlers();
     this.#subscriptions = [
       sources.watch({ onListed: () => this.#onListed(), onRunsChanged: onChange }),
       watchChanges(plane, ({ hasNewPipelines }) => {
-        if (hasNewPipelines) this.#planner?.planner.onChange();
+        if (!hasNewPipelines) return;
+        fitness.secrets.onPipelinesChanged();
+        this.#planner?.planner.onChange();
       }),
       plane.watchOwnership({
         changed: (ids) => this.#planner?.planner.onOwnersChanged(ids),
@@ -104,11 +112,39 @@ export class Balancer {
     this.#isStopped = true;
     this.#cancelTimer?.();
     for (const cancel of this.#subscriptions) cancel();
+    this.#fitness.stop();
     void this.#report();
   }
 
   /** The partitions of this node that count for the plan. O(partitions). */
   countShare(): number {
+    return this.#findOwn().length;
+  }
+
+  /** The part of a core that this node has used lately. */
+  get load(): number {
+    return this.#meter.current.total;
+  }
+
+  /** Undefined while the plan does not depend on them. */
+  get problems(): NodeProblems | undefined {
+    return this.#reportsFitness ? this.#fitness.problems : undefined;
+  }
+
+  /** Undefined unless this node leads, and knows the load of all nodes. O(partitions). */
+  countNeededNodes(): number | undefined {
+    const { plane: { localMembers, localState }, records } = this.options;
+    if (localState.featureVersion < LOAD_VERSION) return undefined;
+    const active = localMembers.length === 1 ? this.#findOwn() : this.#findPlanner()?.active;
+    return active && countNeededNodes(findDemands(records, active, this.#findReserves()));
+  }
+
+  #findReserves(): NodeId[] {
+    const { plane, prefersWorkers } = this.options;
+    return plane.localMembers.filter(({ voter }) => voter && prefersWorkers).map(({ id }) => id);
+  }
+
+  #findOwn(): PlannedPartition[] {
     const { plane, records: { nodeId, pipelines } } = this.options;
     const { active } = findPlanInput({
       state: plane.localState,
@@ -116,8 +152,15 @@ export class Balancer {
       listed: new Map(),
       workloads: new Map([[nodeId, { ...this.#readWorkload(), moving: [] }]]),
       gone: new Set(),
+      loads: new LoadMemory(),
+      now: this.options.clock.monotonic(),
     });
-    return active.filter(({ owner }) => owner === nodeId).length;
+    return active.filter(({ owner }) => owner === nodeId);
+  }
+
+  get #reportsFitness(): boolean {
+    const { localMembers, localState } = this.options.plane;
+    return localMembers.length > 1 && localState.featureVersion >= LOAD_VERSION;
   }
 
   get #isEnding(): boolean {
@@ -131,8 +174,9 @@ export class Balancer {
 
   #createHandlers(): PeerHandlers<BalanceRequestType> {
     return {
-      "balance/offer": async ({ sourceIds }) => {
-        const runnable = await findRunnable(this.options, sourceIds);
+      "balance/offer": async ({ sourceIds, transfer }) => {
+        const runnable = await this.#fitness.findRunnable(sourceIds);
+        if (transfer) this.#fitness.arrivals.expect(transfer.from, transfer.partitions);
         return this.#takesWork ? runnable : [];
       },
       "balance/assign": (request) => this.#claim(request),
@@ -152,14 +196,19 @@ export class Balancer {
     };
   }
 
-  async #claim({ partitions, minRevision }: AssignRequest): Promise<void> {
+  async #claim({ partitions, minRevision, unrunnable = [] }: AssignRequest): Promise<void> {
     const { plane, records } = this.options;
     await plane.read(() => records.refresh(), { consistency: "stale", minRevision });
+    const sourceIds = new Set(partitions.map(({ sourceId }) => sourceId));
+    // An older leader would not learn of a refusal.
+    const runnable = this.#reportsFitness ? await this.#fitness.findRunnable(sourceIds) : sourceIds;
+    const taken = new Set([...runnable, ...unrunnable]);
     if (!this.#takesWork) return;
     const current = partitions.filter((id) =>
-      getOwnership(plane.localState, id).epoch === id.epoch
+      taken.has(id.sourceId) && getOwnership(plane.localState, id).epoch === id.epoch
     );
     await records.partitions.claim(current);
+    if (taken.size < sourceIds.size) await this.#report();
   }
 
   #onListed(): void {
@@ -178,6 +227,8 @@ export class Balancer {
       this.#cancelTimer = undefined;
       this.#hasNewPartitions = false;
       this.#mover.expireStays();
+      if (this.#meter.sample()) this.#mayHaveChanged = true;
+      if (this.#reportsFitness) this.#fitness.check();
       await this.#report();
       const startedAt = clock.monotonic();
       await this.#findPlanner()?.run();
@@ -197,6 +248,7 @@ export class Balancer {
       ...this.options,
       pipelines,
       ownerTimeoutMs,
+      findReserves: () => this.#findReserves(),
       listPartitions: () => sources.listPartitions(),
       assign: (target, request) => this.#call(target, "balance/assign", request),
       move: (owner, request) => this.#call(owner, "balance/move", request),
@@ -207,7 +259,12 @@ export class Balancer {
 
   #readWorkload(): Workload {
     const { moving, staying } = this.#mover;
-    return { takesWork: this.#takesWork, ended: this.options.sources.findEnded(), moving, staying };
+    const { plane, sources } = this.options;
+    const workload = { takesWork: this.#takesWork, ended: sources.findEnded(), moving, staying };
+    if (plane.localState.featureVersion < LOAD_VERSION) return workload;
+    const { standing, problems, arrivals: { returning } } = this.#fitness;
+    const unfit = problems.unfit.map(([pipelineId]) => pipelineId);
+    return { ...workload, load: this.#meter.reported, standing, unfit, returning };
   }
 
   /** Sends the workload if the leader does not have it yet. */

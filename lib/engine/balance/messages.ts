@@ -1,8 +1,22 @@
 /** What the leader and the other nodes exchange about the plan. Only sent from `BALANCE_VERSION` on. */
 import type { NodeId, Revision } from "../../base/mod.ts";
 import type { PartitionEpoch, PartitionId } from "../../cluster/state/mod.ts";
+import type { NodeLoad, Standing } from "./core/mod.ts";
 
-export type Move = PartitionEpoch & { readonly target: NodeId };
+export type Move = PartitionEpoch & {
+  readonly target: NodeId;
+  /** The owner cannot run the partition. From `LOAD_VERSION` on. */
+  readonly isRescue?: true;
+};
+
+/** A partition, under its public source, that has been blocked since it came from `target`. */
+export type Return = PartitionId & { readonly target: NodeId };
+
+export type OfferRequest = {
+  readonly sourceIds: readonly string[];
+  /** Set right before the transfer of partitions that flow. From `LOAD_VERSION` on. */
+  readonly transfer?: { readonly from: NodeId; readonly partitions: readonly PartitionId[] };
+};
 
 export type MoveRequest = {
   readonly moves: readonly Move[];
@@ -14,6 +28,8 @@ export type AssignRequest = {
   /** With the epochs that the leader has found without a running owner. */
   readonly partitions: readonly PartitionEpoch[];
   readonly minRevision: Revision;
+  /** Sources that no node can run. Their owner shows the reason. From `LOAD_VERSION` on. */
+  readonly unrunnable?: readonly string[];
 };
 
 /** What only a node knows about its partitions. */
@@ -25,6 +41,12 @@ export type Workload = {
   readonly moving: readonly Move[];
   /** Partitions that could not move a moment ago. */
   readonly staying: readonly PartitionId[];
+  /** This field and the following ones are sent from `LOAD_VERSION` on. */
+  readonly load?: NodeLoad;
+  readonly standing?: Standing;
+  /** The pipelines that the node cannot run. */
+  readonly unfit?: readonly string[];
+  readonly returning?: readonly Return[];
 };
 
 export type WorkloadReport = Workload & { readonly nodeId: NodeId };

@@ -31,7 +31,7 @@ export function findMobility(
   return (["pinned", "sticky", "movable"] as const).find((it) => all.includes(it)) ?? "disabled";
 }
 
-function mobilityOf(spec: PipelineSpec): Mobility {
+export function mobilityOf(spec: PipelineSpec): Mobility {
   const known = MOBILITIES.get(spec);
   if (known !== undefined) return known;
   const isPinned = spec.nodeId > 0 || localSteps(spec).length > 0;

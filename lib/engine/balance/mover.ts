@@ -5,18 +5,22 @@ import {
   getOwnership,
   inPartitionBatches,
   isOnTwoDisks,
+  LOAD_VERSION,
   type PartitionId,
 } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../copies/nodes/holders.ts";
 import { partitionKey } from "../copies/ownership/partition_queue.ts";
 import { sendFinishedKeys } from "../copies/records/send_keys.ts";
+import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
-import type { Move, MoveRequest } from "./messages.ts";
+import { findSourceProblem, hasOpenWrites } from "./blockages.ts";
+import type { Move, MoveRequest, OfferRequest } from "./messages.ts";
 import { findMobility } from "./mobility.ts";
 
 export type MoverOptions = {
   readonly plane: ControlPlane;
   readonly records: RecordRouter;
+  readonly dispatcher: Dispatcher;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Whether this node stops, or leaves the cluster. */
@@ -24,7 +28,7 @@ export type MoverOptions = {
   /** Whether the built-in source could repeat records if it started again now. */
   readonly mustKeepReading: (id: PartitionId) => boolean;
   /** Returns the sources whose partitions the target can take now. */
-  readonly offer: (target: NodeId, sourceIds: readonly string[]) => Promise<readonly string[]>;
+  readonly offer: (target: NodeId, request: OfferRequest) => Promise<readonly string[]>;
   /** `moving` or `staying` has changed. */
   readonly onChange: () => void;
 };
@@ -55,7 +59,7 @@ export class Mover {
 
   /** `moving` has the partitions as soon as this is called. */
   async move({ moves, absentVoters }: MoveRequest): Promise<void> {
-    const { records, onChange } = this.options;
+    const { records, dispatcher, onChange } = this.options;
     const partitions = moves.filter((move) => {
       const key = partitionKey(move);
       return this.#isCurrent(move) && !this.#moving.has(key) && !this.#staying.has(key);
@@ -63,26 +67,35 @@ export class Mover {
     for (const move of partitions) this.#moving.set(partitionKey(move), move);
     onChange();
     try {
-      const accepted = await this.#findAccepted(partitions);
+      const accepted = await this.#findAccepted(partitions, "drain");
       // After a restart, partitions without records have no role yet.
       await records.copies.driver.sync(accepted);
-      await records.departures.run({
-        cause: "balance",
-        partitions: accepted,
-        mustStay: (move) => this.#mustStay(move) || !this.#canSpare(move, absentVoters),
-        leave: (resting) => this.#transferAll(resting),
-        onEnded: (move) => this.#end(move),
-      });
+      const byCause = Map.groupBy(accepted, ({ isRescue }) => isRescue ? "rescue" : "balance");
+      await Promise.all(Array.from(byCause, ([cause, some]) =>
+        records.departures.run({
+          cause,
+          partitions: some,
+          hasOpenWrites: (partition) => hasOpenWrites(dispatcher, partition),
+          mustStay: (move) => this.#mustStay(move) || !this.#canSpare(move, absentVoters),
+          leave: (resting) => this.#transferAll(resting),
+          onEnded: (move) => this.#end(move),
+        })));
     } finally {
       for (const move of partitions) this.#end(move);
     }
   }
 
-  async #findAccepted(moves: readonly Move[]): Promise<Move[]> {
+  async #findAccepted(moves: readonly Move[], next: "drain" | "transfer"): Promise<Move[]> {
+    const { plane, records, offer } = this.options;
+    const isAnnounced = next === "transfer" && plane.localState.featureVersion >= LOAD_VERSION;
     const byTarget = Map.groupBy(moves, ({ target }) => target);
     const accepted = await Promise.all(Array.from(byTarget, async ([target, some]) => {
       const sourceIds = new Set(some.map(({ sourceId }) => sourceId));
-      const taken = await this.options.offer(target, [...sourceIds]);
+      const transfer = { from: records.nodeId, partitions: some.filter((it) => !it.isRescue) };
+      const taken = await offer(target, {
+        sourceIds: [...sourceIds],
+        ...isAnnounced && { transfer },
+      });
       return some.filter(({ sourceId }) => taken.includes(sourceId));
     }));
     return accepted.flat();
@@ -113,9 +126,12 @@ export class Mover {
     if (partition.endsWithRejected) return true;
     if (findMobility(plane.localState, pipelines, move.sourceId) !== "movable") return true;
     if (partition.departure !== undefined) return false;
+    if (this.options.mustKeepReading(move)) return true;
+    if (move.isRescue) return false;
+    // The next owner would take the outage for a fault of its own.
+    if (findSourceProblem(this.options.records, move.sourceId) !== undefined) return true;
     // A post that waits for room has no time left for a move.
-    return this.options.mustKeepReading(move) ||
-      partition.pipelineIds().values().some((id) => intake.hasWaitingPost(id));
+    return partition.pipelineIds().values().some((id) => intake.hasWaitingPost(id));
   }
 
   /** Whether the next owner could close its gap without these voters. */
@@ -138,7 +154,7 @@ export class Mover {
   async #transfer(target: NodeId, resting: readonly Move[]): Promise<void> {
     const { plane, records, logger } = this.options;
     // The target can have begun to stop during the drain.
-    const planned = await this.#findAccepted(resting);
+    const planned = await this.#findAccepted(resting, "transfer");
     // With copies, the hand-over brings the idempotency keys.
     const uncopied = planned.filter((id) => !getOwnership(plane.localState, id).copies);
     for (const sourceId of new Set(uncopied.map(({ sourceId }) => sourceId))) {

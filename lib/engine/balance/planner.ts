@@ -1,10 +1,24 @@
-import { BALANCE_LIMITS, type Clock, type Millis, type NodeId } from "../../base/mod.ts";
+import {
+  BALANCE_LIMITS,
+  type Clock,
+  LOAD_LIMITS,
+  type Millis,
+  type NodeId,
+} from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { findPresence, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
 import { findOverdue, Silences } from "../copies/core/mod.ts";
 import { partitionKey } from "../copies/ownership/partition_queue.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
-import { type Placement, planCluster } from "./core/mod.ts";
+import {
+  findBaseLoad,
+  LoadMemory,
+  NO_LOAD,
+  type Placement,
+  planCluster,
+  type PlannedNode,
+  type PlannedPartition,
+} from "./core/mod.ts";
 import type { AssignRequest, Move, MoveRequest, Workload, WorkloadReport } from "./messages.ts";
 import { findPlanInput } from "./plan_input.ts";
 
@@ -15,6 +29,8 @@ export type PlannerOptions = {
   readonly ownerTimeoutMs: Millis;
   /** False for `records.balance: false`. */
   readonly movesPartitions: boolean;
+  /** The voters that leave pipelines to workers. */
+  readonly findReserves: () => readonly NodeId[];
   /** See `ClusterFacts.listed`. */
   readonly listPartitions: () => ReadonlyMap<string, readonly number[]>;
   /** These two resolve also if the node does not respond. */
@@ -25,6 +41,8 @@ export type PlannerOptions = {
 type Nodes = {
   /** The nodes that can take partitions. */
   readonly available: readonly NodeId[];
+  /** The nodes that keep their partitions. */
+  readonly owners: readonly NodeId[];
   readonly gone: readonly NodeId[];
   readonly absentVoters: readonly NodeId[];
   /** False while a node may be restarting, or has not reported yet. */
@@ -33,11 +51,16 @@ type Nodes = {
 
 /** Plans the owners of all partitions while this node is the leader, and asks the nodes to carry that out. */
 export class Planner {
+  /** The partitions of the last plan for which all nodes had reported. */
+  active: readonly PlannedPartition[] | undefined;
+  readonly #loads = new LoadMemory();
   readonly #workloads = new Map<NodeId, Workload>();
   readonly #silences = new Silences();
   readonly #releasedAt = new Map<string, Millis>();
   #plannedNodes = "";
   #isDue = true;
+  /** A plan with load depends on the time, as `LoadMemory` does. */
+  #expiresAt: Millis = Infinity;
   #unevenSince: Millis | undefined;
 
   constructor(private readonly options: PlannerOptions) {}
@@ -62,8 +85,10 @@ export class Planner {
 
   /** Costs O(nodes) and sends nothing, unless something has changed. Calls must not overlap. */
   async run(): Promise<void> {
-    const { plane, pipelines, listPartitions } = this.options;
+    const { plane, pipelines, listPartitions, clock } = this.options;
     const nodes = await this.#findNodes();
+    const now = clock.monotonic();
+    if (now >= this.#expiresAt) this.onChange();
     if (!this.#isDue && JSON.stringify(nodes) === this.#plannedNodes) return;
     this.#plannedNodes = JSON.stringify(nodes);
     pipelines.update(plane.localState);
@@ -73,14 +98,35 @@ export class Planner {
       listed: listPartitions(),
       workloads: this.#workloads,
       gone: new Set(nodes.gone),
+      loads: this.#loads,
+      now,
     });
-    const plan = planCluster(nodes.available, active);
-    const endedPlan = planCluster(nodes.available, endedOrphans);
+    this.#loads.keepOnly(new Set(active.map(partitionKey)), new Set(nodes.owners));
+    const hasLoad = active.reduce((sum, { load }) => sum + load, 0) >= LOAD_LIMITS.gain;
+    this.#expiresAt = hasLoad ? now + LOAD_LIMITS.sampleMs : Infinity;
+    if (nodes.isSettled) this.active = active;
+    const planned = this.#describe(nodes.available, now);
+    const plan = planCluster(planned, active);
+    const endedPlan = planCluster(planned, endedOrphans);
     const assignments = [...plan.assignments, ...endedPlan.assignments];
     const moves = this.options.movesPartitions ? plan.moves : [];
     // A request can fail, so the next round checks the result.
     this.#isDue = assignments.length + moves.length > 0;
     await Promise.all([this.#assign(assignments), this.#move(moves, nodes)]);
+  }
+
+  #describe(ids: readonly NodeId[], now: Millis): PlannedNode[] {
+    const reserves = this.options.findReserves();
+    return ids.map((nodeId) => {
+      const { standing = "ready", load = NO_LOAD } = this.#workloads.get(nodeId) ?? {};
+      return {
+        nodeId,
+        standing,
+        isReserve: reserves.includes(nodeId),
+        baseLoad: findBaseLoad(load),
+        isMeasured: this.#loads.isMeasured(now, nodeId),
+      };
+    });
   }
 
   async #findNodes(): Promise<Nodes> {
@@ -101,6 +147,7 @@ export class Planner {
     const hasReported = (id: NodeId): boolean => isPresent(id) && this.#workloads.has(id);
     return {
       available: ids.filter((id) => isPresent(id) && takesWork(id)),
+      owners: ids.filter((id) => !gone.includes(id)),
       gone,
       absentVoters: members.filter(({ id, voter }) => voter && !isPresent(id)).map(({ id }) => id),
       isSettled: members.every(({ id, voter }) =>
@@ -118,8 +165,18 @@ export class Planner {
     const due = assignments.filter((id) => !this.#releasedAt.has(partitionKey(id)));
     const minRevision = plane.localState.revision;
     await Promise.all(Array.from(
-      Map.groupBy(due.map((it) => this.#withEpoch(it)), ({ target }) => target),
-      ([target, partitions]) => assign(target, { partitions, minRevision }),
+      Map.groupBy(due, ({ target }) => target),
+      ([target, some]) => {
+        const partitions = some.map((it) => this.#withEpoch(it));
+        const unrunnable = some.filter(({ unfit }) => unfit.includes(target)).map((it) =>
+          it.sourceId
+        );
+        return assign(target, {
+          partitions,
+          minRevision,
+          ...unrunnable.length > 0 && { unrunnable },
+        });
+      },
     ));
   }
 
@@ -128,18 +185,23 @@ export class Planner {
     const now = clock.monotonic();
     this.#unevenSince = moves.length === 0 ? undefined : this.#unevenSince ?? now;
     const unevenMs = now - (this.#unevenSince ?? now);
-    if (!isSettled || unevenMs < Math.min(BALANCE_LIMITS.settleMs, ownerTimeoutMs)) return;
-    const byOwner = Map.groupBy(moves, ({ owner }) => owner as NodeId);
+    if (!isSettled) return;
+    const isLasting = unevenMs >= Math.min(BALANCE_LIMITS.settleMs, ownerTimeoutMs);
+    const due = isLasting ? moves : moves.filter(({ reason }) => reason === "rescue");
+    const byOwner = Map.groupBy(due, ({ owner }) => owner as NodeId);
     await Promise.all(Array.from(byOwner, async ([owner, all]) => {
       const openCount = this.#workloads.get(owner)?.moving.length ?? 0;
       const next = all.slice(0, Math.max(0, BALANCE_LIMITS.concurrentMoves - openCount));
       if (next.length === 0) return;
+      for (const it of next) {
+        if (it.reason === "load") this.#loads.onMoveForLoad(now, partitionKey(it), owner);
+      }
       await move(owner, { moves: next.map((it) => this.#withEpoch(it)), absentVoters });
     }));
   }
 
-  #withEpoch({ sourceId, partition, target }: Placement): Move {
+  #withEpoch({ sourceId, partition, target, reason }: Placement): Move {
     const { epoch } = this.options.plane.localState.offsets.ownership(sourceId, partition);
-    return { sourceId, partition, epoch, target };
+    return { sourceId, partition, epoch, target, ...reason === "rescue" && { isRescue: true } };
   }
 }

@@ -12,6 +12,13 @@ import { stepsOf } from "./validate_steps.ts";
 
 export type ReferenceAccess = Pick<HostContext, "env" | "files" | "mode">;
 
+const REFERENCE = /\{\s*"(env|file)"\s*:/;
+
+/** False if the pipeline refers to no variable or file. It does not parse the options, so it is cheap. */
+export function hasReferences(spec: PipelineSpec): boolean {
+  return stepsOf(spec).some(({ config }) => config.values().some((it) => REFERENCE.test(it)));
+}
+
 /** Why this node cannot use a variable or file that the pipeline refers to. The reason has no value in it. */
 export async function findMissingReference(
   spec: PipelineSpec,

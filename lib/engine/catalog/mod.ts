@@ -11,7 +11,7 @@ export { filesOf } from "./pipeline_files.ts";
 export { type EditEffect, findEditEffects } from "./edit_effects.ts";
 export { recordChecker, targetFinder } from "./check_records.ts";
 export { findNewerFeature } from "./features.ts";
-export { findMissingReference, type ReferenceAccess } from "./missing_reference.ts";
+export { findMissingReference, hasReferences, type ReferenceAccess } from "./missing_reference.ts";
 export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
 export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from "./push_paths.ts";

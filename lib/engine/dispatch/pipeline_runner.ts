@@ -112,6 +112,11 @@ export class PipelineRunner implements PipelinePorts {
     return this.#pools.get(stageId)?.notices;
   }
 
+  /** The time that its built-in transforms have computed since the last call. */
+  takeTransformMs(): Millis {
+    return this.#slices.takeTimedMs();
+  }
+
   /** The partition may have records for the pipeline, or another owner. */
   add(lane: Partition): void {
     this.driver.endStaleBatches(lane);

@@ -64,6 +64,7 @@ export class StoredBatch implements TakenBatch {
   permission(): "now" | "later" | "never" {
     const { size: slice, options: { records } } = this;
     if (!slice.log.isCurrent(slice)) return "never";
+    if (this.lane.departure === "resting" && !this.isReplay) return "later";
     // Dead letters are replayed by the node that has them. Without a majority the call says so.
     return this.isReplay || !records.mayCall || records.mayDeliver(this.lane) ? "now" : "later";
   }
@@ -171,6 +172,7 @@ export class StoredBatch implements TakenBatch {
 
   end(): void {
     this.options.inProgress.bytes -= this.size.bytes;
+    this.options.records.onBatchEnded?.(this.lane, this.size);
     this.options.records.onProgress(this.lane);
   }
 }

@@ -54,6 +54,11 @@ export class SourcePositions {
     return (this.#markOf(partition)?.sequence ?? -1n) >= partition.numbered.lastNumber;
   }
 
+  /** Whether the latest position came after its record was stored. */
+  endsWithNote(partition: Partition): boolean {
+    return (this.#noted.get(partition) ?? -1n) >= partition.numbered.lastNumber;
+  }
+
   /** Keeps a position that its stored record does not have. Other nodes do not get it. */
   toNote(partition: Partition, position: SourcePosition): NoteChange {
     const { sourceId, number, epoch } = partition;

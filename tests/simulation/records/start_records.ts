@@ -15,7 +15,7 @@ import type { Logger } from "../../../lib/base/telemetry/mod.ts";
 import { DiskSession } from "../disk.ts";
 import type { NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
-import type { RecordEnvironment } from "./record_environment.ts";
+import type { Host, RecordEnvironment } from "./record_environment.ts";
 import type { WriteScheduler } from "../../support/storage/memory/write_scheduler.ts";
 import { ON_NODE } from "../../../lib/steps/mod.ts";
 
@@ -32,6 +32,14 @@ const LIMITS = {
 };
 
 const STOP_GRACE_MS: Millis = 1_000;
+
+/** It forgets crashes, since a wait would outlast the run, and leave no move to check. */
+const IDLE_HOST: Host = {
+  prefersWorkers: false,
+  env: () => undefined,
+  readBusyMs: () => 0,
+  crashCounter: { read: () => 0, write: () => {} },
+};
 
 /** One sink, and stores that never fail. */
 function plainEnvironment(world: World): RecordEnvironment {
@@ -69,16 +77,17 @@ export async function startRecords(
     ownerTimeoutMs: world.settings.ownerTimeout,
   });
   if (!process.isAlive) return;
+  const host = world.recordEnvironment?.hostOf?.(process) ?? IDLE_HOST;
   const stepAccess = {
     files: { resolve: (path: string) => Promise.resolve(path) },
     mode: ON_NODE,
     http: { add: () => () => {} },
-    env: () => undefined,
+    env: host.env,
   };
   const parts = { ...system, records, stepAccess };
   const dispatcher = Dispatcher.start({ ...parts, limits, connect: connect(process) });
   const sources = SourceManager.start({ ...parts, held: dispatcher.held });
-  const balancer = Balancer.start({ ...parts, sources, movesPartitions });
+  const balancer = Balancer.start({ ...parts, ...host, dispatcher, sources, movesPartitions });
   const stats = new PipelineStatsReader(records, dispatcher);
   const readUsage = () => Promise.reject(new ConveyorError("unimplemented", "not simulated"));
   const cluster = new ClusterRecords({
@@ -101,7 +110,7 @@ export async function startRecords(
     process.machine.isOff = true;
   };
   const stop = process.machine.isWorker ? depart : stopDelivery;
-  process.records = { router: records, cluster, stats, stop };
+  process.records = { router: records, cluster, balancer, stats, stop };
 }
 
 /** The database of records writes one batch after the other. */

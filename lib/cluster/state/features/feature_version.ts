@@ -79,6 +79,9 @@ export const CREATION_REVISIONS_VERSION = 6;
 /** The leader plans the owners of all partitions, and an owner can claim its partition for another node. */
 export const BALANCE_VERSION = 7;
 
+/** Nodes report their load and what they cannot run, and count their crashes. Workers hand over their history. */
+export const LOAD_VERSION = 8;
+
 /** Commands can name a registration, and members of a group can have a revoke timeout. */
 export const FENCING_VERSION = 6;
 

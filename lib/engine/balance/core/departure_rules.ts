@@ -1,7 +1,11 @@
 import { BALANCE_LIMITS, type Millis } from "../../../base/mod.ts";
 
-/** `eviction`: the node leaves the cluster, or the pipeline names another node. The partition cannot stay. */
-export type DepartureCause = "balance" | "eviction";
+export type DepartureCause =
+  | "balance"
+  /** This node cannot run the partition, so it leaves with its backlog. */
+  | "rescue"
+  /** The node leaves the cluster, or the pipeline names another node. The partition cannot stay. */
+  | "eviction";
 
 /** `busy`: a batch or an object with records of the partition is being written. */
 export type DeliveryState = "idle" | "busy" | "blocked";
@@ -31,7 +35,23 @@ export type DepartureStep =
 
 export function nextDepartureStep(cause: DepartureCause, facts: DepartureFacts): DepartureStep {
   if (facts.backlog === "none" && !facts.hasLocalPosition) return "leave";
-  return cause === "balance" ? stepForBalance(facts) : stepForEviction(facts);
+  switch (cause) {
+    case "balance":
+      return stepForBalance(facts);
+    case "rescue":
+      return facts.delivery === "blocked" ? stepForRescue(facts) : stepForBalance(facts);
+    case "eviction":
+      return stepForEviction(facts);
+    default: {
+      const rest: never = cause;
+      return rest;
+    }
+  }
+}
+
+function stepForRescue({ backlog, hasLocalPosition, elapsedMs }: DepartureFacts): DepartureStep {
+  if (hasLocalPosition || elapsedMs >= BALANCE_LIMITS.rescueMs) return "stay";
+  return backlog === "untouched" ? "leave" : "halt";
 }
 
 function stepForBalance(facts: DepartureFacts): DepartureStep {

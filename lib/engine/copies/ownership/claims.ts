@@ -1,4 +1,4 @@
-import type { Millis, NodeId } from "../../../base/mod.ts";
+import { appendTo, type Millis, type NodeId } from "../../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import {
   COPIES_VERSION,
@@ -44,6 +44,10 @@ const RETIREMENT_MS: Millis = 30_000;
 
 /** Finds the owners of partitions, and claims those that have none. */
 export class Claims {
+  /** Returns other owners for the sources that a node cannot run. Set by the balancer. */
+  findStandIns:
+    | ((intended: NodeId, sourceIds: readonly string[]) => Promise<ReadonlyMap<string, NodeId>>)
+    | undefined;
   readonly #options: ClaimsOptions;
   readonly #unclaimed = new PartitionQueue(() => this.#claim());
   /** Nodes that own what this node would claim; empty unless it retires. */
@@ -139,7 +143,7 @@ export class Claims {
       // The state was behind at the request. A new epoch would deliver the records again.
       return isAwaited || owner === nodeId ? [] : [{ ...id, epoch }];
     });
-    for (const [nodeId, claims] of Map.groupBy(entries, ownerOf)) {
+    for (const [nodeId, claims] of await this.#groupByOwner(entries, ownerOf)) {
       for (
         const [isWanted, some] of Map.groupBy(claims, (it) => sources.get(it.sourceId)?.isWanted)
       ) {
@@ -149,6 +153,20 @@ export class Claims {
         }
       }
     }
+  }
+
+  async #groupByOwner(
+    entries: readonly PartitionEpoch[],
+    intendedOf: (id: PartitionId) => NodeId,
+  ): Promise<Map<NodeId, PartitionEpoch[]>> {
+    const groups = new Map<NodeId, PartitionEpoch[]>();
+    for (const [intended, some] of Map.groupBy(entries, intendedOf)) {
+      const free = some.filter((id) => this.#renumberingOwner(id) === undefined);
+      const sourceIds = [...new Set(free.map(({ sourceId }) => sourceId))];
+      const standIns = await this.findStandIns?.(intended, sourceIds);
+      for (const id of some) appendTo(groups, standIns?.get(id.sourceId) ?? intended, id);
+    }
+    return groups;
   }
 
   /** The first owner of an internal partition is the node that may have records for it. */

@@ -13,7 +13,10 @@ import type { NodeParts } from "../../node_parts.ts";
 export type DeparturesOptions = NodeParts & {
   readonly start: { readonly isStopped: boolean };
   readonly placement: { isPushed(sourceId: string): boolean };
-  readonly positions: { endsWithMark(partition: Partition): boolean };
+  readonly positions: {
+    endsWithMark(partition: Partition): boolean;
+    endsWithNote(partition: Partition): boolean;
+  };
   readonly deliveryOf: (partition: Partition) => DeliveryState;
   /** Lets the delivery follow `Partition.departure`. */
   readonly wake: (partition: Partition) => void;
@@ -26,6 +29,8 @@ export type DepartureRequest<Id extends PartitionEpoch> = {
   readonly leave: (partitions: readonly Id[], isForced: boolean) => Promise<void>;
   /** Asked before each step; true keeps the partition on this node. */
   readonly mustStay: (id: Id) => boolean;
+  /** Whether a sink has, or may be getting, a record of an open batch. */
+  readonly hasOpenWrites?: (partition: Partition) => boolean;
   /** The partition has left, or stays. */
   readonly onEnded?: (id: Id) => void;
 };
@@ -99,12 +104,12 @@ export class Departures {
 
   #step<Id extends PartitionEpoch>(
     departure: Departure<Id>,
-    { cause, mustStay }: DepartureRequest<Id>,
+    { cause, mustStay, hasOpenWrites }: DepartureRequest<Id>,
   ): ReturnType<typeof nextDepartureStep> {
     const { plane, wake } = this.options;
     const { id, partition } = departure;
     if (getOwnership(plane.localState, id).epoch !== id.epoch || mustStay(id)) return "stay";
-    const step = nextDepartureStep(cause, this.#observe(departure));
+    const step = nextDepartureStep(cause, this.#observe(departure, hasOpenWrites));
     if (step === "stay") return step;
     if (partition.departure === undefined) partition.stopSource?.();
     partition.departure = step === "drain" ? "draining" : step === "leave" ? "resting" : "halted";
@@ -112,21 +117,29 @@ export class Departures {
     return step;
   }
 
-  #observe(departure: Departure<unknown>): DepartureFacts {
+  #observe(
+    departure: Departure<unknown>,
+    hasOpenWrites: ((partition: Partition) => boolean) | undefined,
+  ): DepartureFacts {
     const { buffer, clock, positions, deliveryOf } = this.options;
     const { partition, isPushed, startedAt } = departure;
     const now = clock.monotonic();
     const delivery = deliveryOf(partition);
     if (delivery === "busy") departure.busyAt = now;
+    const isStuck = delivery === "blocked" && !partition.isEmpty;
     const isBegun = (): boolean =>
-      partition.numbered.last?.run.provisional !== undefined || buffer.hasWritten(partition);
+      partition.numbered.last?.run.provisional !== undefined || buffer.hasWritten(partition) ||
+      (isStuck && hasOpenWrites?.(partition) === true);
     return {
       elapsedMs: now - startedAt,
       stalledMs: now - departure.busyAt,
       delivery,
       isPushed,
       backlog: partition.isEmpty ? "none" : isBegun() ? "begun" : "untouched",
-      hasLocalPosition: positions.endsWithMark(partition),
+      // No commit passes on the mark of a blocked backlog, but its last record can have it.
+      hasLocalPosition: isStuck
+        ? positions.endsWithNote(partition)
+        : positions.endsWithMark(partition),
     };
   }
 }

@@ -1,0 +1,74 @@
+import { type Clock, LOAD_LIMITS, type Millis } from "../../base/mod.ts";
+import type { Partition } from "../buffer/mod.ts";
+import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import type { Dispatcher } from "../dispatch/dispatcher.ts";
+import type { RecordRouter } from "../record_router.ts";
+import {
+  averageLoad,
+  hasLoadChanged,
+  type LoadSample,
+  NO_LOAD,
+  type NodeLoad,
+} from "./core/mod.ts";
+
+export type LoadMeterOptions = {
+  readonly records: RecordRouter;
+  readonly dispatcher: Dispatcher;
+  readonly clock: Clock;
+  /** The CPU time of this thread so far. */
+  readonly readBusyMs: () => Millis;
+};
+
+/** Measures the load of this node, and the part of each partition in it. */
+export class LoadMeter {
+  current: NodeLoad = NO_LOAD;
+  /** Follows `current` in steps, so that a steady node reports nothing. */
+  reported: NodeLoad = NO_LOAD;
+  readonly #samples: LoadSample[] = [];
+  /** The cost of the batches since the last sample, by pipeline. */
+  readonly #costsMs = new Map<string, Map<Partition, Millis>>();
+  #sampledAt: Millis;
+  #busyMs: Millis;
+
+  constructor(private readonly options: LoadMeterOptions) {
+    this.#sampledAt = options.clock.monotonic();
+    this.#busyMs = options.readBusyMs();
+    options.records.onBatchEnded = (partition, { pipelineId, count, bytes }) => {
+      const { batchMs, recordMs, byteMs } = LOAD_LIMITS;
+      const costs = this.#costsMs.get(pipelineId) ?? new Map<Partition, Millis>();
+      const costMs = batchMs + count * recordMs + bytes * byteMs;
+      this.#costsMs.set(pipelineId, costs.set(partition, (costs.get(partition) ?? 0) + costMs));
+    };
+  }
+
+  /** Takes a sample if one is due. Returns whether `reported` has changed. */
+  sample(): boolean {
+    const { sampleMs, windowMs } = LOAD_LIMITS;
+    const elapsedMs = this.options.clock.monotonic() - this.#sampledAt;
+    if (elapsedMs < sampleMs) return false;
+    const busyMs = this.options.readBusyMs() - this.#busyMs;
+    this.#sampledAt += elapsedMs;
+    this.#busyMs += busyMs;
+    this.#samples.push({ elapsedMs, busyMs, costsMs: this.#takeCosts() });
+    if (this.#samples.length > windowMs / sampleMs) this.#samples.shift();
+    this.current = averageLoad(this.#samples);
+    if (!hasLoadChanged(this.reported, this.current)) return false;
+    this.reported = this.current;
+    return true;
+  }
+
+  /** Adds the time of each pipeline's transforms, which can far exceed the cost of reading and writing. */
+  #takeCosts(): Map<string, Millis> {
+    const all = new Map<string, Millis>();
+    for (const [pipelineId, costs] of this.#costsMs) {
+      const transformMs = this.options.dispatcher.runner(pipelineId)?.takeTransformMs() ?? 0;
+      const factor = 1 + transformMs / costs.values().reduce((a, b) => a + b);
+      for (const [{ sourceId, number }, costMs] of costs) {
+        const key = partitionKey({ sourceId, partition: number });
+        all.set(key, (all.get(key) ?? 0) + factor * costMs);
+      }
+    }
+    this.#costsMs.clear();
+    return all;
+  }
+}
