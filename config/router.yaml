@@ -101,11 +101,16 @@ records:
   # Allowed: an integer from 1 to 2
   copies: 2
 
-  # Move partitions between running nodes until all have an equal share. With false, a partition
-  # moves only when its node stops, fails or is removed. The leader's value counts, so set it on all
-  # voters.
+  # Move partitions between running nodes to even out their load and their shares. With false, a
+  # partition moves only when its node stops, fails or is removed. The leader's value counts, so set
+  # it on all voters.
   # Allowed: true or false
   balance: true
+
+  # Run no movable pipeline on a voter while a worker can run it. The leader's value counts, so set
+  # it on all voters.
+  # Allowed: true or false
+  prefer_workers: false
 
   # Maximum size of the dead letters on this node. Above it, stages with new dead letters wait until
   # some are replayed or discarded.

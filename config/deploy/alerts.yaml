@@ -52,6 +52,14 @@ groups:
             `status` names it: the node's own certificate, an intermediate one or the CA. Renew it; the
             node reloads the files within seconds.
 
+      - alert: ConveyorNodeKeepsCrashing
+        expr: max_over_time(conveyor_node_crashes[5m]) >= 2
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has crashed {{ $value }} times in a row."
+          description: >-
+            It waits ever longer for partitions. Check its log and its memory limit.
+
       - alert: ConveyorClocksDiffer
         expr: abs(conveyor_clock_offset_seconds) > 2
         for: 1m

@@ -217,6 +217,7 @@ export async function start(
   const stats = new PipelineStatsReader(records, dispatcher);
   const { buffer: recordBuffer, intake } = records;
   metrics.attach({
+    balancer,
     records: {
       buffer: recordBuffer,
       intake,

@@ -3,7 +3,15 @@
 import assert from "node:assert/strict";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
 import { retry, until } from "../support/until.ts";
-import { applyManifest, applyPipelines, cli, post, range, Receiver } from "./webhooks.ts";
+import {
+  applyManifest,
+  applyPipelines,
+  cli,
+  pipelineWhen,
+  post,
+  range,
+  Receiver,
+} from "./webhooks.ts";
 
 const COUNTER = "{ generate: { rate: 20, template: { n: record.sequence_number } } }";
 
@@ -57,6 +65,11 @@ Deno.test("a worker gets its share and gives it back, without a repeat or a refu
     const change = async () => {
       await expectShares(cluster, [3, 3]);
       await expectFlow();
+      const pipelines = await Promise.all(
+        [...counters, ...hooks].map((name) => pipelineWhen(voter, name, () => true)),
+      );
+      const owners = pipelines.flatMap((it) => it.node_ids).sort();
+      assert.deepEqual(owners, [1, 1, 1, worker.id, worker.id, worker.id]);
       await worker.stop();
       await expectShares(cluster, [6]);
       await expectFlow();
@@ -67,7 +80,7 @@ Deno.test("a worker gets its share and gives it back, without a repeat or a refu
     for (const name of [...counters, ...hooks]) {
       assert.deepEqual(receiver.numbers(name), range(1, receiver.numbers(name).length), name);
     }
-    assert.match((await cli(voter, "status")).stdout, /PARTITIONS\n1 .* 6\n/);
+    assert.match((await cli(voter, "status")).stdout, /PARTITIONS +LOAD\n1 .* 6 +\d+%\n/);
   }));
 
 Deno.test("the first worker repeats no post that waits for one of two sinks", () =>

@@ -1,6 +1,7 @@
 import { Histogram, Registry } from "prom-client";
 import type { Clock, Millis, NodeId, Timers } from "../../base/mod.ts";
 import type { NodeStats } from "../../cluster/node/mod.ts";
+import { addBalanceMetrics, type BalanceSource } from "./balance_metrics.ts";
 import { addCertificateMetrics, type CertificateExpiries } from "./certificate_metrics.ts";
 import { addDnsMetrics, type DnsSource } from "./dns_metrics.ts";
 import { GrpcMetrics, type GrpcServerCounts } from "./grpc_metrics.ts";
@@ -24,6 +25,7 @@ type Sources = {
   clocks?: { readonly offsets: ReadonlyMap<NodeId, Millis> };
   certificates?: CertificateExpiries;
   records?: RecordSource;
+  balancer?: BalanceSource;
   resources?: Resources;
   logs?: Readonly<Record<"node" | "audit", { readonly droppedCount: number }>>;
   grpc?: { readonly counts: GrpcServerCounts };
@@ -57,6 +59,7 @@ export class Metrics {
     });
     addStateMetrics(families, () => this.#nodeStats);
     addRecordMetrics(families, () => this.#sources.records, clock);
+    addBalanceMetrics(families, () => this.#sources.balancer);
     this.grpc = new GrpcMetrics(families, () => this.#sources.grpc?.counts);
     addDnsMetrics(families, () => this.#sources.dns);
     this.peers = new PeerMetrics(families);

@@ -330,6 +330,7 @@ export class FakeServer {
           healthy: true,
           match_index: 17,
           partitions_active: 4,
+          load: 0.824,
         },
         {
           node_id: 2,
@@ -338,6 +339,7 @@ export class FakeServer {
           healthy: true,
           match_index: 17,
           partitions_active: 0,
+          load: 0,
         },
         {
           node_id: 3,

@@ -9,6 +9,7 @@ import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { countCopiedLetters } from "./copied_letters.ts";
 import type { Answers, MemberCalls } from "./member_calls.ts";
 import type { NodeUsage } from "./messages.ts";
+import { findPipelineNodes, nameNodeInProgress, nameNodeInSummary } from "./pipeline_nodes.ts";
 import {
   type NodeCopies,
   type PipelineProgress,
@@ -44,6 +45,8 @@ export type PipelineReport = {
   readonly stages: ReadonlyMap<string, StageProgress>;
   readonly ledger: LedgerReport;
   readonly manifestFiles: readonly string[];
+  /** The owners of its partitions. Empty on a single node. */
+  readonly nodeIds: readonly NodeId[];
 };
 
 /** State of pipelines over all nodes, by id. */
@@ -119,6 +122,7 @@ export class ClusterProgress {
         ...(unreachable.length > 0 && { unreachable }),
       },
       manifestFiles: [...new Set(nodes.flatMap(({ manifestFile }) => manifestFile ?? []))],
+      nodeIds: this.#isAlone ? [] : findPipelineNodes(records, pipelineId),
     };
   }
 
@@ -144,7 +148,14 @@ export class ClusterProgress {
     };
   }
 
-  #sumProgress(pipelineId: string, { responses: nodes, responders }: Answers<"progress">) {
+  get #isAlone(): boolean {
+    return this.options.plane.localMembers.length <= 1;
+  }
+
+  #sumProgress(pipelineId: string, { responses, responders }: Answers<"progress">) {
+    const nodes = this.#isAlone
+      ? responses
+      : responses.map((it, i) => nameNodeInProgress(it, responders[i] as NodeId));
     const sum = sumProgress(nodes);
     const { localState } = this.options.plane;
     const ledger = withAbsentNodes(sum.ledger, localState, pipelineId, responders);
@@ -265,7 +276,11 @@ export class ClusterProgress {
     );
     const summaries = new Map<string, PipelineSummary>();
     const { responses, responders, unreachable } = answers;
-    const all = responses.flat();
+    const all = this.#isAlone
+      ? responses.flat()
+      : responses.flatMap((own, i) =>
+        own.map(([id, it]) => [id, nameNodeInSummary(it, responders[i] as NodeId)] as const)
+      );
     const runs = await this.#findRunningHolders(all.map(([, summary]) => summary), answers);
     for (const [id, reported] of all) {
       const { reliances: _, isStarting: __, ...rest } = reported;

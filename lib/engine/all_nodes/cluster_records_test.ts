@@ -86,7 +86,12 @@ function clusterRecords({ node, dispatcher }: TestPipeline, id = nodeId(1)): Clu
     records,
     dispatcher,
     stats,
-    balancer: { handlers: {} as Balancer["handlers"], countShare: () => 0 },
+    balancer: {
+      handlers: {} as Balancer["handlers"],
+      countShare: () => 0,
+      load: 0,
+      problems: undefined,
+    },
     readUsage: () => Promise.reject(new Error("not called")),
     clock: systemClock,
     timers: systemTimers,

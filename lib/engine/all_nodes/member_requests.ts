@@ -1,6 +1,7 @@
 import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
+import { LOAD_VERSION } from "../../cluster/state/mod.ts";
 import type { Balancer } from "../balance/balancer.ts";
 import { readStage } from "../copies/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
@@ -21,7 +22,7 @@ export type MemberRequestOptions = {
   readonly nodeId: NodeId;
   readonly records: RecordRouter;
   readonly dispatcher: Dispatcher;
-  readonly balancer: Pick<Balancer, "handlers" | "countShare">;
+  readonly balancer: Pick<Balancer, "handlers" | "countShare" | "load" | "problems">;
   readonly stats: PipelineStatsReader;
   readonly readUsage: () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
   readonly history?: Pick<HistoryRecorder, "read">;
@@ -52,6 +53,8 @@ export class MemberRequestHandler {
         nodeId,
         deadLetters: this.#deadLetterCount(),
         partitions: this.options.balancer.countShare(),
+        ...plane.localState.featureVersion >= LOAD_VERSION &&
+          { load: this.options.balancer.load, problems: this.options.balancer.problems },
       }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),

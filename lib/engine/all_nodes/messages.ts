@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import type { Millis, NodeId } from "../../base/mod.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
 import { decodeRecordId } from "../../model/record/mod.ts";
+import type { NodeProblems } from "../balance/fitness.ts";
 import type { DeadLetterFilter, DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
 import { RecordSelection, type SelectedRecord } from "../dead_letters/record_selection.ts";
 import type { SearchCounts } from "../search/record_search.ts";
@@ -20,6 +21,9 @@ export type NodeUsage = {
   readonly deadLetters?: number | undefined;
   /** The node's share of the partitions that count for balance. Undefined from nodes that don't know the field. */
   readonly partitions?: number | undefined;
+  /** These two are undefined before `LOAD_VERSION`. A load of 1 is a whole core. */
+  readonly load?: number | undefined;
+  readonly problems?: NodeProblems | undefined;
   /** Undefined if it has none that other hosts can use, and from nodes that don't know the field. */
   readonly httpUrl?: string | undefined;
 };

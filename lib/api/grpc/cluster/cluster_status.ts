@@ -10,7 +10,8 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { findHeldPartitions } from "../../../cluster/state/mod.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
-import { findPipelineWarnings } from "./pipeline_warnings.ts";
+import { findNodeWarnings } from "./node_warnings.ts";
+import { findPipelineWarnings, maySeeProblems } from "./pipeline_warnings.ts";
 
 const NODE_ROLES = {
   leader: "NODE_ROLE_LEADER",
@@ -60,7 +61,11 @@ export function addClusterStatus(
       version,
       cluster_id: status.clusterId ?? "",
       feature_version: plane.localState.featureVersion,
-      warnings: [...node?.warnings() ?? [], ...problems],
+      warnings: [
+        ...node?.warnings() ?? [],
+        ...findNodeWarnings(usage, (id) => maySeeProblems(access) && access.mayUse(id)),
+        ...problems,
+      ],
       is_insecure: node?.isInsecure ?? false,
       held: held.slice(0, LISTED_HELD_PARTITIONS).map(toHeldPartition),
       next_node_id: Math.max(
@@ -94,6 +99,7 @@ function toUsage(usage: NodeUsage | undefined): Partial<NodeStatus> {
     http_url: usage.httpUrl ?? "",
     dead_letters: usage.deadLetters ?? 0,
     ...usage.partitions !== undefined && { partitions_active: usage.partitions },
+    ...usage.load !== undefined && { load: usage.load },
   };
 }
 

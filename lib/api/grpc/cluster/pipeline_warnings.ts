@@ -15,15 +15,18 @@ const MAX_WARNINGS = 10;
 /** A _halt_ is a blocked or paused stage. Its records are safe. */
 export type Warning = { readonly text: string; readonly isHalt: boolean };
 
+export function maySeeProblems({ identity }: CallAccess): boolean {
+  return mayCall(identity, permissionOf("conveyor_etl.router.RouterAdmin/ListPipelineSummaries"));
+}
+
 /** What keeps the records of pipelines from flowing on these nodes, as far as the client may see it. */
 export async function findPipelineWarnings(
   { plane, progress }: HandlerContext,
   access: CallAccess,
   nodeIds: Iterable<NodeId>,
 ): Promise<string[]> {
-  const permission = permissionOf("conveyor_etl.router.RouterAdmin/ListPipelineSummaries");
   const { pipelines } = plane.localState;
-  if (pipelines.size === 0 || !mayCall(access.identity, permission)) return [];
+  if (pipelines.size === 0 || !maySeeProblems(access)) return [];
   const report = await progress.summaries?.(undefined, nodeIds);
   const warnings = [...pipelines.values()].flatMap(({ spec: { id, nodeId }, pauses }) => {
     if (!access.mayUse(id)) return [];

@@ -142,10 +142,11 @@ function addQueries(
     const [pipeline, hosting, notices] = found;
     // Taken first, so that records do not seem younger than they are.
     const wallMs = clock.wall();
-    const { stages, ledger, manifestFiles = [] } = await progress.report(pipelineId);
+    const { stages, ledger, manifestFiles = [], nodeIds = [] } = await progress.report(pipelineId);
     const status = {
       ...toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs),
       manifest_files: [...manifestFiles],
+      node_ids: [...nodeIds],
     };
     return { found: true, config: toPipelineConfig(withoutPasswords(pipeline.spec)), status };
   });

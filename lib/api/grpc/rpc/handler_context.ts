@@ -92,6 +92,7 @@ export interface PipelineProgress {
     /** Undefined if the pipeline has no records. */
     readonly ledger?: RecordLedger | undefined;
     readonly manifestFiles?: readonly string[];
+    readonly nodeIds?: readonly number[];
   }>;
   /** Versions and resources of the healthy nodes. */
   usage?(): Promise<readonly NodeUsage[]>;

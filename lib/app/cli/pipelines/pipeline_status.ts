@@ -216,6 +216,9 @@ function compareTimes(a: Time, b: Time): number {
   return Number(a?.seconds ?? 0) - Number(b?.seconds ?? 0) || (a?.nanos ?? 0) - (b?.nanos ?? 0);
 }
 
+/** Keeps the node at the end of a problem. */
 function truncate(text: string): string {
-  return text.length <= MAX_LISTED_ERROR ? text : `${text.slice(0, MAX_LISTED_ERROR)}…`;
+  const [node = ""] = / \(on node \d+\)$/.exec(text) ?? [];
+  if (text.length - node.length <= MAX_LISTED_ERROR) return text;
+  return `${text.slice(0, MAX_LISTED_ERROR)}…${node}`;
 }

@@ -54,10 +54,16 @@ export interface NodeStatus {
    */
   "partitions_active"?: number;
   /**
+   * CPU time of the node's main thread over the last 20 seconds; 1 is a whole core.
+   * Not set while the cluster has a node of version 0.7.0 or older.
+   */
+  "load"?: number | string;
+  /**
    * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
    */
   "is_worker"?: boolean;
   "_partitions_active"?: "partitions_active";
+  "_load"?: "load";
 }
 
 export interface NodeStatus__Output {
@@ -104,8 +110,14 @@ export interface NodeStatus__Output {
    */
   "partitions_active"?: number;
   /**
+   * CPU time of the node's main thread over the last 20 seconds; 1 is a whole core.
+   * Not set while the cluster has a node of version 0.7.0 or older.
+   */
+  "load"?: number;
+  /**
    * The node runs pipelines, but never votes; its role is LEARNER. Also set if it does not respond.
    */
   "is_worker": boolean;
   "_partitions_active"?: "partitions_active";
+  "_load"?: "load";
 }

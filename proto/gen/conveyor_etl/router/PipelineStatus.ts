@@ -55,6 +55,10 @@ export interface PipelineStatus {
    * Paths on the nodes that apply the pipeline from a directory of manifests, and so undo other changes.
    */
   "manifest_files"?: (string)[];
+  /**
+   * The nodes that own its partitions, ascending. Empty if the cluster has only one node.
+   */
+  "node_ids"?: (number | string | Long)[];
 }
 
 export interface PipelineStatus__Output {
@@ -90,4 +94,8 @@ export interface PipelineStatus__Output {
    * Paths on the nodes that apply the pipeline from a directory of manifests, and so undo other changes.
    */
   "manifest_files": (string)[];
+  /**
+   * The nodes that own its partitions, ascending. Empty if the cluster has only one node.
+   */
+  "node_ids": (string)[];
 }

@@ -46,6 +46,7 @@ function toUsage(node: NodeStatus__Output): Pick<ClusterNode, "version" | NodeUs
     version,
     partitions_owned: isKnown ? partitions_owned : null,
     partitions_active: node.partitions_active ?? null,
+    load: node.load ?? null,
     dead_letters: isKnown ? Number(node.dead_letters) : null,
     memory_bytes: isKnown ? Number(memory_bytes) : null,
     disk_free_bytes: isDiskKnown ? Number(disk_free_bytes) : null,
@@ -56,6 +57,7 @@ function toUsage(node: NodeStatus__Output): Pick<ClusterNode, "version" | NodeUs
 type NodeUsage =
   | "partitions_owned"
   | "partitions_active"
+  | "load"
   | "dead_letters"
   | "memory_bytes"
   | `disk_${"free" | "total"}_bytes`;

@@ -22,6 +22,7 @@ export function toPipeline(
     description: config.description,
     created_at: toTime(status.created_at) ?? UNKNOWN_TIME,
     updated_at: toTime(status.updated_at) ?? UNKNOWN_TIME,
+    node_ids: status.node_ids.map(Number),
     max_backlog: Number(config.max_buffered_records) || null,
     stages: config.stages.map((stage) => {
       const stageStatus = status.stage_statuses[stage.id];

@@ -104,6 +104,7 @@ export const pipeline = pipelineSummary.extend({
   description: z.string(),
   created_at: time,
   updated_at: time,
+  node_ids: z.array(count).describe("Owners of its partitions; empty on a single node"),
   max_backlog: count.nullable().describe("Sources pause at this backlog; null for the default"),
   stages: z.array(stage),
   edges: z.array(edge),

@@ -29,6 +29,8 @@ type StatusData = {
     readonly match_index: number;
     /** The node's share of the work; null if it is unknown. */
     readonly partitions_active: number | null;
+    /** 1 is a whole core; null if it is unknown. */
+    readonly load: number | null;
   }[];
 };
 
@@ -88,6 +90,7 @@ function statusData(status: ClusterStatus): StatusData {
       healthy: node.healthy,
       match_index: Number(node.match_index),
       partitions_active: node.partitions_active ?? null,
+      load: node.load ?? null,
     })),
   };
 }

@@ -17,6 +17,7 @@ const STATUS = {
       healthy: true,
       match_index: 17,
       partitions_active: 4,
+      load: 0.824,
     },
     {
       id: 2,
@@ -25,6 +26,7 @@ const STATUS = {
       healthy: true,
       match_index: 17,
       partitions_active: 0,
+      load: 0,
     },
     {
       id: 3,
@@ -33,16 +35,17 @@ const STATUS = {
       healthy: false,
       match_index: 9,
       partitions_active: null,
+      load: null,
     },
   ],
 };
 
 Deno.test("status shows health, leader and nodes", () =>
   withServer(async (_server, runOnServer) => {
-    const nodes = `NODE   ADDRESS          ROLE       HEALTHY   MATCH INDEX   PARTITIONS
-1      10.0.0.1:50052   follower   yes       17            4
-2      10.0.0.2:50052   leader     yes       17            0
-3      10.0.0.3:50052   follower   no        9             -
+    const nodes = `NODE   ADDRESS          ROLE       HEALTHY   MATCH INDEX   PARTITIONS   LOAD
+1      10.0.0.1:50052   follower   yes       17            4            82%
+2      10.0.0.2:50052   leader     yes       17            0            0%
+3      10.0.0.3:50052   follower   no        9             -            -
 `;
     assert.equal(
       (await runOnServer("status")).out,

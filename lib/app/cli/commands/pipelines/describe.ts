@@ -68,6 +68,7 @@ function formatFields(
     ["Updated", formatTime(status?.updated_at)],
     ["Metadata", metadata.join(", ")],
     ["Node", config.node_id === "0" ? "" : config.node_id],
+    ["Runs on", status?.node_ids.map((id) => `node ${id}`).join(", ") ?? ""],
     ["Buffer", formatBuffer(config)],
     ["Dead letters", formatDeadLetterConfig(config)],
     ["Paused", status?.paused_stages.join(", ") ?? ""],

@@ -40,6 +40,12 @@ export const NODE_COLUMNS: readonly Column<ClusterNode>[] = [
     cell: ({ memory_bytes: bytes }) => bytes !== null && formatBytes(bytes),
   },
   {
+    title: "Load",
+    label: "Load",
+    isNumber: true,
+    cell: ({ load }) => typeof load === "number" && `${Math.round(100 * load)} %`,
+  },
+  {
     title: "Active partitions",
     label: "Partitions",
     isNumber: true,

@@ -32,6 +32,7 @@ export function PipelinePage(): JSX.Element {
           <>
             <span class="muted desk">
               version {pipeline.version}, applied <Time at={pipeline.updated_at} />
+              {describeNodes(pipeline)}
             </span>
             <PipelineActions pipeline={pipeline} />
           </>
@@ -48,6 +49,10 @@ export function PipelinePage(): JSX.Element {
         )}
     </>
   );
+}
+
+function describeNodes({ node_ids: ids = [] }: Pipeline): string {
+  return ids.length === 0 ? "" : `, on ${ids.length === 1 ? "node" : "nodes"} ${ids.join(", ")}`;
 }
 
 function Panels({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element {
