@@ -14,6 +14,7 @@ import {
   departWorker,
   Dispatcher,
   findMissingRecords,
+  handOverHistory,
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
@@ -347,7 +348,11 @@ async function stopDelivery(components: Components): Promise<void> {
   ]);
   await components.sources?.stop();
   await components.dispatcher?.stop(STOP_GRACE_MS);
-  await components.history?.stop();
+  const { dir, node, history } = components;
+  if (dir?.identity.get().isWorker && node && history) {
+    await handOverHistory(node.controlPlane, history, systemTimers);
+  }
+  await history?.stop();
   await components.records?.stop();
 }
 

@@ -104,6 +104,8 @@ const ROWS = {
   /** Not a field of `replay` or `discard`: a node that ignores it would change all dead letters. */
   search: row(c.fields<{ query: SearchQuery; range: DeadLetterRange }>(), c.json<SearchResult>()),
   history: row(c.fields<{ pipelineId: string; from: number }>(), c.json<PipelineHistory>()),
+  /** From `LOAD_VERSION` on. */
+  adopt_history: row(c.fields<{ pipelineId: string; history: PipelineHistory }>(), c.EMPTY),
   waiting: row(c.fields<{ pipelineId: string; limit: number }>(), c.json<all.WaitingRecord[]>()),
   search_waiting: row(
     c.fields<{ pipelineId: string; limit: number; where: string }>(),

@@ -90,6 +90,7 @@ export const PEER_SAMPLES: Samples = {
     },
   ],
   history: [{ pipelineId, from: 5 }, { isRecorded: true, points: [], events: [] }],
+  adopt_history: [{ pipelineId, history: { isRecorded: true, points: [], events: [] } }, undefined],
   waiting: [
     { pipelineId, limit: 1 },
     [{ record: "AQ==", nodeId: origin, since: 5, isTruncated: false, stageId: "s" }],

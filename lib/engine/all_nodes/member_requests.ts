@@ -25,7 +25,7 @@ export type MemberRequestOptions = {
   readonly balancer: Pick<Balancer, "handlers" | "countShare" | "load" | "problems">;
   readonly stats: PipelineStatsReader;
   readonly readUsage: () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
-  readonly history?: Pick<HistoryRecorder, "read">;
+  readonly history?: Pick<HistoryRecorder, "read" | "adopt">;
   readonly manifestFileOf?: (pipelineId: string) => string | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -95,6 +95,7 @@ export class MemberRequestHandler {
         if (history === undefined) throw new ConveyorError("unimplemented", "no history");
         return history;
       },
+      adopt_history: ({ pipelineId, history }) => this.options.history?.adopt(pipelineId, history),
       waiting: async (
         query,
       ) => [...(await findWaitingRecords(records, clock, { ...query, where: "true" })).records],

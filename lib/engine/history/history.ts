@@ -76,7 +76,7 @@ export class History {
       const pipeline = byId.get(id);
       const isBehind = (pipeline?.modifiedRevision ?? -1) < known.revision;
       if (isBehind && !isCaughtUp && !this.#current.has(id)) byId.delete(id);
-      else if (pipeline?.createdAt !== known.createdAt) this.#forget(id);
+      else if (pipeline?.createdAt !== known.createdAt) this.forget(id);
     }
     for (const [id, pipeline] of byId) {
       const track = tracks.get(id);
@@ -141,6 +141,40 @@ export class History {
     return { isRecorded: true, points, events };
   }
 
+  /** What only this node knows of the pipeline; undefined if there is nothing. */
+  readOwn(pipelineId: string): PipelineHistory | undefined {
+    const { hours, tracks } = this.saved;
+    const events = tracks.get(pipelineId)?.events.filter(({ nodeId }) => nodeId !== 0) ?? [];
+    const hasValues = hours.values().some(({ values }) => values.has(pipelineId));
+    if (!hasValues && events.length === 0) return undefined;
+    const points = this.read(pipelineId, 0).points.filter((it) =>
+      FIELDS.some((name) => it[name] > 0)
+    );
+    return { isRecorded: true, points, events };
+  }
+
+  /** Adds the result of `readOwn` on another node. */
+  adopt(pipelineId: string, { points, events }: PipelineHistory): void {
+    const track = this.saved.tracks.get(pipelineId);
+    if (track === undefined) return;
+    for (const point of points) {
+      const hour = this.#openHour(Math.floor(point.at / HOUR_MS));
+      const minute = Math.floor(point.at / MINUTE_MS) % MINUTES;
+      const values = hour.values.get(pipelineId) ?? new Float32Array(MINUTES * FIELDS.length);
+      hour.values.set(pipelineId, values);
+      hour.sampledMs[minute] ||= point.sampledMs;
+      this.#changes.hours.add(hour);
+      for (const [i, field] of FIELDS.entries()) {
+        const at = minute * FIELDS.length + i;
+        values[at] = field === "lagMs"
+          ? Math.max(values[at]!, point[field])
+          : values[at]! + point[field];
+      }
+    }
+    for (const event of events) this.#add(track.events, event);
+    track.events.sort((a, b) => a.at - b.at);
+  }
+
   #noteBlock(track: Track, before: Reading["blocked"], blocked: Reading["blocked"], now: Millis) {
     if (before?.stageId === blocked?.stageId) return;
     const { nodeId } = this;
@@ -159,7 +193,7 @@ export class History {
     this.#changes.hasEvents = true;
   }
 
-  #forget(id: string): void {
+  forget(id: string): void {
     this.saved.tracks.delete(id);
     this.#current.delete(id);
     this.#changes.hasEvents = true;
@@ -175,6 +209,11 @@ export class History {
     for (const other of hours.keys()) {
       if (other > number + 1 || other < number - HISTORY_LIMITS.hours) hours.delete(other);
     }
+    return this.#openHour(number);
+  }
+
+  #openHour(number: number): Hour {
+    const { hours } = this.saved;
     const hour = hours.get(number) ??
       { number, sampledMs: new Float32Array(MINUTES), values: new Map() };
     hours.set(number, hour);

@@ -53,6 +53,25 @@ export class HistoryRecorder {
     return this.options.history.read(pipelineId, from);
   }
 
+  adopt(pipelineId: string, history: PipelineHistory): void {
+    if (this.#cancelObserve !== undefined) this.#observe();
+    this.options.history.adopt(pipelineId, history);
+  }
+
+  /** Forgets what `send` has passed on, so that it counts once if this node returns. Fails as `send` does. */
+  async handOver(
+    send: (pipelineId: string, history: PipelineHistory) => Promise<void>,
+  ): Promise<void> {
+    const { history } = this.options;
+    this.#sample();
+    for (const id of [...history.saved.tracks.keys()]) {
+      const own = history.readOwn(id);
+      if (own === undefined) continue;
+      await send(id, own);
+      history.forget(id);
+    }
+  }
+
   async stop(): Promise<void> {
     const { history, clock } = this.options;
     this.#unwatch();

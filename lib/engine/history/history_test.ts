@@ -81,3 +81,20 @@ Deno.test("a damaged file costs its part of the history", () =>
     );
     assert.equal(warnings.length, 2);
   }));
+
+Deno.test("a node that adopts a history shows what both nodes have shown", () => {
+  const [voter, worker] = [1, 2].map((id) => {
+    const history = new History(id);
+    history.observe([pipeline("p"), pipeline("idle")], 0, true);
+    for (const minute of [0, 1, 70 * id]) {
+      const blocked = minute === 1 ? { stageId: "sink", message: "down", at: id } : undefined;
+      const values = { ...reading({ accepted: minute * id, backlog: id, lagMs: id }), blocked };
+      history.sample(new Map([["p", values]]), minute * MINUTE, 5_000);
+    }
+    return history;
+  }) as [History, History];
+  const before = mergeHistories([voter.read("p", 0), worker.read("p", 0)]);
+  voter.adopt("p", worker.readOwn("p")!);
+  assert.deepEqual(voter.read("p", 0), before);
+  assert.equal(worker.readOwn("idle"), undefined);
+});
