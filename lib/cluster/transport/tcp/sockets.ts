@@ -63,12 +63,25 @@ export const plainSockets: Sockets = {
   },
   dial({ host, port }, ready) {
     const socket = net.connect({ host, port }, () => {
+      if (resetIfSelfConnected(socket)) return;
       socket.setNoDelay();
       ready();
     });
     return socket;
   },
 };
+
+/**
+ * A dial of an unused local port can get that port as its own, and then connects to itself. After a normal close,
+ * TIME_WAIT would keep a node from listening there for a minute.
+ */
+function resetIfSelfConnected(socket: Socket): boolean {
+  const { localAddress, localPort, remoteAddress, remotePort } = socket;
+  const isSelf = localPort !== undefined && localPort === remotePort &&
+    localAddress === remoteAddress;
+  if (isSelf) socket.resetAndDestroy();
+  return isSelf;
+}
 
 function cannotListen({ host, port }: HostPort, error: Error): ConveyorError {
   const reason = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message)

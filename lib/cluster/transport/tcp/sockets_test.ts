@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import net from "node:net";
+import { freeAddress } from "../../../../scripts/ports.ts";
 import { formatAddress, parseAddress, plainSockets } from "./sockets.ts";
 
 Deno.test("addresses are parsed and formatted", () => {
@@ -27,4 +29,17 @@ Deno.test("listening on a port in use fails with a clear error", async () => {
       `cannot listen on 127.0.0.1:${port}: the port is in use; stop the other process, or set another --raft-addr`,
   });
   await taken.close();
+});
+
+Deno.test("a socket that connects to itself is closed without being used", async () => {
+  const at = parseAddress(freeAddress());
+  const { connect } = net;
+  // The system selects this local port once in thousands of dials.
+  const options = { ...at, localAddress: at.host, localPort: at.port };
+  Reflect.set(net, "connect", (_: unknown, ready: () => void) => connect(options, ready));
+  const outcome = Promise.withResolvers<string>();
+  const socket = plainSockets.dial(at, () => outcome.resolve("ready"));
+  net.connect = connect;
+  socket.on("error", () => {}).on("close", () => outcome.resolve("closed"));
+  assert.equal(await outcome.promise.finally(() => socket.destroy()), "closed");
 });
