@@ -1,4 +1,5 @@
 /** Opens the data directory and the Raft port, and makes the node a member of its cluster. */
+import { WaitingNotice } from "../api/grpc/mod.ts";
 import { type Metrics, timedLogStore } from "../api/metrics/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import { FatalError, type Incarnation, type NodeId } from "../base/mod.ts";
@@ -118,6 +119,7 @@ async function startWithId(
   options.onDirOpened();
   const port = await openPort(dir.identity.get(), config, options);
   components.port = port;
+  const notice = new WaitingNotice(node.listenAddr.hostPort, options.access.grpc, systemTimers);
   const member = await startNode({
     ...system,
     stores: { ...dir, log: timedLogStore(dir.log, systemClock, (took) => metrics.onCommit(took)) },
@@ -138,6 +140,7 @@ async function startWithId(
     retention: config.retention,
     ownerTimeoutMs: config.records.ownerTimeoutSecs * 1_000,
     tracing: options.tracing,
-  });
+    onMissingPeers: (report) => notice.show(report),
+  }).finally(() => notice.close());
   return { dir, member };
 }

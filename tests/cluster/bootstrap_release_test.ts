@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { type ClusterNode, PROTOS, type TestCluster, withNodes } from "../support/cluster.ts";
 import { registerRequest } from "../support/requests.ts";
-import { sleep } from "../support/until.ts";
+import { retry, sleep } from "../support/until.ts";
+import { cli } from "./webhooks.ts";
 
 const { Register, ListServices } = PROTOS.registry;
 
@@ -127,4 +128,16 @@ Deno.test("a single node ignores a later --peers and logs it", () =>
     await one!.start();
     await one!.process.event(/^--peers is ignored/);
     await assertAvailable([one!], "a");
+  }));
+
+Deno.test("status names the members for which the first node waits", () =>
+  withNodes({ size: 2 }, async (cluster) => {
+    cluster.node(1).spawn();
+    await retry("status names the member", async () => {
+      const { code, stderr } = await cli(cluster.node(1), "status");
+      assert.equal(code, 1);
+      assert.ok(stderr.includes(`waiting for ${cluster.node(2).addresses.raft}`), stderr);
+    });
+    await cluster.node(2).start();
+    await cluster.node(1).waitUntilServing();
   }));

@@ -20,3 +20,4 @@ export type {
 } from "./rpc/handler_context.ts";
 export type { ClientMethod, GrpcCaller, LocalCallOptions, LocalCalls } from "./rpc/local_calls.ts";
 export { type GrpcServer, startGrpcServer } from "./server.ts";
+export { WaitingNotice } from "./waiting_notice.ts";

@@ -47,3 +47,6 @@ export const CLI_LIMITS = {
   /** Bytes of the `:authority` header of a health check. Longer host names are truncated. */
   authorityBytes: 126,
 } as const;
+
+/** The start of the line with which a node answers on its gRPC port while it waits for its peers. */
+export const WAITING_NOTICE = "the node waits for its --peers: ";

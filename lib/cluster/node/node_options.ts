@@ -36,6 +36,8 @@ export type NodeOptions = {
   readonly onFatal: (error: FatalError) => void;
   /** This node was removed from its cluster. The caller has to stop it. */
   readonly onRemoved?: (message: string) => void;
+  /** The formation of the cluster waits for the members that `report` names. */
+  readonly onMissingPeers?: (report: string) => void;
   /** Aborts the formation of a cluster. */
   readonly signal: AbortSignal;
   /** Maximum memory size of the replicated state; unlimited by default. */

@@ -27,6 +27,7 @@ export type FormationOptions = {
   readonly timers: Timers;
   readonly logger: NodeLogger;
   readonly signal: AbortSignal;
+  readonly onMissingPeers?: (report: string) => void;
 };
 
 /**
@@ -132,6 +133,7 @@ class Formation {
       if (report !== undefined && isDue) {
         const reason = [...this.#failures.values()].sort().join("; ");
         logger.info(report, reason === "" ? {} : { reason });
+        if (this.#joining === undefined) this.#options.onMissingPeers?.(report);
         lastReport = report;
         sinceReportMs = 0;
       }

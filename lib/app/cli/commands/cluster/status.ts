@@ -1,13 +1,14 @@
 import type { GetClusterStatusResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import { sleep } from "../../../../base/wait.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type ClusterClient, withClient } from "../../client.ts";
+import { type ClusterClient, NoNodeError, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
 import { escapeControlCharacters, formatEnum } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printItem, printResult } from "../../output/output.ts";
 import { formatNodes } from "../../resources/cluster.ts";
+import { findWaitingNodes } from "../../waiting_nodes.ts";
 
 type ClusterStatus = GetClusterStatusResponse__Output;
 
@@ -55,7 +56,14 @@ async function printStatus(
   client: ClusterClient,
 ): Promise<void> {
   const { watch, output } = invocation;
-  const status = await client.call(loadProtos().admin.GetClusterStatus, {});
+  const status = await client.call(loadProtos().admin.GetClusterStatus, {}).catch(
+    async (error: unknown) => {
+      const waiting = error instanceof NoNodeError
+        ? await findWaitingNodes(invocation.servers, io)
+        : [];
+      throw waiting.length === 0 ? error : new NoNodeError(waiting.join("\n"));
+    },
+  );
   if (watch && output === "table" && io.isTerminal) io.out(CLEAR_SCREEN);
   const print = watch ? printItem : printResult;
   print(io, invocation, statusData(status), () => formatStatus(status));
