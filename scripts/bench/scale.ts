@@ -1,7 +1,10 @@
 /** What a second process gains, and what many pipelines cost. Each row has the medians of alternating runs. */
+import { PROGRAM } from "../program.ts";
 import { type Bench, type BenchOptions, format, percentile, type Rows } from "./bench.ts";
-import { measureRate } from "./scale/busy_pipelines.ts";
+import { IDLE_PIPELINES, measureRate } from "./scale/busy_pipelines.ts";
 import { type IdleCost, measureIdle } from "./scale/idle_pipelines.ts";
+import { measurePushes } from "./scale/worker_pushes.ts";
+import { findBaseline } from "./support/versions.ts";
 
 const HEADER = ["measure", "base", "scaled", "ratio"];
 const FEW_PIPELINES = 200;
@@ -17,6 +20,7 @@ export const scaling: Bench = {
   ) => [
     HEADER,
     ...await compareWorker(options),
+    ...await comparePushes(options),
     ...await compareIdle(options),
     ...await compareSimulated(options),
   ],
@@ -26,8 +30,14 @@ export const scaling: Bench = {
 export const scaleParts: readonly Bench[] = [
   {
     name: "scale_worker",
-    title: "Two busy pipelines on one node, and on a node and a worker",
+    title: "Two busy pipelines among idle ones: on one node, and on a node and a worker",
     run: async (options) => [HEADER, ...await compareWorker(options)],
+  },
+  {
+    name: "scale_pushes",
+    title:
+      "Pushes to a worker beside three voters, with the version in BASELINE_BUNDLE as the base",
+    run: async (options) => [HEADER, ...await comparePushes(options)],
   },
   {
     name: "scale_idle",
@@ -61,12 +71,30 @@ async function compareSimulated({ scale }: BenchOptions): Promise<Rows> {
 
 async function compareWorker({ scale, rounds }: BenchOptions): Promise<Rows> {
   const alone: number[] = [];
-  const withWorker: number[] = [];
+  const first: number[] = [];
+  const last: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    alone.push(await measureRate({ hasWorker: false, scale }));
-    withWorker.push(await measureRate({ hasWorker: true, scale }));
+    alone.push(await measureRate({ hasWorker: false, order: "first", scale }));
+    first.push(await measureRate({ hasWorker: true, order: "first", scale }));
+    last.push(await measureRate({ hasWorker: true, order: "last", scale }));
   }
-  return [rowOf("records/s without and with a worker", alone, withWorker, 0)];
+  const name = "records/s without and with a worker, 2 busy";
+  return [
+    rowOf(`${name} before ${IDLE_PIPELINES} idle`, alone, first, 0),
+    rowOf(`${name} after ${IDLE_PIPELINES} idle`, alone, last, 0),
+  ];
+}
+
+async function comparePushes({ scale, rounds }: BenchOptions): Promise<Rows> {
+  const baseline = findBaseline();
+  const base: number[] = [];
+  const own: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    if (baseline !== undefined) base.push(await measurePushes(baseline, scale));
+    own.push(await measurePushes(PROGRAM, scale));
+  }
+  const name = "records/s pushed to a worker, baseline and this version";
+  return [baseline ? rowOf(name, base, own, 0) : [name, "-", format(percentile(own, 0.5), 0), "-"]];
 }
 
 async function compareIdle({ scale, rounds }: BenchOptions): Promise<Rows> {

@@ -155,7 +155,15 @@ Deno.test("task bench scale shows the gain of a worker and the cost of many pipe
   const args = ["task", "--quiet", "bench", "scale", "--scale=0.02", "--rounds=1"];
   const { code, stdout, stderr } = await runDeno(args);
   assert.equal(code, 0, stderr);
-  assert.match(stdout, /^records\/s without and with a worker +[1-9]\d* +[1-9]\d* +\d/m);
+  assert.match(
+    stdout,
+    /^records\/s without and with a worker, .* before 30 idle +[1-9]\d* +[1-9]\d* +\d/m,
+  );
+  assert.match(
+    stdout,
+    /^records\/s without and with a worker, .* after 30 idle +[1-9]\d* +[1-9]\d* +\d/m,
+  );
+  assert.match(stdout, /^records\/s pushed to a worker, .* version +\S+ +[1-9]\d* /m);
   assert.match(stdout, /^seconds of get pipelines, 4 and 40 pipelines +\d\.\d+ +\d/m);
 });
 

@@ -16,7 +16,11 @@ export async function runOn(cluster: TestCluster, ...args: string[]): Promise<vo
   if (code !== 0) throw new Error(`${args[0]} failed: ${stderr || stdout.match(/.* failed: .*/)}`);
 }
 
-export async function applySpecs(cluster: TestCluster, specs: readonly object[]): Promise<void> {
+export async function applySpecs(
+  cluster: TestCluster,
+  specs: readonly object[],
+  commandCount: number = APPLY_COMMANDS,
+): Promise<void> {
   const manifests = specs.map((spec, i) =>
     JSON.stringify({
       apiVersion: "conveyor.etl/v1",
@@ -25,7 +29,7 @@ export async function applySpecs(cluster: TestCluster, specs: readonly object[])
       spec,
     })
   );
-  const files = Map.groupBy(manifests, (_, i) => i % APPLY_COMMANDS);
+  const files = Map.groupBy(manifests, (_, i) => i % commandCount);
   await Promise.all(Array.from(files, async ([number, own]) => {
     const path = `${cluster.dir}/pipelines-${number}.yaml`;
     await Deno.writeTextFile(path, own.join("\n---\n"));
