@@ -17,19 +17,22 @@ export type ArrivalsOptions = {
   readonly onChange: () => void;
 };
 
-/** A pipeline that has delivered nothing on this node since it got a partition. */
+/** A pipeline that has got a partition on this node, and has yet to show that it flows. */
 type Trial = {
   /** By their keys. The target is the last owner. */
   readonly partitions: Map<string, Return>;
   readonly deliveredCount: number;
   readonly offeredAt: Millis;
-  blockedSince: Millis | undefined;
+  /** When it was first and last found blocked. */
+  blocked: { readonly since: Millis; readonly at: Millis } | undefined;
 };
 
 type Refusal = { readonly reason: string; readonly until: Millis };
 
 /** A move that has not happened in this time was given up. */
 const TRANSFER_MS: Millis = 5_000;
+/** A source whose attempts time out shows no problem for up to so long. */
+const ATTEMPT_MS: Millis = 45_000;
 const CHECK_MS: Millis = 2_000;
 
 /** Watches the partitions that have moved here. Only a delivery shows that a secret is valid, and a sink reachable. */
@@ -62,7 +65,7 @@ export class Arrivals {
           partitions,
           deliveredCount,
           offeredAt,
-          blockedSince: undefined,
+          blocked: undefined,
         });
       }
     }
@@ -80,20 +83,23 @@ export class Arrivals {
 
   #judge(pipelineId: string, trial: Trial, now: Millis): void {
     const { records, dispatcher } = this.options;
-    if (this.#countDelivered(pipelineId) > trial.deliveredCount) {
-      this.#trials.delete(pipelineId);
-      return this.#accept(pipelineId);
-    }
     const owned = [...trial.partitions.values()].filter((id) => this.#owns(id));
     if (owned.length === 0 || records.pipelines.get(pipelineId) === undefined) {
       if (now - trial.offeredAt >= TRANSFER_MS) this.#trials.delete(pipelineId);
       return;
     }
-    const reason = findStageProblem(dispatcher, pipelineId) ??
+    const hasDelivered = this.#countDelivered(pipelineId) > trial.deliveredCount;
+    // A backlog that has moved along is delivered even if the source fails.
+    const reason = (hasDelivered ? undefined : findStageProblem(dispatcher, pipelineId)) ??
       owned.values().map(({ sourceId }) => findSourceProblem(records, sourceId)).find(Boolean);
-    if (reason === undefined) return void (trial.blockedSince = undefined);
-    trial.blockedSince ??= now;
-    const isLasting = now - trial.blockedSince >= PLACEMENT_LIMITS.blockedMs;
+    if (reason === undefined) {
+      if (now - (trial.blocked?.at ?? trial.offeredAt) < ATTEMPT_MS) return;
+      trial.blocked = undefined;
+      if (hasDelivered) this.#trials.delete(pipelineId);
+      return this.#accept(pipelineId);
+    }
+    trial.blocked = { since: trial.blocked?.since ?? now, at: now };
+    const isLasting = now - trial.blocked.since >= PLACEMENT_LIMITS.blockedMs;
     if (isLasting && !this.refused.has(pipelineId)) this.#refuse(pipelineId, reason, now);
   }
 

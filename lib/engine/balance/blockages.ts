@@ -1,5 +1,6 @@
 /** What the plan needs to know about a partition that does not flow on this node. */
 import { findWritten, type Partition } from "../buffer/mod.ts";
+import { findDelivery } from "../dispatch/departing_lanes.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
 
@@ -24,12 +25,25 @@ export function findStageProblem(dispatcher: Dispatcher, pipelineId: string): st
 
 /** Whether a sink has, or may be getting, a record of the partition's open batches. */
 export function hasOpenWrites(dispatcher: Dispatcher, partition: Partition): boolean {
-  return partition.pipelineIds().values().some((id) => {
-    if (dispatcher.held.has(id, partition)) return true;
+  const hasCall = partition.pipelineIds().values().some((id) => {
     const core = dispatcher.runner(id)?.driver.core;
-    if (core === undefined) return false;
-    return core.batchesOf(partition).some((batch) =>
-      core.expectsAnswer || findWritten(core.receiptsOf(batch, true)).size > 0
-    );
+    return core?.expectsAnswer === true && core.batchesOf(partition).length > 0;
+  });
+  return hasCall || isPartlyWritten(dispatcher, partition);
+}
+
+/** Whether no wait would let the partition leave without a repeat. */
+export function isTiedToNode(dispatcher: Dispatcher, partition: Partition): boolean {
+  return findDelivery(dispatcher, partition) === "blocked" &&
+    isPartlyWritten(dispatcher, partition);
+}
+
+function isPartlyWritten(dispatcher: Dispatcher, partition: Partition): boolean {
+  return partition.pipelineIds().values().some((id) => {
+    const core = dispatcher.runner(id)?.driver.core;
+    return dispatcher.held.has(id, partition) ||
+      core?.batchesOf(partition).some((batch) =>
+        findWritten(core.receiptsOf(batch, true)).size > 0
+      );
   });
 }

@@ -13,7 +13,7 @@ import { partitionKey } from "../copies/ownership/partition_queue.ts";
 import { sendFinishedKeys } from "../copies/records/send_keys.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { findSourceProblem, hasOpenWrites } from "./blockages.ts";
+import { findSourceProblem, hasOpenWrites, isTiedToNode } from "./blockages.ts";
 import type { Move, MoveRequest, OfferRequest } from "./messages.ts";
 import { findMobility } from "./mobility.ts";
 
@@ -127,7 +127,7 @@ export class Mover {
     if (findMobility(plane.localState, pipelines, move.sourceId) !== "movable") return true;
     if (partition.departure !== undefined) return false;
     if (this.options.mustKeepReading(move)) return true;
-    if (move.isRescue) return false;
+    if (move.isRescue) return isTiedToNode(this.options.dispatcher, partition);
     // The next owner would take the outage for a fault of its own.
     if (findSourceProblem(this.options.records, move.sourceId) !== undefined) return true;
     // A post that waits for room has no time left for a move.

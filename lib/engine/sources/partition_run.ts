@@ -57,6 +57,8 @@ const RECOVERY_MS = 5_000;
 export class PartitionRun {
   readonly ended: Promise<void>;
   hasEnded = false;
+  /** Whether the source has read any record in this run. */
+  hasRead = false;
   /** Why it has ended early. */
   failure: string | undefined;
   readonly #abort = new AbortController();
@@ -154,6 +156,7 @@ export class PartitionRun {
     const push: Push = async (records) => {
       signal.throwIfAborted();
       if (records.length === 0) return { duplicateCount: 0 };
+      this.hasRead = true;
       const reading = { signal, seal, storesFirst: storesFirst(isRebased) };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);

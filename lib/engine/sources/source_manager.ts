@@ -88,7 +88,10 @@ export class SourceManager {
 
   /** See `Progress.stayWhile`. */
   mustKeepReading({ sourceId, partition }: PartitionId): boolean {
-    return this.#sources.get(sourceId)?.runs.get(partition)?.mustStay === true;
+    const run = this.#sources.get(sourceId)?.runs.get(partition);
+    const isFailing = this.options.records.sourceNotices.get(sourceId)?.wait !== undefined;
+    // A source that has failed from its start has nothing to repeat.
+    return run?.mustStay === true && (run.hasRead || !isFailing);
   }
 
   #followPipelines(): void {

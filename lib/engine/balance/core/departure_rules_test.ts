@@ -34,3 +34,12 @@ for (const [name, facts, balance, eviction] of CASES) {
     assert.equal(nextDepartureStep("eviction", { ...FLOWING, ...facts }), eviction);
   });
 }
+
+Deno.test("a blocked partition is rescued only with a backlog that no sink has", () => {
+  const next = (facts: Partial<DepartureFacts>) =>
+    nextDepartureStep("rescue", { ...FLOWING, delivery: "blocked", ...facts });
+  assert.equal(next({ backlog: "untouched", isPushed: true }), "leave");
+  assert.equal(next({ backlog: "untouched", hasLocalPosition: true }), "stay");
+  assert.equal(next({ elapsedMs: BALANCE_LIMITS.rescueMs - 1 }), "halt");
+  assert.equal(next({ elapsedMs: BALANCE_LIMITS.rescueMs }), "stay");
+});
