@@ -9,6 +9,7 @@
 //   --sources                                built-in sources whose input changes while records wait
 //   --routing                                pushes right after changes; addresses that are reused
 //   --balance                                nodes that join, stop, return and pause: the work evens out
+//   --placement                              uneven load, bursts, and nodes that crash or have wrong secrets
 //   --logs                                   the file source alone, on rotating logs; --disk: in a real folder
 //   --orderly                                with --records to --sources: stops only, and no repeat
 
@@ -23,6 +24,7 @@ import {
   simulateBalance,
   simulateEdits,
   simulateExactlyOnce,
+  simulatePlacement,
   simulateRecords,
   simulateRouting,
   simulateSources,
@@ -31,6 +33,7 @@ import {
   sweepEdits,
   sweepExactlyOnce,
   sweepOrderly,
+  sweepPlacement,
   sweepRecords,
   type SweepResult,
   sweepRouting,
@@ -42,7 +45,7 @@ import { runProgram, UsageError } from "./usage_error.ts";
 const DEFAULT_STEPS = 15_000;
 const DEFAULT_TRACE_LINES = 60;
 const USAGE =
-  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --logs [--disk]] [--orderly] [--trace=N]";
+  "usage: deno task sim (--seed=N | --seeds=FROM..TO) [--steps=N | --records | --edits | --exactly-once | --sources | --routing | --balance | --placement | --logs [--disk]] [--orderly] [--trace=N]";
 
 type Simulator = {
   readonly run: (seed: number, traceLines: number) => Promise<RunResult>;
@@ -131,6 +134,7 @@ await runProgram(async (args) => {
       "sources",
       "routing",
       "balance",
+      "placement",
       "orderly",
       "logs",
       "disk",
@@ -148,6 +152,8 @@ await runProgram(async (args) => {
     ? findOrderly(flags)
     : flags.balance
     ? { run: simulateBalance, sweep: sweepBalance }
+    : flags.placement
+    ? { run: simulatePlacement, sweep: sweepPlacement }
     : flags.routing
     ? { run: simulateRouting, sweep: sweepRouting }
     : once

@@ -5,6 +5,7 @@
  *
  * The approach is that of FoundationDB's simulation and TigerBeetle's VOPR: one thread, one seed.
  */
+export { simulatePlacement, sweepPlacement } from "./balance/placement.ts";
 export { simulateBalance, sweepBalance } from "./balance/run.ts";
 export { Coverage } from "./coverage.ts";
 export { simulateEdits } from "./edits/run.ts";

@@ -1,11 +1,17 @@
-// `deno task sim --balance --seeds=FROM..TO` runs other seeds.
+// `deno task sim --balance --seeds=FROM..TO` runs other seeds, and so does `--placement`.
 
 import assert from "node:assert/strict";
-import { explain, freshSeeds, sweepBalance } from "../mod.ts";
+import { explain, freshSeeds, sweepBalance, sweepPlacement } from "../mod.ts";
 import { simulateScale } from "./scale.ts";
 
 Deno.test("the work evens out after each change, without a repeat or a refused push", async () => {
   const { failures, missing } = await sweepBalance(freshSeeds(10));
+  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
+  assert.deepEqual(missing, []);
+});
+
+Deno.test("work goes to idle nodes, and away from those that cannot run it", async () => {
+  const { failures, missing } = await sweepPlacement(freshSeeds(14));
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
   assert.deepEqual(missing, []);
 });

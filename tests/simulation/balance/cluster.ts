@@ -9,6 +9,7 @@ import { RecordDisks } from "../record_path/record_disks.ts";
 import { drawScenario } from "../record_path/scenario.ts";
 import { resultOf, type RunResult } from "../simulation.ts";
 import { World } from "../world.ts";
+import { Hosts } from "./hosts.ts";
 import { BALANCE_CHECKS, BalanceOracle } from "./oracle.ts";
 import { type Pipeline, specOf } from "./pipelines.ts";
 import { Systems } from "./steps.ts";
@@ -22,6 +23,7 @@ const POLL_MS: Millis = 250;
 export class BalanceCluster {
   readonly world: World;
   readonly oracle: BalanceOracle;
+  readonly hosts: Hosts;
   readonly systems: Systems;
 
   constructor(seed: number, nodes: number) {
@@ -35,12 +37,14 @@ export class BalanceCluster {
       ownerTimeout: OWNER_TIMEOUT_MS,
     });
     this.oracle = new BalanceOracle(world);
-    this.systems = new Systems(this.oracle);
+    this.hosts = new Hosts(world);
+    this.systems = new Systems(this.oracle, this.hosts);
     world.invariants.push(this.oracle);
     const disks = new RecordDisks(world, scenario);
     world.recordEnvironment = {
       buffer: { ...scenario.buffer, maxTotalRecords: 100_000, maxPerStage: 100 },
       limits: { batchRecords: 5 },
+      hostOf: (process) => this.hosts.of(process),
       openStore: (process) => disks.open(process),
       connect: (process) => world.sink.connect(process),
     };

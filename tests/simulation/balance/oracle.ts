@@ -13,6 +13,10 @@ export const BALANCE_CHECKS = {
   once: "a move for balance repeats no record",
   pushes: "a move for balance refuses no push",
   complete: "every record arrives",
+  load: "busy pipelines get their own nodes within a minute",
+  needed: "the leader knows how many nodes the work needs",
+  barred: "no partition is on a node that should not run it",
+  back: "a partition that blocks after its move goes back",
 } as const;
 
 /** A written record is committed within this time, also if it waits for an object. */
@@ -27,6 +31,8 @@ export class BalanceOracle implements Invariant {
   readonly name = "balance";
   readonly pipelines: Pipeline[] = [];
   readonly outages: Outage[] = [];
+  /** Nodes that must not get a partition now. */
+  readonly barred = new Set<NodeId>();
   moveCount = 0;
   readonly #owners = new Map<string, NodeId>();
   /** By pipeline, sink and partition; then by the number of the record. */
@@ -41,6 +47,7 @@ export class BalanceOracle implements Invariant {
     for (const { sourceId, partition } of command.partitions) {
       const { owner } = this.world.ledger.reference.offsets.ownership(sourceId, partition);
       if (owner === undefined) continue;
+      if (this.barred.has(owner)) this.world.fail(BALANCE_CHECKS.barred, `n${owner}: ${sourceId}`);
       const before = this.#owners.get(`${partition} ${sourceId}`) ?? owner;
       this.#owners.set(`${partition} ${sourceId}`, owner);
       if (before === owner) continue;
@@ -78,10 +85,15 @@ export class BalanceOracle implements Invariant {
     else this.world.fail(BALANCE_CHECKS.pushes, `${id}: ${reason}`);
   }
 
+  ownerOf(pipeline: Pipeline): NodeId | undefined {
+    return this.world.ledger.reference.offsets.ownership(sourceIdOf(pipeline), 0).owner;
+  }
+
   /** The partitions that count, by running node. `movable` has the nodes with one that is not pinned. */
   countShares(): { shares: Map<NodeId, number>; movable: Set<NodeId>; orphans: string[] } {
     const { ledger: { reference: { offsets, pipelines } }, processes } = this.world;
     const shares = new Map(processes.map(({ nodeId }) => [nodeId, 0]));
+    for (const id of this.barred) shares.delete(id);
     const movable = new Set<NodeId>();
     const orphans: string[] = [];
     for (const pipeline of this.pipelines) {
@@ -127,7 +139,7 @@ export class BalanceOracle implements Invariant {
   findUnread(since: Millis): string | undefined {
     const { ledger: { reference: { pipelines } }, machines } = this.world;
     for (const { id, input, node, partitionCount } of this.pipelines) {
-      if (input !== "topic" && input !== "backlog") continue;
+      if (input === "ending" || input === "webhook" || input === "service") continue;
       if (!pipelines.get(id)?.spec.enabled || machines[node - 1]?.isRunning === false) continue;
       for (let partition = 0; partition < partitionCount; partition++) {
         const writes = this.#writes.get(`${id} table ${partition}`);

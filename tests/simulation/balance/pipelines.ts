@@ -3,8 +3,8 @@ import { loadManifests } from "../../../lib/model/manifest/mod.ts";
 import type { PipelineSpec } from "../../../lib/model/pipeline/mod.ts";
 import type { Random } from "../random.ts";
 
-/** `backlog` is a topic whose sink cannot keep up. */
-export type Input = "topic" | "backlog" | "ending" | "webhook" | "service";
+/** `backlog` is a topic whose sink cannot keep up. `busy` needs half a core, and `endless` always has more to read. */
+export type Input = "topic" | "backlog" | "busy" | "endless" | "ending" | "webhook" | "service";
 
 export type Pipeline = {
   readonly id: string;
@@ -14,7 +14,16 @@ export type Pipeline = {
   readonly node: number;
   /** Whether a second sink holds its records for an object. */
   readonly hasHolds: boolean;
+  /** Whether its first sink needs the variable `AUTH`. */
+  readonly hasSecret?: boolean;
+  readonly hasSourceSecret?: boolean;
+  readonly hasSecondSink?: boolean;
 };
+
+/** The CPU time of a record of a `busy` or `endless` pipeline. */
+export const RECORD_MS = 30;
+const PASSWORD = { password: { env: "AUTH" } } as const;
+const BATCHES: Partial<Record<Input, number>> = { backlog: 10, busy: 25, endless: 25 };
 
 const INPUTS: readonly Input[] = ["topic", "topic", "backlog", "ending", "webhook", "service"];
 
@@ -35,10 +44,13 @@ export function sourceIdOf({ id, input }: Pipeline): string {
 
 /** `changes` replace fields of the manifest's `spec`. */
 export function specOf(pipeline: Pipeline, changes: object = {}): PipelineSpec {
-  const { id: name, input, node, hasHolds } = pipeline;
+  const { id: name, input, node, hasHolds, hasSecret, hasSecondSink } = pipeline;
   const callMs = input === "backlog" ? 1_500 : 20;
+  const recordMs = input === "busy" || input === "endless" ? RECORD_MS : 0;
+  const secret = hasSecret && PASSWORD;
   const sinks = [
-    { id: "table", simulated: { name: "table", callMs, holds: false } },
+    { id: "table", simulated: { name: "table", callMs, holds: false, recordMs, ...secret } },
+    ...hasSecondSink ? [{ id: "log", simulated: { name: "log", callMs, holds: false } }] : [],
     ...hasHolds ? [{ id: "lake", simulated: { name: "lake", callMs: 5, holds: true } }] : [],
   ];
   const content = JSON.stringify({
@@ -52,8 +64,17 @@ export function specOf(pipeline: Pipeline, changes: object = {}): PipelineSpec {
   return loaded.spec;
 }
 
-function sourceOf({ id, input, partitionCount: partitions }: Pipeline): object {
+function sourceOf({ id, input, partitionCount: partitions, hasSourceSecret }: Pipeline): object {
   if (input === "service") return { service: id };
   if (input === "webhook") return { posted: {} };
-  return { counter: { partitions, batch: input === "backlog" ? 10 : 1, ends: input === "ending" } };
+  const batch = BATCHES[input] ?? 1;
+  return {
+    counter: {
+      partitions,
+      batch,
+      ends: input === "ending",
+      waits: input !== "endless",
+      ...hasSourceSecret && PASSWORD,
+    },
+  };
 }

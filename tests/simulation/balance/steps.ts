@@ -3,7 +3,14 @@ import { type Millis, NO_BYTES, type Timers } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
 import { sink, source } from "../../../lib/steps/define_step.ts";
 import { held, type Hold } from "../../../lib/steps/hold.ts";
-import { DONE, type Push, type StepContext, type StepKind } from "../../../lib/steps/step.ts";
+import {
+  DONE,
+  type Push,
+  type StepContext,
+  type StepKind,
+  StepUnavailableError,
+} from "../../../lib/steps/step.ts";
+import { type Hosts, SECRET } from "./hosts.ts";
 import type { BalanceOracle } from "./oracle.ts";
 
 const DECLARATION = { since: 1, summary: "", details: "", example: "" };
@@ -14,10 +21,12 @@ const OBJECT_MS: Millis = 8_000;
 /** The systems that the simulated steps read and write. */
 export class Systems {
   isProducing = true;
+  /** Pipelines whose sources have no new records for now. */
+  silent: ReadonlySet<string> = new Set();
   /** By the timers of a process, and by pipeline. */
   readonly webhooks = new Map<Timers | undefined, Map<string, Push>>();
 
-  constructor(private readonly oracle: BalanceOracle) {}
+  constructor(private readonly oracle: BalanceOracle, private readonly hosts: Hosts) {}
 
   defineSteps(): StepKind[] {
     return [this.#defineCounter(), this.#definePosted(), this.#defineSink()];
@@ -32,14 +41,20 @@ export class Systems {
         batch: z.number(),
         ends: z.boolean(),
         stays: z.boolean().default(false),
+        waits: z.boolean().default(true),
+        password: z.string().default(SECRET),
       }),
       input: () => "stable",
-      create: ({ partitions, batch, ends, stays }, { timers }) => ({
+      create: ({ partitions, batch, ends, stays, waits, password }, { timers, pipelineId }) => ({
         ...partitions > 1 && { partitions: () => Promise.resolve([...Array(partitions).keys()]) },
         run: async ({ partition, from, push, signal, progress }) => {
-          progress?.stayWhile?.(() => stays);
+          // As `poll` does until its first answer.
+          progress?.stayWhile?.(() => stays || password !== SECRET);
+          if (password !== SECRET) throw new Error("wrong password");
           for (let last = from?.sequence ?? 0n; !ends || last === 0n;) {
-            await sleep(timers, this.isProducing ? READ_INTERVAL_MS : 1e9, signal);
+            if (!this.isProducing) await sleep(timers, 1e9, signal);
+            if (waits) await sleep(timers, READ_INTERVAL_MS, signal);
+            if (this.silent.has(pipelineId)) continue;
             await push(Array.from({ length: batch }, () => ({
               sequence: ++last,
               position: NO_BYTES,
@@ -72,14 +87,22 @@ export class Systems {
     return sink({
       ...DECLARATION,
       name: "simulated",
-      options: z.strictObject({ name: z.string(), callMs: z.number(), holds: z.boolean() }),
-      create: ({ callMs, holds }, context) => {
+      options: z.strictObject({
+        name: z.string(),
+        callMs: z.number(),
+        holds: z.boolean(),
+        recordMs: z.number().default(0),
+        password: z.string().default(SECRET),
+      }),
+      create: ({ callMs, holds, recordMs, password }, context) => {
         let object: OpenObject | undefined;
         return {
           call: async (records) => {
+            if (password !== SECRET) throw new StepUnavailableError("wrong password");
             const texts = Array.from(records, ({ text }) => text);
             // Before the answer, so that a call which is cut short shows as a repeat.
             if (!holds) this.oracle.onWritten(context, texts);
+            if (recordMs > 0) await this.hosts.compute(context.timers, recordMs * texts.length);
             await sleep(context.timers, callMs);
             if (!holds) return texts.map(() => DONE);
             if (!object?.isOpen) object = new OpenObject(context, this.oracle);
