@@ -13,11 +13,15 @@ export class Receiver implements AsyncDisposable {
   status = 503;
   /** A request with a higher number finds an outage. */
   limit = Infinity;
+  /** If set, a request without this header gets 401. */
+  authorization: string | undefined;
   readonly #numbers = new Map<string, number[]>();
   readonly #server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
     async (request) => {
       const text = await request.text();
+      const given = request.headers.get("authorization");
+      if (given !== (this.authorization ?? given)) return new Response(null, { status: 401 });
       const status = this.status === 400 && !text.includes("bad") ? 200 : this.status;
       const records: { n: number }[] = status === 200 ? JSON.parse(text || "[]") : [];
       if (records.some(({ n }) => n > this.limit)) return new Response(null, { status: 503 });
