@@ -89,7 +89,10 @@ export async function main(): Promise<number> {
     (await import("./lib/base/memory/mod.ts")).openProcessMemory();
     (await import("./lib/formats/files/descriptor_limit.ts")).readDescriptorLimit();
   }
-  if (program.kind !== "command") (await import("./lib/base/udp/mod.ts")).openUdpTables();
+  if (program.kind !== "command") {
+    (await import("./lib/base/udp/mod.ts")).openUdpTables();
+    (await import("./lib/base/thread/mod.ts")).openThreadTimes();
+  }
   for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
   const startsProgram = program.kind === "command" && program.command.arguments[0]?.isProgram;
   if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });

@@ -1,7 +1,8 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join, resolve } from "@std/path";
 import { type FatalError, MIB, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
-import { readBusyMs, systemClock, systemRng, systemTimers } from "../base/system.ts";
+import { readThreadTimes } from "../base/thread/mod.ts";
+import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import { freeMemoryForSteps, MemoryGuard, memoryLimit } from "../base/memory/mod.ts";
@@ -212,7 +213,7 @@ export async function start(
     movesPartitions: config.records.balance,
     prefersWorkers: config.records.preferWorkers,
     dispatcher,
-    readBusyMs,
+    readThreadTimes,
     crashCounter: openCrashCounter(dir.path),
   });
   const stats = new PipelineStatsReader(records, dispatcher);

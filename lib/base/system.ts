@@ -1,19 +1,12 @@
 /** Clock, timers and randomness of the system. The rest of `lib/` receives them as arguments. */
-import process from "node:process";
 import { setImmediate } from "node:timers";
-import type { Clock, Millis, Timers } from "./time.ts";
+import type { Clock, Timers } from "./time.ts";
 import type { Rng } from "./rng.ts";
 
 export const systemClock: Clock = {
   monotonic: () => performance.now(),
   wall: () => Date.now(),
 };
-
-/** The CPU time of this thread so far. */
-export function readBusyMs(): Millis {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}
 
 /**
  * While it has work, Deno polls its sockets only in every 61st turn of the event loop (Tokio's event interval).

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestCluster, withCluster } from "../support/cluster.ts";
-import { retry, until } from "../support/until.ts";
+import { retry, sleep, until } from "../support/until.ts";
 import {
   applyManifest,
   applyPipelines,
@@ -52,6 +52,8 @@ Deno.test("a worker gets its share and gives it back, without a repeat or a refu
       while (!isDone) {
         const n = ++postCount;
         await Promise.all(hooks.map((name) => post(voter, n, { name })));
+        // A busy node would give partitions away for load, and not by their count.
+        await sleep(100);
       }
     };
     const expectFlow = () =>

@@ -12,7 +12,7 @@ export function addBalanceMetrics(
 ): void {
   families.gauge({
     name: "conveyor_node_load_ratio",
-    help: "CPU time of the main thread per second, over the last 20 seconds.",
+    help: "Busy time of the main thread per second, over the last 20 seconds.",
     read: () => single(getBalancer()?.load),
   });
   families.gauge({

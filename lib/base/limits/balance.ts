@@ -20,11 +20,13 @@ export const BALANCE_LIMITS = {
   releasedMs: 500,
 } as const;
 
-/** A _load_ is the CPU time of a node's thread per second: 1 is a whole core. */
+/** A _load_ is the busy time of a node's thread per second, from 0 to 1. */
 export const LOAD_LIMITS = {
   sampleMs: 4_000,
   /** Loads are means over this time, so that a short burst moves nothing. */
   windowMs: 20_000,
+  /** Waits for a core count as busy time if the thread has work for so much of a sample. */
+  saturated: 0.8,
   /** A node gives work away from this load on. */
   busy: 0.4,
   /** Moves for load must lower it by so much. */
@@ -41,8 +43,8 @@ export const LOAD_LIMITS = {
   batchMs: 0.5,
   recordMs: 0.005,
   byteMs: 0.000_01,
-  /** A partition's busy time is at most so many times its usual cost. */
-  costFactor: 10,
+  /** A partition's CPU time is at most so many times its usual cost. */
+  costFactor: 20,
 } as const;
 
 /** Limits for nodes that crash, or on which pipelines block. */

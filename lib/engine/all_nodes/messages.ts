@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import type { Millis, NodeId } from "../../base/mod.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
 import { decodeRecordId } from "../../model/record/mod.ts";
-import type { NodeProblems } from "../balance/fitness.ts";
+import type { NodeProblems } from "../balance/messages.ts";
 import type { DeadLetterFilter, DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
 import { RecordSelection, type SelectedRecord } from "../dead_letters/record_selection.ts";
 import type { SearchCounts } from "../search/record_search.ts";

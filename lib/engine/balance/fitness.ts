@@ -1,4 +1,3 @@
-import type { Millis } from "../../base/mod.ts";
 import { publicSourceOf } from "../../cluster/state/mod.ts";
 import type { CrashCounter } from "../../cluster/storage/mod.ts";
 import { Arrivals, type ArrivalsOptions } from "./arrivals.ts";
@@ -9,18 +8,11 @@ import {
   findStanding,
   type Standing,
 } from "./core/mod.ts";
+import type { NodeProblems } from "./messages.ts";
 import { SecretChecks, type SecretChecksOptions } from "./secret_checks.ts";
 
 export type FitnessOptions = ArrivalsOptions & SecretChecksOptions & {
   readonly crashCounter: CrashCounter;
-};
-
-/** Why a node gets less work. Nodes exchange this type as JSON. */
-export type NodeProblems = {
-  readonly crashCount: number;
-  /** The rest of the wait after its crashes. */
-  readonly waitMs: Millis;
-  readonly unfit: readonly (readonly [pipelineId: string, reason: string])[];
 };
 
 /** Knows which work this node should get. The node keeps that itself, so it outlives leaders and a worker's id. */

@@ -11,12 +11,14 @@ import {
   type NodeLoad,
 } from "./core/mod.ts";
 
+/** How long the thread has run so far, and how long it has waited for a core, if that is known. */
+type ThreadTimes = { readonly cpuMs: Millis; readonly waitMs?: Millis | undefined };
+
 export type LoadMeterOptions = {
   readonly records: RecordRouter;
   readonly dispatcher: Dispatcher;
   readonly clock: Clock;
-  /** The CPU time of this thread so far. */
-  readonly readBusyMs: () => Millis;
+  readonly readThreadTimes: () => ThreadTimes;
 };
 
 /** Measures the load of this node, and the part of each partition in it. */
@@ -28,11 +30,11 @@ export class LoadMeter {
   /** The cost of the batches since the last sample, by pipeline. */
   readonly #costsMs = new Map<string, Map<Partition, Millis>>();
   #sampledAt: Millis;
-  #busyMs: Millis;
+  #times: ThreadTimes;
 
   constructor(private readonly options: LoadMeterOptions) {
     this.#sampledAt = options.clock.monotonic();
-    this.#busyMs = options.readBusyMs();
+    this.#times = options.readThreadTimes();
     options.records.onBatchEnded = (partition, { pipelineId, count, bytes }) => {
       const { batchMs, recordMs, byteMs } = LOAD_LIMITS;
       const costs = this.#costsMs.get(pipelineId) ?? new Map<Partition, Millis>();
@@ -46,10 +48,12 @@ export class LoadMeter {
     const { sampleMs, windowMs } = LOAD_LIMITS;
     const elapsedMs = this.options.clock.monotonic() - this.#sampledAt;
     if (elapsedMs < sampleMs) return false;
-    const busyMs = this.options.readBusyMs() - this.#busyMs;
+    const before = this.#times;
+    const times = this.#times = this.options.readThreadTimes();
+    const cpuMs = times.cpuMs - before.cpuMs;
+    const waitMs = times.waitMs && before.waitMs ? times.waitMs - before.waitMs : 0;
     this.#sampledAt += elapsedMs;
-    this.#busyMs += busyMs;
-    this.#samples.push({ elapsedMs, busyMs, costsMs: this.#takeCosts() });
+    this.#samples.push({ elapsedMs, cpuMs, waitMs, costsMs: this.#takeCosts() });
     if (this.#samples.length > windowMs / sampleMs) this.#samples.shift();
     this.current = averageLoad(this.#samples);
     if (!hasLoadChanged(this.reported, this.current)) return false;

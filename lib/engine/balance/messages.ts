@@ -1,5 +1,5 @@
 /** What the leader and the other nodes exchange about the plan. Only sent from `BALANCE_VERSION` on. */
-import type { NodeId, Revision } from "../../base/mod.ts";
+import type { Millis, NodeId, Revision } from "../../base/mod.ts";
 import type { PartitionEpoch, PartitionId } from "../../cluster/state/mod.ts";
 import type { NodeLoad, Standing } from "./core/mod.ts";
 
@@ -50,3 +50,11 @@ export type Workload = {
 };
 
 export type WorkloadReport = Workload & { readonly nodeId: NodeId };
+
+/** Why a node gets less work. */
+export type NodeProblems = {
+  readonly crashCount: number;
+  /** The rest of the wait after its crashes. */
+  readonly waitMs: Millis;
+  readonly unfit: readonly (readonly [pipelineId: string, reason: string])[];
+};

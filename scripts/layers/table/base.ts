@@ -50,6 +50,11 @@ export const BASE: Layers = {
     purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
     folders: ["base", "base/telemetry"],
   }),
+  "base/thread": impure({
+    purpose: "How long the main thread has run, and waited for a core",
+    folders: ["base"],
+    packages: ["node:process"],
+  }),
   "base/udp": impure({
     purpose: "Reads UDP sockets in turns, and finds what the kernel has dropped",
     folders: ["base", "base/runtime"],

@@ -79,7 +79,14 @@ export const ENGINE: Layers = {
       },
       balance: {
         purpose: "Drives the plan of all partitions: reports, assignments and moves",
-        folders: ["routing", "copies/ownership", "copies/nodes", "copies/records", "sources"],
+        folders: [
+          "dispatch",
+          "routing",
+          "copies/ownership",
+          "copies/nodes",
+          "copies/records",
+          "sources",
+        ],
       },
       trial: {
         purpose: "Transforms of a pipeline on sample records, without a node",

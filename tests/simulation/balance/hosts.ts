@@ -25,7 +25,9 @@ export class Hosts {
     return {
       prefersWorkers: this.prefersWorkers,
       env: (name) => name === "AUTH" ? this.#secretOf(machine) : undefined,
-      readBusyMs: () => thread.queuedMs - Math.max(0, thread.freeAt - this.world.now),
+      readThreadTimes: () => ({
+        cpuMs: thread.queuedMs - Math.max(0, thread.freeAt - this.world.now),
+      }),
       crashCounter: {
         read: () => this.crashCounts.get(machine) ?? 0,
         write: (count) => void this.crashCounts.set(machine, count),

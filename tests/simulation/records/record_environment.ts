@@ -7,7 +7,7 @@ import type { NodeProcess } from "../machine.ts";
 export type Host = {
   readonly prefersWorkers: boolean;
   readonly env: (name: string) => string | undefined;
-  readonly readBusyMs: () => Millis;
+  readonly readThreadTimes: () => { readonly cpuMs: Millis };
   readonly crashCounter: CrashCounter;
 };
 

@@ -37,7 +37,7 @@ const STOP_GRACE_MS: Millis = 1_000;
 const IDLE_HOST: Host = {
   prefersWorkers: false,
   env: () => undefined,
-  readBusyMs: () => 0,
+  readThreadTimes: () => ({ cpuMs: 0 }),
   crashCounter: { read: () => 0, write: () => {} },
 };
 

@@ -22,6 +22,8 @@ function relieve(shares: readonly Share[], donor: Share): Placement[] {
   for (const partition of heaviestFirst(donor.movable.keys())) {
     const { load, left } = partition;
     if (load < idle || donor.load < Math.min(busy, goal)) break;
+    // The base load can be a part of its own that the estimate misses, and would follow it from node to node.
+    if (left !== undefined && donor.load - donor.node.baseLoad - load < gain) continue;
     const target = findLeastLoaded(
       findTargets(shares, donor, partition).filter(({ node }) =>
         node.isMeasured && !(left?.isRecent && left.nodeId === node.nodeId)

@@ -10,7 +10,9 @@ export type NodeLoad = {
 export type LoadSample = {
   readonly elapsedMs: Millis;
   /** CPU time of the node's thread. */
-  readonly busyMs: Millis;
+  readonly cpuMs: Millis;
+  /** The time in which the thread had work, but no core. */
+  readonly waitMs: Millis;
   /** The estimated cost of what each partition has delivered. */
   readonly costsMs: ReadonlyMap<string, Millis>;
 };
@@ -21,18 +23,25 @@ export const NO_LOAD: NodeLoad = { total: 0, partitions: {} };
 export function averageLoad(samples: readonly LoadSample[]): NodeLoad {
   const { windowMs, costFactor } = LOAD_LIMITS;
   const spanMs = Math.max(windowMs, sum(samples.map(({ elapsedMs }) => elapsedMs)));
-  const busyMs = sum(samples.map((it) => it.busyMs));
+  const busyMs = sum(samples.map(findBusyMs));
+  const cpuMs = sum(samples.map((it) => it.cpuMs));
   const costsMs = new Map<string, Millis>();
   for (const sample of samples) {
     for (const [key, costMs] of sample.costsMs) costsMs.set(key, (costsMs.get(key) ?? 0) + costMs);
   }
   // A node also works for clients and other nodes, which no move would change.
-  const factor = Math.min(costFactor, busyMs / sum([...costsMs.values()]));
+  const factor = busyMs / Math.max(cpuMs / costFactor, sum([...costsMs.values()]));
   const loads = Array.from(costsMs, ([key, ms]) => [key, round(factor * ms / spanMs)] as const);
   return {
     total: round(busyMs / spanMs),
     partitions: Object.fromEntries(loads.filter(([, load]) => load > 0)),
   };
+}
+
+/** A thread that shares its core can be saturated with little CPU time. One that also sleeps loses nothing by waiting. */
+function findBusyMs({ elapsedMs, cpuMs, waitMs }: LoadSample): Millis {
+  const isSaturated = cpuMs + waitMs >= LOAD_LIMITS.saturated * elapsedMs;
+  return Math.min(elapsedMs, isSaturated ? cpuMs + waitMs : cpuMs);
 }
 
 export function findBaseLoad({ total, partitions }: NodeLoad): number {

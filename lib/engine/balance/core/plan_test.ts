@@ -182,3 +182,10 @@ Deno.test("a partition needs at most one node, and idle ones need none of their 
   const loads = [[], [0, 0], [1, 0.01, 0], [0.33, 0.33, 0.33], [0.45, 0.45, 0.45], [0.35, 0.35]];
   assert.deepEqual(loads.map(countNeededNodes), [0, 1, 1, 2, 3, 1]);
 });
+
+Deno.test("a partition whose load is underestimated does not wander from node to node", () => {
+  const all = nodes(3, { baseLoad: 0.6 });
+  assert.deepEqual(describePlan(all, having({ load: 0.3 }, [0, 1])), ["load 2"]);
+  const left = { nodeId: nodeId(3), isRecent: false };
+  assert.deepEqual(describePlan(all, having({ load: 0.3, left }, [0, 1])), []);
+});

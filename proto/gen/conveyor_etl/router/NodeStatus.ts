@@ -54,7 +54,7 @@ export interface NodeStatus {
    */
   "partitions_active"?: number;
   /**
-   * CPU time of the node's main thread over the last 20 seconds; 1 is a whole core.
+   * The part of the last 20 seconds in which the node's main thread was busy, from 0 to 1.
    * Not set while the cluster has a node of version 0.7.0 or older.
    */
   "load"?: number | string;
@@ -110,7 +110,7 @@ export interface NodeStatus__Output {
    */
   "partitions_active"?: number;
   /**
-   * CPU time of the node's main thread over the last 20 seconds; 1 is a whole core.
+   * The part of the last 20 seconds in which the node's main thread was busy, from 0 to 1.
    * Not set while the cluster has a node of version 0.7.0 or older.
    */
   "load"?: number;

@@ -12,7 +12,7 @@ export const node = z.object({
   version: z.string(),
   partitions_owned: count.nullable(),
   partitions_active: count.nullable().describe("Those that have not ended and are not disabled"),
-  load: z.number().nullable().describe("CPU time of the main thread; 1 is a whole core"),
+  load: z.number().nullable().describe("How busy the main thread is, from 0 to 1"),
   dead_letters: count.nullable().describe("Dead letters that the node stores"),
   memory_bytes: count.nullable(),
   disk_free_bytes: count.nullable(),
