@@ -6,6 +6,7 @@ import {
   type Timers,
 } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
+import { startTimeLimit } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, LOAD_VERSION } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../copies/nodes/holders.ts";
@@ -296,7 +297,7 @@ export class Balancer {
   ): Promise<ResponseOf<T> | undefined> {
     const { plane, records, timers } = this.options;
     const timeout = new AbortController();
-    const cancel = timers.after(ANSWER_MS, () => timeout.abort());
+    const cancel = startTimeLimit(timers, ANSWER_MS, () => timeout.abort());
     try {
       if (id === records.nodeId) return await this.handlers[type](request);
       return await prepareCall(plane, type, request)(id, timeout);

@@ -47,6 +47,8 @@ type Nodes = {
   readonly absentVoters: readonly NodeId[];
   /** False while a node may be restarting, or has not reported yet. */
   readonly isSettled: boolean;
+  /** Whether a node is silent, but not gone. */
+  readonly hasLateNode: boolean;
 };
 
 /** Plans the owners of all partitions while this node is the leader, and asks the nodes to carry that out. */
@@ -150,6 +152,7 @@ export class Planner {
       owners: ids.filter((id) => !gone.includes(id)),
       gone,
       absentVoters: members.filter(({ id, voter }) => voter && !isPresent(id)).map(({ id }) => id),
+      hasLateNode: silences.size > gone.length,
       isSettled: members.every(({ id, voter }) =>
         hasReported(id) || gone.includes(id) ||
         (!voter && plane.localState.offsets.ownedCount(id) === 0)
@@ -180,10 +183,13 @@ export class Planner {
     ));
   }
 
-  async #move(moves: readonly Placement[], { isSettled, absentVoters }: Nodes): Promise<void> {
+  async #move(moves: readonly Placement[], nodes: Nodes): Promise<void> {
+    const { isSettled, hasLateNode, absentVoters } = nodes;
     const { clock, ownerTimeoutMs, move } = this.options;
     const now = clock.monotonic();
-    this.#unevenSince = moves.length === 0 ? undefined : this.#unevenSince ?? now;
+    // An overloaded leader reads answers late, and must get rid of work nevertheless.
+    if (moves.length > 0) this.#unevenSince ??= now;
+    else if (!hasLateNode) this.#unevenSince = undefined;
     const unevenMs = now - (this.#unevenSince ?? now);
     if (!isSettled) return;
     const isLasting = unevenMs >= Math.min(BALANCE_LIMITS.settleMs, ownerTimeoutMs);

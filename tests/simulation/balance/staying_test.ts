@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { sleep } from "../../../lib/base/wait.ts";
+import { pauseProcess } from "../faults/process_faults.ts";
 import { explain } from "../mod.ts";
 import { addWorker } from "../workers.ts";
 import { BalanceCluster } from "./cluster.ts";
@@ -44,4 +45,22 @@ Deno.test("a partition does not move to a node that lacks one of its secrets", a
   // No record fails, so the pipeline flows without this sink.
   const dlq = { sink: { http: { url: { env: "DEAD_LETTER_URL" } } } };
   assert.equal(await countMoves({ dlq }), 0);
+});
+
+Deno.test("a worker whose answers are often late gets its share", async () => {
+  const cluster = new BalanceCluster(1, 1);
+  const { world, oracle, systems } = cluster;
+  systems.isProducing = false;
+  const result = await cluster.run(async () => {
+    await cluster.create({ id: "a", input: "topic", partitionCount: 2, node: 0, hasHolds: false });
+    await sleep(world.time, 2_000);
+    const worker = await addWorker(world);
+    for (let i = 0; i < 3; i++) {
+      await sleep(world.time, 4_000);
+      pauseProcess(world, world.random("pauses"), worker.process!, 4_000);
+      await sleep(world.time, 4_000);
+    }
+  }, 60);
+  assert.equal(result.violation, undefined, explain(result));
+  assert.equal(oracle.moveCount, 1);
 });
