@@ -69,15 +69,15 @@ Deno.test("each error of a connection that a server closes suggests TLS", () =>
   }));
 
 Deno.test("a server that resets the connection may use TLS", async () => {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const resetNext = async () => {
+  const resetNext = async (listener: Deno.Listener) => {
     // Closing with unread bytes sends a reset.
     using connection = await listener.accept();
     await connection.read(new Uint8Array(1));
   };
   for (const command of ["status", "health"]) {
+    using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
     const server = `127.0.0.1:${listener.addr.port}`;
-    const [{ err }] = await Promise.all([run([command, "--server", server]), resetNext()]);
+    const [{ err }] = await Promise.all([run([command, "--server", server]), resetNext(listener)]);
     assert.match(err, /; if it uses TLS, set --tls-ca/, command);
   }
 });
