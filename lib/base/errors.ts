@@ -63,5 +63,5 @@ export function messageOf(error: unknown): string {
 /** Throws the reason of a failed `fetch`, whose own message is only "fetch failed". */
 export function throwFetchCause(error: unknown): never {
   const isWrapped = error instanceof TypeError && error.message === "fetch failed";
-  throw isWrapped && error.cause ? new TypeError(messageOf(error.cause), { cause: error }) : error;
+  throw isWrapped && error.cause ? new TypeError(messageOf(error.cause)) : error;
 }
