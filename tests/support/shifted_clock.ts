@@ -16,10 +16,13 @@ export class ShiftedClock {
   }
 
   /** `program` must be run by Deno. */
-  in({ command: [deno = "", run = "", ...args], cwd }: Program = PROGRAM): Program {
+  in({ command, cwd }: Program = PROGRAM): Program {
     const preload = `${this.path}.js`;
     const offset = `Number(Deno.readTextFileSync(${JSON.stringify(this.path)}))`;
     Deno.writeTextFileSync(preload, `const now = Date.now;\nDate.now = () => now() + ${offset};\n`);
-    return { command: [deno, run, `--preload=${preload}`, ...args], cwd };
+    return {
+      command: command.toSpliced(command.indexOf("run") + 1, 0, `--preload=${preload}`),
+      cwd,
+    };
   }
 }
