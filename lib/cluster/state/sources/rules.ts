@@ -15,7 +15,7 @@ import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
 import { workerRulesOf } from "./version_7_workers.ts";
 import { possibleHolders, type WorkerRules } from "./worker_ownership.ts";
 import { compactRemovedWorkers } from "./worker_rules.ts";
-import { findWorker, isRemovedWorker, isWorker, type Workers } from "./workers.ts";
+import { findWorker, isRemovedWorker, isWorker } from "./workers.ts";
 import type {
   ClaimPartitions,
   ClearLost,
@@ -359,7 +359,7 @@ function changeOwnerships(
 
 /** Removes partitions of which nothing is known: no offset, no owner, no records anywhere. */
 export function setOwnership(
-  { offsets, pipelines, removedNodes }: SourceTables,
+  { offsets, pipelines, removedNodes, workerRules }: SourceTables,
   { sourceId, partition }: PartitionId,
   ownership: Ownership,
   removed?: NodeId,
@@ -371,7 +371,9 @@ export function setOwnership(
   if (isUnknown) offsets.remove(sourceId, partition);
   else {
     const { epochEnds: _, ...committed } = current;
-    const ends = withEpochEnds(endEpoch(current, ownership, removed, removedNodes.workers));
+    const keepsRecent = removed !== undefined &&
+      workerRules.keepsRecentEnds(removedNodes.workers, removed);
+    const ends = withEpochEnds(endEpoch(current, ownership, removed, keepsRecent));
     offsets.put(sourceId, partition, { ...committed, ownership, ...ends });
   }
 }
@@ -384,7 +386,7 @@ function endEpoch(
   { ownership: current = NEVER_OWNED, offset, epochEnds = [] }: SourceOffset,
   next: Ownership,
   removed: NodeId | undefined,
-  workers: Workers,
+  keepsRecent: boolean,
 ): readonly EpochEnd[] {
   const { owner } = current;
   const isKnown = owner === undefined || epochEnds.some(({ nodeId }) => nodeId === owner);
@@ -392,8 +394,8 @@ function endEpoch(
     ? epochEnds
     : [...epochEnds, { nodeId: owner, offset }];
   const isIn = ({ owner, earlier }: Ownership, id: NodeId) => id === owner || earlier.includes(id);
-  // Several workers can be removed before the dead letters of the first are taken over.
-  const recent = removed !== undefined && isWorker(workers, removed)
+  // All nodes of a machine can be removed before the dead letters of the first are taken over.
+  const recent = keepsRecent
     ? ends.filter(({ nodeId }) => !isIn(next, nodeId)).slice(-WORKER_LIMITS.rememberedEpochEnds)
     : [];
   return ends.filter(({ nodeId }) =>

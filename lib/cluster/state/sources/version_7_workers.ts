@@ -27,6 +27,7 @@ const VERSION_7_RULES: WorkerRules = {
       : [],
   survivesLoss,
   dependsOnHolders: () => false,
+  keepsRecentEnds: isWorker,
   mayExcuse: ({ workers }, { earlier }, id) => !isWorker(workers, id) || earlier.includes(id),
   withoutWorkerDisk,
   withoutVoterDisk: (workers, uncopiedSince) => ({

@@ -8,7 +8,7 @@ import {
   type Ownership,
 } from "./ownership.ts";
 import type { ReadonlyRemovedNodes } from "./removed_nodes.ts";
-import { isWorker, type Workers } from "./workers.ts";
+import { hasHadWorkers, isWorker, type Workers } from "./workers.ts";
 
 export type Nodes = Pick<ReadonlyRemovedNodes, "workers" | "removalCount">;
 
@@ -25,6 +25,8 @@ export interface WorkerRules {
   survivesLoss(nodes: Nodes, ownership: Ownership, id: NodeId): boolean;
   /** Whether only voters have its records, although none of them is its owner. */
   dependsOnHolders(nodes: Nodes, ownership: Ownership): boolean;
+  /** Whether the removal of the node keeps the ends of the epochs of those that were removed just before. */
+  keepsRecentEnds(workers: Workers, id: NodeId): boolean;
   mayExcuse(nodes: Nodes, ownership: Ownership, id: NodeId): boolean;
   withoutWorkerDisk(nodes: Nodes, current: Ownership, id: NodeId): Ownership;
   withoutVoterDisk(workers: Workers, revision: Revision): Workers;
@@ -46,6 +48,7 @@ export const WORKER_RULES: WorkerRules = {
     isWorker(workers, id) || isDispensable(ownership, id, removalCount),
   dependsOnHolders: ({ workers }, { owner, earlier }) =>
     (owner === undefined ? earlier : [owner]).some((id) => isWorker(workers, id)),
+  keepsRecentEnds: hasHadWorkers,
   mayExcuse: ({ workers }, _, id) => !isWorker(workers, id),
   withoutWorkerDisk: (_, current) => current,
   withoutVoterDisk: (workers) => workers,

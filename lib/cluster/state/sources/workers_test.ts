@@ -8,7 +8,13 @@ import { restoredState } from "../snapshot/restored_state.ts";
 import type { PartitionEpoch } from "./commands.ts";
 import type { Ownership } from "./ownership.ts";
 import type { PresenceEvent } from "./presence.ts";
-import { findLostRecords, getOwnership, isGapOpen, isOnTwoDisks } from "./queries.ts";
+import {
+  findLostRecords,
+  getOwnership,
+  hasEndedEpoch,
+  isGapOpen,
+  isOnTwoDisks,
+} from "./queries.ts";
 import { wouldLoseRecords } from "./rules.ts";
 import { isReservedId } from "./workers.ts";
 
@@ -105,6 +111,14 @@ Deno.test("a worker can be removed right after a voter, and nothing is listed as
   assert.ok(!wouldLoseRecords(cluster.state, worker));
   cluster.forget(worker);
   assert.deepEqual(findLostRecords(cluster.state), []);
+});
+
+Deno.test("the removal of a voter keeps the last offset of a worker that was lost with it", () => {
+  const cluster = new Cluster([ONE, TWO, THREE]);
+  const worker = cluster.enroll();
+  for (const id of [worker, TWO]) cluster.claim(id);
+  for (const id of [worker, ONE]) cluster.forget(id);
+  assert.ok(hasEndedEpoch(cluster.state, P0, worker));
 });
 
 Deno.test("the records of a worker are listed as lost with the disks of all their voters", () => {

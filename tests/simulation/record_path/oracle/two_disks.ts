@@ -9,6 +9,7 @@ import {
   isOnTwoDisks,
   type PartitionId,
 } from "../../../../lib/cluster/state/mod.ts";
+import { findPartitions } from "../../../../lib/cluster/state/sources/source_offset_table.ts";
 import {
   type DeadLetterKey,
   originOfCopy,
@@ -17,6 +18,7 @@ import {
   REPLAYED,
 } from "../../../../lib/cluster/storage/mod.ts";
 import type { Invariant } from "../../invariant.ts";
+import type { CommittedEntry } from "../../ledger.ts";
 import type { Machine } from "../../machine.ts";
 import { recordKey } from "../item.ts";
 import { CHECKS } from "./audit.ts";
@@ -42,6 +44,7 @@ export class TwoDisks implements Invariant {
   readonly #numbers = new Map<string, bigint>();
   /** When each node has written records, copies or dead letters. */
   readonly #writeTimes = new Map<number, number[]>();
+  #markCount = 0;
   /** A reset of offsets brings no records back, and a bad disk needs time. */
   isActive = true;
 
@@ -95,7 +98,16 @@ export class TwoDisks implements Invariant {
     this.#disks.delete(nodeId);
   }
 
-  onCommit(): void {
+  onCommit({ command }: CommittedEntry): void {
+    const { world } = this.history;
+    const { reference: state } = world.ledger;
+    const { length } = findPartitions(state.offsets, (it) => isOnTwoDisks(state, it));
+    const removesWorker = command?.type === "forget_node" &&
+      world.machineOf(command.nodeId)?.isWorker;
+    if (removesWorker && length < this.#markCount) {
+      world.fail(CHECKS.progress, "the removal of a worker has cleared a mark");
+    }
+    this.#markCount = length;
     this.check();
   }
 
