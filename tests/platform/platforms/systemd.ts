@@ -54,6 +54,11 @@ export class Machine {
     return new Machine(address);
   }
 
+  /** Ends all its processes at once, and deletes its disk. */
+  async destroy(): Promise<void> {
+    await sh(`docker rm --force ${this.address}`);
+  }
+
   run(script: string): Promise<string> {
     return sh(`docker exec -i ${this.address} bash -e`, { input: script });
   }

@@ -2,12 +2,18 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import { retry } from "../../support/until.ts";
 import { type Build, CURRENT, RELEASED } from "../box/layout.ts";
 import { dockerTest } from "../platforms/docker.ts";
 import { Machine, prepareMachines } from "../platforms/systemd.ts";
-import { assertMembers, type Cli, MANIFESTS, untilMembers } from "../support/cluster.ts";
+import { assertMembers, type Cli, MANIFESTS, PIPELINES, untilMembers } from "../support/cluster.ts";
 import { sh, untilSh, withDiagnosis, writeFile } from "../support/shell.ts";
-import { type TrafficOptions, withBacklog, withTraffic } from "../support/traffic.ts";
+import {
+  postBadRecords,
+  type TrafficOptions,
+  withBacklog,
+  withTraffic,
+} from "../support/traffic.ts";
 import { Warehouse } from "../support/warehouse.ts";
 
 const ADDRESSES: readonly string[] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
@@ -21,6 +27,8 @@ const JOURNALS = `for machine in ${ADDRESSES.join(" ")}; do
 type Installation = {
   readonly machines: readonly Machine[];
   readonly first: Machine;
+  /** The folder with the certificates and the token. */
+  readonly secrets: string;
   readonly cli: Cli;
   readonly traffic: TrafficOptions;
 };
@@ -40,7 +48,12 @@ async function installBuild(machine: Machine, { root, binary, deploy }: Build): 
   await machine.run("systemctl daemon-reload");
 }
 
-async function startVoter(address: string, build: Build, secrets: string): Promise<Machine> {
+async function startVoter(
+  address: string,
+  build: Build,
+  secrets: string,
+  id: number = ADDRESSES.indexOf(address) + 1,
+): Promise<Machine> {
   const machine = await Machine.boot(address);
   await installBuild(machine, build);
   for (const name of ["node.crt", "node.key", "ca.crt", "admin.token"]) {
@@ -49,11 +62,17 @@ async function startVoter(address: string, build: Build, secrets: string): Promi
   }
   // The example is that of node 1, which changes places with this node.
   const settings = readExamples(VOTER)[0]!
-    .replace("ID=1", `ID=${ADDRESSES.indexOf(address) + 1}`)
+    .replace("ID=1", `ID=${id}`)
     .replace(/10\.0\.0\.\d/g, (it) => ({ "10.0.0.1": address, [address]: "10.0.0.1" })[it] ?? it);
   await machine.write("/etc/conveyor/node.env", settings);
   await machine.run(`systemctl enable --now ${VOTER}`);
   return machine;
+}
+
+async function startWorker(machine: Machine): Promise<void> {
+  const settings = readExamples(WORKER)[0]!.replace("10.0.0.1:0", `${machine.address}:0`);
+  await machine.write("/etc/conveyor/worker.env", settings);
+  await machine.run(`systemctl enable --now ${WORKER}1`);
 }
 
 async function untilWhole({ address }: Machine): Promise<void> {
@@ -72,14 +91,14 @@ async function install(build: Build, warehouse: Warehouse): Promise<Installation
   await prepareMachines();
   const machines = await Array.fromAsync(ADDRESSES, (address) => startVoter(address, build, cwd));
   for (const machine of machines) await untilWhole(machine);
-  const flags = `--server ${ADDRESSES[0]}:50051 --token ${TOKEN} ` +
+  const flags = `--server ${ADDRESSES.map((it) => `${it}:50051`)} --token ${TOKEN} ` +
     "--tls-ca ca.crt --tls-cert admin.crt --tls-key admin.key";
   const cli: Cli = (args, input = "") => sh(`${build.binary} ${args} ${flags}`, { cwd, input });
   await cli(`apply -f ${await writeFile(join(cwd, "orders.yaml"), MANIFESTS)}`);
   const ca = await Deno.readTextFile(join(cwd, "ca.crt"));
   const endpoints = ADDRESSES.map((it) => ({ origin: `https://${it}:9090`, ca, token: TOKEN }));
   const traffic: TrafficOptions = { endpoints, warehouse, refusals: ["503"] };
-  return { machines, first: machines[0]!, cli, traffic };
+  return { machines, first: machines[0]!, secrets: cwd, cli, traffic };
 }
 
 function unitTest(name: string, build: Build, body: (it: Installation) => Promise<void>): void {
@@ -112,6 +131,38 @@ unitTest(
     assert.equal(await first.run("systemctl list-units --failed --no-legend 'conveyor*'"), "");
   },
 );
+
+unitTest("each machine is destroyed with its voter and worker, in turn", CURRENT, async (it) => {
+  const { machines, secrets, cli, traffic } = it;
+  const expectDeadLetters = async (count: number): Promise<void> => {
+    for (const name of PIPELINES) {
+      await retry(`${name} has ${count} dead letters`, async () => {
+        const lines = (await cli(`dead list ${name}`)).split("\n");
+        assert.equal(lines.filter((line) => line.includes("has no id")).length, count);
+      });
+    }
+  };
+  for (const machine of machines) await startWorker(machine);
+  for (const [index, machine] of machines.entries()) {
+    await withTraffic(traffic, async () => {
+      await untilMembers(cli, { voters: 3, workers: 3 });
+      await postBadRecords(traffic);
+    });
+    await expectDeadLetters(index + 1);
+    for (const each of machines) await untilWhole(each);
+
+    const others = { ...traffic, endpoints: traffic.endpoints.toSpliced(index, 1) };
+    await withBacklog(others, () => machine.destroy());
+    await expectDeadLetters(index + 1);
+
+    const newId = machines.length + index + 1;
+    await retry("the voter is removed", () => cli(`cluster remove ${index + 1}`));
+    await cli(`cluster add ${newId} ${machine.address}:50052`);
+    await startWorker(await startVoter(machine.address, CURRENT, secrets, newId));
+    await untilWhole(machine);
+  }
+  await expectDeadLetters(machines.length);
+});
 
 unitTest(
   "steps write to the state directory and a further folder",

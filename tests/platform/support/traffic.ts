@@ -124,3 +124,12 @@ export function summarize(answers: readonly Answer[]): string {
   );
   return Array.from(kinds, ([kind, { length }]) => `${length} x ${kind}`).join("\n");
 }
+
+/** Posts a record without an id to each pipeline. It becomes a dead letter once the next record arrives. */
+export async function postBadRecords({ endpoints: [endpoint] }: TrafficOptions): Promise<void> {
+  using poster = new Poster(endpoint!, true);
+  for (const pipeline of PIPELINES) {
+    const { outcome, text } = await poster.post(`/push/${pipeline}`, "{}");
+    assert.equal(outcome, "200", text);
+  }
+}

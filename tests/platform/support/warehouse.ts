@@ -17,6 +17,7 @@ export class Warehouse implements AsyncDisposable {
     if (this.isRefusing || request.method !== "POST") return new Response(null, { status: 503 });
     this.callers.add(info.remoteAddr.hostname);
     const { id } = await request.json();
+    if (id === undefined) return new Response("the order has no id", { status: 400 });
     this.arrivals.set(id, (this.arrivals.get(id) ?? 0) + 1);
     return new Response();
   });
