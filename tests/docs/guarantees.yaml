@@ -40,6 +40,9 @@ docs/guarantees.md:
         name: "${kind} records are delivered in order without their owner, and counted once"
       - file: lib/engine/copies/letters_test.ts
         name: the dead letters of an absent node can be listed, and replayed once it is removed
+    A machine is lost, with one voter and any workers:
+      - file: tests/cluster/machines_long_test.ts
+        name: a machine with a voter and a worker is destroyed, and nothing is lost
     The record files come back older:
       - file: lib/engine/sources/bad_disks_test.ts
         name: "the records and the position of a built-in source outlive an older disk of the ${role}"
