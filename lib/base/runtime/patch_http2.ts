@@ -41,13 +41,18 @@ function destroyAfterReset(message: unknown): void {
   });
 }
 
-// Only a session leads to the classes of sessions.
-const probe = http2.performServerHandshake(
-  new Duplex({ read: () => {}, write: (_bytes, _encoding, done) => done() }),
-);
-const key = Object.getOwnPropertySymbols(probe).find((it) => it.description === "kHandle");
-if (key !== undefined) delayFreeing(Object.getPrototypeOf(Reflect.get(probe, key)));
-dropClosedRequests(Object.getPrototypeOf(probe));
-probe.on("error", () => {}).destroy();
+function patchSessions(): void {
+  // Only a session leads to the classes of sessions.
+  const probe = http2.performServerHandshake(
+    new Duplex({ read: () => {}, write: (_bytes, _encoding, done) => done() }),
+  );
+  const key = Object.getOwnPropertySymbols(probe).find((it) => it.description === "kHandle");
+  if (key !== undefined) delayFreeing(Object.getPrototypeOf(Reflect.get(probe, key)));
+  dropClosedRequests(Object.getPrototypeOf(probe));
+  probe.on("error", () => {}).destroy();
+}
+
+// Deno 2.7 lacks this function.
+if (typeof http2.performServerHandshake === "function") patchSessions();
 subscribe("http2.server.stream.close", destroyAfterReset);
 subscribe("http2.client.stream.close", destroyAfterReset);
