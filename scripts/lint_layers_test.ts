@@ -210,8 +210,8 @@ Deno.test("a component or sub-folder within another has its own rules", () => {
   assert.deepEqual(problems("lib/engine/dispatch/a.ts", 'import "./core/lane.ts";'), [
     "1: engine may import engine/dispatch/core/mod.ts, not engine/dispatch/core/lane.ts",
   ]);
-  assert.deepEqual(problems("lib/engine/copies/ownership/a.ts", 'import "../holders.ts";'), [
-    "1: engine/copies/ownership may not import engine/copies",
+  assert.deepEqual(problems("lib/engine/ownership/a.ts", 'import "../replication/upkeep.ts";'), [
+    "1: engine/ownership may not import engine/replication",
   ]);
   assert.match(problems("lib/databases/other/a.ts", "").join(), /other is not listed/);
 });

@@ -49,7 +49,7 @@ export type {
   ResultRange,
   ResumedOffsets,
 } from "./intake/push.ts";
-export type { PushRouter } from "./copies/ownership/push_router.ts";
+export type { PushRouter } from "./ownership/push_router.ts";
 export {
   type PipelineStats,
   PipelineStatsReader,

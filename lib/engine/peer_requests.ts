@@ -8,9 +8,9 @@ import type * as all from "./all_nodes/messages.ts";
 import type { RetireResponse } from "./all_nodes/node_removal.ts";
 import type { PipelineProgress, PipelineSummary } from "./all_nodes/pipeline_progress.ts";
 import type * as balance from "./balance/messages.ts";
-import type { LetterDigests } from "./copies/letters/letter_digests.ts";
-import * as copies from "./copies/nodes/messages.ts";
-import { PUSH, PUSH_RESULT } from "./copies/ownership/remote_push.ts";
+import type { LetterDigests } from "./replication/letters/letter_digests.ts";
+import * as copies from "./replication/nodes/messages.ts";
+import { PUSH, PUSH_RESULT } from "./ownership/remote_push.ts";
 import type {
   DeadLetterChange,
   DeadLetterRange,

@@ -18,20 +18,20 @@ import {
 } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
-import { Copies } from "./copies/copies.ts";
-import { DiskStamps } from "./copies/nodes/disk_stamps.ts";
-import { leave } from "./copies/leave.ts";
-import { NodeStart } from "./copies/nodes/node_start.ts";
+import { Replicator } from "./replication/replicator.ts";
+import { DiskStamps } from "./replication/nodes/disk_stamps.ts";
+import { leave } from "./replication/leave.ts";
+import { NodeStart } from "./replication/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
 import { Intake } from "./intake/intake.ts";
 import type { DeliveryState } from "./balance/core/mod.ts";
-import { Departures } from "./copies/ownership/departures.ts";
-import { OwnerLease } from "./copies/ownership/owner_lease.ts";
-import { PartitionControl } from "./copies/ownership/partition_control.ts";
-import { PushRouter } from "./copies/ownership/push_router.ts";
-import type { RemotePush } from "./copies/ownership/remote_push.ts";
-import { Renumbering } from "./copies/ownership/renumbering.ts";
+import { Departures } from "./ownership/departures.ts";
+import { OwnerLease } from "./ownership/owner_lease.ts";
+import { PartitionControl } from "./ownership/partition_control.ts";
+import { PushRouter } from "./ownership/push_router.ts";
+import type { RemotePush } from "./ownership/remote_push.ts";
+import { Renumbering } from "./ownership/renumbering.ts";
 import { Leftovers } from "./leftovers.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { prepareCall } from "./peer_requests.ts";
@@ -107,7 +107,7 @@ export class RecordRouter {
   readonly pushes: PushRouter;
   readonly deadLetters: DeadLetterManager;
   readonly repeats: RepeatReporter;
-  readonly copies: Copies;
+  readonly copies: Replicator;
   readonly nodeStart: NodeStart;
   readonly partitions: PartitionControl;
   readonly departures: Departures;
@@ -204,7 +204,7 @@ export class RecordRouter {
       onRenewed: () => this.#resume(),
       onExpired: () => this.#cancelCalls("this node has no contact with a majority"),
     });
-    const copies = this.copies = new Copies(node, {
+    const copies = this.copies = new Replicator(node, {
       writer,
       deadLetterIndex: recovered.deadLetterIndex,
       start,

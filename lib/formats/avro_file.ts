@@ -208,7 +208,9 @@ async function* rowsOf(
   for (let row = 0; row < count; row++) {
     try {
       const json = decoder.read(input);
-      if (row === count - 1 && !input.isAtEnd) throw new RecordError("it has more bytes than rows");
+      if (row === count - 1 && !input.isAtEnd) {
+        throw new RecordError("the block has data after its last row");
+      }
       if (row < skipped) continue;
       // JSON within a string can have several lines.
       rows.push(json.includes("\n") ? json.replaceAll(/\s*\n\s*/g, "") : json);

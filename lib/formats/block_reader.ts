@@ -42,7 +42,7 @@ export type BlockFile = {
 export class BlockReader implements RecordReader {
   readonly rest = NO_BYTES;
   readonly waitsFor = "";
-  readonly isPacked = true;
+  readonly isCompressed = true;
   readonly isPlain = false;
   readonly detected = "";
   #row = 0;

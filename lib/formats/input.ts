@@ -62,7 +62,7 @@ export interface RecordReader {
   /** What that text lacks; "" if there is none. */
   readonly waitsFor: string;
   /** The file is complete or broken: it cannot grow. */
-  readonly isPacked: boolean;
+  readonly isCompressed: boolean;
   /** Whether offsets are those in the file. */
   readonly isPlain: boolean;
   /** The entry `PATH_TYPES_KEY` of the file. */

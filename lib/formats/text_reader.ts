@@ -68,8 +68,8 @@ export class TextReader implements RecordReader {
     return new TextReader(file, options, items ? streamItems(text, items, signal) : text, detected);
   }
 
-  get isPacked(): boolean {
-    return this.stream.isPacked;
+  get isCompressed(): boolean {
+    return this.stream.isCompressed;
   }
 
   get isPlain(): boolean {

@@ -13,7 +13,7 @@ export class FileChangedError extends Error {
 export type TextStream = {
   readonly read: Read;
   /** A complete compressed file cannot grow. */
-  readonly isPacked: boolean;
+  readonly isCompressed: boolean;
   /** Undefined for UTF-8. */
   readonly decoder: TextDecoder | undefined;
   /** Length of a byte order mark at the start of the text. */
@@ -56,8 +56,8 @@ export async function openText(
   encoding: string | undefined,
 ): Promise<TextStream> {
   const compression = compressionOfBytes(await file.read(0, 4));
-  const isPacked = compression !== undefined;
-  const bytes = isPacked ? unpack(compression, readFrom(file, 0)) : readFrom(file, 0);
+  const isCompressed = compression !== undefined;
+  const bytes = isCompressed ? unpack(compression, readFrom(file, 0)) : readFrom(file, 0);
   const head = await bytes(64 * KIB);
   const hex = head.subarray(0, 16).toHex();
   const binary = BINARY_FORMATS.find(([magic]) => magic.test(hex));
@@ -67,10 +67,10 @@ export async function openText(
   const isUtf16 = name.startsWith("utf-16");
   return {
     read: isUtf16 ? transcode(read, name === "utf-16be") : read,
-    isPacked,
+    isCompressed,
     decoder: name.startsWith("utf-") ? undefined : new TextDecoder(name, { fatal: true }),
     markBytes: /^(efbbbf|fffe|feff)/.test(hex) ? 3 : 0,
-    isPlain: !isPacked && !isUtf16,
+    isPlain: !isCompressed && !isUtf16,
   };
 }
 

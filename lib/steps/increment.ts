@@ -9,8 +9,8 @@ import type { PartitionRead, ResumePoint } from "./source_run.ts";
 
 /** A copy of files is one job. A copy of tables has one job that holds the snapshot, and runs another for each table. */
 export type Increment =
-  | { readonly kind: "files"; readonly night: FileNight; readonly writes: LoadWrites }
-  | { readonly kind: "tables"; readonly night: TableNight; readonly writes?: never }
+  | { readonly kind: "files"; readonly night: FileIncrement; readonly writes: LoadWrites }
+  | { readonly kind: "tables"; readonly night: TableIncrement; readonly writes?: never }
   | {
     readonly kind: "table";
     readonly input: InputTable;
@@ -73,7 +73,7 @@ export type LoadResult = {
   readonly dead?: number | undefined;
 };
 
-interface Night<L extends Load> {
+interface IncrementalLoad<L extends Load> {
   readonly rules: NightRules;
   /** Reads the list, and returns the entries of the source. Throws PermanentError. */
   open(convert: (earlier: EarlierProgress) => readonly L[]): Promise<readonly L[]>;
@@ -82,7 +82,7 @@ interface Night<L extends Load> {
   addError(text: string): void;
 }
 
-export interface FileNight extends Night<FileLoad> {
+export interface FileIncrement extends IncrementalLoad<FileLoad> {
   /** The entry is stored with the next rows. `start` is the offset from which its file is read now. */
   put(load: FileLoad, start?: number): void;
   readonly addPart: AddPart<FileLoad>;
@@ -109,7 +109,7 @@ export type TableOutcome = {
   readonly dead: number;
 };
 
-export interface TableNight extends Night<TableLoad> {
+export interface TableIncrement extends IncrementalLoad<TableLoad> {
   /** Returns the targets that differ from what the last run has left. */
   findChangedTargets(): Promise<ReadonlyMap<string, "empty" | "changed">>;
   readTargetColumns(name: string): Promise<readonly string[] | undefined>;

@@ -10,7 +10,6 @@
  */
 export * from "./step.ts";
 export type {
-  Copy,
   FoundTable,
   MirrorAccess,
   MirroredTable,
@@ -18,6 +17,7 @@ export type {
   ReadRequest,
   Replica,
   SentTable,
+  TargetLayout,
   TargetTable,
   TargetTables,
 } from "./capabilities/mirror_ports.ts";

@@ -1,9 +1,9 @@
 /** A value that a transform only copies keeps its type. */
-import type { Copy, PayloadPath } from "../model/expressions/mod.ts";
+import type { PayloadPath, Projection } from "../model/expressions/mod.ts";
 import { type Field, type FieldType, type Shape, withCopiedNotes } from "../model/record/mod.ts";
 
 /** The field `name` with a copy of a value; none if its type is not known. */
-export function copiedField(name: string, copy: Copy | undefined, shape: Shape): Field[] {
+export function copiedField(name: string, copy: Projection | undefined, shape: Shape): Field[] {
   const field = copy?.kind === "path" && !name.includes(".")
     ? fieldAt(shape, copy.path)
     : undefined;
@@ -11,7 +11,7 @@ export function copiedField(name: string, copy: Copy | undefined, shape: Shape):
 }
 
 /** Those of a payload that is a copy. */
-export function copiedFields(copy: Copy | undefined, shape: Shape): Field[] {
+export function copiedFields(copy: Projection | undefined, shape: Shape): Field[] {
   if (copy?.kind !== "map") return fieldsOf(copy && fieldAt(shape, copy.path)?.type);
   return [...copy.fields].flatMap(([name, inner]) => copiedField(name, inner, shape));
 }
@@ -20,7 +20,7 @@ export function copiedFields(copy: Copy | undefined, shape: Shape): Field[] {
 export function withNotesOf(
   target: Shape,
   path: string,
-  copy: Copy | undefined,
+  copy: Projection | undefined,
   source: Shape,
 ): Shape {
   if (copy === undefined) return target;

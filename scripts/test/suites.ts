@@ -60,7 +60,7 @@ const RULES: readonly SuiteRule[] = [
   {
     name: "simulator",
     purpose: "Raft scenarios and simulated clusters",
-    folders: ["tests/scenarios", "tests/copies", "tests/simulation", "tests/linearizability"],
+    folders: ["tests/scenarios", "tests/replication", "tests/simulation", "tests/linearizability"],
     program: "source",
   },
   {

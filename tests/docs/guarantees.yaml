@@ -27,18 +27,18 @@ docs/guarantees.md:
         name: a cluster that grows makes copies, goes on after a planned stop, and needs two disks
       - file: tests/e2e/records/stops_long_test.ts
         name: a restart keeps a partition that one sink has written, and a move counts its repeats
-      - file: lib/engine/copies/copies_test.ts
+      - file: lib/engine/replication/copies_test.ts
         name: after a planned stop, ${kind} records go on at once
       - file: tests/cluster/moved_sources_long_test.ts
         name: waiting rows of postgres and items of poll arrive after their node is stopped
-      - file: lib/engine/copies/letters_test.ts
+      - file: lib/engine/replication/letters_test.ts
         name: the dead letters of an absent node can be listed, and replayed once it is removed
     A node crashes, or loses its disk:
       - file: tests/cluster/copies_long_test.ts
         name: what a destroyed node has acknowledged arrives in order, and counts once
-      - file: lib/engine/copies/copies_test.ts
+      - file: lib/engine/replication/copies_test.ts
         name: "${kind} records are delivered in order without their owner, and counted once"
-      - file: lib/engine/copies/letters_test.ts
+      - file: lib/engine/replication/letters_test.ts
         name: the dead letters of an absent node can be listed, and replayed once it is removed
     A machine is lost, with one voter and any workers:
       - file: tests/cluster/machines_long_test.ts
@@ -48,9 +48,9 @@ docs/guarantees.md:
         name: "the records and the position of a built-in source outlive an older disk of the ${role}"
       - file: tests/cluster/bad_disks_long_test.ts
         name: owner and holder come back with an older disk, and then the owner is lost
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: the gap of an owner with an older disk waits for a holder that is slow
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: lost dead letters come back from a holder that was absent at the start
     The record files are cut, or do not open:
       # Not asserted: pushed records with numbers, and files that do not open.
@@ -68,7 +68,7 @@ docs/guarantees.md:
       # Not asserted: dead letters with full disks.
       - file: tests/cluster/bad_disks_long_test.ts
         name: a takeover on disks that are 90 % full delivers everything
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: copies that are spread over two full disks are delivered piece by piece
     Most nodes are down:
       - file: lib/engine/sources/bad_disks_test.ts
@@ -80,7 +80,7 @@ docs/guarantees.md:
     "Two disks at once, or one with `records.copies: 1`":
       - file: tests/cluster/copies_long_test.ts
         name: without copies, records on one disk and their loss are reported
-      - file: lib/engine/copies/copies_test.ts
+      - file: lib/engine/replication/copies_test.ts
         name: the loss of owner and holder of ${kind} records is reported
       - file: lib/engine/all_nodes/node_removal_test.ts
         name: a node with dead letters, or without response, is removed only by force
@@ -121,24 +121,24 @@ docs/guarantees.md:
 
   Losses:
     A node has an older disk while another is absent:
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: "an older disk of the ${role} waits for the absent node that has the rest"
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: "records that only an older disk and a removed node had are listed as lost"
     Two of five nodes become absent at about the same time:
       # Not asserted: a removal.
-      - file: lib/engine/copies/rare_cases_test.ts
+      - file: lib/engine/replication/rare_cases_test.ts
         name: with two of five nodes absent, delivery waits until one is back
     Two of five nodes are lost:
       # Not asserted: --force, and nodes that are lost at the same time.
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: two of five nodes that are lost one after the other lose nothing
     A copy is damaged, and its owner is lost before the holder's next start:
       # Not asserted: a damaged header.
-      - file: lib/engine/copies/copies_test.ts
+      - file: lib/engine/replication/copies_test.ts
         name: a damaged copy waits for its owner, whose removal loses only the damaged record
     A dead letter is damaged before it has a copy:
-      - file: lib/engine/copies/letters_test.ts
+      - file: lib/engine/replication/letters_test.ts
         name: a dead letter that is damaged before it has a copy is replaced by its record
     A record is damaged before it has a copy:
       # Not asserted: a repeat before the ack.
@@ -151,23 +151,23 @@ docs/guarantees.md:
       - file: lib/engine/sources/late_writes_test.ts
         name: "records without a copy are not counted, and are dropped when their partition moves"
     A node is suspended during a call for longer than `records.owner_timeout_secs`:
-      - file: lib/engine/copies/rare_cases_test.ts
+      - file: lib/engine/replication/rare_cases_test.ts
         name: an owner that is suspended during a call repeats only that batch
     A node is lost while replays wait on it:
       # Not asserted: the return of the others, which the row only allows.
-      - file: lib/engine/copies/bad_disks_test.ts
+      - file: lib/engine/replication/bad_disks_test.ts
         name: "a finished replay does not come back as a dead letter: ${loss}"
     A partition moves after a replay without `--committed`:
       # Not asserted: the repeats, which the row only allows.
-      - file: lib/engine/copies/counts_test.ts
+      - file: lib/engine/replication/counts_test.ts
         name: --committed replays no dead letter whose record the next owner would deliver again
       - file: lib/engine/all_nodes/cluster_records_test.ts
         name: replayed records survive a crash, and do not change the committed offset
-      - file: lib/engine/copies/lost_node_test.ts
+      - file: lib/engine/replication/lost_node_test.ts
         name: the replicated ledger counts a replay as dead until it is finished
     A node is lost just after a discard:
       # Not asserted: their return, which the row only allows.
-      - file: lib/engine/copies/rare_cases_test.ts
+      - file: lib/engine/replication/rare_cases_test.ts
         name: "discarded dead letters stay away after ${loss}"
 
   Exactly once:

@@ -19,7 +19,7 @@ import {
   encodeWatermarks,
   NOTE_KEYS,
 } from "../../lib/engine/store/notes.ts";
-import { encodeContent } from "../../lib/engine/copies/nodes/messages.ts";
+import { encodeContent } from "../../lib/engine/replication/nodes/messages.ts";
 import { RecordBuffer, RecordRun } from "../../lib/engine/buffer/mod.ts";
 import { encodeRecordId, toPart } from "../../lib/engine/mod.ts";
 import { encodeReceipts } from "../../lib/engine/store/receipt_notes.ts";

@@ -137,7 +137,7 @@ async function handle(
   try {
     result = await route(options, request, response);
   } catch (error) {
-    // The client has left within its body.
+    // The client disconnected while sending the body.
     if (error === request.errored) return;
     options.logger.error("http: request failed", { error: String(error) });
     result = { status: 500, type: PLAIN_TEXT, body: "internal error\n" };

@@ -4,7 +4,7 @@ import { cp } from "node:fs/promises";
 import { FatalError } from "../../base/mod.ts";
 import { type EarlierProgress, type Load, PermanentError } from "../../steps/mod.ts";
 import { type JobOptions, readStoredJob, runJob, type StoredJob } from "../jobs/mod.ts";
-import type { Night, NightOptions } from "./night.ts";
+import type { IncrementalRun, IncrementalRunOptions } from "./night.ts";
 import type { EarlierState } from "./night_state.ts";
 import { newTarget } from "./targets.ts";
 
@@ -21,7 +21,7 @@ export type Unlocked = <T>(task: () => Promise<T>) => Promise<T>;
 export async function readEarlierRuns(
   state: EarlierState,
   job: JobOptions,
-  { dataDir, compilePrinted }: NightOptions,
+  { dataDir, compilePrinted }: IncrementalRunOptions,
   unlocked: Unlocked,
 ): Promise<EarlierRuns> {
   if (state.isRestarting) {
@@ -46,7 +46,7 @@ export async function readEarlierRuns(
 
 /** Throws PermanentError or FatalError. */
 export async function convertEarlierRuns(
-  night: Night,
+  night: IncrementalRun,
   earlier: EarlierRuns,
   convert: (earlier: EarlierProgress) => readonly Load[],
 ): Promise<Load[]> {
@@ -108,7 +108,7 @@ type Standing = "current" | "restored" | "void";
 
 /** Compares the counts of runs. Throws PermanentError if the copy cannot continue after a restore. */
 function checkCounts(
-  { options, job: { listener } }: Night,
+  { options, job: { listener } }: IncrementalRun,
   { targets }: EarlierState,
   progress: ReadonlyMap<string, string>,
   canRewind: boolean,
@@ -146,7 +146,7 @@ function checkCounts(
 }
 
 /** The waiting records would hide that. */
-async function isEmptied(night: Night, { targets }: EarlierState): Promise<boolean> {
+async function isEmptied(night: IncrementalRun, { targets }: EarlierState): Promise<boolean> {
   for (
     const { name } of targets.filter(({ isFilled }) => isFilled && !night.options.rules.hasAppend)
   ) {

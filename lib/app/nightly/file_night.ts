@@ -2,25 +2,25 @@
 import {
   type AddPart,
   addRanges,
+  type FileIncrement,
   type FileLoad,
-  type FileNight,
   type LoadResult,
   type NightRules,
   parseStamp,
   type Ranges,
   type Stamp,
 } from "../../steps/mod.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 import type { Convert } from "./open_list.ts";
 
-export class NightOfFiles implements FileNight {
+export class IncrementalFileRun implements FileIncrement {
   readonly rules: NightRules;
   /** The offset from which this run reads each file, by the id of its entry. */
   readonly #starts = new Map<string, number>();
   #stamps: Promise<readonly (Stamp | undefined)[]> | undefined;
 
   constructor(
-    private readonly night: Night,
+    private readonly night: IncrementalRun,
     private readonly openList: (convert: Convert) => Promise<void>,
     readonly addPart: AddPart<FileLoad>,
   ) {
@@ -45,7 +45,7 @@ export class NightOfFiles implements FileNight {
     this.night.errors.add(`copy/from: ${text}`);
   }
 
-  listLastFiles(): ReturnType<FileNight["listLastFiles"]> {
+  listLastFiles(): ReturnType<FileIncrement["listLastFiles"]> {
     return this.night.lastFiles;
   }
 

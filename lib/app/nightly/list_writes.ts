@@ -15,7 +15,7 @@ import {
 } from "../../steps/mod.ts";
 import type { ListChange } from "./load_list.ts";
 import { type LoadProgress, toRanges } from "./load_progress.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 import type { Targets } from "./targets.ts";
 
 const NOT_LISTED = rejected(
@@ -26,7 +26,7 @@ const NOT_LISTED = rejected(
 export class ListWrites implements LoadWrites {
   /** Without `progress`, the records are replayed dead letters of files. */
   constructor(
-    private readonly night: Night,
+    private readonly night: IncrementalRun,
     private readonly targets: Targets,
     private readonly progress: LoadProgress | undefined,
   ) {}

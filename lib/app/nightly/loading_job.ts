@@ -19,7 +19,7 @@ import {
 } from "../jobs/mod.ts";
 import { ListWrites, numberOf } from "./list_writes.ts";
 import { LoadProgress } from "./load_progress.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 import type { Targets } from "./targets.ts";
 
 export type LoadingKind =
@@ -41,7 +41,7 @@ export class LoadingJob {
   #savedAt: Millis = -Infinity;
 
   constructor(
-    private readonly night: Night,
+    private readonly night: IncrementalRun,
     private readonly targets: Targets,
     private readonly loading: LoadingKind,
   ) {

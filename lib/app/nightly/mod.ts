@@ -6,6 +6,6 @@
  * Owns: the list of loads, `copy.json`, and the conversion of a directory of 0.6.0.
  * Never: stores an entry before its rows are written, or its dead letters are in their file.
  */
-export type { NightOptions, Rejects } from "./night.ts";
+export type { IncrementalRunOptions, Rejects } from "./night.ts";
 export { readNightState, type Route, writeNightState } from "./night_state.ts";
 export { runNight } from "./run_night.ts";

@@ -21,7 +21,7 @@ export type Rejects = {
   remove(isRemoved: (index: number) => boolean): Promise<void>;
 };
 
-export type NightOptions = {
+export type IncrementalRunOptions = {
   readonly dataDir: string;
   readonly route: Route;
   /** Throws FatalError if the directory has continued another copy. */
@@ -43,7 +43,7 @@ export type NightOptions = {
 /** So many characters of a digest tell the files of one list apart. */
 const DIGEST_CHARS = 12;
 
-export class Night {
+export class IncrementalRun {
   /** The sink of the first job. */
   useSink!: UseSink;
   list!: LoadList;
@@ -61,7 +61,7 @@ export class Night {
   #savedState: string;
 
   constructor(
-    readonly options: NightOptions,
+    readonly options: IncrementalRunOptions,
     readonly job: JobOptions,
     readonly state: NightState | EarlierState | undefined,
   ) {

@@ -42,7 +42,7 @@ const VERSION_2 = ROUTE.extend({
   isTakenOver: z.literal(true).optional(),
   /** The list itself, if the target cannot keep it. */
   loads: z.array(LOAD).readonly().optional(),
-  /** See `FileNight.listLastFiles`. After a restore, it gives the order of the lost files, and names those that are gone. */
+  /** See `FileIncrement.listLastFiles`. After a restore, it gives the order of the lost files, and names those that are gone. */
   files: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly(),
   /** The `replays` of the entries that have some. A backup from before a replay lacks rows, whose dead letters are gone. */
   replays: z.record(z.string(), z.number()),

@@ -4,13 +4,13 @@ import { randomHex } from "../../base/system.ts";
 import { type EarlierProgress, type Load, loadIdOf, PermanentError } from "../../steps/mod.ts";
 import { convertEarlierRuns, type EarlierRuns } from "./earlier_runs.ts";
 import { LoadList } from "./load_list.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 
 export type Convert = (earlier: EarlierProgress) => readonly Load[];
 
 /** Sets `night.list`, and writes nothing to it. Throws PermanentError. */
 export async function openList(
-  night: Night,
+  night: IncrementalRun,
   earlier: EarlierRuns | undefined,
   convert: Convert,
 ): Promise<void> {
@@ -57,7 +57,7 @@ export async function openList(
 
 /** A cursor is not taken over by a new directory: the same command can mean another database, and a key makes reading again safe. */
 function idOf(
-  { state, options: { command, readsFiles, rules } }: Night,
+  { state, options: { command, readsFiles, rules } }: IncrementalRun,
   earlier: EarlierRuns | undefined,
 ): string {
   if (state?.v === 2) return state.list;
@@ -68,7 +68,7 @@ function idOf(
 }
 
 /** The names of files begin with the folder of TO, which a later run can write in another way. */
-function respell(load: Load, { state, options: { route, rules } }: Night): Load {
+function respell(load: Load, { state, options: { route, rules } }: IncrementalRun): Load {
   if (rules.isDatabase || state === undefined) return load;
   const [before = "", now = ""] = [state.to, route.to].map((to) =>
     to.replace(/[^/]*(\$\{.*)?$/s, "")

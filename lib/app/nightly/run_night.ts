@@ -12,18 +12,21 @@ import {
   runJob,
 } from "../jobs/mod.ts";
 import { readEarlierRuns, typesLoadOf, type Unlocked } from "./earlier_runs.ts";
-import { NightOfFiles } from "./file_night.ts";
+import { IncrementalFileRun } from "./file_night.ts";
 import { LoadingJob } from "./loading_job.ts";
-import { Night, type NightOptions } from "./night.ts";
+import { IncrementalRun, type IncrementalRunOptions } from "./night.ts";
 import { readNightState } from "./night_state.ts";
 import { type Convert, openList } from "./open_list.ts";
-import { NightOfTables } from "./table_night.ts";
+import { IncrementalTableRun } from "./table_night.ts";
 import { Targets } from "./targets.ts";
 
 type Open = (convert: Convert) => Promise<void>;
 
 /** Throws FatalError if the data directory cannot be used. */
-export async function runNight(job: JobOptions, options: NightOptions): Promise<JobResult> {
+export async function runNight(
+  job: JobOptions,
+  options: IncrementalRunOptions,
+): Promise<JobResult> {
   const { dataDir, isFromStart, readsFiles, rules } = options;
   using lock = await lockUnlessDry(dataDir, job.input.kind === "dry_run");
   const state = await readNightState(dataDir).catch((error: unknown) =>
@@ -44,7 +47,7 @@ export async function runNight(job: JobOptions, options: NightOptions): Promise<
   const earlier = state?.v === 1 && !isFromStart
     ? await readEarlierRuns(state, job, options, lock.unlocked)
     : undefined;
-  const night = new Night(options, job, state);
+  const night = new IncrementalRun(options, job, state);
   let opened: Promise<void> | undefined;
   const open: Open = (convert) => opened ??= openList(night, earlier, convert);
   const first =
@@ -56,12 +59,12 @@ export async function runNight(job: JobOptions, options: NightOptions): Promise<
   return combine(night, first, await Promise.all(night.jobs));
 }
 
-async function runFiles(night: Night, open: Open): Promise<JobResult> {
+async function runFiles(night: IncrementalRun, open: Open): Promise<JobResult> {
   const targets = new Targets(night);
   const job = new LoadingJob(night, targets, {
     kind: night.job.input.kind === "replay" ? "replay" : "files",
   });
-  const files = new NightOfFiles(night, open, job.addPart);
+  const files = new IncrementalFileRun(night, open, job.addPart);
   const result = await job.run({}, {
     ...asFirstJob(night),
     increment: { kind: "files", night: files, writes: job.writes },
@@ -73,13 +76,13 @@ async function runFiles(night: Night, open: Open): Promise<JobResult> {
   return result;
 }
 
-async function runTables(night: Night, open: Open): Promise<JobResult> {
+async function runTables(night: IncrementalRun, open: Open): Promise<JobResult> {
   const { input } = night.job;
   const targets = new Targets(night);
   const letters = input.kind === "replay"
     ? await Array.fromAsync(input.read(), (it) => new StepRecord(it.record))
     : undefined;
-  const tables = new NightOfTables(night, targets, open, letters);
+  const tables = new IncrementalTableRun(night, targets, open, letters);
   const result = await new LoadingJob(night, targets, { kind: "files" }).run(
     { input: { kind: night.isDryRun ? "dry_run" : "continue" } },
     { ...asFirstJob(night), increment: { kind: "tables", night: tables } },
@@ -89,11 +92,11 @@ async function runTables(night: Night, open: Open): Promise<JobResult> {
   return result;
 }
 
-function asFirstJob(night: Night): Pick<JobGuard, "onStarted"> {
+function asFirstJob(night: IncrementalRun): Pick<JobGuard, "onStarted"> {
   return { onStarted: (useSink) => night.useSink = useSink };
 }
 
-function keptTypesOf(night: Night): KeptText {
+function keptTypesOf(night: IncrementalRun): KeptText {
   return {
     get earlier() {
       return night.list.ofKind("types")[0]?.text;
@@ -102,7 +105,7 @@ function keptTypesOf(night: Night): KeptText {
   };
 }
 
-function combine(night: Night, first: JobResult, others: readonly JobResult[]): JobResult {
+function combine(night: IncrementalRun, first: JobResult, others: readonly JobResult[]): JobResult {
   const all = [first, ...others];
   const errors = [...night.errors, ...first.errors];
   const totalOf = (id: string): Ledger => {

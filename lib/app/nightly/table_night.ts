@@ -8,28 +8,28 @@ import type {
   Existing,
   LoadResult,
   NightRules,
+  TableIncrement,
   TableJob,
   TableLoad,
-  TableNight,
   TableOutcome,
 } from "../../steps/mod.ts";
 import type { JobResult } from "../jobs/mod.ts";
 import { LoadingJob } from "./loading_job.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 import type { Convert } from "./open_list.ts";
 import type { Targets } from "./targets.ts";
 
 const DELETED_FILE = "deleted.jsonl";
 
-export class NightOfTables implements TableNight {
+export class IncrementalTableRun implements TableIncrement {
   readonly rules: NightRules;
-  readonly replay: TableNight["replay"];
+  readonly replay: TableIncrement["replay"];
   readonly #pipelines = new Map<string, readonly CompiledPipeline[]>();
   readonly #replayed = new Set<StepRecord | undefined>();
 
   /** `letters`: those to replay. */
   constructor(
-    private readonly night: Night,
+    private readonly night: IncrementalRun,
     private readonly targets: Targets,
     private readonly openList: (convert: Convert) => Promise<void>,
     letters: readonly StepRecord[] | undefined,
@@ -53,7 +53,7 @@ export class NightOfTables implements TableNight {
     this.night.errors.add(text);
   }
 
-  findChangedTargets(): ReturnType<TableNight["findChangedTargets"]> {
+  findChangedTargets(): ReturnType<TableIncrement["findChangedTargets"]> {
     return this.targets.findChanged();
   }
 

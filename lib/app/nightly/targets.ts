@@ -1,16 +1,16 @@
 /** Notices rows that were deleted from the targets, or added by others. No list of loads can know of these. */
 import { loadIdOf, type TargetLoad } from "../../steps/mod.ts";
 import type { Findings, GuardedTarget } from "../jobs/mod.ts";
-import type { Night } from "./night.ts";
+import type { IncrementalRun } from "./night.ts";
 import { judgeTarget } from "./target_rules.ts";
 
 export class Targets {
   /** The sizes that this run has measured since it last wrote to each target. */
   readonly #sizes = new Map<string, number | undefined>();
 
-  constructor(private readonly night: Night) {}
+  constructor(private readonly night: IncrementalRun) {}
 
-  /** See `TableNight.findChangedTargets`. Counting many tables in every run would take too long. */
+  /** See `TableIncrement.findChangedTargets`. Counting many tables in every run would take too long. */
   async findChanged(): Promise<Map<string, "empty" | "changed">> {
     const { night, night: { options: { rules } } } = this;
     const filled = rules.hasAppend

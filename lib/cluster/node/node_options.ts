@@ -44,7 +44,7 @@ export type NodeOptions = {
   readonly maxStateBytes?: number;
   /** Without it, groups and tokens do not age while this node is the leader. */
   readonly retention?: RetentionSettings;
-  /** See `records.owner_timeout_secs`, whose default it has. */
+  /** How long an owner may be silent (`records.owner_timeout_secs`). */
   readonly ownerTimeoutMs?: Millis;
   /** Undefined if tracing is disabled. */
   readonly tracing?: Tracing | undefined;

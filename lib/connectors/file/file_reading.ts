@@ -129,7 +129,7 @@ export class FileReading {
     const isRewritten = this.untilRestMs === 0 && state.size <= before.size &&
       state.modifiedMs !== before.modifiedMs;
     // These readers cannot go on, but a new one can resume.
-    const isStuck = this.reader.isPacked || !this.hasPosition || this.#openBytes > 0;
+    const isStuck = this.reader.isCompressed || !this.hasPosition || this.#openBytes > 0;
     if (isChanged && isStuck) throw new FileChangedError();
     const needsCheck = this.#needsCheck ||= isChanged || !this.#isSettled;
     if (needsCheck && (isRewritten || clock.monotonic() >= this.#nextCheckAt)) await this.#check();
@@ -160,7 +160,7 @@ export class FileReading {
   #toRecords(records: Records): SourceRecords {
     if (records.length === 0) return [];
     this.#openBytes = records.openBytesAt(records.length - 1);
-    this.#isAtOpenEnd = this.#openBytes > 0 && !this.reader.isPacked;
+    this.#isAtOpenEnd = this.#openBytes > 0 && !this.reader.isCompressed;
     if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;
     const { position } = this;
     // Only the next read finds the end of a file that is not plain.

@@ -51,7 +51,7 @@ export async function skipExisting(
   size: number,
 ): Promise<void> {
   if (!reader.isPlain) {
-    while ((await reader.read(reader.isPacked ? "final" : "growing")).length > 0);
+    while ((await reader.read(reader.isCompressed ? "final" : "growing")).length > 0);
     return;
   }
   for (let end = size; end > 0; end -= SEARCHED_BYTES) {

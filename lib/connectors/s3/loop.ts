@@ -34,8 +34,8 @@ function sampleKey({ config }: ConfiguredStep): string | undefined {
   const name = OUTPUT_NAMES.find((it) => it === format);
   if (typeof prefix !== "string" || name === undefined) return undefined;
   const { extension, isBinary } = outputOf(name);
-  const isPacked = !isBinary && (compression === "gzip" || compression === "zstd");
+  const isCompressed = !isBinary && (compression === "gzip" || compression === "zstd");
   const folder = sampleTarget(parseTemplate(prefix), "prefix", partitionsIn(config), "x");
   return `${folder}20261217T101500000Z-9f86d081884c7d65${extension}` +
-    (isPacked ? COMPRESSIONS[compression].extension : "");
+    (isCompressed ? COMPRESSIONS[compression].extension : "");
 }

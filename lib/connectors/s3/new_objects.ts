@@ -8,7 +8,7 @@ import { type Listing, NewFiles } from "../../formats/loads/new_files.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import type {
   EarlierProgress,
-  FileNight,
+  FileIncrement,
   PartitionRead,
   SourceContext,
   StepStatus,
@@ -31,7 +31,7 @@ type Access = { bucket: Bucket; signal: AbortSignal };
 
 export async function readNewObjects(
   options: Options,
-  night: FileNight,
+  night: FileIncrement,
   context: SourceContext,
   read: PartitionRead,
 ): Promise<void> {

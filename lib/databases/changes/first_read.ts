@@ -1,7 +1,7 @@
 /** Reads the rows of all tables, before any change. */
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
-import { canResume, copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
+import { canResume, INTERRUPTED, scanIdOf, scanTable } from "./scan_table.ts";
 import type { MirroredTables } from "./mirrored_tables.ts";
 import type { ChangeBatcher } from "./change_batcher.ts";
 import { hasKey, type LoggedDatabase, type LoggedTable, type Run, type Scanner } from "./ports.ts";
@@ -35,7 +35,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
   const sorted = tables.catalog.tables.toSorted((a, b) => Number(isBegun(b)) - Number(isBegun(a)));
   for (const table of sorted) {
     const { tables: done } = batcher.position;
-    const isChanged = isBegun(table) && copy?.table !== copyIdOf(table, database);
+    const isChanged = isBegun(table) && copy?.table !== scanIdOf(table, database);
     const startsAgain = isBegun(table) &&
       (isChanged || !(hasKey(table) || canResume(run, table, database)));
     if (startsAgain && snapshot === "alone") checkRestart(tables, table, isChanged);
@@ -51,7 +51,7 @@ export async function readFirst<T extends LoggedTable>(read: FirstRead<T>): Prom
       startMs + QUIET_MS,
     );
     const replaces = replacesRows || tables.truncatesFirst || startsAgain;
-    const result = await copyTable({
+    const result = await scanTable({
       database,
       scanner,
       run,
@@ -94,14 +94,14 @@ function checkRestart<T extends LoggedTable>(
 export function findMissing<T extends LoggedTable>(
   tables: MirroredTables<T>,
 ): Promise<Set<number>> {
-  return tables.withCopies(async (copiesOf) => {
+  return tables.withTargets(async (targetsOf) => {
     const missing = new Set<number>();
     for (const table of tables.catalog.tables) {
-      const copies = (await copiesOf(table)).filter((it) => typeof it !== "string");
+      const targets = (await targetsOf(table)).filter((it) => typeof it !== "string");
       const exist = await Promise.all(
-        copies.map(async (copy) => !copy.creates || (await copy.find()).exists),
+        targets.map(async (target) => !target.creates || (await target.find()).exists),
       );
-      if (copies.length > 0 && !exist.includes(true)) missing.add(table.oid);
+      if (targets.length > 0 && !exist.includes(true)) missing.add(table.oid);
     }
     return missing;
     // The sink reports its own errors.

@@ -1,4 +1,4 @@
-/** The tables of one run of a source: their catalog as it was last read, their formats and their copies. */
+/** The tables of one run of a source: their catalog as it was last read, their formats and their target tables. */
 import type { SourceTable } from "../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
 import type {
@@ -162,15 +162,15 @@ export abstract class MirroredTables<
   }
 
   /** Lends the tables of the sinks to `task`. A string says why one is not known. */
-  async withCopies<R>(
-    task: (copiesOf: (table: T) => Promise<readonly (TargetTable | string)[]>) => Promise<R>,
+  async withTargets<R>(
+    task: (targetsOf: (table: T) => Promise<readonly (TargetTable | string)[]>) => Promise<R>,
   ): Promise<R> {
     const { context: { mirrors, pipelineId }, signal } = this.run;
-    await using copies: TargetTables | undefined = mirrors?.openCopies(pipelineId, signal);
-    return await task(async (table) => await copies?.of(this.toMirrored(table)) ?? []);
+    await using targets: TargetTables | undefined = mirrors?.openTargetTables(pipelineId, signal);
+    return await task(async (table) => await targets?.of(this.toMirrored(table)) ?? []);
   }
 
-  /** Whether a copy has rows of other tables too, which must not be deleted. */
+  /** Whether a target table has rows of other tables too, which must not be deleted. */
   isMerged({ oid }: Pick<T, "oid">): boolean {
     return this.#merged.has(oid);
   }
@@ -182,20 +182,20 @@ export abstract class MirroredTables<
 
   /** Throws if two tables would overwrite each other's rows. */
   #findMerged({ tables }: C): Promise<Set<number>> {
-    return this.withCopies(async (copiesOf) => {
+    return this.withTargets(async (targetsOf) => {
       const [sources, merged] = [new Map<string, T>(), new Set<number>()];
       for (const table of tables) {
-        for (const copy of await copiesOf(table)) {
-          if (typeof copy === "string") continue;
-          if (copy.sharedWith !== undefined) merged.add(table.oid);
-          const other = sources.get(`${copy.stageId} ${copy.table}`);
-          sources.set(`${copy.stageId} ${copy.table}`, table);
+        for (const target of await targetsOf(table)) {
+          if (typeof target === "string") continue;
+          if (target.sharedWith !== undefined) merged.add(table.oid);
+          const other = sources.get(`${target.stageId} ${target.table}`);
+          sources.set(`${target.stageId} ${target.table}`, table);
           if (other === undefined) continue;
           merged.add(table.oid).add(other.oid);
-          if (!copy.isDirect) continue;
+          if (!target.isDirect) continue;
           throw new PermanentError(
-            `tables ${other.sqlName} and ${table.sqlName} both go to table ${copy.table} of stage ` +
-              `${copy.stageId}, where they would overwrite and delete each other's rows; set its ` +
+            `tables ${other.sqlName} and ${table.sqlName} both go to table ${target.table} of stage ` +
+              `${target.stageId}, where they would overwrite and delete each other's rows; set its ` +
               'table to "${record.metadata.schema}.${record.metadata.table}", or add one to exclude',
           );
         }
@@ -204,7 +204,7 @@ export abstract class MirroredTables<
     });
   }
 
-  /** Says that the copies of a table can differ, until it has been read again. */
+  /** Says that the target tables of a table can differ, until it has been read again. */
   warn({ oid, sqlName }: T, problem: string | undefined): void {
     const { status, pipelineId, mode } = this.run.context;
     const remedy = mode.kind === "whole_job"

@@ -22,7 +22,7 @@ export class Prefix {
 }
 
 export class ReadPrefixes {
-  /** The pushed rows of each unfinished read, by `copyIdOf`. */
+  /** The pushed rows of each unfinished read, by `scanIdOf`. */
   readonly byTable: Map<string, Prefix> = new Map();
   /** The number of the last of these rows. */
   lastSequence = 0n;

@@ -11,7 +11,7 @@ import { fromRecordKey, toRecordKey } from "../mirror/keys.ts";
 import type { Key, ReadRequest } from "../../steps/capabilities/mirror_ports.ts";
 import { canSweep, sweep } from "../mirror/sweep.ts";
 import { endsWithInput, PermanentError } from "../../steps/step.ts";
-import { canResume, copyIdOf, copyTable, INTERRUPTED } from "./copy_table.ts";
+import { canResume, INTERRUPTED, scanIdOf, scanTable } from "./scan_table.ts";
 import { ReadProgress } from "./first_read.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { MirroredTables } from "./mirrored_tables.ts";
@@ -131,13 +131,13 @@ export class Rereads<T extends LoggedTable> {
   }
 
   /**
-   * Sends one row, which carries the `added` columns to the sinks. A copy that has one already can have
+   * Sends one row, which carries the `added` columns to the sinks. A target table that has one already can have
    * the values of a dropped column in it, and needs all rows. The caller must hold the stream lock.
    */
   async announce(table: T, added: readonly string[]): Promise<void> {
-    const hasOne = await this.ports.tables.withCopies(async (copiesOf) => {
-      for (const copy of (await copiesOf(table)).filter((it) => typeof it !== "string")) {
-        const { columns } = await copy.find();
+    const hasOne = await this.ports.tables.withTargets(async (targetsOf) => {
+      for (const target of (await targetsOf(table)).filter((it) => typeof it !== "string")) {
+        const { columns } = await target.find();
         if (added.some((it) => columns.has(it))) return true;
       }
       return false;
@@ -215,19 +215,21 @@ export class Rereads<T extends LoggedTable> {
     const isContinued = isBegun && batcher.position.copy?.after.length !== 0;
     const isEmptied = this.ports.replacesRows && !isContinued;
     if (isEmptied) await checkReplaceable(tables, [table]);
-    await tables.withCopies(async (copiesOf) => {
-      const [mirrored, all] = [tables.toMirrored(table), await copiesOf(table)];
-      const copies = all.filter((it) => typeof it !== "string");
+    await tables.withTargets(async (targetsOf) => {
+      const [mirrored, all] = [tables.toMirrored(table), await targetsOf(table)];
+      const targets = all.filter((it) => typeof it !== "string");
       // Another pipeline may have come since the catalog was read.
-      const isShared = tables.isMerged(table) || copies.some((it) => it.sharedWith !== undefined);
-      const swept = copies.filter((copy) => !isShared && canSweep(mirrored, copy));
+      const isShared = tables.isMerged(table) || targets.some((it) => it.sharedWith !== undefined);
+      const swept = targets.filter((target) => !isShared && canSweep(mirrored, target));
       const isReplaced = this.ports.isListed() &&
         (all.length === 0 || (swept.length === 0 && !isShared && !this.scheduled.has(table.oid)));
       const replaces = isEmptied || tables.truncatesFirst || isReplaced ||
         (!hasKey(table) && !isShared);
-      for (const copy of replaces && !isEmptied ? copies : []) {
+      for (const target of replaces && !isEmptied ? targets : []) {
         // The sink reports its own errors.
-        if (await hasRows(table, copy).catch(() => false)) this.#warnOfDeletion(table, "all rows");
+        if (await hasRows(table, target).catch(() => false)) {
+          this.#warnOfDeletion(table, "all rows");
+        }
       }
       await this.#readRows(job, progress, replaces);
       if (!hasKey(table)) await this.#waitForStream(job);
@@ -235,8 +237,8 @@ export class Rereads<T extends LoggedTable> {
       if (!replaces && swept.length > 0 && !job.isCancelled) await batcher.commit();
       let stays = replaces ? 0 : all.length;
       let goneCount = 0;
-      for (const copy of replaces ? [] : swept) {
-        const isSwept = await sweep(mirrored, copy, this.ports.database.rows(), {
+      for (const target of replaces ? [] : swept) {
+        const isSwept = await sweep(mirrored, target, this.ports.database.rows(), {
           isCancelled: () => job.isCancelled,
           onGone: async (keys) => {
             goneCount += await this.turn.run(() => this.#readKeys(table, keys, job));
@@ -303,7 +305,7 @@ export class Rereads<T extends LoggedTable> {
       await database.waitUntilVisible();
       const isVisible = await scanner.begin(table);
       batcher.position = { ...batcher.position, isRereading: true };
-      const result = await copyTable({
+      const result = await scanTable({
         ...{ database, scanner, run, batcher, table, format, replaces, maxRows: TURN_ROWS },
         keepsRows: tables.keepsRowsOf(table),
         onRestart: () => tables.reportReadAgain(table, INTERRUPTED),
@@ -376,7 +378,7 @@ export class Rereads<T extends LoggedTable> {
   }
 
   #idOf(table: T): string {
-    return copyIdOf(table, this.ports.database);
+    return scanIdOf(table, this.ports.database);
   }
 
   async #waitForStream(job: Job<T>): Promise<void> {

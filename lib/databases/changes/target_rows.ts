@@ -7,18 +7,18 @@ import type { PlannedMirror } from "./plan/planned_mirror.ts";
 import { hasKey, type LoggedTable, type Run } from "./ports.ts";
 import { listNames } from "./selection.ts";
 
-/** Returns the refusal of the copies that have rows. Those of the tables `misfits` need not be readable. */
+/** Returns the refusal of the target tables that have rows. Those of the tables `misfits` need not be readable. */
 export async function refuseRows(
   mirror: PlannedMirror,
   misfits: ReadonlySet<string>,
 ): Promise<string | undefined> {
   const filled: TargetTable[] = [];
   for (const table of mirror.tables) {
-    const copies = knownCopies(table, await mirror.copies.of(table), "refuse");
-    if (copies.length === 0) throw needsReplica("refuse");
-    for (const copy of copies) {
-      const onError = (error: Error) => !misfits.has(table.sqlName) && failCheck(copy, error);
-      if (await hasRows(table.shape, copy).catch(onError)) filled.push(copy);
+    const targets = knownTargets(table, await mirror.copies.of(table), "refuse");
+    if (targets.length === 0) throw needsReplica("refuse");
+    for (const target of targets) {
+      const onError = (error: Error) => !misfits.has(table.sqlName) && failCheck(target, error);
+      if (await hasRows(table.shape, target).catch(onError)) filled.push(target);
     }
   }
   if (filled.length === 0) return undefined;
@@ -31,11 +31,11 @@ export function checkReplaceable<T extends LoggedTable>(
   tables: MirroredTables<T>,
   read: readonly T[],
 ): Promise<void> {
-  return tables.withCopies(async (copiesOf) => {
+  return tables.withTargets(async (targetsOf) => {
     for (const table of read) {
       if (!tables.hasCopies) throw needsReplica("replace");
-      const copies = knownCopies(table, await copiesOf(table), "replace");
-      const other = copies.find((it) => it.sharedWith !== undefined)?.sharedWith;
+      const targets = knownTargets(table, await targetsOf(table), "replace");
+      const other = targets.find((it) => it.sharedWith !== undefined)?.sharedWith;
       if (other === undefined && !tables.isMerged(table)) continue;
       const writer = other === undefined ? "another table of the source" : `pipeline ${other}`;
       throw new PermanentError(
@@ -46,7 +46,7 @@ export function checkReplaceable<T extends LoggedTable>(
   });
 }
 
-/** Warns of the copies that have rows. A copy that cannot be read is the sink's to report. */
+/** Warns of the target tables that have rows. A target table that cannot be read is the sink's to report. */
 export async function warnOfTargetRows<T extends LoggedTable>(
   tables: MirroredTables<T>,
   targetRows: TargetRows | undefined,
@@ -54,12 +54,12 @@ export async function warnOfTargetRows<T extends LoggedTable>(
 ): Promise<void> {
   if (targetRows === "refuse" || targetRows === "replace") return;
   const filled: TargetTable[] = [];
-  await tables.withCopies(async (copiesOf) => {
+  await tables.withTargets(async (targetsOf) => {
     for (const table of tables.catalog.tables) {
-      for (const copy of await copiesOf(table)) {
-        if (typeof copy === "string" || !table.key.every((it) => copy.names.has(it))) continue;
-        if (!await hasRows(table, copy)) continue;
-        filled.push(copy);
+      for (const target of await targetsOf(table)) {
+        if (typeof target === "string" || !table.key.every((it) => target.names.has(it))) continue;
+        if (!await hasRows(table, target)) continue;
+        filled.push(target);
         const result = hasKey(table)
           ? "those that the source lacks stay"
           : "has no key, so they stay beside those that are read";
@@ -76,21 +76,21 @@ export async function warnOfTargetRows<T extends LoggedTable>(
   });
 }
 
-function describeFilled(copies: readonly TargetTable[]): string {
-  const names = [...new Set(copies.map(({ table }) => table))].map((sqlName) => ({ sqlName }));
+function describeFilled(targets: readonly TargetTable[]): string {
+  const names = [...new Set(targets.map(({ table }) => table))].map((sqlName) => ({ sqlName }));
   const noun = names.length === 1 ? "table" : "tables";
   return `the sink has rows from before the mirror in ${noun} ${listNames(names)}`;
 }
 
-function knownCopies(
+function knownTargets(
   { sqlName }: Pick<LoggedTable, "sqlName">,
-  copies: readonly (TargetTable | string)[],
+  targets: readonly (TargetTable | string)[],
   targetRows: TargetRows,
 ): TargetTable[] {
-  return copies.map((copy) => {
-    if (typeof copy !== "string") return copy;
+  return targets.map((target) => {
+    if (typeof target !== "string") return target;
     throw new PermanentError(
-      `\`targetRows: ${targetRows}\` cannot find the copy of table ${sqlName}: ${copy}; ` +
+      `\`targetRows: ${targetRows}\` cannot find the copy of table ${sqlName}: ${target}; ` +
         "correct that, or set `targetRows: keep`",
     );
   });
@@ -108,9 +108,9 @@ export async function hasRows(
   table: Pick<LoggedTable, "key">,
   target: TargetTable,
 ): Promise<boolean> {
-  const copy = await target.find();
-  const key = table.key.flatMap((name) => copy.names.get(name) ?? []);
-  return copy.exists && await copy.read((reader) => hasRowsIn(reader, copy.table, key));
+  const found = await target.find();
+  const key = table.key.flatMap((name) => found.names.get(name) ?? []);
+  return found.exists && await found.read((reader) => hasRowsIn(reader, found.table, key));
 }
 
 export async function hasRowsIn(

@@ -4,7 +4,7 @@ import { type Baseline, StatementError } from "../../steps/capabilities/cutover/
 import { fromRecordKey } from "../mirror/keys.ts";
 import { CutoverRefused } from "./apply.ts";
 import type { ChangedKeys, Comparison, Move } from "./move.ts";
-import type { Copy, Plan, PlanStep } from "./plan/draft.ts";
+import type { Plan, PlanStep, TargetState } from "./plan/draft.ts";
 import { quoteName, quoteText } from "./plan/sql.ts";
 
 /** A lookup costs about as much as the checksums of so many rows. */
@@ -81,7 +81,7 @@ export async function readChangedKeys(move: Move, plan: Plan): Promise<ChangedKe
   return changed;
 }
 
-function digestOf(history: string | undefined, { sqlName, definition }: Copy): string {
+function digestOf(history: string | undefined, { sqlName, definition }: TargetState): string {
   return hash("sha256", JSON.stringify([history, sqlName, definition]), "base64");
 }
 
@@ -135,7 +135,7 @@ function changedRowsOf(move: Move, { copies }: Plan, id: string): ChangedRows {
   const { names, conversions } = move.mappings.find((it) =>
     it.source === id
   ) as Move["mappings"][number];
-  const { sqlName, types } = copies.find((it) => it.id === id) as Copy;
+  const { sqlName, types } = copies.find((it) => it.id === id) as TargetState;
   const columns = table.shape.key.map((name) => names.get(name) ?? name);
   const values = table.shape.key.map((name, i) => {
     const text = `(noted.key->>${quoteText(name)})`;

@@ -1,9 +1,9 @@
 /** Work around a cut-over that the application does not depend on, so a failure is only a note. */
 import type { Move } from "./move.ts";
-import type { Copy } from "./plan/draft.ts";
+import type { TargetState } from "./plan/draft.ts";
 import { quoteName } from "./plan/sql.ts";
 
-export async function analyze(move: Move, copies: readonly Copy[]): Promise<void> {
+export async function analyze(move: Move, copies: readonly TargetState[]): Promise<void> {
   if (copies.length === 0) return;
   move.report("analyzing the tables");
   // Several tables in one statement get a transaction each.
@@ -14,7 +14,7 @@ export async function analyze(move: Move, copies: readonly Copy[]): Promise<void
 }
 
 /** Tools that compare a schema with its models would propose to remove the sink's comments and table. */
-export async function removeMarks(move: Move, copies: readonly Copy[]): Promise<void> {
+export async function removeMarks(move: Move, copies: readonly TargetState[]): Promise<void> {
   const { destination, pipelineId, signal } = move;
   const noteFailure = (what: string) => (error: Error) =>
     move.note(`cannot remove ${what}: ${error.message}`);

@@ -3,7 +3,7 @@
  * `value_forms.ts`. The reverse need not hold: rows whose sums differ are judged by those rules.
  */
 import type { FieldType } from "../../model/record/mod.ts";
-import type { CommonText, CopyColumn } from "../../steps/capabilities/mirror_ports.ts";
+import type { CommonText, TargetColumn } from "../../steps/capabilities/mirror_ports.ts";
 
 export type TextPair = { readonly own: CommonText; readonly other: CommonText };
 
@@ -19,7 +19,7 @@ const PADDED_TYPE = /^char(acter)?\(/;
 export function findCommonTexts(
   type: FieldType | undefined,
   typeName: string,
-  column: CopyColumn,
+  column: TargetColumn,
 ): TextPair | undefined {
   if (type === undefined) return undefined;
   if (column.conversion !== undefined) return textsOfConverted(type, column);
@@ -56,13 +56,13 @@ export function findCommonTexts(
 }
 
 /** The reader of the copy turns a converted value back in SQL. */
-function textsOfConverted({ kind }: FieldType, { conversion }: CopyColumn): TextPair | undefined {
+function textsOfConverted({ kind }: FieldType, { conversion }: TargetColumn): TextPair | undefined {
   if (kind === "bytes") return conversion?.name === "hex" ? undefined : both("bytes");
   const isExact = kind === "integer" || kind === "decimal";
   return isExact && conversion?.compares === "number" ? { own: kind, other: "decimal" } : undefined;
 }
 
-function textsOfString(typeName: string, column: CopyColumn): TextPair | undefined {
+function textsOfString(typeName: string, column: TargetColumn): TextPair | undefined {
   if (column.type?.kind === "uuid") return both("uuid");
   // PostgreSQL's text of a `char(n)` lacks the padding, which a column of another type has to keep.
   const losesPadding = typeName.startsWith("character(") && !PADDED_TYPE.test(column.typeName);

@@ -4,10 +4,10 @@ import { inAnyCase } from "../../steps/names.ts";
 import { findCommonTexts, type TextPair } from "./common_texts.ts";
 import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
 import type {
-  CopyColumn,
   FoundTable,
   MirroredTable,
   RowReader,
+  TargetColumn,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
 import { isChangedByParser, ruleFor, SAME_TYPE, type ValueRule } from "./value_forms.ts";
@@ -19,7 +19,7 @@ export type Obstacle = { readonly problem: string; readonly isOfSchema?: true };
 type Pair = {
   readonly name: string;
   readonly type: FieldType | undefined;
-  readonly column: CopyColumn;
+  readonly column: TargetColumn;
   readonly isSameType: boolean;
   readonly rule: ValueRule;
   readonly hasJsonNull?: boolean;
@@ -86,7 +86,7 @@ function pairsOf(
   { shape: { fields } }: MirroredTable,
   copy: FoundTable,
   sourceNames: readonly string[],
-  hasSameType: (name: string, column: CopyColumn) => boolean,
+  hasSameType: (name: string, column: TargetColumn) => boolean,
 ): Pair[] {
   // A generated column can use one that a transform changes.
   const computed = fields.every(({ name }) => copy.names.has(name)) ? copy.computed : [];

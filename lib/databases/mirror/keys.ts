@@ -1,10 +1,10 @@
 import { itemsOf, JsonObject, quoteString } from "../../model/record/mod.ts";
 import type {
   ColumnConversion,
-  CopyColumn,
   FoundTable,
   Key,
   MirroredTable,
+  TargetColumn,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
 
@@ -37,7 +37,7 @@ export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | un
 export function findOneWayKey(
   key: readonly string[],
   { columns }: FoundTable,
-): CopyColumn | undefined {
+): TargetColumn | undefined {
   return key.map((name) => columns.get(name)).find((column) => {
     const compares = column?.conversion?.compares;
     return compares === "json" || compares === "bytes or hex" || compares === "without nul";

@@ -17,7 +17,7 @@ import {
   toUtc,
   withoutNul,
 } from "../../model/values/mod.ts";
-import type { CopyColumn } from "../../steps/capabilities/mirror_ports.ts";
+import type { TargetColumn } from "../../steps/capabilities/mirror_ports.ts";
 
 /** Takes JSON other than null. Values with one meaning have one form. */
 export type Form = (json: string) => string;
@@ -45,7 +45,7 @@ const BYTES_OR_HEX: ValueRule = {
 export const SAME_TYPE: ValueRule = both(String);
 
 /** `source`: undefined for a column that the source computes. */
-export function ruleFor(source: FieldType | undefined, column: CopyColumn): ValueRule {
+export function ruleFor(source: FieldType | undefined, column: TargetColumn): ValueRule {
   const { conversion, type } = column;
   switch (conversion?.compares) {
     case "json":
@@ -86,7 +86,7 @@ function ruleForNumberAsText(source: FieldType): ValueRule {
 
 /** Whether the copy's parser has rounded, cut or guessed a value, as it has for the sink. Both values are JSON. */
 export function isChangedByParser(
-  { type, typeName }: Pick<CopyColumn, "type" | "typeName">,
+  { type, typeName }: Pick<TargetColumn, "type" | "typeName">,
   given: string,
   parsed: string,
 ): boolean {
@@ -105,7 +105,7 @@ function significantDigits(amount: string): string {
   return digits.replaceAll(/^0+|0+$/g, "");
 }
 
-function ruleForText({ type, typeName }: CopyColumn): ValueRule {
+function ruleForText({ type, typeName }: TargetColumn): ValueRule {
   switch (type?.kind) {
     case "string":
       // `char(n)` pads its values.

@@ -4,8 +4,8 @@ import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
   PermanentError,
+  type TableIncrement,
   type TableJob,
-  type TableNight,
 } from "../../steps/step.ts";
 import { CatalogChanged, type Run } from "../changes/ports.ts";
 import { type Cursor, decodePosition } from "../polling/cursor.ts";
@@ -56,7 +56,7 @@ class TablesCopy {
 
   constructor(
     private readonly database: NightDatabase,
-    private readonly night: TableNight,
+    private readonly night: TableIncrement,
     private readonly run: Run,
   ) {
     this.#ended = run.context.keep("ended tables", () => new Set());

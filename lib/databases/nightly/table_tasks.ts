@@ -1,7 +1,7 @@
 /** What a run does with one table: its scans, and how they change its entry. */
 import type { StepRecord } from "../../model/record/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
-import type { LoadResult, TableNight } from "../../steps/step.ts";
+import type { LoadResult, TableIncrement } from "../../steps/step.ts";
 import type { Cursor } from "../polling/cursor.ts";
 import { ReplayedKeys } from "./replayed_keys.ts";
 import { type Scan, type SnapshotTable, subjectOf } from "./snapshot.ts";
@@ -90,7 +90,7 @@ export function replayTask(
   table: SnapshotTable,
   { key }: Method,
   entry: TableLoad,
-  replay: NonNullable<TableNight["replay"]>,
+  replay: NonNullable<TableIncrement["replay"]>,
 ): TableTask | undefined {
   const isOwn = ({ metadata }: StepRecord): boolean =>
     metadata.get("table") === table.name?.name && metadata.get("schema") === table.name?.schema;

@@ -1,6 +1,10 @@
 /** The plan of a mirror for one table: that of a job, and the alterations that the table's first row would need. */
 import type { Shape } from "../../model/record/mod.ts";
-import type { CopyObstacle, CopyPlan, SentTable } from "../../steps/capabilities/mirror_ports.ts";
+import type {
+  SentTable,
+  TargetObstacle,
+  TargetTablePlan,
+} from "../../steps/capabilities/mirror_ports.ts";
 import { planLoad } from "../../steps/plan/plan_load.ts";
 import { findObjections, type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
 import type { Alteration, Dialect, Session } from "./dialect.ts";
@@ -17,10 +21,10 @@ type Target<C extends Column> = {
   readonly table: TableShape<C>;
 };
 
-export async function planCopy<C extends Column>(
+export async function planTargetTable<C extends Column>(
   target: Target<C>,
   sent: SentTable,
-): Promise<CopyPlan> {
+): Promise<TargetTablePlan> {
   const { dialect, options, session, name, table } = target;
   const { refusals } = findObjections(
     dialect.conversions,
@@ -28,7 +32,7 @@ export async function planCopy<C extends Column>(
     sent.shape,
     table,
   );
-  const obstacles = refusals.map(({ text }): CopyObstacle => ({ text, stops: "records" }));
+  const obstacles = refusals.map(({ text }): TargetObstacle => ({ text, stops: "records" }));
   // With `create`, the sink adapts a table to its source.
   if (!options.create) {
     obstacles.push(...await planAsJob(target, sent), ...await planAlterations(target, sent));
@@ -40,7 +44,7 @@ export async function planCopy<C extends Column>(
 async function planAsJob<C extends Column>(
   { dialect, options, session }: Target<C>,
   sent: SentTable,
-): Promise<CopyObstacle[]> {
+): Promise<TargetObstacle[]> {
   const reader = new TargetReader(dialect, options, session, false);
   const rules = await reader.readRules();
   const { refusals } = planLoad({ tables: [sent] }, await reader.readTargets([sent], rules), rules);
@@ -50,7 +54,7 @@ async function planAsJob<C extends Column>(
 async function planAlterations<C extends Column>(
   target: Target<C>,
   sent: SentTable,
-): Promise<CopyObstacle[]> {
+): Promise<TargetObstacle[]> {
   const { dialect, options, session, name, table } = target;
   const shape = asRead(sent.shape);
   const types = await typesFor(dialect, session, routeOf(sent.metadata, name), shape, table);
@@ -70,7 +74,7 @@ async function planAlterations<C extends Column>(
     const key = options.key.length > 0 ? options.key : shape.key;
     return [{ text: describe([{ kind: "create", columns, key }]), stops: "records" }];
   }
-  const obstacles: CopyObstacle[] = [];
+  const obstacles: TargetObstacle[] = [];
   if (columns.length > 0) {
     obstacles.push({
       text: describe([{ kind: "add", columns }]),

@@ -4,17 +4,17 @@ import { RecordError, type Shape } from "../../model/record/mod.ts";
 import { renderForMetadata } from "../../steps/options/job_target.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type {
-  Copy,
-  CopyColumn,
-  CopyPlan,
   MirrorSink,
   Replica,
   RowReader,
   SentTable,
+  TargetColumn,
+  TargetLayout,
+  TargetTablePlan,
 } from "../../steps/capabilities/mirror_ports.ts";
 import { type Route, routeOf, sourceColumnsOf, type Treatment } from "./conversions.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
-import { planCopy } from "./mirror_plan.ts";
+import { planTargetTable } from "./mirror_plan.ts";
 import type { SqlOptions } from "./options.ts";
 import { ownerOf } from "./preparation.ts";
 import { valueRuleOf } from "./rows.ts";
@@ -46,10 +46,10 @@ export class SqlReplica<C extends Column> implements Replica {
     metadata: ReadonlyMap<string, string>,
     shape: Shape,
     signal: AbortSignal,
-  ): Promise<Copy> {
+  ): Promise<TargetLayout> {
     return this.#inspect(signal, async (session) => {
       const { name, table } = await this.#find(session, metadata);
-      return this.#toCopy(routeOf(metadata, name), shape, table);
+      return this.#toLayout(routeOf(metadata, name), shape, table);
     });
   }
 
@@ -57,7 +57,7 @@ export class SqlReplica<C extends Column> implements Replica {
     metadata: ReadonlyMap<string, string>,
     readSent: () => Promise<SentTable>,
     signal: AbortSignal,
-  ): Promise<CopyPlan> {
+  ): Promise<TargetTablePlan> {
     const { dialect, options } = this;
     const found = await this.#inspect(signal, (it) => this.#find(it, metadata).catch(asObstacle));
     if ("obstacles" in found) return found;
@@ -66,7 +66,7 @@ export class SqlReplica<C extends Column> implements Replica {
     const sent = await readSent();
     return await this.#inspect(
       signal,
-      (session) => planCopy({ dialect, options, session, ...found }, sent).catch(asObstacle),
+      (session) => planTargetTable({ dialect, options, session, ...found }, sent).catch(asObstacle),
     );
   }
 
@@ -109,7 +109,7 @@ export class SqlReplica<C extends Column> implements Replica {
     return { name, table: new TableShape(this.dialect, { ...this.options, table: name }, found) };
   }
 
-  #toCopy(route: Route, shape: Shape, table: TableShape<C>): Copy {
+  #toLayout(route: Route, shape: Shape, table: TableShape<C>): TargetLayout {
     const { conversions } = this.dialect;
     const existing = table.columnsFor(shape);
     const fields = sourceColumnsOf(route, shape).map((source) => {
@@ -135,7 +135,7 @@ export class SqlReplica<C extends Column> implements Replica {
     };
   }
 
-  #toColumn(column: C, treatment: Treatment | undefined): CopyColumn {
+  #toColumn(column: C, treatment: Treatment | undefined): TargetColumn {
     const { type, isSpecial, hasOtherZone } = this.dialect.valuesOf(column);
     return {
       name: column.name,
@@ -148,7 +148,7 @@ export class SqlReplica<C extends Column> implements Replica {
   }
 }
 
-function asObstacle(error: unknown): CopyPlan {
+function asObstacle(error: unknown): TargetTablePlan {
   if (!(error instanceof PermanentError)) throw error;
   return { obstacles: [{ text: error.message, stops: "records" }] };
 }

@@ -6,7 +6,7 @@ import { ClusterDeadLetters } from "./cluster_dead_letters.ts";
 import { ClusterOffsets } from "./cluster_offsets.ts";
 import { ClusterProgress } from "./cluster_progress.ts";
 import { ClusterSearch } from "./cluster_search.ts";
-import { CopyRecovery } from "./copy_recovery.ts";
+import { RestartReadiness } from "./restart_readiness.ts";
 import { isDispensable } from "./is_dispensable.ts";
 import { MemberCalls } from "./member_calls.ts";
 import { MemberRequestHandler, type MemberRequestOptions } from "./member_requests.ts";
@@ -16,7 +16,7 @@ import { tapNodes } from "./tap_nodes.ts";
 /** Composes what concerns the records of all nodes, and answers the requests of other nodes. */
 export class ClusterRecords {
   readonly progress: ClusterProgress;
-  readonly copyRecovery: CopyRecovery;
+  readonly copyRecovery: RestartReadiness;
   readonly deadLetters: ClusterDeadLetters;
   readonly search: ClusterSearch;
   readonly offsets: ClusterOffsets;
@@ -29,7 +29,7 @@ export class ClusterRecords {
     const handlers = new MemberRequestHandler(options).createHandlers();
     const calls = this.#calls = new MemberCalls({ ...options, handlers });
     this.progress = new ClusterProgress(calls, options);
-    this.copyRecovery = new CopyRecovery(this.progress, records);
+    this.copyRecovery = new RestartReadiness(this.progress, records);
     this.deadLetters = new ClusterDeadLetters(calls, records);
     this.search = new ClusterSearch(calls, options);
     this.offsets = new ClusterOffsets(calls, options);

@@ -1,7 +1,7 @@
 import type { Millis, Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { LOAD_VERSION } from "../../cluster/state/mod.ts";
-import { ignoreConveyorError } from "../copies/nodes/holders.ts";
+import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import { prepareCall } from "../peer_requests.ts";
 

@@ -3,7 +3,7 @@ import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { LOAD_VERSION } from "../../cluster/state/mod.ts";
 import type { Balancer } from "../balance/balancer.ts";
-import { readStage } from "../copies/letters/letter_store.ts";
+import { readStage } from "../replication/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
 import type { RecordRouter } from "../record_router.ts";

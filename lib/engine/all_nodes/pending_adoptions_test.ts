@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nodeId } from "../../base/mod.ts";
 import { STATUS } from "../buffer/mod.ts";
-import { TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 import { sequences } from "../fixtures_test.ts";
 import { ClusterDeadLetters } from "./cluster_dead_letters.ts";
 import { MemberCalls } from "./member_calls.ts";

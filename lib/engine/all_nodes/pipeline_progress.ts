@@ -2,7 +2,7 @@ import type { Millis, NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
 import type { ReplicatedState } from "../../cluster/state/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
-import type { Reliance } from "../copies/nodes/messages.ts";
+import type { Reliance } from "../replication/nodes/messages.ts";
 import { addNumbers, addStages, type StageProgress } from "../dispatch/stage_progress.ts";
 
 export { addNumbers, type StageProgress };

@@ -1,6 +1,6 @@
 import { type Millis, WAIT_LIMITS, WORKER_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { ignoreConveyorError } from "../copies/nodes/holders.ts";
+import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { RecordRouter } from "../record_router.ts";
 

@@ -1,7 +1,7 @@
 import { type Clock, type Millis, type NodeId, PLACEMENT_LIMITS } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { internalSourceOf, type PartitionId, publicSourceOf } from "../../cluster/state/mod.ts";
-import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import { partitionKey } from "../ownership/partition_queue.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { findSourceProblem, findStageProblem } from "./blockages.ts";

@@ -9,7 +9,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import { startTimeLimit } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, LOAD_VERSION } from "../../cluster/state/mod.ts";
-import { ignoreConveyorError } from "../copies/nodes/holders.ts";
+import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import {
   type BalanceRequestType,
   type PeerHandlers,

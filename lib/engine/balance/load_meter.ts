@@ -1,6 +1,6 @@
 import { type Clock, LOAD_LIMITS, type Millis } from "../../base/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
-import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import { partitionKey } from "../ownership/partition_queue.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
 import {

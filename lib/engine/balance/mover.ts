@@ -8,9 +8,9 @@ import {
   LOAD_VERSION,
   type PartitionId,
 } from "../../cluster/state/mod.ts";
-import { ignoreConveyorError } from "../copies/nodes/holders.ts";
-import { partitionKey } from "../copies/ownership/partition_queue.ts";
-import { sendFinishedKeys } from "../copies/records/send_keys.ts";
+import { ignoreConveyorError } from "../replication/nodes/holders.ts";
+import { partitionKey } from "../ownership/partition_queue.ts";
+import { sendFinishedKeys } from "../replication/records/send_keys.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { findSourceProblem, hasOpenWrites, isTiedToNode } from "./blockages.ts";

@@ -1,7 +1,7 @@
 /** Derives the input of the plan from the replicated state and the reports of the nodes. */
 import { appendTo, type Millis, type NodeId } from "../../base/mod.ts";
 import { type PartitionId, publicSourceOf, type ReplicatedState } from "../../cluster/state/mod.ts";
-import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import { partitionKey } from "../ownership/partition_queue.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { LoadMemory, PlannedPartition } from "./core/mod.ts";
 import type { Workload } from "./messages.ts";

@@ -7,8 +7,8 @@ import {
 } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { findPresence, getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
-import { findOverdue, Silences } from "../copies/core/mod.ts";
-import { partitionKey } from "../copies/ownership/partition_queue.ts";
+import { findOverdue, Silences } from "../replication/core/mod.ts";
+import { partitionKey } from "../ownership/partition_queue.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import {
   findBaseLoad,

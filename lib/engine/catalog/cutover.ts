@@ -19,7 +19,7 @@ import {
   type SourceKind,
   writtenOptions,
 } from "../../steps/mod.ts";
-import { replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import { replicasOf, sourceOfChanges } from "./target_tables.ts";
 import type { Mirrors, OpenMirror, TableVerdict } from "./mirrors.ts";
 import { openSource, openStep } from "./open_step.ts";
 import { findStep } from "./steps.ts";

@@ -30,7 +30,7 @@ import {
   writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
-import { PipelineTargetTables, replicasOf, sourceOfChanges } from "./mirror_copies.ts";
+import { PipelineTargetTables, replicasOf, sourceOfChanges } from "./target_tables.ts";
 import { openPosition } from "./position_envelope.ts";
 
 type Committed = {
@@ -96,7 +96,7 @@ export class Mirrors implements MirrorAccess {
   ): Promise<readonly TableVerdict[]> {
     const spec = this.#mirror(pipelineId);
     const replicas = this.#checkReplicas(spec);
-    await using copies = this.openCopies(pipelineId, signal);
+    await using copies = this.openTargetTables(pipelineId, signal);
     return await this.#withMirrorSource(spec, signal, async (mirrorSource) => {
       const verdicts: TableVerdict[] = [];
       const stall: { error?: Error } = {};
@@ -140,7 +140,7 @@ export class Mirrors implements MirrorAccess {
     task: (mirror: OpenMirror) => Promise<T>,
   ): Promise<T> {
     const spec = this.#mirror(pipelineId);
-    await using copies = this.openCopies(pipelineId, signal);
+    await using copies = this.openTargetTables(pipelineId, signal);
     return await this.#withMirrorSource(spec, signal, (mirrorSource) => {
       const catchUp = async (table: MirroredTable) => {
         const stall: { error?: Error } = {};
@@ -164,7 +164,7 @@ export class Mirrors implements MirrorAccess {
     const isNew =
       this.options.state().offsets.get(source.selector.serviceName)?.get(0) === undefined;
     const { targetRows } = readerOptionsOf(source);
-    await using copies = this.#openCopies(spec, signal);
+    await using copies = this.#openTargetTables(spec, signal);
     return await this.#withMirrorSource(spec, signal, async (it) => {
       const mirror = { tables: await it.tables(), reader: it.reader, copies, targetRows, isNew };
       return [
@@ -204,11 +204,11 @@ export class Mirrors implements MirrorAccess {
     return pipeline !== undefined && pipeline.createdRevision === undefined;
   }
 
-  openCopies(pipelineId: string, signal: AbortSignal): TargetTables {
-    return this.#openCopies(this.#mirror(pipelineId), signal);
+  openTargetTables(pipelineId: string, signal: AbortSignal): TargetTables {
+    return this.#openTargetTables(this.#mirror(pipelineId), signal);
   }
 
-  #openCopies(spec: PipelineSpec, signal: AbortSignal): TargetTables {
+  #openTargetTables(spec: PipelineSpec, signal: AbortSignal): TargetTables {
     const others = () =>
       Array.from(this.options.state().pipelines.values(), (it) => it.spec)
         .filter(({ id, enabled }) => id !== spec.id && enabled);

@@ -39,5 +39,5 @@ export {
 export { Mirrors, type TableVerdict } from "./mirrors.ts";
 export { findBuiltInSource, inputOf, partsVersionOf, splitVersionOf } from "./delivery_ids.ts";
 export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
-export { isReplica } from "./mirror_copies.ts";
-export { sourceOfChanges } from "./mirror_copies.ts";
+export { isReplica } from "./target_tables.ts";
+export { sourceOfChanges } from "./target_tables.ts";

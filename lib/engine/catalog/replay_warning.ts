@@ -1,5 +1,5 @@
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { isReplica, replicaOptionsOf, sourceOfChanges } from "./mirror_copies.ts";
+import { isReplica, replicaOptionsOf, sourceOfChanges } from "./target_tables.ts";
 
 /** Undefined unless a sink of the pipeline updates rows. A mirror reads the row of a replay again instead. */
 export function findReplayWarning(spec: PipelineSpec): string | undefined {

@@ -11,7 +11,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep, STEPS } from "./steps.ts";
 import { sinksOf } from "./sinks.ts";
-import { replicaOptionsOf } from "./mirror_copies.ts";
+import { replicaOptionsOf } from "./target_tables.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
 export function validateSteps(spec: PipelineSpec): FieldError[] {

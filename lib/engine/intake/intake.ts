@@ -13,7 +13,7 @@ import type {
   RecordBuffer,
   RecordRun,
 } from "../buffer/mod.ts";
-import type { Holder } from "../copies/core/mod.ts";
+import type { Holder } from "../replication/core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { publicSourceOf } from "../../cluster/state/mod.ts";
 import type { DiskUse, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";

@@ -4,7 +4,7 @@ import { STATUS } from "../buffer/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { sequences, TestNode } from "../fixtures_test.ts";
-import { TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 import { OffsetCommitter } from "./offset_committer.ts";
 
 Deno.test("progress at the end of a pause between two commits is committed too", async () => {

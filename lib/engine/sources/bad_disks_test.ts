@@ -5,7 +5,7 @@ import { Buffer } from "node:buffer";
 import { RECORD_LIMITS } from "../../base/mod.ts";
 import { findLostRecords } from "../../cluster/state/mod.ts";
 import { STATUS } from "../buffer/mod.ts";
-import { type ClusterNode, TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { type ClusterNode, TestCluster } from "../ownership/fixtures_test.ts";
 import { RecordSelection } from "../dead_letters/record_selection.ts";
 import { countUnaccepted, withoutUnaccepted } from "../dispatch/unaccepted.ts";
 

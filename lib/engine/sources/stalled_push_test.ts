@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ConveyorError, RECORD_LIMITS } from "../../base/mod.ts";
 import type { Backpressure } from "../buffer/mod.ts";
-import { TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 import { batchOf } from "../fixtures_test.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Revision } from "../../base/mod.ts";
 import { sequences } from "../fixtures_test.ts";
-import { TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 
 /** More than a function can have arguments. */
 const RECORDS = 200_000;

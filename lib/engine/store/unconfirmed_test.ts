@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { NO_BYTES } from "../../base/mod.ts";
 import { STATUS } from "../buffer/mod.ts";
-import { TestCluster } from "../copies/ownership/fixtures_test.ts";
+import { TestCluster } from "../ownership/fixtures_test.ts";
 import { Unconfirmed } from "./unconfirmed.ts";
 
 Deno.test("a repeated proposal writes its counts again, since the first write may have failed", async () => {

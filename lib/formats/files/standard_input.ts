@@ -23,7 +23,7 @@ export class StandardInput implements InputStream, ReadableFile {
   /** Positions of the first byte that is kept, and behind the last one. */
   #start = 0;
   #end = 0;
-  #isPacked = false;
+  #isCompressed = false;
   #keepsAll = false;
   #reading: Promise<void> | undefined;
   #wake = () => {};
@@ -59,7 +59,7 @@ export class StandardInput implements InputStream, ReadableFile {
     let isLate = false;
     const cancel = this.timers.after(GATHER_MS, () => {
       // A short read would be the end of a compressed stream.
-      isLate = !this.#isPacked;
+      isLate = !this.#isCompressed;
       this.#wake();
     });
     try {
@@ -85,7 +85,7 @@ export class StandardInput implements InputStream, ReadableFile {
       const count = await this.stream.read(bytes);
       this.#reading = undefined;
       if (count === null) return void (this.#state = "ended");
-      if (this.#end === 0) this.#isPacked = bytes[0] === 0x1f || !!compressionOfBytes(bytes);
+      if (this.#end === 0) this.#isCompressed = bytes[0] === 0x1f || !!compressionOfBytes(bytes);
       this.#chunks.push(Buffer.from(bytes.subarray(0, count)));
       this.#end += count;
     })();

@@ -27,5 +27,5 @@ export function streamItems(
       if (lines.length > 0) return lines;
     }
   };
-  return { read, decoder: document.decoder, markBytes: 0, isPacked: true, isPlain: false };
+  return { read, decoder: document.decoder, markBytes: 0, isCompressed: true, isPlain: false };
 }

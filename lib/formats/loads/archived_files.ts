@@ -1,6 +1,6 @@
 /** Makes a dead letter of an object that its store has archived, so that the others are loaded. */
 import { NO_BYTES } from "../../base/mod.ts";
-import { type FileNight, type PartitionRead, PermanentError } from "../../steps/step.ts";
+import { type FileIncrement, type PartitionRead, PermanentError } from "../../steps/step.ts";
 import { type ListedFile, newFileLoad } from "./listed_file.ts";
 
 /** An archived object fails a run only if a part of the object has been read. */
@@ -10,7 +10,7 @@ export class ArchivedError extends PermanentError {}
 export async function pushArchived(
   { name, version, modifiedMs, metadata: pairs = [] }: ListedFile,
   error: string,
-  night: FileNight,
+  night: FileIncrement,
   { push }: PartitionRead,
 ): Promise<void> {
   const unread = newFileLoad(`archived ${name} ${version}`, name, modifiedMs);

@@ -2,7 +2,7 @@
 import type { FileLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
-  type FileNight,
+  type FileIncrement,
   type PartitionRead,
   PermanentError,
   type StepContext,
@@ -51,7 +51,7 @@ export class NewFiles {
   constructor(
     private readonly options: WholeOptions,
     private readonly context: StepContext,
-    private readonly night: FileNight,
+    private readonly night: FileIncrement,
   ) {
     this.#inputs = new InputTables(options, context);
     this.#pathColumns = new PathColumns(options.partitions, context.status);

@@ -2,7 +2,7 @@
 import type { FileLoad } from "../../steps/loads.ts";
 import { addRanges, gapsOf, type Ranges } from "../../steps/ranges.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import type { FileNight, StepStatus } from "../../steps/step.ts";
+import type { FileIncrement, StepStatus } from "../../steps/step.ts";
 import { withoutCompression } from "../compression.ts";
 import { listNames } from "../known_names.ts";
 import { type ListedFile, loadedUpTo } from "./listed_file.ts";
@@ -25,7 +25,7 @@ export type PlanFacts = {
 /** Returns the files to read, in order. A skipped copy comes last, so that the list never has it without its original. */
 export async function planFiles(
   facts: PlanFacts,
-  night: FileNight,
+  night: FileIncrement,
   status: StepStatus,
 ): Promise<PlannedFile[]> {
   const stored = new Map(facts.loads.map((load) => [load.id, load]));
@@ -109,7 +109,7 @@ function planAgain({ file, load }: Match, facts: PlanFacts, status: StepStatus):
 /** Without a key, only the dead letters are read again. */
 async function planRepair(
   { file, load: earlier }: Match,
-  night: FileNight,
+  night: FileIncrement,
   status: StepStatus,
 ): Promise<PlannedFile | undefined> {
   const load = { ...earlier, detected: undefined, isComplete: false };
@@ -131,7 +131,7 @@ async function planRepair(
 
 function report(
   { file: { path }, load, finding }: Match,
-  night: FileNight,
+  night: FileIncrement,
   status: StepStatus,
 ): void {
   const hasKey = night.rules.key.length > 0;
@@ -176,7 +176,7 @@ function report(
 }
 
 /** Such a file fails one run. Without its digest and version, the entry continues if the file comes back. */
-function reportUnfinished({ matches, loads }: PlanFacts, night: FileNight): void {
+function reportUnfinished({ matches, loads }: PlanFacts, night: FileIncrement): void {
   const listed = new Set(matches.map(({ load }) => load.id));
   const names = new Set(matches.map(({ file }) => file.name));
   for (const load of loads.filter(({ id, isComplete }) => !isComplete && !listed.has(id))) {
@@ -190,7 +190,7 @@ function reportUnfinished({ matches, loads }: PlanFacts, night: FileNight): void
 }
 
 /** A restored target is behind. It catches up only with the files that are still there. */
-function reportLost({ matches, loads }: PlanFacts, night: FileNight, status: StepStatus): void {
+function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status: StepStatus): void {
   const last = night.listLastFiles();
   const length = last[0]?.[1].length;
   const digestsOf = (all: readonly FileLoad[]): Set<string | undefined> =>

@@ -14,9 +14,9 @@ export type PayloadPath = readonly (string | number)[];
 export type ReadText = (context: EvaluationContext, path: PayloadPath) => string | undefined;
 
 /** What a result always is a copy of. */
-export type Copy =
+export type Projection =
   | { readonly kind: "path"; readonly path: PayloadPath }
-  | { readonly kind: "map"; readonly fields: ReadonlyMap<string, Copy> };
+  | { readonly kind: "map"; readonly fields: ReadonlyMap<string, Projection> };
 
 /** As `compileNode`, for an expression whose result only becomes JSON. */
 export function compileCopying(root: ASTNode, readText: ReadText): Program {
@@ -41,12 +41,12 @@ export function compileCopying(root: ASTNode, readText: ReadText): Program {
   return compile(root);
 }
 
-export function copyOf(node: ASTNode): Copy | undefined {
+export function copyOf(node: ASTNode): Projection | undefined {
   if (node.op !== "map") {
     const path = pathOf(node);
     return path && { kind: "path", path };
   }
-  const fields = new Map<string, Copy>();
+  const fields = new Map<string, Projection>();
   for (const [key, value] of node.args) {
     const name = constantOf(key);
     const copy = copyOf(value);

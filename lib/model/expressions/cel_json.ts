@@ -1,10 +1,10 @@
 import { compileValue, type Evaluator, parseExpression } from "./cel.ts";
-import { compileCopying, type Copy, copyOf, type ReadText } from "./cel_copies.ts";
+import { compileCopying, copyOf, type Projection, type ReadText } from "./cel_copies.ts";
 import { evaluationError } from "./evaluation_error.ts";
 import { jsonText } from "./json_text.ts";
 import type { Compiled, PatternBudget } from "./regex.ts";
 
-export type JsonEvaluator = Evaluator<string> & { readonly copy?: Copy | undefined };
+export type JsonEvaluator = Evaluator<string> & { readonly copy?: Projection | undefined };
 
 /** Compiles an expression whose result becomes JSON text. With `readText`, copies stay as they are written. */
 export function compileJson(

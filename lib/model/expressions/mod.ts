@@ -5,7 +5,7 @@
  * bound the cost of both.
  */
 export { compileExpression, type Evaluator, featureVersionOf } from "./cel.ts";
-export type { Copy, PayloadPath, ReadText } from "./cel_copies.ts";
+export type { PayloadPath, Projection, ReadText } from "./cel_copies.ts";
 export { compileJson, type JsonEvaluator } from "./cel_json.ts";
 export { findMistake } from "./cel_mistakes.ts";
 export { EvaluationError, ExpressionError, MissingKeyError } from "./evaluation_error.ts";

@@ -1,4 +1,4 @@
-/** The capabilities of the steps in a mirror: a pipeline that keeps copies of tables equal to their source. */
+/** The capabilities of the steps in a mirror: a pipeline that keeps target tables equal to their source. */
 import type { Shape } from "../../model/record/mod.ts";
 import type { Destination, Origin } from "./cutover/ports.ts";
 import type { MirrorAccess, MirrorSource, Replica } from "./mirror_ports.ts";

@@ -84,13 +84,17 @@ export interface Replica {
   /** The table for changes with this metadata; undefined if that depends on more. */
   locate(metadata: ReadonlyMap<string, string>): string | undefined;
   /** Reads what the database has for changes with this metadata and shape. */
-  describe(metadata: ReadonlyMap<string, string>, shape: Shape, signal: AbortSignal): Promise<Copy>;
+  describe(
+    metadata: ReadonlyMap<string, string>,
+    shape: Shape,
+    signal: AbortSignal,
+  ): Promise<TargetLayout>;
   /** Finds what would stop the rows of a table. It writes nothing. */
   plan(
     metadata: ReadonlyMap<string, string>,
     readSent: () => Promise<SentTable>,
     signal: AbortSignal,
-  ): Promise<CopyPlan>;
+  ): Promise<TargetTablePlan>;
   /** Returns the keys of the option `convert` that select no column of the table. */
   findUnused(sent: SentTable): readonly string[];
   reader(signal: AbortSignal): RowReader;
@@ -107,14 +111,14 @@ export type SentTable = {
   readonly isTransformed: boolean;
 };
 
-export type CopyObstacle = {
+export type TargetObstacle = {
   /** The problem and its remedy. */
   readonly text: string;
   /** The obstacle stops every record of the table, every row, or the rows with a value in one of these fields. */
   readonly stops: "records" | "rows" | readonly string[];
 };
 
-/** The foreign keys of a copy that fire, since the sink's role cannot turn them off. */
+/** The foreign keys of a target that fire, since the sink's role cannot turn them off. */
 export type FiringKeys = {
   readonly tableId: string;
   /** The statement that lets the role turn them off. */
@@ -129,8 +133,8 @@ export type FiringKeys = {
   }[];
 };
 
-export type CopyPlan = {
-  readonly obstacles: readonly CopyObstacle[];
+export type TargetTablePlan = {
+  readonly obstacles: readonly TargetObstacle[];
   readonly firing?: FiringKeys | undefined;
 };
 
@@ -181,7 +185,7 @@ export type ColumnConversion = {
   readonly compares?: "number" | "json" | "bytes" | "bytes or hex" | "without nul" | undefined;
 };
 
-export type CopyColumn = {
+export type TargetColumn = {
   readonly name: string;
   /** The type as `RowReader.columns` names it. */
   readonly typeName: string;
@@ -196,16 +200,16 @@ export type CopyColumn = {
 };
 
 /** The table of a sink as its database has it. Names can have another letter case than those of the source. */
-export type Copy = {
+export type TargetLayout = {
   readonly table: string;
   readonly exists: boolean;
   /** The column of each field, if there is one, and the conversion that the column has or is to get. */
   readonly fields: ReadonlyMap<string, {
-    readonly column: CopyColumn | undefined;
+    readonly column: TargetColumn | undefined;
     readonly conversion: ColumnConversion | undefined;
   }>;
   /** The generated columns that no field is meant for. */
-  readonly computed: readonly CopyColumn[];
+  readonly computed: readonly TargetColumn[];
 };
 
 /** The table of one sink for one table of the source. */
@@ -225,14 +229,14 @@ export type TargetTable = {
   /** Asks the sink's database for the names that a reader needs. */
   readonly find: () => Promise<FoundTable>;
   /** See `Replica` for these two. */
-  readonly plan: () => Promise<CopyPlan>;
+  readonly plan: () => Promise<TargetTablePlan>;
   readonly findUnused: () => Promise<readonly string[]>;
 };
 
 /** A target table with the names that its database has. */
-export type FoundTable = TargetTable & Pick<Copy, "exists" | "computed"> & {
+export type FoundTable = TargetTable & Pick<TargetLayout, "exists" | "computed"> & {
   /** The columns that exist, by the names in the source. */
-  readonly columns: ReadonlyMap<string, CopyColumn>;
+  readonly columns: ReadonlyMap<string, TargetColumn>;
   /** The conversions that columns have or are to get, by the names in the source. */
   readonly conversions: ReadonlyMap<string, ColumnConversion>;
   /** The types of the source's fields. */
@@ -266,7 +270,7 @@ export interface MirrorAccess {
   exclusionOf(
     sourceId: string,
   ): ((table: Pick<MirroredTable, "schema" | "name">) => boolean) | undefined;
-  openCopies(pipelineId: string, signal: AbortSignal): TargetTables;
+  openTargetTables(pipelineId: string, signal: AbortSignal): TargetTables;
   /** Whether the record is a change that later ones may have passed. */
   isReplayed(record: StepRecord): boolean;
   request(sourceId: string, requests: readonly ReadRequest[], signal: AbortSignal): Promise<void>;

@@ -1,6 +1,6 @@
 // `watch_holds.ts PID URL` requests the URL again and again, until its standard input ends. It then prints the most
 // CPU time, in milliseconds, that the main thread of the process has used between two responses.
-// It is a process of its own, so that the benchmark's work does not delay it, and since /proc needs all permissions.
+// The watcher is a process of its own, so that the benchmark's work does not delay it, and since /proc needs all permissions.
 
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -25,7 +25,7 @@ export const DATABASES: Layers = {
         folders: ["mirror", "steps/capabilities"],
       },
       mirror: {
-        purpose: "Comparing the tables of a source with their copies",
+        purpose: "Comparing the tables of a source with their target tables",
         folders: ["steps/capabilities"],
       },
       cutover: {

@@ -19,7 +19,7 @@ export const ENGINE: Layers = {
       "engine/balance/core",
       "engine/buffer",
       "engine/catalog",
-      "engine/copies/core",
+      "engine/replication/core",
       "engine/dispatch/core",
       "engine/history",
     ],
@@ -33,33 +33,33 @@ export const ENGINE: Layers = {
         purpose: "Validation, admission and storage of pushed records",
         folders: ["wire", "routing", "store"],
       },
-      "copies/ownership": {
+      ownership: {
         purpose: "One owner per source partition: claims, forwarding, hand-over",
         folders: ["wire", "routing", "store", "intake"],
       },
-      "copies/nodes": {
+      "replication/nodes": {
         purpose: "Starts and health of nodes, the choice of holders, and their messages",
-        folders: ["wire", "routing", "store", "intake", "copies/ownership"],
+        folders: ["wire", "routing", "store", "intake", "ownership"],
       },
-      "copies/records": {
+      "replication/records": {
         purpose: "Copies of records: storage, comparison and recovery",
-        folders: ["wire", "routing", "store", "intake", "copies/ownership", "copies/nodes"],
+        folders: ["wire", "routing", "store", "intake", "ownership", "replication/nodes"],
       },
-      "copies/letters": {
+      "replication/letters": {
         purpose: "Copies of dead letters: storage, adoption and recovery",
-        folders: ["wire", "store", "copies/nodes"],
+        folders: ["wire", "store", "replication/nodes"],
       },
-      copies: {
+      replication: {
         purpose: "Drives the core of ownership and copies; repair and upkeep",
         folders: [
           "wire",
           "routing",
           "store",
           "intake",
-          "copies/ownership",
-          "copies/nodes",
-          "copies/records",
-          "copies/letters",
+          "ownership",
+          "replication/nodes",
+          "replication/records",
+          "replication/letters",
         ],
       },
       services: { purpose: "Load balancing and calls of services", folders: ["wire", "routing"] },
@@ -82,9 +82,9 @@ export const ENGINE: Layers = {
         folders: [
           "dispatch",
           "routing",
-          "copies/ownership",
-          "copies/nodes",
-          "copies/records",
+          "ownership",
+          "replication/nodes",
+          "replication/records",
           "sources",
         ],
       },
@@ -100,10 +100,10 @@ export const ENGINE: Layers = {
           "balance",
           "dead_letters",
           "dispatch",
-          "copies/ownership",
-          "copies/nodes",
-          "copies/letters",
-          "copies",
+          "ownership",
+          "replication/nodes",
+          "replication/letters",
+          "replication",
           "store",
           "search",
           "taps",
@@ -120,7 +120,7 @@ export const ENGINE: Layers = {
     purpose: "Order, retries and state of the stages of a pipeline: `step(now, input): Effect[]`",
     folders: ["base", "model/record", "engine/buffer"],
   }),
-  "engine/copies/core": pure({
+  "engine/replication/core": pure({
     purpose: "The role of each partition, and what needs a copy: `step(now, input): Effect[]`",
     folders: ["base"],
   }),

@@ -58,7 +58,7 @@ export class SimulatedPipeline {
     isReplayed: () => false,
     request: () => Promise.resolve(),
     withMirrorSource: () => Promise.reject(new Error("only a SQL sink asks for it")),
-    openCopies: () => ({
+    openTargetTables: () => ({
       of: ({ name }) => Promise.resolve([this.#copyOf(name)]),
       [Symbol.asyncDispose]: () => Promise.resolve(),
     }),

@@ -14,7 +14,7 @@ export type Generation = {
   goneAt?: number;
   /** Without `.gz`. */
   name: string;
-  isPacked: boolean;
+  isCompressed: boolean;
   writerCount: number;
   size: number;
   /** Set once it is copied for a truncation. Later bytes are in no rotated file. */
@@ -68,7 +68,7 @@ export class LogFiles {
   *rename(from: string, to: string): Steps {
     const file = this.#find(from);
     if (file === undefined) return;
-    const suffix = file.isPacked ? ".gz" : "";
+    const suffix = file.isCompressed ? ".gz" : "";
     this.folder.rename(from + suffix, to + suffix);
     file.name = to;
     yield CALL_MS;
@@ -78,21 +78,21 @@ export class LogFiles {
     const file = this.#find(name);
     if (file === undefined) return;
     while (file.writerCount > 0) yield WAIT_MS;
-    this.folder.remove(file.isPacked ? `${name}.gz` : name);
+    this.folder.remove(file.isCompressed ? `${name}.gz` : name);
     file.goneAt = this.clock.monotonic();
     yield CALL_MS;
   }
 
   *compress(name: string, how: { readonly keepsTime?: boolean; readonly through?: string }): Steps {
     const file = this.#find(name);
-    if (file === undefined || file.isPacked) return;
+    if (file === undefined || file.isCompressed) return;
     while (file.writerCount > 0) yield WAIT_MS;
     yield* this.#write(how.through ?? `${name}.gz`, gzipSync(this.folder.read(name), { level: 1 }));
     if (how.through) this.folder.rename(how.through, `${name}.gz`);
     if (how.keepsTime) this.folder.copyTime(name, `${name}.gz`);
     yield CALL_MS;
     this.folder.remove(name);
-    file.isPacked = true;
+    file.isCompressed = true;
     yield CALL_MS;
   }
 
@@ -117,7 +117,7 @@ export class LogFiles {
       index: this.generations.length,
       bornAt: this.clock.monotonic(),
       name: this.name,
-      isPacked: false,
+      isCompressed: false,
       writerCount: 0,
       size: 0,
     });

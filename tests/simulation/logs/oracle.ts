@@ -123,8 +123,8 @@ function* judgeLosses(
   };
   /** Less than two lines do not identify a copy, so only the file before it shows that none is missing. */
   const isUnproven = (file: Generation): boolean => {
-    const { index, rotatedAt = 0, isPacked } = file;
-    const isCopy = isPacked || scenario.style === "copytruncate" || !scenario.hasBirthTimes;
+    const { index, rotatedAt = 0, isCompressed } = file;
+    const isCopy = isCompressed || scenario.style === "copytruncate" || !scenario.hasBirthTimes;
     const known = lines.filter(({ files, text, isErased }) =>
       files.has(file) && !isErased &&
       byText.get(text)?.some((it) => it.isCommitted && it.at < rotatedAt)

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { BALANCE_LIMITS } from "../../../lib/base/mod.ts";
-import { Departures } from "../../../lib/engine/copies/ownership/departures.ts";
+import { Departures } from "../../../lib/engine/ownership/departures.ts";
 import { SourceManager } from "../../../lib/engine/mod.ts";
 import { BALANCE_CHECKS } from "../balance/oracle.ts";
 import { simulateBalance } from "../mod.ts";

@@ -1,10 +1,10 @@
 /** Each bug leaves out one rule of copies. */
 import { COPY_LIMITS } from "../../../lib/base/mod.ts";
-import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/engine/copies/core/mod.ts";
-import { CopyStore } from "../../../lib/engine/copies/records/copy_store.ts";
-import { DiskStamps } from "../../../lib/engine/copies/nodes/disk_stamps.ts";
-import { LetterRecovery } from "../../../lib/engine/copies/letters/letter_recovery.ts";
-import { OwnerDriver } from "../../../lib/engine/copies/owner_driver.ts";
+import { OwnerCore, type OwnerInput, type Peer } from "../../../lib/engine/replication/core/mod.ts";
+import { CopyStore } from "../../../lib/engine/replication/records/copy_store.ts";
+import { DiskStamps } from "../../../lib/engine/replication/nodes/disk_stamps.ts";
+import { LetterRecovery } from "../../../lib/engine/replication/letters/letter_recovery.ts";
+import { OwnerDriver } from "../../../lib/engine/replication/owner_driver.ts";
 import { PushAdmitter } from "../../../lib/engine/intake/push_admitter.ts";
 import { type Command, ReplicatedState } from "../../../lib/cluster/state/mod.ts";
 import { SourceOffsetTable } from "../../../lib/cluster/state/sources/source_offset_table.ts";

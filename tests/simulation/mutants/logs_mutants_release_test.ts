@@ -42,7 +42,9 @@ const BUGS: readonly Mutant[] = [{
     patch(LogFolder.prototype, "search", (search) =>
       async function (...args) {
         const seen = await search.apply(this, args);
-        const sightings = seen.sightings.filter((it) => it === seen.atPath || !it.head?.isPacked);
+        const sightings = seen.sightings.filter((it) =>
+          it === seen.atPath || !it.head?.isCompressed
+        );
         return { ...seen, sightings };
       }),
 }, {

@@ -1,8 +1,8 @@
 /** Bugs in the record store, in dead letters and in ownership. Most of them were in a release. */
 import { STORAGE_LIMITS } from "../../../lib/base/mod.ts";
 import { MemberRequestHandler } from "../../../lib/engine/all_nodes/member_requests.ts";
-import { Epochs } from "../../../lib/engine/copies/epochs.ts";
-import { NodeStart } from "../../../lib/engine/copies/nodes/node_start.ts";
+import { Epochs } from "../../../lib/engine/replication/epochs.ts";
+import { NodeStart } from "../../../lib/engine/replication/nodes/node_start.ts";
 import { DeadLetterManager } from "../../../lib/engine/dead_letters/dead_letter_manager.ts";
 import { RecordSelection } from "../../../lib/engine/dead_letters/record_selection.ts";
 import { Audiences } from "../../../lib/engine/store/audiences.ts";

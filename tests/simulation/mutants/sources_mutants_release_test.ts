@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SourcePositions } from "../../../lib/engine/progress/source_positions.ts";
 import { ReadIntake } from "../../../lib/engine/sources/read_intake.ts";
 import { RecordWriter } from "../../../lib/engine/store/record_writer.ts";
-import { OwnerDriver } from "../../../lib/engine/copies/owner_driver.ts";
+import { OwnerDriver } from "../../../lib/engine/replication/owner_driver.ts";
 import { simulateSources } from "../mod.ts";
 import { SOURCE_CHECKS } from "../sources/checks.ts";
 import { findSeed } from "./find_seed.ts";

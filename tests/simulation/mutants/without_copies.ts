@@ -1,4 +1,4 @@
-import { CopyPlacement } from "../../../lib/engine/copies/nodes/placement.ts";
+import { CopyPlacement } from "../../../lib/engine/replication/nodes/placement.ts";
 import { all, patchValue } from "./mutant.ts";
 
 /** For a bug that copies hide: the nodes run as with `records.copies: 1`. */

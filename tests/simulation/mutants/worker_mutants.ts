@@ -2,8 +2,8 @@
 import type { NodeId } from "../../../lib/base/mod.ts";
 import { hasGap } from "../../../lib/cluster/state/sources/ownership.ts";
 import { WORKER_RULES } from "../../../lib/cluster/state/sources/worker_ownership.ts";
-import { LetterLogs } from "../../../lib/engine/copies/core/letter_logs.ts";
-import { Holders } from "../../../lib/engine/copies/nodes/holders.ts";
+import { LetterLogs } from "../../../lib/engine/replication/core/letter_logs.ts";
+import { Holders } from "../../../lib/engine/replication/nodes/holders.ts";
 import type { NodeParts } from "../../../lib/engine/node_parts.ts";
 import { CHECKS } from "../record_path/oracle/audit.ts";
 import type { ScenarioOverrides } from "../record_path/scenario.ts";

@@ -33,7 +33,7 @@ const LIMITS = {
 
 const STOP_GRACE_MS: Millis = 1_000;
 
-/** It forgets crashes, since a wait would outlast the run, and leave no move to check. */
+/** This host forgets crashes, since a wait would outlast the run, and leave no move to check. */
 const IDLE_HOST: Host = {
   prefersWorkers: false,
   env: () => undefined,

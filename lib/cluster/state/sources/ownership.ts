@@ -25,7 +25,7 @@ export type Copies = {
   readonly since: Revision;
   /** The `removalCount` when all unfinished records were on two disks. The mark holds until that rises. */
   readonly markedAt?: number;
-  /** As `markedAt`, when all were on a voter. The mark implies it. Only in feature version 7. */
+  /** The `removalCount` when all records were on a voter, which the mark implies. Only in feature version 7. */
   readonly onVotersAt?: number;
   /** Nodes that are away, and without which all unfinished records were on two disks. Never empty. */
   readonly excused?: readonly NodeId[];

@@ -68,7 +68,7 @@ export class HeldFile implements ReadableFile {
     const bytes = await this.read(0, Math.min(size, HEAD_BYTES));
     if (bytes.length < Math.min(size, HEAD_BYTES)) throw new FileChangedError();
     const compression = compressionOfBytes(bytes);
-    if (compression === undefined) return { bytes, isPacked: false, isBroken: false };
+    if (compression === undefined) return { bytes, isCompressed: false, isBroken: false };
     let at = 0;
     const read = unpack(compression, async (count) => {
       const part = at === 0 ? bytes : await this.read(at, Math.min(count, size - at));
@@ -85,7 +85,7 @@ export class HeldFile implements ReadableFile {
       if (!(error instanceof FileError)) throw error;
       isBroken = true;
     }
-    return { bytes: head.subarray(0, HEAD_BYTES), isPacked: true, isBroken };
+    return { bytes: head.subarray(0, HEAD_BYTES), isCompressed: true, isBroken };
   }
 
   release(): Promise<void> {

@@ -22,7 +22,7 @@ import {
 } from "./core/mod.ts";
 import type { FolderNames } from "./folder_names.ts";
 import { HeldFile, type Holdings } from "./held_file.ts";
-import { describeListing, type Entry, findWanted, listLog } from "./log_listing.ts";
+import { type Entry, findWanted, listingFingerprint, listLog } from "./log_listing.ts";
 
 export type LogFolderOptions = {
   readonly name: string;
@@ -116,7 +116,7 @@ export class LogFolder {
     const seen = await this.observe(state, true);
     const again = await this.#list(state, current, isRotated);
     const isSame = seen.atPath?.handle === current?.handle &&
-      describeListing(entries) === describeListing(again);
+      listingFingerprint(entries) === listingFingerprint(again);
     if (!isSame || await this.#holdAtPath() !== current) throw new FileChangedError();
     this.#searchedFolder = folder && isFolderSettled(folder, wallMs) ? folder : undefined;
     const listed = entries.filter(({ info }) => this.#findHeld(info) === undefined)

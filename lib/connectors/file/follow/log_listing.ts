@@ -7,8 +7,8 @@ import { FILE_LIMITS } from "../limits.ts";
 import { listEntries } from "../moved_file.ts";
 import {
   familyOf,
+  isCompressed,
   isFollowed,
-  isPacked,
   isSameInode,
   isUnchanged,
   LOG_LIMITS,
@@ -97,14 +97,14 @@ export function findWanted(
   const times = files.filter(({ info }) => !isListed(info)).map(({ info }) => info.modifiedMs);
   const oldestMs = Math.min(sinceMs, atPath?.modifiedMs ?? Infinity, ...times) - LOG_LIMITS.copyMs;
   return entries.filter(({ path, info, isRelated }) => {
-    if (!isRelated || (isPacked(path) && compressionOfName(path) === undefined)) return false;
+    if (!isRelated || (isCompressed(path) && compressionOfName(path) === undefined)) return false;
     const known = files.findLast((it) => isUnchanged(it.info, info));
     return known === undefined ? info.modifiedMs >= oldestMs : isFollowed(known);
   });
 }
 
 /** A copy that is still empty cannot be recognized, so its first bytes count as a change. */
-export function describeListing(entries: readonly Entry[]): string {
+export function listingFingerprint(entries: readonly Entry[]): string {
   return entries.filter((it) => it.isRelated)
     .map(({ path, info }) => `${path} ${info.inode} ${info.bornMs} ${info.size > 0}`).sort().join();
 }

@@ -116,7 +116,7 @@ export function encodeOlderLog(
   }
   const file = state.files.findLast(isStarted) as LogFile;
   const hasMore = isFollowed(file) && file.backlog.kind === "unread" &&
-    (file.isPacked || newest.mark.offset + TRAILING_BYTES < file.info.size);
+    (file.isCompressed || newest.mark.offset + TRAILING_BYTES < file.info.size);
   const more = hasMore ? (featureVersion >= 5 && name) || true : undefined;
   const reported = (featureVersion >= 5 && !isFollowed(file)) || undefined;
   return new TextEncoder().encode(JSON.stringify({ ...toPositionFields(newest), more, reported }));
@@ -191,7 +191,7 @@ function encodeFile(file: LogFile): z.input<typeof FILE> {
     detected: cursor.detected || undefined,
     failed: cursor.failedOptions || undefined,
     skip: file.skipBytes || undefined,
-    packed: file.isPacked || undefined,
+    packed: file.isCompressed || undefined,
     unread: file.backlog.kind !== "none" || undefined,
     gone: !file.isInFolder || undefined,
     gap: file.followsGap || undefined,
@@ -208,7 +208,7 @@ function decodeFile(stored: z.output<typeof FILE>, key: number, now: Millis): Lo
     key,
     phase: stored.phase === undefined ? file.phase : { kind: stored.phase },
     info: { ...file.info, bornMs },
-    isPacked: stored.packed === true,
+    isCompressed: stored.packed === true,
     fingerprint: f && { length: f[0], checksum: f[1], start: { length: f[2], checksum: f[3] } },
     cursor: { mark: { offset, lineBreaks, checksum }, openBytes, detected, failedOptions },
     isInFolder: stored.gone !== true,
@@ -254,7 +254,7 @@ function toMissingFile(state: FileState, now: Millis): LogFile {
     key: 0,
     phase: { kind: "missing", cause: "start" },
     info,
-    isPacked: false,
+    isCompressed: false,
     fingerprint: undefined,
     cursor: START,
     skipBytes: 0,

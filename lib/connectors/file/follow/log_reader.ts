@@ -89,9 +89,9 @@ export class LogReader implements ReadableFile {
   }
 
   async read(at: number, count: number): Promise<Buffer> {
-    const { info: { size }, fingerprint, isPacked } = this.file;
+    const { info: { size }, fingerprint, isCompressed } = this.file;
     const end = Math.max(at, Math.min(at + count, size));
-    const isInHead = fingerprint !== undefined && !isPacked && at < fingerprint.length;
+    const isInHead = fingerprint !== undefined && !isCompressed && at < fingerprint.length;
     const start = isInHead ? 0 : at;
     const length = Math.max(end, isInHead ? fingerprint.length : 0) - start;
     const bytes = await this.held.read(start, length);
@@ -111,10 +111,10 @@ export class LogReader implements ReadableFile {
     const hasGrown = file.info.size !== this.file.info.size;
     this.file = file;
     const old = this.#reader;
-    const canGrow = old?.detected !== undefined && !old.isPacked && cursor.openBytes === 0;
+    const canGrow = old?.detected !== undefined && !old.isCompressed && cursor.openBytes === 0;
     if (old !== undefined && !hasGrown) return;
     if (canGrow) return await this.#checkIfDue(cursor.mark);
-    const size = Math.min(file.isPacked ? Infinity : skipBytes || Infinity, file.info.size);
+    const size = Math.min(file.isCompressed ? Infinity : skipBytes || Infinity, file.info.size);
     this.file = { ...file, info: { ...file.info, size } };
     const reader = await readerAtMark(cursor, {
       open: () => open(this, cursor.detected || undefined),

@@ -175,7 +175,7 @@ export class FileLoader {
     const isAtRest = reading.untilRestMs === 0 || endsWithInput(this.context.mode);
     // Until the new file has content, the writer may still use the old one.
     const isReplaced = isMoved && (Boolean(next?.size) || isAtRest);
-    const isFinal = reading.reader.isPacked || isAtRest;
+    const isFinal = reading.reader.isCompressed || isAtRest;
     const ending = isFinal ? "final" : "growing";
     let marksPending = true;
     for (let records; (records = await reading.read(ending)).length > 0; marksPending = false) {
@@ -186,7 +186,7 @@ export class FileLoader {
       // Other files get their turn while this one keeps growing.
       if (!isFinal && !isMoved && reading.reader.mark.offset > 2 * reading.state.size) return 0;
     }
-    if (unread.exists && !reading.reader.isPacked) {
+    if (unread.exists && !reading.reader.isCompressed) {
       const { size } = await reading.file.readState();
       if (unread.isCutAt(size)) {
         if (size !== reading.state.size) return undefined;

@@ -16,7 +16,7 @@ import { FileChangedError } from "../../../formats/text_stream.ts";
 import type { FileLoad } from "../../../steps/loads.ts";
 import {
   type EarlierProgress,
-  type FileNight,
+  type FileIncrement,
   type PartitionRead,
   PermanentError,
   type StepContext,
@@ -36,7 +36,7 @@ const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
 
 export function readNewFiles(
   options: LoadOptions,
-  night: FileNight,
+  night: FileIncrement,
   context: StepContext,
   read: PartitionRead,
 ): Promise<void> {

@@ -7,7 +7,7 @@ import { type PageCursor, textOf } from "./page_request.ts";
 import { aboutPages, type Counts, findSignOfMore, leavesOfHeaders } from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
 
-export type Sequel =
+export type NextPage =
   /** `isPromised`: a field says that there is more. */
   | { readonly kind: "next"; readonly place: PageCursor; readonly isPromised: boolean }
   /** `later`: a cursor for the items that are not there yet. */
@@ -21,13 +21,13 @@ const DELTA_LINKS = ["@odata.deltaLink", "@deltaLink"];
 const PARAMETER = /;\s*([\w*-]+)\s*=\s*(?:"([^"]*)"|([^\s;,]*))/g;
 
 /** `read` includes the page at `place`. Throws PageError. */
-export function findSequel(
+export function findNextPage(
   place: PageCursor,
   response: PageResponse,
   content: Content,
   read: Counts,
   options: PollOptions,
-): Sequel {
+): NextPage {
   const { host } = response.url;
   const body = JsonObject.parse(content.json ?? "");
   const flag = options.more && textOf(valueAt(body, options.more) ?? "");

@@ -14,7 +14,7 @@ const SECRET_NAME = /key|token|secret|password|sig|auth/i;
 
 export function digestOf(text: string): string {
   const whole = hash("sha256", text, "base64");
-  // One long slice would keep the whole string, which triples the memory for the digests of a page.
+  // The digest is joined from short slices. V8 keeps the whole string for a long one, which triples the memory.
   return [whole.slice(0, STORED_CHARS), whole.slice(STORED_CHARS, DIGEST_CHARS)].join("");
 }
 

@@ -20,7 +20,7 @@ import { PageError, type PageResponse } from "./page_fetch.ts";
 import { PageReader } from "./page_reader.ts";
 import { FIRST, type PageCursor, type PageRequest, requestFor, textOf } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
-import { findSequel, type Sequel, valueAt } from "./pages.ts";
+import { findNextPage, type NextPage, valueAt } from "./pages.ts";
 import type { PollOptions } from "./poll_options.ts";
 import {
   digestOf,
@@ -43,7 +43,7 @@ type Page = Content & {
   readonly digest: string;
   readonly traces: readonly Trace[];
   readonly read: Counts;
-  readonly sequel: Sequel;
+  readonly nextPage: NextPage;
 };
 
 /** Items of the first page that are compared to notice a change. */
@@ -121,7 +121,7 @@ export class Poller {
       visited.add(keyOf(request));
       const page = await this.#readUnlessExpired({ place, read }, request, count === 1);
       if (page === undefined) return await this.#readPages();
-      const { rows, digests, sequel } = page;
+      const { rows, digests, nextPage } = page;
       if (rows.length > 0 && page.digest === previous && !isRepeat) {
         run.state = atPrevious;
         const remedy = isCounted ? "check parameter, or set total or more" : "check next or cursor";
@@ -142,24 +142,28 @@ export class Poller {
       if (isEnd) return undefined;
       atPrevious = run.state;
       open = this.#canGrow(page) ? { page, state: run.state } : undefined;
-      if (sequel.kind === "end" && this.#rule.stopsEarly && run.state.scan?.known.forgotten) {
+      if (nextPage.kind === "end" && this.#rule.stopsEarly && run.state.scan?.known.forgotten) {
         this.#warn(
           "repeats",
           `${pagesOf} have no known item, so items can have been delivered again`,
         );
       }
-      this.#warn("more", sequel.kind === "end" ? sequel.warning : undefined, sequel.kind === "end");
-      if (sequel.kind === "lost") return sequel.problem;
-      const next = sequel.kind === "next" ? sequel.place : sequel.later;
+      this.#warn(
+        "more",
+        nextPage.kind === "end" ? nextPage.warning : undefined,
+        nextPage.kind === "end",
+      );
+      if (nextPage.kind === "lost") return nextPage.problem;
+      const next = nextPage.kind === "next" ? nextPage.place : nextPage.later;
       if (next === undefined) return undefined;
-      if (next.kind === "delta" && sequel.kind === "end") {
+      if (next.kind === "delta" && nextPage.kind === "end") {
         return void this.#keepDelta(next, request);
       }
       const key = keyOf(this.#requestFor(next));
       // A scroll has one cursor for all pages.
       isRepeat = key === keyOf(request);
-      if (isRepeat && (sequel.kind === "end" || (!hasNew && count > 1) || rows.length === 0)) {
-        if (sequel.kind === "end" || !sequel.isPromised) return undefined;
+      if (isRepeat && (nextPage.kind === "end" || (!hasNew && count > 1) || rows.length === 0)) {
+        if (nextPage.kind === "end" || !nextPage.isPromised) return undefined;
         return `${pagesOf} do not end: there are more items, but the next page is the same; check next or cursor`;
       }
       if (!isRepeat && visited.has(key)) {
@@ -172,7 +176,7 @@ export class Poller {
       };
       [place, read, previous] = [next, isRepeat && !hasNew ? read : page.read, page.digest];
       if (!isCounted || run.state.scan) run.state = { ...run.state, place, read, seen };
-      if (sequel.kind === "end") return undefined;
+      if (nextPage.kind === "end") return undefined;
       emptyCount = rows.length === 0 ? emptyCount + 1 : 0;
       if (emptyCount >= HTTP_STEP_LIMITS.pollEmptyPages) {
         const remedy = more === undefined
@@ -201,10 +205,10 @@ export class Poller {
   }
 
   /** Whether a numbered page may have been the last one, and not full. */
-  #canGrow({ rows, sequel }: Page): boolean {
+  #canGrow({ rows, nextPage }: Page): boolean {
     const { page, total, order } = this.options;
     if (page === undefined || total !== undefined || order === "newest_first") return false;
-    return sequel.kind === "next" && !sequel.isPromised &&
+    return nextPage.kind === "next" && !nextPage.isPromised &&
       rows.length < (this.#fullRowCount ?? Infinity);
   }
 
@@ -343,7 +347,7 @@ export class Poller {
     return {
       ...{ ...content, digests, read, digest: yield* digestOfAll(rows, "\n") },
       traces: this.run.state.scan ? yield* this.#tracesOf(items, digests) : [],
-      sequel: findSequel(place, response, content, read, this.options),
+      nextPage: findNextPage(place, response, content, read, this.options),
     };
   }
 

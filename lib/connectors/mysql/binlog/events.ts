@@ -247,14 +247,14 @@ export function inflate(body: Bytes): Buffer {
 /** Those of a transaction that MySQL has compressed. */
 export function* eventsOf(compressed: Buffer): Generator<Event> {
   const body = new Bytes(compressed);
-  let isPacked = true;
+  let isCompressed = true;
   for (let field = body.packed(); field !== 0; field = body.packed()) {
     const value = new Bytes(body.slice(body.packed()));
-    if (field === 2) isPacked = value.packed() !== 255;
+    if (field === 2) isCompressed = value.packed() !== 255;
   }
   const rest = body.slice();
   const events = new Bytes(
-    isPacked ? unpack(zstdDecompressSync, rest, "binlog_transaction_compression") : rest,
+    isCompressed ? unpack(zstdDecompressSync, rest, "binlog_transaction_compression") : rest,
   );
   while (events.hasMore) {
     const event = events.slice(new Bytes(events.buffer, events.at + 9).uint(4));

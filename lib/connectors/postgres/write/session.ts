@@ -32,7 +32,7 @@ import type { TableRules } from "../../../steps/step.ts";
 import { findSpellings, findValue, readRules } from "./plan_facts.ts";
 import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
-  type Copy,
+  type CopyStatement,
   type Ordinary,
   planCells,
   planLines,
@@ -260,7 +260,7 @@ export class PostgresSession implements Session<PostgresColumn> {
   async #copyIfUnchanged(
     name: string,
     { table }: TableShape<PostgresColumn>,
-    copies: readonly Copy[],
+    copies: readonly CopyStatement[],
     isMuted: boolean,
   ): Promise<boolean> {
     const answers = copies.map((it) => this.#copy(it));
@@ -301,7 +301,7 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   /** After an error the rows take the ordinary statement, which updates them or finds the one at fault. */
-  #copy({ text, table, count, input }: Copy): Promise<readonly Summary[]> {
+  #copy({ text, table, count, input }: CopyStatement): Promise<readonly Summary[]> {
     const { loads } = this.parts;
     const lines = input();
     if (lines === undefined) {

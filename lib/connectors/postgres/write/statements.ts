@@ -22,7 +22,7 @@ import type { PostgresColumn, PostgresTable } from "./table.ts";
 import { deleteStatement, unappliedStatement, upsertStatement } from "./upsert.ts";
 import { encodeRows, withLiterals } from "./values.ts";
 
-export type Statement = Ordinary | Copy;
+export type Statement = Ordinary | CopyStatement;
 
 export type Ordinary = {
   readonly text: string;
@@ -31,7 +31,7 @@ export type Ordinary = {
   readonly check?: RowCheck | undefined;
 };
 
-export type Copy = {
+export type CopyStatement = {
   readonly text: string;
   readonly table: string;
   readonly count: number;
@@ -76,7 +76,7 @@ export function planLines(shape: TableShape<PostgresColumn>, first: Row): string
 export function planCells(
   placed: TableCells<PostgresColumn>,
   cells: RowCells<PostgresColumn>,
-): Copy[] {
+): CopyStatement[] {
   const { first: { table }, rows: { rowCount }, places } = placed;
   const text = copyStatement(table, [...places.keys()]);
   const encoder = new CopyCells(placed, cells);
@@ -182,7 +182,7 @@ function planCopies(
   table: string,
   { columns, rows }: Run<PostgresColumn>,
   cellsOf: (row: Row) => RowCells<PostgresColumn>,
-): Copy[] {
+): CopyStatement[] {
   const text = copyStatement(table, columns);
   return Array.from({ length: Math.ceil(rows.length / STATEMENT_ROWS) }, (_, i) => {
     const part = rows.slice(i * STATEMENT_ROWS, (i + 1) * STATEMENT_ROWS);

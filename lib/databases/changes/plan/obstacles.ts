@@ -1,5 +1,5 @@
 /** Compares all tables of a mirror with their copies, and lists what is in the way. It writes nothing. */
-import type { CopyObstacle } from "../../../steps/capabilities/mirror_ports.ts";
+import type { TargetObstacle } from "../../../steps/capabilities/mirror_ports.ts";
 import { hasRowsIn, refuseRows } from "../target_rows.ts";
 import { type FiringTable, planFiringKeys } from "./firing_keys.ts";
 import { hasRowWith, type Obstacle, type PlannedMirror, type TablePair } from "./planned_mirror.ts";
@@ -67,7 +67,7 @@ async function pairsOf(
 async function isMet(
   { reader, targetRows }: PlannedMirror,
   { table, copy }: TablePair,
-  { stops }: CopyObstacle,
+  { stops }: TargetObstacle,
 ): Promise<boolean> {
   if (stops === "records" && targetRows === "replace") return true;
   if (typeof stops === "string") return await hasRowsIn(reader, table.sqlName, table.shape.key);

@@ -82,7 +82,7 @@ export class SourcePlan<T extends LoggedTable> {
 
   async #withMirror<R>(isNew: boolean, task: (mirror: PlannedMirror) => Promise<R>): Promise<R> {
     const { log: { tables, database }, run: { context, signal } } = this;
-    await using copies = context.mirrors?.openCopies(context.pipelineId, signal);
+    await using copies = context.mirrors?.openTargetTables(context.pipelineId, signal);
     return await task({
       tables: tables.catalog.tables.map((it) => tables.toMirrored(it)),
       reader: database.rows(),

@@ -53,7 +53,7 @@ export type PlanStep = {
 export type SchemaOrigin = "source" | "own" | "translated";
 
 /** A table of the target. */
-export type Copy = {
+export type TargetState = {
   /** The id of the source's table. */
   readonly id: string;
   readonly sqlName: string;
@@ -98,7 +98,7 @@ export type Plan = {
   readonly schemaOrigin: SchemaOrigin;
   /** A trigger of the target fires for the mirror. */
   readonly hasFiringTrigger: boolean;
-  readonly copies: readonly Copy[];
+  readonly copies: readonly TargetState[];
   readonly computed: readonly Computed[];
 };
 

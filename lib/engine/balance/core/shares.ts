@@ -23,7 +23,7 @@ export type PlannedPartition = {
   readonly load: number;
   /** The nodes that cannot run it. */
   readonly unfit: readonly NodeId[];
-  /** Its last owner, if it has been blocked since it moved from there. */
+  /** The previous owner, if the partition has been blocked since its move. */
   readonly returnsTo?: NodeId | undefined;
   /** The node that it has last left for load. */
   readonly left?: { readonly nodeId: NodeId; readonly isRecent: boolean } | undefined;
@@ -31,7 +31,7 @@ export type PlannedPartition = {
 
 export type PlacementReason =
   | "unowned"
-  /** Its owner cannot run it. */
+  /** The owner cannot run the partition. */
   | "rescue"
   /** Its owner keeps crashing, or is a voter that leaves pipelines to workers. */
   | "preference"

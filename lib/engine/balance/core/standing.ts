@@ -1,13 +1,13 @@
 import { type Millis, PLACEMENT_LIMITS } from "../../../base/mod.ts";
 
-/** How far the plan relies on a node. */
+/** The standing of a node decides which partitions the plan gives it. */
 export type Standing =
   | "ready"
-  /** It has returned a blocked partition, and gets only those that can go back too. */
+  /** The node has returned a blocked partition, and gets only those that can go back too. */
   | "doubted"
   /** It has just returned one. It keeps its partitions, and gets no more. */
   | "waiting"
-  /** It gives its partitions away. */
+  /** The node gives its partitions away. */
   | "crashing";
 
 /** Failures of one kind in a row. */

@@ -34,7 +34,7 @@ export type DeliveryStage = {
 export type DeliveryState =
   /** The records with these indexes are next. */
   | { readonly kind: "sending"; readonly indexes: readonly number[] }
-  /** A record has broken the service alone. `probing` waits for a response, `testing` sends no records. */
+  /** A call with only this record failed. `probing` waits for a response, `testing` sends no records. */
   | { readonly kind: "probing" | "testing"; readonly suspect: number; readonly error: string }
   /** Its first records fail, and the stage tries later ones. See look_ahead.ts. */
   | { readonly kind: "looking_ahead"; readonly callsLeft: number }

@@ -224,7 +224,7 @@ export class JsonObject {
     return tracked.outcome;
   }
 
-  /** As `rename`, for a large object. */
+  /** Renames a field of a large object, and yields while it parses. */
   *renameYielding(path: string, newName: string): Work<RenameOutcome> {
     const tracked = renaming(newName);
     this.#replace(yield* changeMembersYielding(this.#members, path, tracked.change));

@@ -25,7 +25,7 @@ function* forEachEntry(text: string, visit: (entry: Entry) => void): Work<void> 
   }
 }
 
-/** As `membersOf`. */
+/** Returns the fields of a JSON object as `membersOf` does, and yields in between. */
 export function* membersYielding(text: string): Work<Entry[] | undefined> {
   if (!isLarge(text) || openerOf(text) !== "{") return membersOf(text);
   const members: Entry[] = [];

@@ -26,7 +26,7 @@ export function isBackupOfLog(copy: Sighting, log: Sighting | undefined): boolea
   if (log === undefined || !isStartOf(copy, log)) return false;
   const { size, modifiedMs, bornMs } = log.info;
   // A log that has changed since the copy, and is not longer, was truncated and got the same lines again.
-  const isRewritten = copy.head?.isPacked === false && copy.info.size === size &&
+  const isRewritten = copy.head?.isCompressed === false && copy.info.size === size &&
     modifiedMs > copy.info.modifiedMs;
   const isOlderThanLog = copy.info.modifiedMs < bornMs && bornMs <= modifiedMs;
   return !isRewritten && !isOlderThanLog;

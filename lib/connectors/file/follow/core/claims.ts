@@ -12,7 +12,7 @@ import {
   type Search,
   type Sighting,
 } from "./observation.ts";
-import { familyOf, hasRotationSuffix, isPacked, parseName } from "./rotated_names.ts";
+import { familyOf, hasRotationSuffix, isCompressed, parseName } from "./rotated_names.ts";
 import { isFollowed, type LogFile } from "./state.ts";
 
 export type Claim =
@@ -46,7 +46,7 @@ export function findClaim(
   const [furthest] = same.sort((a, b) => b.file.cursor.mark.offset - a.file.cursor.mark.offset);
   const file = (reader ?? furthest)?.file;
   if (file === undefined) return { kind: judgeUnknown(sighting, search) };
-  const hasSameEnd = file.isPacked !== sighting.head?.isPacked
+  const hasSameEnd = file.isCompressed !== sighting.head?.isCompressed
     ? !isFollowed(file) && file.isInFolder &&
       sighting.head?.bytes.length === file.fingerprint?.length
     : file.info.size === sighting.info.size;
@@ -80,7 +80,7 @@ function isSameFile({ file, logName }: OtherFile, sighting: Sighting, path: stri
   if (head === undefined || length === 0 || !isOfFamily || !hasFingerprint(file, sighting)) {
     return false;
   }
-  if (head.bytes.length === length && head.isPacked !== file.isPacked) return true;
+  if (head.bytes.length === length && head.isCompressed !== file.isCompressed) return true;
   // The copy of a file that has left its folder can have lines that its log has not seen.
   const isRotated = basename(logName) !== basename(path) && hasRotationSuffix(logName, path);
   const isDistinct = length > (file.fingerprint?.start.length ?? 0) || head.bytes.length === length;
@@ -92,7 +92,7 @@ function judgeUnknown(
   { info, head }: Sighting,
   { path, parents, wallMs }: Search,
 ): "new" | "empty" | "undecided" | "covered" {
-  if (parents.length === 0 && !isPacked(path)) return "new";
+  if (parents.length === 0 && !isCompressed(path)) return "new";
   if (info.size === 0) return "empty";
   if (parents.some((it) => hasForgotten(it, path, info))) return "covered";
   const original = parents.find(({ backups }) => backups.includes(info.inode));

@@ -4,7 +4,7 @@ import type { Sighting } from "./observation.ts";
 import {
   dateOf,
   indexOf,
-  isPacked,
+  isCompressed,
   parseName,
   type RotatedName,
   withoutPacking,
@@ -17,7 +17,7 @@ type Entry = {
   readonly path: string;
   readonly name: RotatedName | undefined;
   readonly index: number | undefined;
-  readonly isPacked: boolean;
+  readonly isCompressed: boolean;
   readonly hasBirth: boolean;
   /** A late line does not change the time of creation, and a restored file keeps only that of modification. */
   readonly timeMs: Millis;
@@ -30,7 +30,7 @@ const SKEW_MS = 3_600_000;
 export function createFileOrder(logPath: string, sightings: readonly Sighting[]): FileOrder {
   const entries = new Map(sightings.map((it) => [it, toEntry(logPath, it)]));
   const paths = new Set(sightings.map(({ path }) => path));
-  const isTwin = (it: Entry): boolean => it.isPacked && paths.has(withoutPacking(it.path));
+  const isTwin = (it: Entry): boolean => it.isCompressed && paths.has(withoutPacking(it.path));
   const numbered = entries.values().filter((it) => it.index !== undefined && !isTwin(it));
   const directions = new Map(
     Map.groupBy(numbered, (it) => it.name?.shape).entries()
@@ -50,16 +50,19 @@ function toEntry(logPath: string, { path = "", info: { bornMs, modifiedMs } }: S
     path,
     name,
     index: indexOf(name),
-    isPacked: isPacked(path),
-    hasBirth: bornMs > 0 && !isPacked(path),
+    isCompressed: isCompressed(path),
+    hasBirth: bornMs > 0 && !isCompressed(path),
     timeMs: Math.min(bornMs || Infinity, modifiedMs),
     modifiedMs,
   };
 }
 
 function compare(a: Entry, b: Entry, direction: number): number {
-  const byTime = a.isPacked === b.isPacked ? a.timeMs - b.timeMs : a.modifiedMs - b.modifiedMs;
-  const isFarApart = a.isPacked === b.isPacked && Math.abs(a.modifiedMs - b.modifiedMs) > SKEW_MS;
+  const byTime = a.isCompressed === b.isCompressed
+    ? a.timeMs - b.timeMs
+    : a.modifiedMs - b.modifiedMs;
+  const isFarApart = a.isCompressed === b.isCompressed &&
+    Math.abs(a.modifiedMs - b.modifiedMs) > SKEW_MS;
   if (a.hasBirth && b.hasBirth && byTime !== 0) return byTime;
   const dateA = dateOf(a.name);
   const dateB = dateOf(b.name);
@@ -83,10 +86,11 @@ function findDirection(entries: readonly Entry[]): number {
   let votes = 0;
   for (const [i, higher] of sorted.slice(1).entries()) {
     const lower = sorted[i] as Entry;
-    if (lower.isPacked === higher.isPacked) votes += Math.sign(higher.timeMs - lower.timeMs);
-    else if (!canFall) votes += Math.sign(higher.modifiedMs - lower.modifiedMs) || 1;
+    if (lower.isCompressed === higher.isCompressed) {
+      votes += Math.sign(higher.timeMs - lower.timeMs);
+    } else if (!canFall) votes += Math.sign(higher.modifiedMs - lower.modifiedMs) || 1;
     // A compressed file can have the time of its compression, so only an earlier time counts.
-    else if (higher.isPacked) votes -= 1;
+    else if (higher.isCompressed) votes -= 1;
     else if (lower.modifiedMs < higher.modifiedMs) votes += 1;
   }
   return Math.sign(votes) || (canFall && name?.shape.endsWith("#") ? -1 : 1);

@@ -45,7 +45,7 @@ export function withSighting(
     ...file,
     phase: { kind: "open", handle: handle as Handle },
     info,
-    isPacked: head?.isPacked ?? file.isPacked,
+    isCompressed: head?.isCompressed ?? file.isCompressed,
     fingerprint: head === undefined ? file.fingerprint : fingerprintOf(head.bytes),
     backlog: keepsBacklog ? file.backlog : { kind: "unread" },
     changedAt: isSame && file.phase.kind === "open" ? file.changedAt : changedAt,

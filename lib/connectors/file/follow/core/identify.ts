@@ -11,7 +11,7 @@ import {
   type Search,
   type Sighting,
 } from "./observation.ts";
-import { hasRotationSuffix, isPacked, parseName } from "./rotated_names.ts";
+import { hasRotationSuffix, isCompressed, parseName } from "./rotated_names.ts";
 import { handleOf, isFollowed, type LogFile, type LogState } from "./state.ts";
 
 /** The resolution of the times of files. */
@@ -146,8 +146,9 @@ export class Identification {
       this.#canBeCopy(file, it, atPath) && this.#isContinuedBy(file, it)
     );
     if (copy === undefined) return;
-    if (copy.head?.isPacked && !hasOlder && file.cursor.mark.offset > 0) this.doubtfulCopy = copy;
-    else this.matches.set(file, { source: copy, place: copy, proof: "weak" });
+    if (copy.head?.isCompressed && !hasOlder && file.cursor.mark.offset > 0) {
+      this.doubtfulCopy = copy;
+    } else this.matches.set(file, { source: copy, place: copy, proof: "weak" });
   }
 
   /** The copy of a truncated log lacks the lines that were written after it was made. */
@@ -221,12 +222,12 @@ export class Identification {
     const { head, path = "" } = sighting;
     if (head === undefined || sighting === this.search.atPath) return false;
     // An empty plain file can be a copy that has only been started.
-    if (head.bytes.length === 0 && !(head.isPacked && file.info.size === 0)) return false;
+    if (head.bytes.length === 0 && !(head.isCompressed && file.info.size === 0)) return false;
     if (isBackupOfLog(sighting, same)) return false;
     if (this.#hasKnownShape(sighting)) return true;
     const hasContent = (file.fingerprint?.length ?? file.cursor.mark.offset) > 0;
     const isNamed = parseName(this.search.path, path) !== undefined;
-    return isPacked(path) ? isNamed || hasContent : isNamed && hasContent;
+    return isCompressed(path) ? isNamed || hasContent : isNamed && hasContent;
   }
 
   #hasKnownShape({ path = "" }: Sighting): boolean {

@@ -12,7 +12,7 @@ import {
   type Sighting,
   wasHeld,
 } from "./observation.ts";
-import { dateOf, hasRotationSuffix, isPacked, parseName } from "./rotated_names.ts";
+import { dateOf, hasRotationSuffix, isCompressed, parseName } from "./rotated_names.ts";
 import { hasOpenLine, isFollowed, type LogFile, type LogSettings, type LogState } from "./state.ts";
 import type { Successors } from "./succession.ts";
 
@@ -60,7 +60,8 @@ function reportLoss(file: LogFile, findings: Findings): Report | undefined {
   const line = file.cursor.mark.lineBreaks;
   const hasUnread = file.backlog.kind === "unread" && file.info.size > file.skipBytes;
   if (source !== undefined) {
-    const isShorter = source.head?.isPacked === file.isPacked && source.info.size < file.info.size;
+    const isShorter = source.head?.isCompressed === file.isCompressed &&
+      source.info.size < file.info.size;
     if (!hasUnread || !(isShorter || (source.head && !hasFingerprint(file, source)))) return;
     const text =
       `${name} has shrunk before its end was read; records after line ${line} may be missing`;
@@ -157,7 +158,7 @@ function* reportOlderPosition(findings: Findings): Generator<Report> {
 function reportMissed({ settings, state, search, successors }: Findings): Report[] {
   const isFirst = state.atPath === "unknown" && !state.files.some(isFollowed);
   const isSeen = successors.certain.length > 0 || search.sightings.some((it) => it.wasAtPath);
-  if (!isFirst || isSeen || search.parents.length > 0 || isPacked(search.path)) return [];
+  if (!isFirst || isSeen || search.parents.length > 0 || isCompressed(search.path)) return [];
   const text = `${settings.name} was removed or renamed before it was read`;
   return [{ kind: "notice", key: `missed ${search.wallMs}`, text }];
 }
@@ -201,7 +202,7 @@ function* reportDoubts(findings: Findings): Generator<Report> {
 }
 
 function describeDoubt({ path = "" }: Sighting, { settings: { name }, search }: Findings): string {
-  if (isPacked(path) && !/\.(gz|zstd?)$/i.test(path)) {
+  if (isCompressed(path) && !/\.(gz|zstd?)$/i.test(path)) {
     return `only gzip and zstd are supported; unpack it, and append it to ${name}`;
   }
   const cause = hasRotationSuffix(search.path, path)
@@ -237,7 +238,7 @@ function isStillAtPath(file: LogFile, { atPath }: Search): boolean {
 
 /** Whether the path is certainly that of a rotated file, which gets no lines and is deleted one day. */
 export function isRotatedName({ path, parents }: Search): boolean {
-  return isPacked(path) ||
+  return isCompressed(path) ||
     parents.some(({ name, shape }) => {
       const parsed = parseName(name, path);
       return hasRotationSuffix(name, path) || dateOf(parsed) !== undefined ||

@@ -10,7 +10,7 @@ export { LOG_LIMITS } from "./limits.ts";
 export * from "./observation.ts";
 export { nextRead, type ReadTask } from "./reading.ts";
 export { nextLookAt } from "./retirement.ts";
-export { familyOf, findParentNames, isPacked, parseName } from "./rotated_names.ts";
+export { familyOf, findParentNames, isCompressed, parseName } from "./rotated_names.ts";
 export * from "./state.ts";
 export { countUnreadBytes, statusOf } from "./status.ts";
 export { type Input, type ReadPoint, stateAt, step } from "./step.ts";

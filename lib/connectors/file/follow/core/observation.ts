@@ -6,7 +6,7 @@ import type { Cursor, Handle, LogFile, LogState } from "./state.ts";
 export type Head = {
   /** The first bytes, after decompression. */
   readonly bytes: Uint8Array;
-  readonly isPacked: boolean;
+  readonly isCompressed: boolean;
   /** Whether compressed data ends within them. */
   readonly isBroken: boolean;
 };

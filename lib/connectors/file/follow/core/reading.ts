@@ -37,7 +37,7 @@ export function nextRead(settings: LogSettings, state: LogState): ReadTask | und
 }
 
 export function endingOf(settings: LogSettings, state: LogState, file: LogFile): Ending {
-  if (file.isPacked) return "final";
+  if (file.isCompressed) return "final";
   if (isQuiet(state, file, LOG_LIMITS.restMs) && isLeft(settings, state, file)) return "final";
   return state.observedAt >= file.changedAt + LOG_LIMITS.restMs ? "resting" : "growing";
 }

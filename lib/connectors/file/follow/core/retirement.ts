@@ -57,7 +57,7 @@ function isOver(
   if (phase.kind !== "open" || movedAt === undefined) return false;
   if (backlog.kind === "unreadable") return isQuiet(state, file, restMs);
   if (backlog.kind !== "none") return false;
-  if ((file.isPacked && laterCount > 0) || laterCount >= heldFiles / 2) return true;
+  if ((file.isCompressed && laterCount > 0) || laterCount >= heldFiles / 2) return true;
   // An open handle keeps the disk space of a deleted file.
   if (info.isDeleted) return isLeft(settings, state, file) && isQuiet(state, file, restMs);
   const isWatched = laterCount < watchedFiles &&

@@ -11,7 +11,7 @@ export type RotatedName = {
   readonly label: string;
 };
 
-export function isPacked(path: string): boolean {
+export function isCompressed(path: string): boolean {
   return PACKED.test(path);
 }
 

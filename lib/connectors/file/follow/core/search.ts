@@ -10,7 +10,7 @@ import { Identification, type Match } from "./identify.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { findReports, isRotatedName } from "./losses.ts";
 import { isSameInode, type Search, type Sighting, wasHeld } from "./observation.ts";
-import { isPacked, parseName, withoutPacking } from "./rotated_names.ts";
+import { isCompressed, parseName, withoutPacking } from "./rotated_names.ts";
 import { isFollowed, type LogFile, type LogSettings, type LogState, START } from "./state.ts";
 import { findSuccessors, type Successors } from "./succession.ts";
 
@@ -108,7 +108,7 @@ function findListed({ sightings, atPath }: Search): Sighting[] {
   const paths = new Set(sightings.flatMap((it) => it === atPath ? [] : it.path ?? []));
   return sightings.filter((it) =>
     it === atPath ||
-    (it.path !== undefined && !(isPacked(it.path) && paths.has(withoutPacking(it.path))))
+    (it.path !== undefined && !(isCompressed(it.path) && paths.has(withoutPacking(it.path))))
   );
 }
 
@@ -120,7 +120,7 @@ function isBeingPacked({ head, info }: Sighting, { wallMs }: Search): boolean {
 function findDeleted(search: Search, isNew: (sighting: Sighting) => boolean): Sighting[] {
   const hasCopy = ({ head }: Sighting): boolean =>
     search.sightings.some((it) =>
-      it.path && it.head?.isPacked && head && isPrefix(head.bytes, it.head.bytes)
+      it.path && it.head?.isCompressed && head && isPrefix(head.bytes, it.head.bytes)
     );
   return search.sightings.filter((it) =>
     it.wasAtPath && it.path === undefined && isNew(it) && !hasCopy(it) && !isClaimed(it, search)
@@ -152,7 +152,7 @@ function toFound(file: LogFile, match: Match | undefined, search: Search, now: M
   if (source !== undefined) return withSighting(placed, source, search.wallMs, now);
   const copy = place?.head && {
     info: place.info,
-    isPacked: place.head.isPacked,
+    isCompressed: place.head.isCompressed,
     fingerprint: fingerprintOf(place.head.bytes),
   };
   if (!isFollowed(file) || file.phase.kind === "cut") return { ...placed, ...copy };
@@ -174,7 +174,7 @@ function toFile(key: number, sighting: Sighting, search: Search, now: Millis): L
     key,
     phase: { kind: "missing", cause: "start" },
     info,
-    isPacked: false,
+    isCompressed: false,
     fingerprint: undefined,
     cursor: START,
     skipBytes: isExisting ? existing.size : 0,

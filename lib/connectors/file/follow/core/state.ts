@@ -45,7 +45,7 @@ export type LogFile = {
   readonly key: number;
   readonly phase: Phase;
   readonly info: FileInfo;
-  readonly isPacked: boolean;
+  readonly isCompressed: boolean;
   /** Undefined for a position of 0.6.0 or earlier. */
   readonly fingerprint: Fingerprint | undefined;
   readonly cursor: Cursor;

@@ -37,6 +37,6 @@ export function statusOf(settings: LogSettings, state: LogState): LogStatus {
 /** A compressed file counts whole until its end is read, since its offsets are those of the text. */
 export function countUnreadBytes({ files }: LogState): number {
   return files.filter((it) => isFollowed(it) && it.backlog.kind === "unread")
-    .map(({ info, cursor, isPacked }) => info.size - (isPacked ? 0 : cursor.mark.offset))
+    .map(({ info, cursor, isCompressed }) => info.size - (isCompressed ? 0 : cursor.mark.offset))
     .reduce((sum, bytes) => sum + Math.max(0, bytes), 0);
 }

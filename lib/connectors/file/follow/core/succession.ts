@@ -32,7 +32,7 @@ export function findSuccessors(
   // Without times of creation, a late line makes the anchor look newer than its successor.
   const isLater = (it: Sighting): boolean =>
     anchor === undefined || order(anchor, it) < 0 ||
-    (isAnchorOldest && it.info.bornMs === 0 && it.head?.isPacked === false);
+    (isAnchorOldest && it.info.bornMs === 0 && it.head?.isCompressed === false);
   const judge = (sighting: Sighting): Likeness => {
     const { path = "", wasAtPath } = sighting;
     if (wasAtPath) return "certain";
@@ -51,7 +51,7 @@ export function findSuccessors(
     certain,
     doubtful: later.filter((it) => judge(it) !== "other" && !certain.includes(it) && isUnread(it)),
     late: recent.filter((it) =>
-      !later.includes(it) && judge(it) === "certain" && it.head?.isPacked === false &&
+      !later.includes(it) && judge(it) === "certain" && it.head?.isCompressed === false &&
       it.info.modifiedMs > sinceMs && isUnread(it)
     ),
   };

@@ -1,0 +1,145 @@
+import type { Millis } from "../../base/mod.ts";
+import { sleep } from "../../base/wait.ts";
+import { getOwnership, type PartitionEpoch } from "../../cluster/state/mod.ts";
+import {
+  type DeliveryState,
+  type DepartureCause,
+  type DepartureFacts,
+  nextDepartureStep,
+} from "../balance/core/mod.ts";
+import type { Partition } from "../buffer/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+
+export type DeparturesOptions = NodeParts & {
+  readonly start: { readonly isStopped: boolean };
+  readonly placement: { isPushed(sourceId: string): boolean };
+  readonly positions: {
+    endsWithMark(partition: Partition): boolean;
+    endsWithNote(partition: Partition): boolean;
+  };
+  readonly deliveryOf: (partition: Partition) => DeliveryState;
+  /** Lets the delivery follow `Partition.departure`. */
+  readonly wake: (partition: Partition) => void;
+};
+
+export type DepartureRequest<Id extends PartitionEpoch> = {
+  readonly cause: DepartureCause;
+  readonly partitions: readonly Id[];
+  /** Ends the epochs of these partitions. Unless `isForced`, they are at rest, and stay so meanwhile. */
+  readonly leave: (partitions: readonly Id[], isForced: boolean) => Promise<void>;
+  /** Asked before each step; true keeps the partition on this node. */
+  readonly mustStay: (id: Id) => boolean;
+  /** Whether a sink has, or may be getting, a record of an open batch. */
+  readonly hasOpenWrites?: (partition: Partition) => boolean;
+  /** The partition has left, or stays. */
+  readonly onEnded?: (id: Id) => void;
+};
+
+type Departure<Id> = {
+  readonly id: Id;
+  readonly partition: Partition;
+  readonly isPushed: boolean;
+  readonly startedAt: Millis;
+  busyAt: Millis;
+};
+
+const POLL_MS: Millis = 50;
+
+/** Brings partitions to rest before they get another owner, so that it repeats none of their records. */
+export class Departures {
+  readonly #departing = new Set<Partition>();
+
+  constructor(private readonly options: DeparturesOptions) {}
+
+  isBusy(partition: Partition): boolean {
+    return this.options.deliveryOf(partition) === "busy";
+  }
+
+  /** Skips partitions whose departure has begun before. Fails as `leave` does. */
+  async run<Id extends PartitionEpoch>(request: DepartureRequest<Id>): Promise<void> {
+    const open = new Set(request.partitions.flatMap((id) => this.#begin(id) ?? []));
+    const end = (departures: Iterable<Departure<Id>> = []): void => {
+      for (const departure of departures) {
+        open.delete(departure);
+        this.#end(departure.partition);
+        request.onEnded?.(departure.id);
+      }
+    };
+    try {
+      while (open.size > 0 && !this.options.start.isStopped) {
+        const { stay, leave, force } = Object.groupBy(open, (it) => this.#step(it, request));
+        end(stay);
+        // Forcing cancels all calls of the node, so it waits for the other partitions.
+        const leaving = leave ?? (force?.length === open.size ? force : undefined);
+        if (leaving) await request.leave(leaving.map(({ id }) => id), leave === undefined);
+        else if (open.size > 0) await sleep(this.options.timers, POLL_MS);
+        end(leaving);
+      }
+    } finally {
+      end(open);
+    }
+  }
+
+  #begin<Id extends PartitionEpoch>(id: Id): Departure<Id> | undefined {
+    const { buffer, placement, clock } = this.options;
+    const partition = buffer.source(id.sourceId).partition(id.partition);
+    if (this.#departing.has(partition)) return undefined;
+    this.#departing.add(partition);
+    const now = clock.monotonic();
+    return {
+      id,
+      partition,
+      isPushed: placement.isPushed(id.sourceId),
+      startedAt: now,
+      busyAt: now,
+    };
+  }
+
+  #end(partition: Partition): void {
+    this.#departing.delete(partition);
+    if (partition.departure === undefined) return;
+    partition.departure = undefined;
+    if (partition.epoch > 0 && !this.options.start.isStopped) this.options.wake(partition);
+  }
+
+  #step<Id extends PartitionEpoch>(
+    departure: Departure<Id>,
+    { cause, mustStay, hasOpenWrites }: DepartureRequest<Id>,
+  ): ReturnType<typeof nextDepartureStep> {
+    const { plane, wake } = this.options;
+    const { id, partition } = departure;
+    if (getOwnership(plane.localState, id).epoch !== id.epoch || mustStay(id)) return "stay";
+    const step = nextDepartureStep(cause, this.#observe(departure, hasOpenWrites));
+    if (step === "stay") return step;
+    if (partition.departure === undefined) partition.stopSource?.();
+    partition.departure = step === "drain" ? "draining" : step === "leave" ? "resting" : "halted";
+    if (step !== "leave") wake(partition);
+    return step;
+  }
+
+  #observe(
+    departure: Departure<unknown>,
+    hasOpenWrites: ((partition: Partition) => boolean) | undefined,
+  ): DepartureFacts {
+    const { buffer, clock, positions, deliveryOf } = this.options;
+    const { partition, isPushed, startedAt } = departure;
+    const now = clock.monotonic();
+    const delivery = deliveryOf(partition);
+    if (delivery === "busy") departure.busyAt = now;
+    const isStuck = delivery === "blocked" && !partition.isEmpty;
+    const isBegun = (): boolean =>
+      partition.numbered.last?.run.provisional !== undefined || buffer.hasWritten(partition) ||
+      (isStuck && hasOpenWrites?.(partition) === true);
+    return {
+      elapsedMs: now - startedAt,
+      stalledMs: now - departure.busyAt,
+      delivery,
+      isPushed,
+      backlog: partition.isEmpty ? "none" : isBegun() ? "begun" : "untouched",
+      // No commit passes on the mark of a blocked backlog, but its last record can have it.
+      hasLocalPosition: isStuck
+        ? positions.endsWithNote(partition)
+        : positions.endsWithMark(partition),
+    };
+  }
+}
