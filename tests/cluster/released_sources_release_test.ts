@@ -1,4 +1,4 @@
-// Follows docs/upgrading.md, and the steps for older releases in CHANGELOG.md.
+// Follows docs/upgrading.md, and the steps for older releases to which it links.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";

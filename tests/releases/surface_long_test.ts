@@ -6,7 +6,7 @@ import { withTempDir } from "../support/nodes.ts";
 import { DIR, programIn, RELEASES, unpack } from "./release.ts";
 import { readSurface } from "./surface.ts";
 
-/** Where releases contradict each other. CHANGELOG.md lists these. */
+/** Where releases contradict each other. docs/upgrading-older.md lists these. */
 const CHANGED: Readonly<Record<string, readonly string[]>> = {
   "0.1.0": [
     "json dead list dead: .records[].node_id string",
