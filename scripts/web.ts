@@ -7,6 +7,8 @@ const SOURCES = "lib/api/web/page";
 /** File name of each bundle, and where it starts. */
 export const BUNDLES = { "app.js": "main.tsx", "app.css": "styles.css" } as const;
 
+const BANNER = `/* Generated from ${SOURCES} by "deno task fix". Do not edit. */\n`;
+
 const EDITOR = "editor/main.ts";
 
 /** Where the bundles of the page and its editor start, relative to the repository. */
@@ -18,7 +20,9 @@ export const FILES = join(ROOT, "lib/api/web/files");
 /** Writes the bundles to `folder`. Throws if the sources are invalid. */
 export async function bundlePage(folder: string): Promise<void> {
   for (const [output, entry] of Object.entries(BUNDLES)) {
-    await bundleFile(entry, join(folder, output));
+    const path = join(folder, output);
+    await bundleFile(entry, path);
+    await Deno.writeTextFile(path, BANNER + await Deno.readTextFile(path));
   }
 }
 

@@ -1,14 +1,17 @@
 /** Flags of Deno in all distributions. */
 import manifest from "../../deno.json" with { type: "json" };
 
+const V8_FLAGS_FILE = "config/v8_flags.txt";
+
+/** The flags of V8, which lib/app/README.md explains. */
+export const V8_FLAGS: string = Deno.readTextFileSync(
+  new URL(`../../${V8_FLAGS_FILE}`, import.meta.url),
+).trim();
+
 /** The arguments of Deno with which `deno task start` runs the node: `run … main.ts --node-id 1`. */
 export const START: readonly string[] = manifest.tasks.start.command.split(" && deno ").at(-1)!
+  .replace(`$(cat ${V8_FLAGS_FILE})`, V8_FLAGS)
   .split(" ");
-
-/** lib/app/README.md explains them. */
-export const V8_FLAGS: string = START.find((arg) => arg.startsWith("--v8-flags="))!.split(
-  /=(.*)/,
-)[1]!;
 
 /** Those of `task start`, so that tests from source apply to the distributions. */
 export const PROGRAM_FLAGS: readonly string[] = [
