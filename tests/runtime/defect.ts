@@ -8,7 +8,7 @@ import type { Identity } from "./programs/program.ts";
 const TIMEOUT_MS = 60_000;
 /** Few descriptors, so that a program can use them up. */
 const LIMITED = ["-c", 'ulimit -n 256 && exec "$@"', "sh"];
-const FLAGS = ["--allow-all", "--no-config", "--v8-flags=--expose-gc"];
+const FLAGS = ["--allow-all", "--v8-flags=--expose-gc"];
 const IDENTITIES = JSON.stringify({ own: await createIdentity(), other: await createIdentity() });
 
 /** What a program prints without the workaround, and with it. */
@@ -16,7 +16,7 @@ export type Outputs = { readonly plain: RegExp; readonly patched?: RegExp };
 
 export async function assertDefect(program: string, { plain, patched }: Outputs): Promise<void> {
   const output = await runProgram(program, "plain");
-  const advice = "Deno no longer has the defect, the patch can go (see lib/base/runtime/README.md)";
+  const advice = "the defect no longer shows, the patch can go (see lib/base/runtime/README.md)";
   assert.match(output, plain, `${advice}; ${program} prints: ${output}`);
   if (patched !== undefined) assert.match(await runProgram(program, "patched"), patched);
 }
