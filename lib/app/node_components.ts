@@ -5,7 +5,13 @@ import { readThreadTimes } from "../base/thread/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
-import { freeMemoryForSteps, MemoryGuard, memoryLimit } from "../base/memory/mod.ts";
+import {
+  findGrowthLimits,
+  freeMemoryForSteps,
+  MemoryGuard,
+  memoryLimit,
+  memoryUse,
+} from "../base/memory/mod.ts";
 import { Descriptors, Ports } from "../base/ports/mod.ts";
 import {
   Balancer,
@@ -189,6 +195,7 @@ export async function start(
     logger,
     certificates: access.serviceCertificates,
     limits: {
+      ...findGrowthLimits(memoryUse()),
       storedDeadLetterBytes: config.records.maxDeadLetterBytes,
       deadLettersInARow: config.records.maxDeadLettersInARow,
     },

@@ -12,7 +12,7 @@ export function finish<T>(work: Work<T>): T {
   }
 }
 
-/** As `Array.forEach`, for a list that can be long. */
+/** Visits the items of a list that can be long, and yields in between. */
 export function* forEachYielding<T>(
   items: readonly T[],
   visit: (item: T, index: number) => void,
@@ -23,7 +23,7 @@ export function* forEachYielding<T>(
   }
 }
 
-/** As `Array.map`, for a list that can be long. */
+/** Maps the items of a list that can be long, and yields in between. */
 export function* mapYielding<T, U>(
   items: readonly T[],
   map: (item: T, index: number) => U,

@@ -37,6 +37,7 @@ async function run(
     matcher: new LayoutMatcher(),
     isTraced: false,
     maxGrowthBytes: Infinity,
+    recordGrowthBytes: DELIVERY_LIMITS.recordGrowthBytes,
     ...options,
   });
   if ("error" in outcome) throw outcome.error;

@@ -107,7 +107,7 @@ function keepBelow(
   return `[${items.flatMap(({ text }) => keepBelow(text, selection, found, listDepth + 1) ?? [])}]`;
 }
 
-/** As `keepBelow`. */
+/** The form of `keepBelow` that yields. */
 function* keepYielding(
   value: string,
   selection: Selection,

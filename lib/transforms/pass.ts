@@ -25,6 +25,8 @@ export type PassOptions = {
   readonly isTraced: boolean;
   /** The pass ends early once its outputs exceed their inputs by so much. The other records have no result. */
   readonly maxGrowthBytes: number;
+  /** A record fails if its outputs exceed it by so much. */
+  readonly recordGrowthBytes: number;
 };
 
 /** Of one member. */
@@ -138,7 +140,7 @@ class Pass {
       record.findFields(matcher);
       let result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
       if (result.kind === "streaming") {
-        this.#maxKeptBytes = record.size + DELIVERY_LIMITS.recordGrowthBytes;
+        this.#maxKeptBytes = record.size + this.options.recordGrowthBytes;
         result = yield* this.#follow(result, true);
       }
       const isPlain = this.#inner === undefined && !this.#isSplit;
@@ -215,7 +217,7 @@ class Pass {
       }
       if (this.#keptBytes <= this.#maxKeptBytes) continue;
       if (!isOutermost) return DONE;
-      error = describeGrowth(DELIVERY_LIMITS.recordGrowthBytes);
+      error = describeGrowth(this.options.recordGrowthBytes);
       break;
     }
     if (typeof error === "string") {

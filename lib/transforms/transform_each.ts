@@ -1,3 +1,4 @@
+import { DELIVERY_LIMITS } from "../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../model/expressions/mod.ts";
 import {
   cachedByShape,
@@ -62,6 +63,7 @@ export function transformEach(
     matcher: new LayoutMatcher(),
     isTraced: false,
     maxGrowthBytes: Infinity,
+    recordGrowthBytes: DELIVERY_LIMITS.recordGrowthBytes,
   } as const;
   return {
     join,
@@ -91,7 +93,7 @@ export function reshapeEach(
   }, around);
 }
 
-/** For a transform with expressions, which cannot pause: a large payload is parsed before they run. */
+/** Wraps a transform with expressions, which cannot pause: a large payload is parsed before they run. */
 export function evaluating(transform: Transform): Transform {
   function* parseFirst(
     record: StepRecord,

@@ -6,7 +6,12 @@ import type { Config } from "../../base/config/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
 import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
-import { freeMemoryForSteps, MemoryGuard } from "../../base/memory/mod.ts";
+import {
+  findGrowthLimits,
+  freeMemoryForSteps,
+  MemoryGuard,
+  memoryUse,
+} from "../../base/memory/mod.ts";
 import { openMigratedDataDir, raiseFormatWithCluster } from "../migration/mod.ts";
 import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
@@ -135,6 +140,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
       const dispatcher = Dispatcher.start({
         ...{ ...common, records, stepAccess, certificates },
         limits: {
+          ...findGrowthLimits(memoryUse()),
           storedDeadLetterBytes: config.records.maxDeadLetterBytes,
           deadLettersInARow: Infinity,
           ...options.batchLimits,

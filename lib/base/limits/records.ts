@@ -119,7 +119,7 @@ export const DELIVERY_LIMITS = {
   connectionsPerAddress: 8,
   /** Outputs of a transform for one record; above it the record becomes a dead letter. */
   outputsPerRecord: 10_000,
-  /** Bytes that a stage may add to one record, with `recordOverheadBytes` for each further output. */
+  /** Bytes that a stage may add to one record, with `recordOverheadBytes` for each further output. More memory raises it. */
   recordGrowthBytes: 32 * MIB,
   /** Bytes that a stage adds to a batch before the rest of the batch waits for the next round. */
   roundGrowthBytes: 8 * MIB,

@@ -21,7 +21,7 @@ export const STEP_LIMITS = {
   sliceMs: 20,
   /** Characters of JSON that a step scans or edits without a chance to pause. */
   unpausedChars: 64 * KIB,
-  /** The same for `JSON.parse`, which is faster. */
+  /** The same limit for `JSON.parse`, which is faster. */
   unpausedParseChars: 1 * MIB,
   /** Bytes of a record that a source reads. It leaves room for the fields that the node adds. */
   sourceRecordBytes: 8 * MIB - 4 * KIB,

@@ -6,5 +6,6 @@
  * Owns: the open limit files, and one function of the C library.
  * Never: needs a permission after `openProcessMemory`.
  */
+export { findGrowthLimits } from "./growth_limits.ts";
 export { freeMemoryForSteps, MemoryGuard } from "./memory_guard.ts";
-export { memoryLimit, openProcessMemory } from "./process_memory.ts";
+export { memoryLimit, memoryUse, openProcessMemory } from "./process_memory.ts";

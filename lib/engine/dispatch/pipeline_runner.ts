@@ -314,6 +314,7 @@ export class PipelineRunner implements PipelinePorts {
       signal,
       isTraced: taps.isOpen,
       maxGrowthBytes: limits.roundGrowthBytes,
+      recordGrowthBytes: limits.recordGrowthBytes,
     });
   }
 

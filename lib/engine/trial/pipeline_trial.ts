@@ -1,3 +1,4 @@
+import { findGrowthLimits, memoryUse } from "../../base/memory/mod.ts";
 import { StageWarnings } from "../routing/stage_warnings.ts";
 import { DELIVERY_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../../base/system.ts";
@@ -212,6 +213,7 @@ export class PipelineTrial {
       signal,
       isTraced: true,
       maxGrowthBytes: CONTEXT.limits.roundGrowthBytes,
+      recordGrowthBytes: findGrowthLimits(memoryUse()).recordGrowthBytes,
     });
     if (outcome?.failure !== undefined) {
       throw new TrialError(

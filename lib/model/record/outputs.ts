@@ -172,7 +172,7 @@ export function growthOf(result: Result<Listed>, inputSize: number): number {
 /** The reason of a dead letter whose outputs exceed `limitBytes`. */
 export function describeGrowth(limitBytes: number): string {
   return `the outputs of the record need too much memory: the limit is ${limitBytes} bytes more ` +
-    "than the record; copy fewer fields to each output, or send smaller records";
+    "than the record; copy fewer fields to each output, send smaller records, or give the node more memory";
 }
 
 function countLines(text: string): number {

@@ -6,6 +6,7 @@ export const ENGINE: Layers = {
     folders: [
       "base",
       "base/credentials",
+      "base/memory",
       "base/protobuf",
       "model/expressions",
       "model/pipeline",

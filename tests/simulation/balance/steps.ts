@@ -48,7 +48,7 @@ export class Systems {
       create: ({ partitions, batch, ends, stays, waits, password }, { timers, pipelineId }) => ({
         ...partitions > 1 && { partitions: () => Promise.resolve([...Array(partitions).keys()]) },
         run: async ({ partition, from, push, signal, progress }) => {
-          // As `poll` does until its first answer.
+          // The source behaves like `poll` before its first answer.
           progress?.stayWhile?.(() => stays || password !== SECRET);
           if (password !== SECRET) throw new Error("wrong password");
           for (let last = from?.sequence ?? 0n; !ends || last === 0n;) {

@@ -33,7 +33,7 @@ export type PlacementReason =
   | "unowned"
   /** The owner cannot run the partition. */
   | "rescue"
-  /** Its owner keeps crashing, or is a voter that leaves pipelines to workers. */
+  /** The owner keeps crashing, or is a voter that leaves pipelines to workers. */
   | "preference"
   | "load"
   | "count";

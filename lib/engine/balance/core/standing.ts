@@ -5,7 +5,7 @@ export type Standing =
   | "ready"
   /** The node has returned a blocked partition, and gets only those that can go back too. */
   | "doubted"
-  /** It has just returned one. It keeps its partitions, and gets no more. */
+  /** The node has just returned a partition. It keeps the others, and gets no more. */
   | "waiting"
   /** The node gives its partitions away. */
   | "crashing";

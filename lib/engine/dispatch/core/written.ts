@@ -108,7 +108,7 @@ export class Written<R extends Item> {
     return new Written(this.receipts(true), this.describePart);
   }
 
-  /** For the next round. No delivery may be open. A receipt for each part would take the memory that this frees. */
+  /** Drops the records for the next round. No delivery may be open. A receipt for each part would take the memory that this frees. */
   withoutRecords(): Written<R> {
     return new Written(this.receipts(false), this.describePart);
   }

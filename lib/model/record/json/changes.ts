@@ -89,7 +89,7 @@ export function changeNested(
   return changed === items ? value : `[${joinTexts(changed)}]`;
 }
 
-/** As `changeMembers`. */
+/** The form of `changeMembers` that yields. */
 export function* changeMembersYielding(
   members: Entry[],
   path: string,

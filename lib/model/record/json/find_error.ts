@@ -17,7 +17,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** As `isJson`. A large text is not parsed, which would take many times its size in memory. */
+/** The form of `isJson` that yields. A large text is not parsed, which would take many times its size in memory. */
 export function* isJsonYielding(text: string): Work<boolean> {
   if (text.length <= STEP_LIMITS.unpausedParseChars) return isJson(text);
   return (yield* findError(text)) === undefined;

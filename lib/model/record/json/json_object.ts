@@ -82,7 +82,7 @@ export class JsonObject {
     }
   }
 
-  /** As `parse`, for a large text. */
+  /** Parses a large text, and yields in between. */
   static *parseYielding(text: string): Work<JsonObject | undefined> {
     try {
       const members = yield* membersYielding(text);
@@ -196,7 +196,7 @@ export class JsonObject {
     return tracked.outcome;
   }
 
-  /** As `edit`, for a large object. */
+  /** Edits a large object, and yields in between. */
   *editYielding(path: string, edit: Edit): Work<boolean> {
     const tracked = editing(edit);
     this.#replace(yield* changeMembersYielding(this.#members, path, tracked.change));

@@ -80,7 +80,7 @@ export function* rewriteEntries(
   return { text: openerOf(text) === "{" ? `{${inner}}` : `[${inner}]`, isChanged };
 }
 
-/** As `parseJson`. */
+/** The form of `parseJson` that yields. */
 export function* parseYielding(text: string): Work<unknown> {
   return (yield* isJsonYielding(text)) ? yield* parseValid(text, 0) : undefined;
 }
