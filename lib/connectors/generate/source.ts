@@ -1,9 +1,10 @@
 import * as z from "zod";
-import { type Clock, NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
+import { type Clock, NO_BYTES, STEP_LIMITS, type Work } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { type ConditionRecord, EvaluationContext, type Warn } from "../../model/expressions/mod.ts";
 import { source } from "../../steps/define_step.ts";
+import { Slices } from "../../steps/in_slices.ts";
 import { JsonObject } from "../../model/record/mod.ts";
 import { checkExpression } from "../../steps/options/check_expression.ts";
 import { integer, jsonExpression } from "../../steps/options/schema.ts";
@@ -12,6 +13,7 @@ import { checkPosition } from "./check_position.ts";
 
 /** Pause between the records of high rates. */
 const TICK_MS = 10;
+const RECORDS_PER_YIELD = 16;
 
 const OPTIONS = z.strictObject({
   rate: z.number({ error: "must be a number of records per second" }).gt(0).max(1_000_000)
@@ -54,15 +56,16 @@ with the next number.`,
       const { rate, count = Infinity } = options;
       const first = Number(from?.sequence ?? 0n) + 1;
       const warn = warnOnce(context.status);
+      const slices = new Slices(context);
       const startMs = context.clock.monotonic();
       for (let next = first; next <= count && !signal.aborted;) {
         const elapsedMs = context.clock.monotonic() - startMs;
         const due = Math.min(count, first + Math.floor(elapsedMs * rate / 1_000));
         const end = Math.min(due + 1, next + STEP_LIMITS.pushRecords);
         if (next < end) {
-          const numbers = Array.from({ length: end - next }, (_, i) => next + i);
-          await push(numbers.map((number) => generate(number, options, context, warn)));
-          next = end;
+          const records = await slices.run(generateUpTo(next, end, options, context, warn));
+          await push(records);
+          next += records.length;
         }
         // Slower than asked for: the next records are due already.
         if (next > due) await sleep(context.timers, Math.max(TICK_MS, 1_000 / rate / 2), signal);
@@ -70,6 +73,24 @@ with the next number.`,
     },
   }),
 });
+
+/** Returns the records from `first` to before `end` that fit into one push. */
+function* generateUpTo(
+  first: number,
+  end: number,
+  options: Options,
+  context: StepContext,
+  warn: Warn,
+): Work<SourceRecord[]> {
+  const records: SourceRecord[] = [];
+  let bytes = 0;
+  for (let number = first; number < end && bytes < STEP_LIMITS.pushBytes; number++) {
+    const record = generate(number, options, context, warn);
+    bytes += record.payload.length;
+    if (records.push(record) % RECORDS_PER_YIELD === 0) yield;
+  }
+  return records;
+}
 
 function generate(
   number: number,
