@@ -1,5 +1,7 @@
 import * as z from "zod";
 import { formatValue } from "../base/config/mod.ts";
+import { finish, type Work } from "../base/mod.ts";
+import type { OutputStream } from "../steps/step.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   type Entry,
@@ -11,6 +13,7 @@ import {
   quoteString,
   RecordError,
   type Shape,
+  type StepRecord,
   withDerived,
 } from "../model/record/mod.ts";
 import { DEFAULT_SEPARATOR, flattenFields, isObject } from "../formats/flat_fields.ts";
@@ -34,9 +37,14 @@ export const FLATTEN = transform({
     reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
       const fields = withNullRows(record.object.fields, record.shape);
       if (!fields.some(isObject)) return [record];
-      return [record.withPayload(flatten(fields, separator))];
+      const work = flatten(fields, separator);
+      return record.isLarge ? streamResult(record, work) : [record.withPayload(finish(work))];
     }),
 });
+
+function* streamResult(record: StepRecord, payload: Work<string>): OutputStream {
+  yield record.withPayload(yield* payload);
+}
 
 /** The columns of the row of a `lookup` keep their types. */
 function flattenShape(shape: Shape, separator: string): Shape {
@@ -83,7 +91,7 @@ function leavesOf({ name, type, native }: Field, separator: string): Field[] {
   );
 }
 
-function flatten(fields: readonly Entry[], separator: string): string {
+function flatten(fields: readonly Entry[], separator: string): Work<string> {
   const names = new Set<string>();
   return flattenFields(fields, separator, (name) => {
     if (names.size < names.add(name).size) return;

@@ -276,7 +276,7 @@ class Receiver {
       const objectBytes = await slices.run(memoryForObjects(unpacked));
       if (objectBytes > 0) request.reserve?.(objectBytes);
       const { "content-type": type = "" } = headers;
-      const fields = form ? await readForm(unpacked, type) : undefined;
+      const fields = form ? await readForm(unpacked, type, slices) : undefined;
       const payloads = checkSizes(
         fields !== undefined
           ? [fields]

@@ -1,5 +1,7 @@
 /** What the `http` source reads of a request besides JSON: forms, headers and parameters. */
 import { Buffer } from "node:buffer";
+import { STEP_LIMITS, type Work } from "../../base/mod.ts";
+import type { Slices } from "../../steps/in_slices.ts";
 import type { HttpRequest } from "../../steps/step.ts";
 import { RequestError } from "./body.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
@@ -32,6 +34,7 @@ export function metadataOf(
 export async function readForm(
   body: Uint8Array,
   contentType: string,
+  slices: Slices,
 ): Promise<Uint8Array | undefined> {
   const isEncoded = /^\s*application\/x-www-form-urlencoded/i.test(contentType);
   if (!isEncoded && !/^\s*multipart\/form-data/i.test(contentType)) return undefined;
@@ -41,7 +44,7 @@ export async function readForm(
   const values = new Map<string, string[]>();
   for (
     const [name, value] of isEncoded
-      ? decodePairs(text, contentType)
+      ? await slices.run(decodePairs(text, contentType))
       : await readParts(body, contentType)
   ) {
     values.set(name, values.get(name) ?? []).get(name)?.push(value);
@@ -54,29 +57,46 @@ export async function readForm(
 }
 
 /** `URLSearchParams` would replace what is not UTF-8. */
-function decodePairs(text: string, contentType: string): [string, string][] {
+function* decodePairs(text: string, contentType: string): Work<[string, string][]> {
   const charset = /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1] ?? "utf-8";
   const pairs = text.trim().split("&", HTTP_STEP_LIMITS.formFields + 1);
   if (pairs.length > HTTP_STEP_LIMITS.formFields) throw tooManyFields();
   try {
     const decoder = new TextDecoder(charset, { fatal: true });
-    const decode = (part: string) => {
-      const bytes = part.replaceAll("+", " ").replaceAll(
-        /%([\da-f]{2})/gi,
-        (_, hex) => String.fromCharCode(parseInt(hex, 16)),
-      );
-      return decoder.decode(Buffer.from(bytes, "latin1"));
-    };
-    return pairs.filter((pair) => pair !== "").map((pair) => {
+    const decoded: [string, string][] = [];
+    for (const pair of pairs.filter((it) => it !== "")) {
       const end = `${pair}=`.indexOf("=");
-      return [decode(pair.slice(0, end)), decode(pair.slice(end + 1))];
-    });
+      decoded.push([
+        decoder.decode(yield* unescapeBytes(pair.slice(0, end))),
+        decoder.decode(yield* unescapeBytes(pair.slice(end + 1))),
+      ]);
+      yield;
+    }
+    return decoded;
   } catch {
     throw new RequestError(
       400,
       `the form is not ${charset}; send UTF-8, or name its charset in Content-Type`,
     );
   }
+}
+
+function* unescapeBytes(text: string): Work<Uint8Array> {
+  const parts: Uint8Array[] = [];
+  for (let start = 0; start < text.length;) {
+    let end = start + STEP_LIMITS.unpausedChars;
+    // A part does not end within an escape.
+    if (text[end - 1] === "%") end -= 1;
+    else if (text[end - 2] === "%") end -= 2;
+    const plain = text.slice(start, end).replaceAll("+", " ").replaceAll(
+      /%([\da-f]{2})/gi,
+      (_, hex) => String.fromCharCode(parseInt(hex, 16)),
+    );
+    parts.push(Buffer.from(plain, "latin1"));
+    start = end;
+    yield;
+  }
+  return Buffer.concat(parts);
 }
 
 async function readParts(body: Uint8Array, contentType: string): Promise<[string, string][]> {

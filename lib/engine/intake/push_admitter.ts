@@ -46,6 +46,8 @@ export class PendingWrite {
   readonly recordCounts = new Map<string, number>();
   /** Those of accepted records and duplicates. */
   readonly partitions = new Set<Partition>();
+  /** The results of `Placement.sourceOfUnnumbered`, which cost too much for each record. */
+  readonly unnumberedSources = new Map<string, string>();
   /** The next record belongs to a partition of another node. */
   isFenced = false;
   /** Appended to every record. */
@@ -118,8 +120,14 @@ export class PushAdmitter {
   }
 
   #isFenced(partition: Partition, write: PendingWrite): boolean {
-    write.isFenced = !this.roles.isOwner(partition);
+    write.isFenced = !write.partitions.has(partition) && !this.roles.isOwner(partition);
     return write.isFenced;
+  }
+
+  #sourceOfUnnumbered(sourceId: string, { unnumberedSources }: PendingWrite): string {
+    const stored = unnumberedSources.get(sourceId) ?? this.placement.sourceOfUnnumbered(sourceId);
+    unnumberedSources.set(sourceId, stored);
+    return stored;
   }
 
   /** Returns the result for the first records of the range; undefined if they can't be admitted now. */
@@ -144,7 +152,7 @@ export class PushAdmitter {
       return { result: NO_PIPELINE, count: range.count };
     }
     const source = this.buffer.source(id.sourceId);
-    const sourceId = id.sequence > 0n ? source.id : this.placement.sourceOfUnnumbered(source.id);
+    const sourceId = id.sequence > 0n ? source.id : this.#sourceOfUnnumbered(source.id, write);
     const isInternal = sourceId !== source.id;
     const partition = (isInternal ? this.buffer.source(sourceId) : source).partition(id.partition);
     if (this.#isFenced(partition, write)) return undefined;

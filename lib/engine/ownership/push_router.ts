@@ -1,3 +1,4 @@
+import { distinctPlaces } from "./distinct_places.ts";
 import {
   type Admission,
   type Clock,
@@ -372,7 +373,7 @@ export class PushRouter {
     const found = new Map<string, PartitionId>();
     const sources = new Set<string>();
     for (const { records, watermark } of batches) {
-      for (const id of [...records.ranges.map(({ id }) => id), watermark]) {
+      for (const id of [...distinctPlaces(records), watermark]) {
         if (id === undefined) continue;
         const partition = this.#placeOf(id);
         sources.add(id.sourceId);

@@ -1,7 +1,16 @@
 /** Encodes what a built-in source has read, as if a service had pushed it. */
+import { concatBytes, RECORD_LIMITS, type Work } from "../../base/mod.ts";
 import { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { PackedItems } from "../../cluster/storage/mod.ts";
-import { ENVELOPE_BYTES, type ReadBatch, writeAnnotation } from "../../model/record/mod.ts";
+import {
+  ENVELOPE_BYTES,
+  type Origin,
+  ReadBatch,
+  SourceBatch,
+  type SourceRecords,
+  toSourceBatch,
+  writeAnnotation,
+} from "../../model/record/mod.ts";
 import type { RecordRun } from "../buffer/mod.ts";
 import { PushedItems } from "../intake/pushed_items.ts";
 import { BatchRecords } from "../wire/batch_records.ts";
@@ -10,6 +19,34 @@ import { decodeBatch, type RecordBatch } from "../wire/record_batch.ts";
 
 /** For records that any node can own. */
 export function toBatch(read: ReadBatch): RecordBatch {
+  return decodeBatch(encodeBatch(read));
+}
+
+/** Encodes a post, which can be large, in parts. `prepare` gets each part of its records. */
+export function* toBatchYielding(
+  records: SourceRecords,
+  origin: Origin,
+  prepare: (part: SourceRecords) => SourceRecords,
+): Work<RecordBatch> {
+  const { unpausedRecords } = RECORD_LIMITS;
+  const read = (part: SourceRecords): ReadBatch =>
+    new ReadBatch(toSourceBatch(prepare(part)), origin);
+  if (records instanceof SourceBatch || records.length <= unpausedRecords) {
+    return toBatch(read(records));
+  }
+  const parts: Uint8Array[] = [];
+  for (let at = 0; at < records.length; at += unpausedRecords) {
+    parts.push(encodeBatch(read(records.slice(at, at + unpausedRecords))));
+    yield;
+  }
+  const bytes = concatBytes(parts);
+  yield;
+  const batch = decodeBatch(bytes);
+  yield;
+  return batch;
+}
+
+function encodeBatch(read: ReadBatch): Uint8Array {
   const { length, bytes } = read.records;
   const writer = new ProtobufWriter(bytes + length * ENVELOPE_BYTES);
   for (let i = 0; i < length; i++) {
@@ -17,7 +54,7 @@ export function toBatch(read: ReadBatch): RecordBatch {
     read.write(writer, i);
     writer.end(start);
   }
-  return decodeBatch(plainBytesOf(writer));
+  return plainBytesOf(writer);
 }
 
 /** The items of a run that is in memory. With `position`, they are annotated. */

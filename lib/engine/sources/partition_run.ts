@@ -10,16 +10,17 @@ import {
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
+import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import {
-  ReadBatch,
-  SourceBatch,
-  type SourceRecords,
-  toSourceBatch,
-} from "../../model/record/mod.ts";
-import type { Progress, Push, SourceStep, StepStatus } from "../../steps/mod.ts";
+  inSlices,
+  type Progress,
+  type Push,
+  type SourceStep,
+  type StepStatus,
+} from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
-import { toBatch } from "./encode_read.ts";
+import { toBatchYielding } from "./encode_read.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
 import { openPosition } from "../catalog/mod.ts";
 
@@ -195,8 +196,9 @@ export class PartitionRun {
     const isDraining = this.isOutdated && this.options.mayDrain();
     if (!isDraining) this.#abort.signal.throwIfAborted();
     const origin = { sourceId, partition: number, wallMs: clock.wall() };
-    const batch = toBatch(
-      new ReadBatch(toSourceBatch(scopeKeys(records, createdRevision)), origin),
+    const batch = await inSlices(
+      this.options,
+      toBatchYielding(records, origin, (part) => scopeKeys(part, createdRevision)),
     );
     const signals = [...isDraining ? [] : [this.#abort.signal], ...sender ? [sender] : []];
     const { results } = await pushUnlessStalled(this.options, origin, batch, signals, isDraining);

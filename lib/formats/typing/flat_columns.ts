@@ -1,5 +1,5 @@
 /** The option `flatten`: the fields of nested objects become columns, before they get their types. */
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { finish, STEP_LIMITS } from "../../base/mod.ts";
 import { type Field, membersOf, quoteString, type Shape } from "../../model/record/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
 import { DEFAULT_SEPARATOR, flattenFields } from "../flat_fields.ts";
@@ -46,10 +46,10 @@ export class FlatColumns {
     const members = membersOf(json);
     if (members === undefined) return json;
     const names = this.options.addsNulls ? new Set<string>() : undefined;
-    const flat = flattenFields(members, this.#separator, (name, parents, key) => {
+    const flat = finish(flattenFields(members, this.#separator, (name, parents, key) => {
       this.#claim(name, parents, key);
       names?.add(name);
-    });
+    }));
     if (names === undefined) return flat;
     const nulls = members.flatMap(({ key }) => this.#namesByField.get(key) ?? [])
       .filter((name) => !names.has(name))

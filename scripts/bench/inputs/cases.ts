@@ -117,6 +117,12 @@ export const HEAVY_INPUTS: readonly HeavyInput[] = [
     { keep: ["items.id", "items.mail"] },
     { flatten: {} },
   ),
+  posted(
+    "wide",
+    "record of 400,000 fields, flatten",
+    () => `{"a":{${repeat(400_000, (i) => `"f${i}":1`)}}}`,
+    { flatten: {} },
+  ),
   {
     name: "tiny",
     title: "record of 2 million empty objects, remove",

@@ -1,6 +1,7 @@
 /** Every transform takes the largest record, and the sources of whole documents their largest one, with pauses. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { DatabaseSync } from "node:sqlite";
 import { gzipSync } from "node:zlib";
 import { KIB, RECORD_LIMITS, STEP_LIMITS } from "../../../lib/base/mod.ts";
 import { HTTP_STEP_LIMITS } from "../../../lib/connectors/http/limits.ts";
@@ -103,7 +104,7 @@ async function post(
   const run = new SourceRun(openSource(findStep("source", "http")!, options, context));
   const handler = await until("the route", () => http.handlers.values().next().value);
   const { status } = await handler({
-    headers: {},
+    headers: "form" in options ? { "content-type": "application/x-www-form-urlencoded" } : {},
     body: ReadableStream.from(["format" in options ? gzipSync(body) : Buffer.from(body)]),
   });
   return [status, await run.stop()];
@@ -150,4 +151,61 @@ Deno.test("source poll: a page with more items than fit into memory is refused",
 Deno.test("source http: a request ends at the first record beyond the limit", async () => {
   const body = `${"{}\n".repeat(RECORD_LIMITS.batchRecords + 1)}no JSON`;
   assert.deepEqual(await post(body, {}, new HurriedTime()), [413, []]);
+});
+
+Deno.test("source http: a large form is read, with pauses", async () => {
+  const text = "é a%".repeat(200_000);
+  const body = `${new URLSearchParams({ text })}`;
+  const time = new HurriedTime();
+  const [status, [payload]] = await post(body, { form: true }, time);
+  assert.ok(status === 200 && payload === JSON.stringify({ text }));
+  assertPauses(time, body.length);
+});
+
+Deno.test("transform flatten: many fields are moved, with pauses", async () => {
+  const fieldsOf = (prefix: string) =>
+    Object.fromEntries(Array.from({ length: 30_000 }, (_, i) => [`${prefix}f${i}`, i]));
+  const time = new HurriedTime();
+  const context = testContext({ clock: time, timers: time });
+  const step = openStep(findStep("transform", "flatten")!, {}, context);
+  const [output] = await call(step, [record({ a: fieldsOf("") })]).finally(step.close);
+  assert.ok(output === JSON.stringify(fieldsOf("a_")));
+  assert.ok(time.pauseCount > 100, `only ${time.pauseCount} pauses`);
+});
+
+Deno.test("sources download and sqlite: the largest record arrives whole", () =>
+  withFolder(async (folder) => {
+    const text = "x".repeat(STEP_LIMITS.sourceRecordBytes - KIB);
+    const payload = JSON.stringify({ text });
+    await using server = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen() {} },
+      () => new Response(`${payload}\n`),
+    );
+    const path = `${folder}/in.db`;
+    const database = new DatabaseSync(path);
+    database.exec("create table notes (text text)");
+    database.prepare("insert into notes values (?)").run(text);
+    database.close();
+    const context = testContext({ folder, mode: { kind: "whole_job", job: {} } });
+    const cases = [
+      ["download", { url: `http://127.0.0.1:${server.addr.port}/in.jsonl` }],
+      ["sqlite", { path, table: "notes" }],
+    ] as const;
+    for (const [name, options] of cases) {
+      const read = await readAll(findStep("source", name)!, options, context);
+      assert.ok(read.length === 1 && read[0] === payload, `${name}: ${read[0]?.slice(0, 200)}`);
+    }
+  }));
+
+Deno.test("source generate: a push of large records is bounded in bytes", async () => {
+  const options = { rate: 1_000_000, count: 2_000, template: { text: `"${PAD}"` } };
+  const counts: number[] = [];
+  await openSource(findStep("source", "generate")!, options, testContext()).run({
+    partition: 0,
+    from: undefined,
+    signal: new AbortController().signal,
+    push: ({ length }) => Promise.resolve(void counts.push(length)),
+  });
+  assert.equal(counts.reduce((sum, it) => sum + it), options.count);
+  assert.ok(Math.max(...counts) * PAD.length <= STEP_LIMITS.pushBytes, `${counts}`);
 });
