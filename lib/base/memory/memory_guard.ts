@@ -35,6 +35,7 @@ const CHECKS_PER_TRIM = 10;
 /** Pause after a collection, as a multiple of its duration. A node that is really full must still serve. */
 const PAUSES = {
   young: { helped: 2, failed: 4 },
+  old: { helped: 4, failed: 30 },
   all: { helped: 4, failed: 30 },
 } as const;
 
@@ -49,7 +50,7 @@ export class MemoryGuard implements Admission {
   #liveBytes = 0;
   #lowestResidentBytes = Infinity;
   #isOverloaded = false;
-  readonly #pausedUntil = { young: -Infinity, all: -Infinity };
+  readonly #pausedUntil = { young: -Infinity, old: -Infinity, all: -Infinity };
 
   /** `threshold` is a share of the memory limit, above 0 and at most 1. */
   constructor(
@@ -127,7 +128,7 @@ export class MemoryGuard implements Admission {
 
   /** V8 does not know the limit, and a node that refuses all work gives it no other reason to collect. */
   #collectUntilFits(bytes: number): void {
-    for (const effort of ["young", "all"] as const) {
+    for (const effort of ["young", "old", "all"] as const) {
       if (this.#fits(bytes)) return;
       const startedAt = this.clock.monotonic();
       if (startedAt < this.#pausedUntil[effort] && !this.#isUrgent()) continue;

@@ -92,3 +92,14 @@ Deno.test("the capacity for one request is that of the idle node", () => {
   });
   assert.deepEqual(capacities, [Infinity, 500, 500]);
 });
+
+Deno.test("the heap is not compacted if one major collection frees enough", () => {
+  const use = { resident: 900, limit: 1_000, heap: 0, heapLimit: 1_000 };
+  const efforts: string[] = [];
+  const guard = new MemoryGuard(0.8, { monotonic: () => 0 }, () => ({ ...use }), (effort) => {
+    efforts.push(effort);
+    if (effort === "old") use.resident = 600;
+  });
+  assert.equal(guard.overloadReason(), undefined);
+  assert.deepEqual(efforts, ["young", "old"]);
+});

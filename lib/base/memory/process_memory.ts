@@ -13,8 +13,8 @@ export type MemoryUse = {
   readonly heapLimit: number;
 };
 
-/** From cheap to costly: the free pages of the allocator, young garbage too, and all garbage. */
-export type Effort = "pages" | "young" | "all";
+/** From cheap to costly: the free pages of the allocator, young garbage too, old garbage too, and a compacted heap. */
+export type Effort = "pages" | "young" | "old" | "all";
 
 /** V8's `gc`, available with `--expose-gc`. */
 type CollectGarbage = (options: { type: "minor" | "major"; flavor?: "last-resort" }) => void;
@@ -62,6 +62,7 @@ export function memoryUse(): MemoryUse {
 export function freeUnusedMemory(effort: Effort): void {
   const { gc } = globalThis as { readonly gc?: CollectGarbage };
   if (effort === "young") gc?.({ type: "minor" });
+  if (effort === "old") gc?.({ type: "major" });
   if (effort === "all") gc?.({ type: "major", flavor: "last-resort" });
   trimAllocator?.(0n);
 }
