@@ -50,7 +50,7 @@ export class Arrivals {
       .flatMap((id) => [...this.#trials.get(id)?.partitions.values() ?? []]);
   }
 
-  /** The owner `from` is about to transfer these partitions. */
+  /** These partitions are about to arrive, and go to the node `from` if they block. */
   expect(from: NodeId, partitions: readonly PartitionId[]): void {
     const { records: { pipelines, state }, clock } = this.options;
     const offeredAt = clock.monotonic();
@@ -104,10 +104,13 @@ export class Arrivals {
   }
 
   #refuse(pipeline: string, reason: string, now: Millis): void {
-    this.options.logger.warn("a pipeline is blocked since its move; returning it", {
-      pipeline,
-      reason,
-    });
+    this.options.logger.warn(
+      "a pipeline is blocked since its move; another node gets it, unless that would repeat records",
+      {
+        pipeline,
+        reason,
+      },
+    );
     this.returns = afterReturn(this.returns, now);
     const until = this.returns.waitsUntil + PLACEMENT_LIMITS.refusedMs;
     this.refused.set(pipeline, { reason, until });

@@ -208,6 +208,11 @@ export class Balancer {
     const current = partitions.filter((id) =>
       taken.has(id.sourceId) && getOwnership(plane.localState, id).epoch === id.epoch
     );
+    const { leader } = plane.leadership;
+    if (this.#reportsFitness && records.copies.placement.isWorker && leader !== undefined) {
+      // The last owner is gone, so a partition that blocks here goes to a voter.
+      this.#fitness.arrivals.expect(leader, current.filter(({ epoch }) => epoch > 0));
+    }
     await records.partitions.claim(current);
     if (taken.size < sourceIds.size) await this.#report();
   }

@@ -11,7 +11,7 @@ Deno.test("the work evens out after each change, without a repeat or a refused p
 });
 
 Deno.test("work goes to idle nodes, and away from those that cannot run it", async () => {
-  const { failures, missing } = await sweepPlacement(freshSeeds(14));
+  const { failures, missing } = await sweepPlacement(freshSeeds(16));
   assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
   assert.deepEqual(missing, []);
 });

@@ -22,6 +22,7 @@ export const STORIES = [
   "two sinks",
   "crashes",
   "free voters",
+  "failover to an old secret",
 ] as const;
 export type Story = typeof STORIES[number];
 
@@ -41,7 +42,12 @@ export function sweepPlacement(
 export async function simulatePlacement(seed: number, tailLines = 60): Promise<RunResult> {
   const story = STORIES[seed % STORIES.length]!;
   const random = new Random(seed, story);
-  const cluster = new BalanceCluster(seed, seed % 2 === 1 || story === "bursts" ? 1 : 3);
+  const cluster = new BalanceCluster(
+    seed,
+    Math.floor(seed / STORIES.length + seed % STORIES.length) % 2 === 1 || story === "bursts"
+      ? 1
+      : 3,
+  );
   cluster.hosts.prefersWorkers = story === "free voters";
   // Simulated records are few and slow.
   const undo = patchValue(LOAD_LIMITS, "recordMs", RECORD_MS / 8);
@@ -82,6 +88,8 @@ class Script {
         return this.#avoidCrashes();
       case "free voters":
         return this.#keepVotersFree();
+      case "failover to an old secret":
+        return this.#leaveAfterFailover();
     }
   }
 
@@ -168,6 +176,21 @@ class Script {
     await sleep(world.time, 30_000);
     const unread = oracle.findUnread(world.now - 20_000);
     if (unread !== undefined) world.fail(BALANCE_CHECKS.complete, unread);
+  }
+
+  /** The bad worker has the fewest partitions, so it gets those of the lost one. */
+  async #leaveAfterFailover(): Promise<void> {
+    const { world, oracle, hosts } = this.cluster;
+    const good = await addWorker(world);
+    await this.#create(world.machines.length, { hasSecret: true });
+    await this.#expectEven();
+    const bad = await addWorker(world);
+    hosts.secrets.set(bad, "old");
+    const { nodeId } = good;
+    oracle.outages.push({ nodeId, from: world.now, until: world.now + 60_000 });
+    destroyWorker(world, good);
+    await sleep(world.time, OWNER_TIMEOUT_MS + 5_000);
+    await this.#expectEmpty(BALANCE_CHECKS.back, [bad]);
   }
 
   /** The oracle finds the repeats if a partition goes back although its other sink has the backlog. */

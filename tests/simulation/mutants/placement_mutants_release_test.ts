@@ -45,6 +45,11 @@ const BUGS: readonly Bug[] = [{
   check: BALANCE_CHECKS.barred,
   apply: () => patch(Fitness.prototype, "needsCheck", () => () => false),
 }, {
+  name: "a partition that blocks after a takeover stays",
+  story: "failover to an old secret",
+  check: BALANCE_CHECKS.back,
+  apply: () => patch(Arrivals.prototype, "expect", () => () => {}),
+}, {
   name: "a partition that blocks after its move stays",
   story: "old secret",
   check: BALANCE_CHECKS.back,

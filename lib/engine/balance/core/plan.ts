@@ -44,7 +44,9 @@ function moveMisplaced(shares: readonly Share[], donor: Share): Placement[] {
     const target = shares.find((it) => it.node.nodeId === partition.returnsTo && isBetter(it)) ??
       choose(findTargets(shares, donor, partition).filter(isBetter), partition);
     if (target === undefined) return [];
-    return donor.give(partition, target, donor.canRun(partition) ? "preference" : "rescue");
+    // A node can crash again before the plan has settled.
+    const isUrgent = !donor.canRun(partition) || donor.node.standing === "crashing";
+    return donor.give(partition, target, isUrgent ? "rescue" : "preference");
   });
 }
 

@@ -189,3 +189,10 @@ Deno.test("a partition whose load is underestimated does not wander from node to
   const left = { nodeId: nodeId(3), isRecent: false };
   assert.deepEqual(describePlan(all, having({ load: 0.3, left }, [0, 1])), []);
 });
+
+Deno.test("a partition leaves a crashing node without waiting for the plan to settle", () => {
+  const all = nodes(2, { standing: "crashing" });
+  assert.deepEqual(describePlan(all, having({ owner: nodeId(1), isMovable: true }, [1])), [
+    "rescue 2",
+  ]);
+});

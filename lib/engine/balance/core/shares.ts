@@ -31,9 +31,9 @@ export type PlannedPartition = {
 
 export type PlacementReason =
   | "unowned"
-  /** The owner cannot run the partition. */
+  /** The owner cannot run the partition, or keeps crashing. */
   | "rescue"
-  /** The owner keeps crashing, or is a voter that leaves pipelines to workers. */
+  /** The owner is a voter that leaves pipelines to workers. */
   | "preference"
   | "load"
   | "count";
