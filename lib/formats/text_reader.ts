@@ -225,7 +225,11 @@ export class TextReader implements RecordReader {
     records.fit = pattern && fitOf(text, plain?.matcher);
     let [at, lineBreaks] = [0, from.lineBreaks];
     this.waitsFor = "";
-    while (records.length < STEP_LIMITS.pushRecords) {
+    // A record of CSV repeats the names of the header, so it can be much larger than its row.
+    let payloadBytes = 0;
+    while (
+      records.length < STEP_LIMITS.pushRecords && payloadBytes < STEP_LIMITS.sourceRecordBytes
+    ) {
       let plainEnd = records.fit === undefined ? -1 : plainEndAt(text, at, records.fit.pattern);
       if (plainEnd < 0 && pattern !== undefined) {
         if ((plainEnd = plainEndAt(text, at, pattern)) > 0) records.fit = undefined;
@@ -256,6 +260,7 @@ export class TextReader implements RecordReader {
         ? cut.payload
         : cut.excerpt ?? bytes.subarray(start, cut.end);
       if (payload !== undefined) {
+        payloadBytes += payload.length;
         const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";
         const openBytes = endsFile ? end - start : 0;
         records.add({ payload, error: cut.error, line, end, openBytes, lineBreaks: count });

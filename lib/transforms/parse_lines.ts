@@ -127,6 +127,8 @@ function unescape(text: string): string {
 
 /** It can contain apostrophes, and ends before the next such value. */
 const SINGLE_QUOTED = String.raw`'((?:\\.|(?!\s[^\s=]+=')[^\\])*?)'`;
+/** A line is parsed without a pause. */
+const MAX_PAIRS = 100_000;
 const PAIR = new RegExp(
   String.raw`\s*([^\s="]+)(?:=(?:${QUOTED}|${SINGLE_QUOTED}|(?!")(\S*)))?(?=\s|$)`,
   "y",
@@ -137,7 +139,9 @@ export function parseLogfmt(text: string): string {
   const line = text.trimEnd();
   const values = new Map<string, string>();
   let hasValue = false;
+  let count = 0;
   for (let at = PAIR.lastIndex = 0; at < line.length; at = PAIR.lastIndex) {
+    if (++count > MAX_PAIRS) throw notA(`logfmt within the limit of ${MAX_PAIRS} keys`, text);
     const match = PAIR.exec(line);
     if (match === null) throw notA(`logfmt: there is no key=value at character ${at + 1}`, text);
     const key = match[1] ?? "";

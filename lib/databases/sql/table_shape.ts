@@ -194,11 +194,13 @@ export class TableShape<C extends Column> {
       const { names, op } = row;
       if (names === complete || op !== "upsert") continue;
       complete = names;
+      let unplaced: ReadonlyMap<string, string> | undefined;
       for (const name of names) {
         const normalized = this.dialect.normalize(name);
         if (this.#positions.has(normalized) || added.has(normalized)) continue;
-        if (this.fieldsOf(row).values().some((it) => it === name)) continue;
-        const type = typeOfValue(row.object.get(name) ?? "null");
+        const value = (unplaced ??= this.#findUnplaced(row)).get(name);
+        if (value === undefined) continue;
+        const type = typeOfValue(value);
         // There is nothing to store for null.
         if (type === undefined) {
           complete = undefined;
@@ -209,5 +211,14 @@ export class TableShape<C extends Column> {
       }
     }
     return missing;
+  }
+
+  /** The values of the fields that have no column, by their names. */
+  #findUnplaced(row: Row): Map<string, string> {
+    const { names, values } = row.object;
+    const unplaced = new Map(row.names.map((name) => [name, "null"]));
+    values.forEach((value, i) => unplaced.set(names[i] as string, value));
+    for (const name of this.fieldsOf(row).values()) unplaced.delete(name);
+    return unplaced;
   }
 }

@@ -243,6 +243,9 @@ class CsvFormat implements RecordFormat {
   }
 }
 
+/** A plain row counts without the names that its record gets, and V8 refuses a long pattern. */
+const MAX_PLAIN_NAME_CHARS = 8_192;
+
 type RowPatterns = { readonly start: string; readonly anyValue: string };
 
 /** Patterns that match rows whose values need no escape in JSON, except empty rows and those with one of `starts`. */
@@ -252,6 +255,7 @@ function patternsOf(
   starts: readonly string[],
 ): RowPatterns | undefined {
   if (!/^[\t,;|:]$/.test(delimiter) || names.length > MAX_PLAIN_COLUMNS) return undefined;
+  if (names.join("").length > MAX_PLAIN_NAME_CHARS) return undefined;
   const separator = literalPattern(delimiter);
   const skipped = starts.map((start) => {
     // The pattern sees bytes, so only the ASCII at the start can be compared.

@@ -5,12 +5,13 @@ export function nameColumns(header: readonly string[]): string[] {
   const given = header.map((name) => name.trim());
   const taken = new Set(given);
   const used = new Set<string>();
+  const nextNumbers = new Map<string, number>();
   return given.map((name, i) => {
     const base = name || `column_${i + 1}`;
     let unique = base;
-    for (let n = 2; used.has(unique) || (unique !== name && taken.has(unique)); n++) {
-      unique = `${base}_${n}`;
-    }
+    let n = nextNumbers.get(base) ?? 2;
+    while (used.has(unique) || (unique !== name && taken.has(unique))) unique = `${base}_${n++}`;
+    nextNumbers.set(base, n);
     used.add(unique);
     return unique;
   });

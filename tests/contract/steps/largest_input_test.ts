@@ -209,3 +209,29 @@ Deno.test("source generate: a push of large records is bounded in bytes", async 
   assert.equal(counts.reduce((sum, it) => sum + it), options.count);
   assert.ok(Math.max(...counts) * PAD.length <= STEP_LIMITS.pushBytes, `${counts}`);
 });
+
+Deno.test("source http: the most columns of CSV can have one name", async () => {
+  const rowOf = (cell: string) => `${Array(STEP_LIMITS.csvColumns).fill(cell)}\n`;
+  const [, [payload]] = await post(rowOf("a") + rowOf("1"), { format: "csv" }, new HurriedTime());
+  assert.ok(payload?.endsWith('"a_16383":"1","a_16384":"1"}'));
+});
+
+Deno.test("source http: a long header is read, unless its records exceed the limit", async () => {
+  const name = "a".repeat(200_000);
+  const postRows = (count: number) =>
+    post(`${name},b\n${"1,2\n".repeat(count)}`, { format: "csv" }, new HurriedTime());
+  assert.deepEqual(await postRows(1), [200, [`{"${name}":"1","b":"2"}`]]);
+  assert.deepEqual(await postRows(20_000), [413, []]);
+});
+
+Deno.test("transforms refuse a value that they cannot read without a long pause", async () => {
+  const cases = [
+    ["set", { a: "record.json.s + 1" }, `{"s":${"7".repeat(150_001)}}`, /integer of 150001 digits/],
+    ["parse", { s: "logfmt" }, `{"s":"${"a=1 ".repeat(100_001)}"}`, /limit of 100000 keys/],
+  ] as const;
+  for (const [name, options, payload, error] of cases) {
+    const step = openStep(findStep("transform", name)!, options, testContext());
+    const [output = ""] = await call(step, [record(payload)]).finally(step.close);
+    assert.match(output.slice(0, 1_000), error);
+  }
+});

@@ -1,3 +1,4 @@
+import { findFirst, findLast, splitAt } from "./search.ts";
 import { METER } from "../cel_meter.ts";
 import { type CelMap, isMap, keysOf, type List } from "../cel_values.ts";
 import { UNITS_PER_STEP } from "../record.ts";
@@ -69,7 +70,7 @@ export const STRINGS: FunctionGroup = {
     description: "whether `t` is in `s`, at its start, at its end",
     example: ['"a@b".contains("@")', "true"],
     overloads: {
-      "string.contains(string): bool": (text: string, part: string) => text.includes(part),
+      "string.contains(string): bool": (text: string, part: string) => findFirst(text, part) >= 0,
       "string.startsWith(string): bool": (text: string, part: string) => text.startsWith(part),
       "string.endsWith(string): bool": (text: string, part: string) => text.endsWith(part),
     },
@@ -104,9 +105,9 @@ export const STRINGS: FunctionGroup = {
     example: ['"a-b-c".indexOf("-")', "1"],
     overloads: {
       "string.indexOf(string): int": (text: string, part: string) =>
-        positionOf(text, text.indexOf(part)),
+        positionOf(text, findFirst(text, part)),
       "string.indexOf(string, int): int": (text: string, part: string, from: bigint) =>
-        part === "" ? from : positionOf(text, text.indexOf(part, unitAt(text, from))),
+        part === "" ? from : positionOf(text, findFirst(text, part, unitAt(text, from))),
     },
   },
   lastIndexOf: {
@@ -116,9 +117,9 @@ export const STRINGS: FunctionGroup = {
     example: ['"a-b-c".lastIndexOf("-")', "3"],
     overloads: {
       "string.lastIndexOf(string): int": (text: string, part: string) =>
-        positionOf(text, text.lastIndexOf(part)),
+        positionOf(text, findLast(text, part)),
       "string.lastIndexOf(string, int): int": (text: string, part: string, from: bigint) =>
-        part === "" ? from : positionOf(text, text.lastIndexOf(part, unitAt(text, from))),
+        part === "" ? from : positionOf(text, findLast(text, part, unitAt(text, from))),
     },
   },
   substring: {
@@ -214,7 +215,7 @@ function replace(text: string, old: string, replacement: string, count = -1n): s
   let [result, at] = ["", 0];
   let from = 0;
   for (let left = Number(count); left !== 0 && from <= text.length; left--) {
-    const found = text.indexOf(old, from);
+    const found = findFirst(text, old, from);
     if (found < 0) break;
     METER.charge(1 + replacement.length / UNITS_PER_STEP);
     result += text.slice(at, found) + replacement;
@@ -226,7 +227,7 @@ function replace(text: string, old: string, replacement: string, count = -1n): s
 
 function split(text: string, separator: string, count = -1n): string[] {
   if (count === 0n) return [];
-  const parts = separator === "" ? [...text] : text.split(separator);
+  const parts = separator === "" ? [...text] : splitAt(text, separator);
   const last = Number(count) - 1;
   if (count < 0n || parts.length <= count) return parts;
   return [...parts.slice(0, last), parts.slice(last).join(separator)];
