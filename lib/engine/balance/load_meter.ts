@@ -64,9 +64,14 @@ export class LoadMeter {
   /** Adds the time of each pipeline's transforms, which can far exceed the cost of reading and writing. */
   #takeCosts(): Map<string, Millis> {
     const all = new Map<string, Millis>();
-    for (const [pipelineId, costs] of this.#costsMs) {
-      const transformMs = this.options.dispatcher.runner(pipelineId)?.takeTransformMs() ?? 0;
-      const factor = 1 + transformMs / costs.values().reduce((a, b) => a + b);
+    for (const [pipelineId, runner] of this.options.dispatcher.runners) {
+      const transformMs = runner.takeTransformMs();
+      const ended = this.#costsMs.get(pipelineId);
+      if (ended === undefined && transformMs === 0) continue;
+      // A batch of costly transforms can take longer than the whole window.
+      const costs = ended ??
+        new Map(runner.driver.core.openLanes.map((it) => [it as Partition, LOAD_LIMITS.batchMs]));
+      const factor = 1 + transformMs / costs.values().reduce((a, b) => a + b, 0);
       for (const [{ sourceId, number }, costMs] of costs) {
         const key = partitionKey({ sourceId, partition: number });
         all.set(key, (all.get(key) ?? 0) + factor * costMs);

@@ -153,6 +153,10 @@ export class Dispatcher implements RunnerEvents {
     return this.#options.access.mode.job !== undefined;
   }
 
+  get runners(): ReadonlyMap<string, PipelineRunner> {
+    return this.#runners;
+  }
+
   runner(pipelineId: string): PipelineRunner | undefined {
     return this.#runners.get(pipelineId);
   }

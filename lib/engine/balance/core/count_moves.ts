@@ -7,8 +7,16 @@ import {
   type Share,
 } from "./shares.ts";
 
+/** The nodes that may stay busy after their moves for load, since the other partitions take up the time that is freed. */
+export function findFull(shares: readonly Share[]): Set<Share> {
+  const { target, gain } = LOAD_LIMITS;
+  return new Set(
+    shares.filter(({ load, node }) => load - node.baseLoad >= (node.isMeasured ? target : gain)),
+  );
+}
+
 /** Evens out the numbers of partitions with the fewest moves, as far as that gives no reason for a move for load. */
-export function evenOutCounts(shares: readonly Share[]): Placement[] {
+export function evenOutCounts(shares: readonly Share[], full: ReadonlySet<Share>): Placement[] {
   let donors = shares.map((share) => ({ share, stack: stackMovable(share) }));
   const moves: Placement[] = [];
   for (;;) {
@@ -18,6 +26,7 @@ export function evenOutCounts(shares: readonly Share[]): Placement[] {
     const { share, stack } = donors.reduce((a, b) => b.share.count > a.share.count ? b : a);
     const partition = stack.pop() as PlannedPartition;
     const targets = findTargets(shares, share, partition)
+      .filter((it) => !full.has(it) || full.has(share))
       .filter((it) => share.count > it.count + 1 && keepsLoadEven(share, it, partition));
     const target = findSmallest(targets, partition);
     if (target !== undefined) moves.push(share.give(partition, target, "count"));

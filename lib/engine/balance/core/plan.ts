@@ -1,5 +1,5 @@
 import { LOAD_LIMITS } from "../../../base/mod.ts";
-import { evenOutCounts } from "./count_moves.ts";
+import { evenOutCounts, findFull } from "./count_moves.ts";
 import { evenOutLoad } from "./load_moves.ts";
 import {
   countShares,
@@ -29,12 +29,16 @@ export function planCluster(
   partitions: readonly PlannedPartition[],
 ): Plan {
   const shares = countShares(nodes, partitions);
+  const full = findFull(shares);
   const unowned = heaviestFirst(partitions.filter(({ owner }) => owner === undefined));
   const assignments = unowned.flatMap((partition) =>
     choose(findFirstOwners(shares, partition), partition)?.take(partition, "unowned") ?? []
   );
   const misplaced = shares.flatMap((donor) => moveMisplaced(shares, donor));
-  return { assignments, moves: [...misplaced, ...evenOutLoad(shares), ...evenOutCounts(shares)] };
+  return {
+    assignments,
+    moves: [...misplaced, ...evenOutLoad(shares), ...evenOutCounts(shares, full)],
+  };
 }
 
 function moveMisplaced(shares: readonly Share[], donor: Share): Placement[] {

@@ -117,12 +117,12 @@ Deno.test("busy pipelines get their own nodes, in any order, and idle ones even 
 });
 
 Deno.test("many small loads move together", () => {
-  const { shares } = carryOut(2, [
+  const { shares, after } = carryOut(2, [
     ...having({ load: 0.01 }, [0, 90]),
     ...owned("idle", [0, 0, 90]),
   ]);
   assert.ok(shares("busy")[1]! >= 39, `${shares("busy")}`);
-  assert.deepEqual(shares(), [90, 90]);
+  assert.deepEqual(carryOut(2, after).shares(), [90, 90]);
 });
 
 Deno.test("nothing moves for load below the threshold, without a gain, or on old figures", () => {
@@ -195,4 +195,11 @@ Deno.test("a partition leaves a crashing node without waiting for the plan to se
   assert.deepEqual(describePlan(all, having({ owner: nodeId(1), isMovable: true }, [1])), [
     "rescue 2",
   ]);
+});
+
+Deno.test("counts bring no idle partition to a node that is full, or may still be", () => {
+  const beside = (load: number) => [...having({ load }, [0, 1]), ...owned("idle", [0, 0, 3])];
+  assert.deepEqual(describePlan(nodes(2), beside(0.3)), ["count 1"]);
+  assert.deepEqual(describePlan(nodes(2), beside(0.95)), []);
+  assert.deepEqual(describePlan(nodes(2, { isMeasured: false }), beside(0.3)), []);
 });

@@ -99,6 +99,11 @@ export class PipelineCore<R extends Item> {
     return findBottleneck(this.#stages);
   }
 
+  /** The lanes with batches in delivery. */
+  get openLanes(): LaneKey[] {
+    return [...this.#lanes.values()].filter((it) => it.batches.length > 0).map(({ key }) => key);
+  }
+
   batchesOf(lane: LaneKey): readonly number[] {
     return this.#lanes.get(lane)?.batches.map(({ id }) => id) ?? [];
   }
