@@ -11,7 +11,7 @@ export { findMistake } from "./cel_mistakes.ts";
 export { EvaluationError, ExpressionError, MissingKeyError } from "./evaluation_error.ts";
 export { explainPayload } from "./explain_payload.ts";
 export { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "./functions/table.ts";
-export { parseJson } from "./json.ts";
+export { parseForExpression, parseJson } from "./json.ts";
 export { jsonText, quoteString } from "./json_text.ts";
 export { type ConditionRecord, EvaluationContext } from "./record.ts";
 export {

@@ -7,7 +7,7 @@ import {
   type Timestamp,
   type Work,
 } from "../../base/mod.ts";
-import { type ConditionRecord, explainPayload, parseJson } from "../expressions/mod.ts";
+import { type ConditionRecord, explainPayload, parseForExpression } from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
 import {
@@ -121,7 +121,7 @@ export class StepRecord implements ConditionRecord {
 
   /** For expressions; undefined if the payload is not JSON. */
   get json(): unknown {
-    if (this.#json === NOT_PARSED) this.#json = parseJson(this.#text ??= this.#decode());
+    if (this.#json === NOT_PARSED) this.#json = parseForExpression(this.#text ??= this.#decode());
     return this.#json;
   }
 
@@ -136,7 +136,7 @@ export class StepRecord implements ConditionRecord {
     if (text.charCodeAt(0) === 0x22 && !text.includes("\\")) return text.slice(1, -1);
     // Only a longer integer can lose digits.
     const number = text.length < 16 ? Number(text) : NaN;
-    return Number.isNaN(number) ? parseJson(text) : number;
+    return Number.isNaN(number) ? parseForExpression(text) : number;
   }
 
   /** The text of a field, if that needs no search. */

@@ -235,3 +235,14 @@ Deno.test("transforms refuse a value that they cannot read without a long pause"
     assert.match(output.slice(0, 1_000), error);
   }
 });
+
+Deno.test("sink sqlite: a very wide record is a dead letter", () =>
+  withFolder(async (folder) => {
+    const options = { path: `${folder}/out.db`, table: "t", create: true };
+    const step = openStep(findStep("sink", "sqlite")!, options, testContext({ folder }));
+    const records = [20_000, 50_001].map((length) =>
+      record(`{${Array.from({ length }, (_, i) => `"f${i}":1`)}}`)
+    );
+    const results = await call(step, records).finally(step.close);
+    assert.match(results.join("\n"), /would have 20000 columns.*\n.*has 50001 fields/);
+  }));

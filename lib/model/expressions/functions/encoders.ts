@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { METER } from "../cel_meter.ts";
-import { parseJson } from "../json.ts";
+import { parseForExpression } from "../json.ts";
 import { jsonText } from "../json_text.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 import { fromUtf8 } from "./conversions.ts";
@@ -92,7 +92,7 @@ export const ENCODERS: FunctionGroup = {
 };
 
 function fromJson(text: string): unknown {
-  const value = parseJson(text);
+  const value = parseForExpression(text);
   if (value === undefined) throw new RangeError("the string is not JSON");
   return value;
 }

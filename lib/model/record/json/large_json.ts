@@ -1,6 +1,6 @@
 /** Reads and rewrites JSON that is too large to handle without a pause. */
 import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
-import { parseJson } from "../../expressions/mod.ts";
+import { parseForExpression } from "../../expressions/mod.ts";
 import { isJsonYielding } from "./find_error.ts";
 import { type Entry, InvalidJsonError, itemsOf, membersOf, openerOf, scanEntries } from "./scan.ts";
 
@@ -80,20 +80,22 @@ export function* rewriteEntries(
   return { text: openerOf(text) === "{" ? `{${inner}}` : `[${inner}]`, isChanged };
 }
 
-/** The form of `parseJson` that yields. */
+/** The form of `parseForExpression` that yields. */
 export function* parseYielding(text: string): Work<unknown> {
   return (yield* isJsonYielding(text)) ? yield* parseValid(text, 0) : undefined;
 }
 
 function* parseValid(text: string, level: number): Work<unknown> {
   const opener = openerOf(text);
-  if (level === PARSED_LEVELS || (opener !== "{" && opener !== "[")) return parseJson(text);
+  if (level === PARSED_LEVELS || (opener !== "{" && opener !== "[")) {
+    return parseForExpression(text);
+  }
   const parsed: unknown[] | object = opener === "[" ? [] : {};
   for (const entry of scanEntries(text)) {
     yield;
     if (!entry) continue;
     const json = entry.text.slice(entry.valueAt);
-    const value = isLarge(json) ? yield* parseValid(json, level + 1) : parseJson(json);
+    const value = isLarge(json) ? yield* parseValid(json, level + 1) : parseForExpression(json);
     if (Array.isArray(parsed)) parsed.push(value);
     // An assignment to `__proto__` would not make a field.
     else {Object.defineProperty(parsed, entry.key, {
