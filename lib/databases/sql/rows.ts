@@ -1,8 +1,8 @@
-import { STEP_ADVICE } from "../../steps/advice.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError, type Warn } from "../../model/expressions/mod.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import {
+  checkWidth,
   InvalidJsonError,
   JsonObject,
   type LayoutMatcher,
@@ -29,9 +29,6 @@ import { type Targets, WriteError } from "../../steps/write_records.ts";
 import { Payloads, Row, type RowKind } from "./row.ts";
 
 export type { Row };
-
-/** A wider record is refused before its names are checked, which cannot pause. Null fields need no column. */
-const MAX_FIELDS = 50_000;
 
 const NO_FIELDS = JsonObject.parse("{}") as JsonObject;
 
@@ -81,16 +78,12 @@ export function* toRows(
     const hasFields = op === "upsert" || (op === "delete" && record.payloadSize > 0);
     let known = tables.get(table);
     if (known === undefined) tables.set(table, known = { matcher: matchers.get(table) });
+    if (hasFields) checkWidth(record);
     if (hasFields) record.findFields(known.matcher);
     const object = hasFields ? record.object : NO_FIELDS;
     const { last } = known;
     const { shape } = record;
     let { names } = object;
-    if (names.length > MAX_FIELDS) {
-      throw new RecordError(
-        `the record has ${names.length} fields, which no table takes; ${STEP_ADVICE.dropFields}`,
-      );
-    }
     if (last !== undefined && isSame(last.names, names)) names = last.names;
     else {
       const ofTable = template.fixed === undefined

@@ -6,6 +6,7 @@ import { parseCsvRow } from "./csv.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import {
   CellRows,
+  checkWidth,
   type Entry,
   InvalidJsonError,
   LayoutMatcher,
@@ -94,6 +95,7 @@ export class CsvOutput {
     for (const record of records) {
       yield;
       parsed.push(attempt(() => {
+        if (!isFixed) checkWidth(record);
         record.findFields(this.#matcher);
         const { names: given, values } = record.object;
         if (given !== known) {

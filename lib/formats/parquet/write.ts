@@ -7,6 +7,7 @@ import { systemTimers } from "../../base/system.ts";
 import { yieldToIo } from "../../base/wait.ts";
 import {
   CellRows,
+  checkWidth,
   type Fields,
   itemsOf,
   LayoutMatcher,
@@ -55,6 +56,7 @@ export class ParquetEncoder implements Encoder {
   }
 
   accept(record: StepRecord): void {
+    checkWidth(record);
     const { names, values } = this.#fieldsOf(record.text);
     const { shape } = record;
     this.#columns.add(names, values, shape);

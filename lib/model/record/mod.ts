@@ -33,6 +33,7 @@ export {
 } from "./json/layout.ts";
 export { type Row, TextRow } from "./json/row.ts";
 export * from "./json/scan.ts";
+export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";
 export * from "./record_id.ts";

@@ -244,5 +244,5 @@ Deno.test("sink sqlite: a very wide record is a dead letter", () =>
       record(`{${Array.from({ length }, (_, i) => `"f${i}":1`)}}`)
     );
     const results = await call(step, records).finally(step.close);
-    assert.match(results.join("\n"), /would have 20000 columns.*\n.*has 50001 fields/);
+    assert.match(results.join("\n"), /would have 20000 columns.*\n.*has more than 50000 fields/);
   }));

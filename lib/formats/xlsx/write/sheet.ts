@@ -2,6 +2,7 @@
 import { MessageError, STEP_LIMITS } from "../../../base/mod.ts";
 import {
   cachedByShape,
+  checkWidth,
   type FieldType,
   LayoutMatcher,
   type StepRecord,
@@ -57,6 +58,7 @@ export class Sheet {
 
   /** Returns the XML of the next row. Throws RecordError, InvalidJsonError and SheetLimitError. */
   toRow(record: StepRecord): string {
+    checkWidth(record);
     record.findFields(this.#matcher);
     const { names, values } = record.object;
     const { sheetRows } = STEP_LIMITS;
