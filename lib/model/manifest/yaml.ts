@@ -66,12 +66,18 @@ function readDocuments(file: string, content: string): YamlFile {
   for (const document of Array.isArray(parsed) ? parsed : []) {
     const check = checkDocument(file, content, document, lineAt);
     errors.push(...check.errors);
-    if (!check.isReadable || document.contents === null) continue;
+    if (!check.isReadable || isEmpty(document)) continue;
     const value = toValue(document);
     if (value.ok) documents.push(createDocument(file, document, value.value, lineAt));
     else errors.push({ file, line: lineAt(document.range[0]), path: "", message: value.error });
   }
   return { documents, errors };
+}
+
+/** The parser gives a null without text for a final `---`, and for a document of comments. */
+function isEmpty({ contents }: Document.Parsed): boolean {
+  return contents === null ||
+    (isScalar(contents) && contents.value === null && contents.source === "");
 }
 
 function checkDocument(

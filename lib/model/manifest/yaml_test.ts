@@ -29,3 +29,9 @@ Deno.test("anchors, standard tags and block strings stay valid", () => {
 Deno.test("lines can end with CR", () => {
   assert.deepEqual(readYaml("a.yaml", "a:\r  b: 1\r").documents[0]?.value, { a: { b: 1 } });
 });
+
+Deno.test("empty documents are skipped, but not a written null", () => {
+  const { documents, errors } = readYaml("a", "---\n# Source: chart\n---\na: 1\n---\nnull\n---\n");
+  assert.deepEqual(errors, []);
+  assert.deepEqual(documents.map(({ value }) => value), [{ a: 1 }, null]);
+});
