@@ -9,4 +9,4 @@ spec:
   steps: [paid-only, mask]
   sink: warehouse
   # Records that fail all retries are sent to this sink.
-  dlq: { sink: dead-letters, maxRetries: 2, retryBackoffMs: 20, maxRetryBackoffMs: 100 }
+  dlq: { sink: dead-letters, maxRetries: 2, retryBackoff: 20ms, maxRetryBackoff: 100ms }

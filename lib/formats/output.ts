@@ -19,9 +19,9 @@ import type { ReadableFile } from "./input.ts";
 
 export type OutputOptions = CsvOutputOptions & {
   readonly compression?: Compression | "snappy" | "none" | undefined;
-  readonly schema?: DeclaredTypes | undefined;
+  readonly types?: DeclaredTypes | undefined;
   readonly changes?: boolean | undefined;
-  readonly types?: "all" | "spark" | undefined;
+  readonly typeSet?: "all" | "spark" | undefined;
 };
 
 /** Whole payloads, each followed by a newline; or cells that were accepted, which are valid until the next part. */

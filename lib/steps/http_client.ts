@@ -4,6 +4,8 @@ import { messageOf, throwFetchCause } from "../base/mod.ts";
 import { StepUnavailableError } from "./step.ts";
 import {
   forOtherOrigins,
+  httpsFieldsOf,
+  type TlsOption,
   type TlsOptions,
   tlsSettingNames,
   toClientTls,
@@ -13,7 +15,7 @@ import {
 export type HttpClientOptions = {
   /** `tls` is for the origin of this URL. */
   readonly url: string;
-  readonly tls?: TlsOptions | undefined;
+  readonly tls?: TlsOption | undefined;
   /** The path of the option, for messages; by default `tls`. */
   readonly tlsPath?: string;
   /** Whether `tls.ca` adds to the default authorities. */
@@ -31,6 +33,7 @@ export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #origin: string;
   readonly #path: string;
+  readonly #tls: TlsOptions | undefined;
   readonly #agents: { own?: VerifyingAgent; other?: VerifyingAgent } = {};
   /** Whether `fetch`, which is faster and has HTTP/2, cannot serve the own origin. */
   #needsAgent: boolean;
@@ -39,7 +42,8 @@ export class HttpClient {
     this.#options = options;
     this.#origin = new URL(options.url).origin;
     this.#path = options.tlsPath ?? "tls";
-    this.#needsAgent = options.tls !== undefined;
+    this.#tls = httpsFieldsOf(options.tls, this.#path, options.url);
+    this.#needsAgent = this.#tls !== undefined;
   }
 
   /** Throws StepUnavailableError if TLS fails, and else as `fetch` does. */
@@ -65,8 +69,8 @@ export class HttpClient {
       "../base/https/mod.ts"
     );
     const createAgent = (): VerifyingAgent => {
-      const { tls: options = {}, keepsDefaults } = this.#options;
-      const own = { ...toClientTls(options, this.#path), keepsDefaults };
+      const { keepsDefaults } = this.#options;
+      const own = { ...toClientTls(this.#tls ?? {}, this.#path), keepsDefaults };
       const tls = isOwn ? own : forOtherOrigins(own);
       return new VerifyingAgent({ tlsFor: () => tls, usesProxy: true, keepAlive: true });
     };

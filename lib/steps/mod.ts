@@ -35,6 +35,7 @@ export {
   type JsonSchema,
   optionsSchema,
   stepSchema,
+  typesOf,
 } from "./options/json_schema.ts";
 export {
   checkOptions,
@@ -45,6 +46,7 @@ export {
   writtenOptions,
 } from "./options/parse_options.ts";
 export { literalPasswords } from "./options/literal_secrets.ts";
+export { findMisplacedLists } from "./options/misplaced_lists.ts";
 export { Redactor } from "./options/redactor.ts";
 export { asReference, fileUseOf, resolveReference } from "./options/reference.ts";
 export { ReferencedValues } from "./options/referenced_values.ts";

@@ -21,13 +21,43 @@ export const TLS_FIELDS = z.strictObject({
   insecure: z.boolean().optional().meta({ since: 7 }),
 });
 
-export const TLS_OPTION = TLS_FIELDS.optional().meta({
-  since: 7,
-  description:
-    "[`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps) for `https`",
-});
-
 export type TlsOptions = z.output<typeof TLS_FIELDS>;
+
+/** `true` requires TLS with the defaults. `false` leaves the choice to the URL. */
+export type TlsOption = TlsOptions | boolean;
+
+/** The option of a client. `switchSince` is the feature version from which it can be a boolean. */
+export function tlsOption(
+  { since, switchSince }: { readonly since?: number | undefined; readonly switchSince?: number },
+): z.ZodOptional<z.ZodType<TlsOption>> {
+  return z.union([z.boolean().meta({ since: switchSince }), TLS_FIELDS], {
+    error: "must be true, or a map with ca, cert and key",
+  }).optional().meta({
+    since,
+    description:
+      "`true` for TLS, or [`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps)",
+  });
+}
+
+/** The option of the steps that send HTTP requests, where it was only a map at first. */
+export const HTTPS_OPTION: ReturnType<typeof tlsOption> = tlsOption({ since: 7, switchSince: 8 });
+
+const NEEDS_HTTPS = "is true, but the URL starts with http:; use https:";
+
+/** Returns the fields for requests to `url`. Throws PermanentError if the URL rules out the required TLS. */
+export function httpsFieldsOf(
+  tls: TlsOption | undefined,
+  path: string,
+  url: string | undefined,
+): TlsOptions | undefined {
+  if (tls === true && isPlainHttp(url)) throw new PermanentError(`${path} ${NEEDS_HTTPS}`);
+  return typeof tls === "object" ? tls : undefined;
+}
+
+/** Returns undefined unless the option `tls` asks for TLS. Throws as `toClientTls` does. */
+export function requiredTls(tls: TlsOption | undefined): ClientTls | undefined {
+  return tls ? toClientTls(tls === true ? {} : tls, "tls") : undefined;
+}
 
 const REMEDIES: readonly NamedOption[] = [["tls.ca", "FILE"], ["tls.cert", "FILE"], [
   "tls.serverName",
@@ -36,6 +66,7 @@ const REMEDIES: readonly NamedOption[] = [["tls.ca", "FILE"], ["tls.cert", "FILE
 
 /** `path` is that of the option, and `url` the address that it is for. */
 export function checkTls(tls: unknown, path: string, url?: unknown): Finding[] {
+  if (tls === true && isPlainHttp(url)) return [{ severity: "error", path, message: NEEDS_HTTPS }];
   if (typeof tls !== "object" || tls === null) return [];
   const findings = Object.entries(tls).flatMap(([name, value]): Finding[] => {
     if (!["ca", "cert"].includes(name) || typeof value !== "string" || isPem(value)) return [];
@@ -56,7 +87,7 @@ export function checkTls(tls: unknown, path: string, url?: unknown): Finding[] {
       `accepts any certificate, so another server can read and change the data; set ${path}.ca instead`;
     findings.push({ severity: "warning", path: `${path}.insecure`, message });
   }
-  if (typeof url === "string" && /^http:/i.test(url)) {
+  if (isPlainHttp(url)) {
     findings.push({
       severity: "warning",
       path,
@@ -107,6 +138,10 @@ export function tlsSettingNames(path: string): TlsSettingNames {
 export function toTlsError({ message, isLasting }: TlsFailure, text: string): StepUnavailableError {
   const options = REMEDIES.filter(([name]) => message.includes(` ${name}`));
   return new (isLasting ? PermanentError : StepUnavailableError)({ text, options });
+}
+
+function isPlainHttp(url: unknown): boolean {
+  return typeof url === "string" && /^\s*http:/i.test(url);
 }
 
 function isPem(text: string): boolean {

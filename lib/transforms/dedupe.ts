@@ -24,7 +24,7 @@ import { UnknownKeys } from "./unknown_keys.ts";
 
 const OPTIONS = z.strictObject({
   key: recordKey().meta({
-    description: "Expression that identifies a record, or a list of expressions",
+    description: "Field or expression that identifies a record, or a list of them",
   }),
   within: duration().meta({
     description: "Time from the first record with a key, such as `90s`, `10m`, `24h` or `7d`",
@@ -45,7 +45,7 @@ export const DEDUPE = transform({
 node's clock. A record that is delivered again is recognized by its id and passes again. The key of a dead letter
 stays known, so a corrected record is dropped too; a warning then tells you to replay the dead letter.
 
-For several fields, write a list: \`key: [record.json.shop, record.json.id]\`. A record passes if its key is empty:
+For several fields, write a list: \`key: [shop, id]\`. A record passes if its key is empty:
 null, a blank string, or a list of only those. Write \`record.json.?id\` for a field that can be missing. A record
 also passes if a service pushes it without a sequence number or idempotency key. A key that is the same for every
 record is refused.
@@ -55,7 +55,7 @@ and when a partition moves to another node. A [job](../once.md#continuing) keeps
 Beyond \`maxKeys\`, or when the node nears its memory limit, the oldest are forgotten early. In all
 these cases the step warns that duplicates can pass, and no record is lost. Where that must never happen, use the \`key\` of a
 [postgres](postgres.md) or [sqlite](sqlite.md) sink.`,
-  example: "dedupe: { key: record.json.id, within: 10m }",
+  example: "dedupe: { key: id, within: 10m }",
   options: OPTIONS,
   newerValues: ({ key }) => newerKeyValues(key),
   check: ({ key }) => checkRecordKey(key),

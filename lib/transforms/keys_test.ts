@@ -84,8 +84,8 @@ Deno.test("a constant key is refused, and blocks a stored dedupe", async () => {
       return error instanceof PermanentError && /all records but one/.test(error.message);
     });
   }
-  assert.match(errorsOf(["record.json.id", "name"]), /^key\[1\]: .*name/);
-  await assert.rejects(passes(["record.json.id", "name"], [{}]), PermanentError);
+  assert.match(errorsOf(["record.json.id", "name + 1"]), /^key\[1\]: .*name/);
+  await assert.rejects(passes(["record.json.id", "name + 1"], [{}]), PermanentError);
   for (const key of ["record.key", "record.json.?id", "uuid()", 'formatTime(now(), "%H")']) {
     assert.equal(errorsOf(key), "");
   }

@@ -25,13 +25,13 @@ export function declareLookup(systems: readonly LookupSystem[]): TransformKind {
     example: `lookup:
   postgres: { url: { env: CRM }, table: customers }
   column: id
-  key: record.json.customer
+  key: customer
   into: buyer`,
     options: lookupOptions(systems),
     secrets: secretsOf(systems),
     newerValues: findNewerValues,
     check: (written) => checkLookup(systems, written),
-    files: { inputPath: (config) => config.get("file") },
+    files: { inputPaths: (config) => [config.get("file") ?? []].flat() },
     callsOut: asksSystem,
     rows: {
       hasReshape: asksSystem,

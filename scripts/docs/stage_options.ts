@@ -4,6 +4,7 @@ import { fromFileUrl } from "@std/path";
 import {
   defaultOf,
   describeBatch,
+  manifestNameOf,
   type OptionField,
   STAGE_OPTIONS,
   type StageOption,
@@ -31,13 +32,15 @@ export function updatePipelinesPage(page: string): string {
     const meaning = `${description}${option.isForSources ? "" : "; not for sources"}`;
     if (option.kind !== "group") return [`\`${name}\``, formatDefault(option), meaning];
     const defaults = Object.values(option.fields).map(formatDefault).join(", ");
-    return [`\`${name}: { ${Object.keys(option.fields).join(", ")} }\``, defaults, meaning];
+    const names = Object.entries(option.fields).map((entry) => manifestNameOf(...entry));
+    return [`\`${name}: { ${names.join(", ")} }\``, defaults, meaning];
   });
   const table = markdownTable(["Option", "Default", "Meaning"], [...GRAPH_ROWS, ...rows]);
   return replaceSection(page, "stage options", table);
 }
 
 function formatDefault(field: OptionField): string {
+  if (field.kind === "integer" && field.durationName) return "`0s`";
   return field.kind === "enum" ? `\`${defaultOf(field)}\`` : String(defaultOf(field));
 }
 

@@ -2,7 +2,7 @@
 // `deno task fix` runs it. The descriptions are in the declarations of the steps.
 
 import { fromFileUrl, join } from "@std/path";
-import { annotatedSchema, type JsonSchema, type StepKind } from "../../lib/steps/mod.ts";
+import { annotatedSchema, type JsonSchema, type StepKind, typesOf } from "../../lib/steps/mod.ts";
 import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { markdownTable } from "./markdown.ts";
 
@@ -44,7 +44,33 @@ const SQL_SINKS = listNames(
   "conjunction",
 );
 
-const REFERENCES = `## Errors and warnings
+const REFERENCES = `## Options that steps share
+
+| Option                                              | Form                                                                                                                                    |
+| --------------------------------------------------- | --------------------------------------------------------------------------------------------------------------------------------------- |
+| \`interval\`, \`timeout\`, \`within\` and other durations | a number with \`ms\`, \`s\`, \`m\`, \`h\` or \`d\`, such as \`30s\` or \`1h30m\`                                                                      |
+| \`maxBytes\`                                          | a number of bytes, or a size such as \`10MB\` or \`1GiB\`                                                                                   |
+| \`key\`                                               | a field, or a list of fields: \`id\`, \`[shop, id]\`. \`dedupe\`, \`lookup\` and \`kafka\` also take paths such as \`customer.id\`, and expressions |
+| \`types\`                                             | a map of columns to their [types](../formats.md#types-of-columns)                                                                       |
+| \`follow\`                                            | whether a source on a node waits for more input. The default is \`false\` for \`file\` and \`s3\`, and \`true\` for \`postgres\` and \`mysql\`      |
+
+A list is an error for an option that takes one string. [Older spellings](../compatibility.md#older-spellings-of-options) keep working.
+
+## Logins
+
+Every step that connects to a server has \`username\`, \`password\` and [\`tls\`](../security.md#tls-of-steps):
+
+\`\`\`yaml
+url: postgres://db.example.com/shop
+username: loader
+password: { env: DB_PASSWORD }
+tls: { ca: { file: ca.pem } }
+\`\`\`
+
+\`username\` and \`password\` each replace that part of the URL, and need no percent-encoding. HTTP steps send them as Basic authentication,
+and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credentials\`](s3.md#credentials) in their place.
+
+## Errors and warnings
 
 | Situation                                                 | Result                                                        |
 | --------------------------------------------------------- | ------------------------------------------------------------- |
@@ -141,8 +167,9 @@ function defaultOf({ default: value }: JsonSchema): string {
 function valueOf(schema: JsonSchema): string {
   const { type, anyOf, minimum, maximum, items } = schema;
   if (schema.holds === "expression" || anyOf?.some(({ holds }) => holds === "expression")) {
-    return "expression";
+    return typesOf(schema).includes("array") ? "field, expression or list" : "expression";
   }
+  if (schema.holds === "duration") return "duration";
   if (Array.isArray(schema.enum)) return schema.enum.map((value) => `\`${value}\``).join(", ");
   // YAML reads the word `null` as no value.
   if (anyOf !== undefined) {

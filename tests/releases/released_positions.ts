@@ -14,6 +14,7 @@ import * as s3 from "../../lib/connectors/s3/position.ts";
 import { openPosition } from "../../lib/engine/catalog/position_envelope.ts";
 import * as cursor from "../../lib/databases/polling/cursor.ts";
 import { decodePosition } from "../../lib/steps/servers/stream_progress.ts";
+import { toCurrent } from "../../lib/model/aliases/mod.ts";
 
 /** In the folder of a release. Those before 0.5.0 have none. The position of `sqlite` is in the directory of a job. */
 export const POSITIONS_FILE = "positions.jsonl";
@@ -27,7 +28,9 @@ const DECODERS: Readonly<Record<string, (state: Uint8Array, stored: Stored) => u
   generate: (state) => [...state],
   file: (position, { sequence }) => decodeFile(position, BigInt(sequence)),
   poll: (state, { options }) =>
-    new PollStates(POLL_OPTIONS.parse(options), {} as never).decode(state),
+    new PollStates(POLL_OPTIONS.parse(toCurrent("source poll", options)), {} as never).decode(
+      state,
+    ),
   kafka: (state) => kafka.decodePosition(state),
   postgres: (state) => cursor.decodePosition(state, ["n"], []),
   mysql: (state) => cursor.decodePosition(state, ["n"], []),

@@ -61,7 +61,7 @@ function toFlow(value: unknown): string {
     const fields = Object.entries(value).map(([key, item]) => `${toFlow(key)}: ${toFlow(item)}`);
     return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
   }
-  const isPlain = typeof value === "string" && /^[a-z_][\w./-]*$/i.test(value) &&
+  const isPlain = typeof value === "string" && /^([a-z_][\w./-]*|\d+(ms|[dhms]))$/i.test(value) &&
     !/^(true|false|null)$/i.test(value);
   return isPlain ? value : JSON.stringify(value);
 }

@@ -1,4 +1,5 @@
 /** Writes the manifest of a stored pipeline, so that it can be edited and applied again. */
+import { isDeepStrictEqual } from "node:util";
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { changedOptions, nestValues } from "../../model/pipeline/mod.ts";
@@ -10,6 +11,7 @@ import { formatYaml } from "./format_yaml.ts";
 import { loadManifests } from "../../model/manifest/mod.ts";
 import { diffPipelines } from "./pipeline_diff.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
+import { aliasScopeOf, formatDuration, toCurrent, toStored } from "../../model/aliases/mod.ts";
 
 export type Value = Readonly<Record<string, unknown>>;
 
@@ -45,14 +47,14 @@ export function wordsOf(
     const stage = stages[i] as Stage__Output;
     const processor = stage.builtin === ""
       ? ref !== undefined && definitionOf(stage)
-      : { [stage.builtin]: valuesOf(stage.config) ?? {} };
+      : { [stage.builtin]: optionsOf(kindOf(stage), stage) };
     const role = kindOf(stage).toLowerCase().replace("transform", "step") as ManifestStep["role"];
     return { role, id: stage.id, value: withoutUndefined({ ...step, ...processor }) };
   });
   const { metadata, spec } = documentsOf(config)[0] as { metadata: Value; spec: Value };
   const withoutSteps = Object.entries(spec).filter(([key]) => !/^(source|step|sink)s?$/.test(key));
   const sink = deadLetter?.builtin
-    ? { [deadLetter.builtin]: valuesOf(deadLetter.config) ?? {} }
+    ? { [deadLetter.builtin]: optionsOf("Sink", deadLetter) }
     : deadLetter?.endpoint && { grpc: grpcOf(deadLetter.endpoint) };
   const dlq = sink && { dlq: { ...spec.dlq as Value, sink } };
   const settings = {
@@ -121,7 +123,7 @@ function stepsOf({ stages, edges }: PipelineConfig__Output): Value[] {
       from: isDefault ? undefined : from.length === 1 ? from[0] : from,
       when: incoming[0]?.condition?.expression,
       ...processorOf(stage),
-      ...nestValues(changedOptions(parseStageOptions(stage))),
+      ...stageOptionsOf(stage),
     };
     usedIds.add(id);
     if (kindOf(stage) === "Transform") previous = [id];
@@ -144,7 +146,7 @@ function processorOf(stage: Stage__Output): Value {
   const { id, builtin, endpoint, config } = stage;
   if (endpoint !== null) return { ref: id };
   if (builtin === "") return { ...serviceOf(stage), config: valuesOf(config) };
-  const options = valuesOf(config) ?? {};
+  const options = optionsOf(kindOf(stage), stage);
   const role = kindOf(stage).toLowerCase() as "source" | "transform" | "sink";
   const [[name, value] = [], ...others] = Object.entries(options);
   const isShort = name !== undefined && others.length === 0 && typeof value !== "object" &&
@@ -180,11 +182,27 @@ function deadLetterOptions(config: DeadLetter__Output): Value {
   return {
     retry: {
       maxRetries: config.max_retries,
-      backoffMs: Number(config.initial_backoff_ms),
-      maxBackoffMs: Number(config.max_backoff_ms),
+      backoff: formatDuration(Number(config.initial_backoff_ms)),
+      maxBackoff: formatDuration(Number(config.max_backoff_ms)),
     },
     dlq: sink === "" ? undefined : { sink, keep: keep || undefined },
   };
+}
+
+function stageOptionsOf(stage: Stage__Output): Value {
+  const options = Object.entries(nestValues(changedOptions(parseStageOptions(stage))));
+  return Object.fromEntries(options.map(([name, value]) => [name, toCurrent(name, value)]));
+}
+
+/** The options of a built-in step in their current spelling, unless that would be stored differently. */
+function optionsOf(
+  kind: string,
+  { builtin, config }: Pick<Stage__Output, "builtin" | "config">,
+): Value {
+  const scope = aliasScopeOf({ role: kind.toLowerCase(), name: builtin });
+  const stored = valuesOf(config) ?? {};
+  const current = toCurrent(scope, stored);
+  return isDeepStrictEqual(toStored(scope, current), stored) ? current : stored;
 }
 
 /** Values that aren't strings are stored as JSON. */

@@ -88,3 +88,15 @@ spec: { source: { http: {} }, sink: { stdout: {} } }
   const stages = [{ ...source, routing_rules: [rule] }, sink];
   assert.equal(formatManifest({ ...config, stages }), undefined);
 });
+
+Deno.test("the manifest of a stored pipeline has the current spellings", () => {
+  const manifest = formatManifest(store(`apiVersion: conveyor.etl/v1
+kind: Pipeline
+metadata: { name: old }
+spec:
+  source: { poll: { url: "http://a", intervalMs: 300000 } }
+  sink: { file: { path: a.parquet, types: spark }, batch: { maxWaitMs: 1500 } }
+  retry: { backoffMs: 2000 }
+`));
+  assert.match(manifest ?? "", /interval: 5m.*typeSet: spark.*maxWait: 1500ms.*backoff: 2s/s);
+});

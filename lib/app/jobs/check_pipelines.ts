@@ -36,5 +36,5 @@ function findStageNeed({ stageType, builtin, endpoint }: Stage): string | undefi
 
 function isReader({ stageType, builtin, config }: Stage): boolean {
   if (stageType !== "source") return false;
-  return isStandardInput(findStep("source", builtin)?.files?.inputPath?.(config));
+  return isStandardInput(findStep("source", builtin)?.files?.inputPaths?.(config)[0]);
 }

@@ -1,7 +1,7 @@
 /** What the sinks of a job write at its end. Targets are replaced only after a success. */
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { filesOf, findStep } from "../../engine/catalog/mod.ts";
+import { filesOf, findStep, withCurrentNames } from "../../engine/catalog/mod.ts";
 import type { DeclaredTables, JobOutput } from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import type { Ledger } from "./job_state.ts";
@@ -16,7 +16,8 @@ const CAUSES = {
 
 export type Ending = "succeeded" | keyof typeof CAUSES;
 
-function replacedBy({ builtin, config }: Pick<Stage, "builtin" | "config">): string | undefined {
+function replacedBy(sink: Pick<Stage, "builtin" | "config">): string | undefined {
+  const { builtin, config } = withCurrentNames(sink);
   return findStep("sink", builtin)?.target?.replaced?.(config);
 }
 

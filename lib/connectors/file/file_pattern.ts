@@ -4,16 +4,23 @@ import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
 import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
-import type { StepContext } from "../../steps/step.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { FolderListings } from "./folder_listings.ts";
 
 export type FileChoice = {
-  readonly path: string;
+  /** A list has several paths or patterns. */
+  readonly path: string | readonly string[];
   readonly exclude?: readonly string[] | undefined;
 };
 
-export function isPattern(path: string): boolean {
-  return /[*?[{]/.test(path);
+/** A list counts as one pattern that matches the files of all its items. */
+export function isPattern(path: FileChoice["path"]): boolean {
+  return typeof path !== "string" || /[*?[{]/.test(path);
+}
+
+/** Returns a single path as it is, and a list for messages. */
+export function pathOf({ path }: FileChoice): string {
+  return typeof path === "string" ? path : `[${path.join(", ")}]`;
 }
 
 /** Undefined if the path names one file. */
@@ -40,17 +47,22 @@ export function excluding(patterns: readonly string[] = []): (path: string) => b
 
 /** Finds the files that match a pattern. */
 export class FilePattern {
-  readonly #pattern: Minimatch;
-  /** The pattern as the paths of `match` are written. */
-  readonly #normalized: Minimatch;
+  readonly #patterns: readonly Minimatch[];
+  /** The patterns as the paths of `match` are written. */
+  readonly #normalized: readonly Minimatch[];
+  /** The items of a list that have not matched a file yet. */
+  readonly #unmatched: Set<Minimatch>;
   readonly #isExcluded: (path: string) => boolean;
   readonly #folders: FolderListings;
   readonly #lock = new Semaphore(1);
   #files: readonly string[] | undefined;
 
-  constructor({ path, exclude }: FileChoice, { clock, files }: StepContext) {
-    this.#pattern = new Minimatch(path, PATTERN_OPTIONS);
-    this.#normalized = new Minimatch(join(path), PATTERN_OPTIONS);
+  constructor({ path, exclude }: FileChoice, private readonly context: StepContext) {
+    const { clock, files } = context;
+    const paths = [path].flat();
+    this.#patterns = paths.map((it) => new Minimatch(it, PATTERN_OPTIONS));
+    this.#normalized = paths.map((it) => new Minimatch(join(it), PATTERN_OPTIONS));
+    this.#unmatched = new Set(paths.length > 1 ? this.#patterns : []);
     this.#isExcluded = excluding(exclude);
     this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
@@ -69,8 +81,8 @@ export class FilePattern {
 
   /** Whether `match` would find a file with this path. */
   matches(path: string): boolean {
-    const pattern = this.#normalized;
-    return (path === pattern.pattern || pattern.match(path)) && !this.#isExcluded(path);
+    return this.#normalized.some((it) => path === it.pattern || it.match(path)) &&
+      !this.#isExcluded(path);
   }
 
   /** The last change of the folders that `match` has listed. Undefined if none of them exists. */
@@ -84,7 +96,28 @@ export class FilePattern {
   }
 
   async #walkAll(found: Set<string>): Promise<void> {
-    const { set, globParts } = this.#pattern;
+    for (const pattern of this.#patterns) {
+      // One item can name a file by its relative path, and another by its absolute one.
+      const earlier = new Set(found.values().map((path) => resolve(path)));
+      const own = new Set<string>();
+      await this.#walkPattern(pattern, own);
+      for (const path of own) {
+        if (earlier.size === 0 || !earlier.has(resolve(path))) found.add(path);
+      }
+      if (this.#unmatched.has(pattern)) this.#checkItem(pattern, own.size > 0);
+    }
+  }
+
+  /** The other items of a list would hide a mistyped one. Only a whole job cannot read its file later. */
+  #checkItem(item: Minimatch, hasFiles: boolean): void {
+    const { mode, status } = this.context;
+    const text = hasFiles ? undefined : `${item.pattern} matches no file`;
+    if (text === undefined) this.#unmatched.delete(item);
+    else if (mode.kind === "whole_job") throw new PermanentError(text);
+    status.report({ kind: "warning", key: `path ${this.#patterns.indexOf(item)}`, text });
+  }
+
+  async #walkPattern({ set, globParts }: Minimatch, found: Set<string>): Promise<void> {
     for (const [i, parts] of set.entries()) {
       const segments = parts.map((part, at) => ({ part, text: globParts[i]![at]! }));
       const isAbsolute = parts[0] === "";

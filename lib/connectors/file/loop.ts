@@ -3,14 +3,15 @@ import { wouldRead } from "../../formats/files/would_read.ts";
 import type { ConfiguredStep, Finding } from "../../steps/step.ts";
 import { excluding } from "./file_pattern.ts";
 import { samplePath } from "./sample_path.ts";
+import { pathsIn } from "./source_options.ts";
 
 export function checkFileLoop(source: ConfiguredStep, sinks: readonly ConfiguredStep[]): Finding[] {
-  const pattern = source.config.get("path");
-  if (pattern === undefined) return [];
+  const patterns = pathsIn(source.config);
   const isExcluded = excluding(parseExclude(source.config.get("exclude")));
   const sink = sinks.find(({ builtin, config }) => {
     const sample = builtin === source.builtin ? samplePath(config) : undefined;
-    return sample !== undefined && wouldRead(pattern, sample) && !isExcluded(sample);
+    return sample !== undefined && patterns.some((it) => wouldRead(it, sample)) &&
+      !isExcluded(sample);
   });
   if (sink === undefined) return [];
   const path = sink.config.get("path");

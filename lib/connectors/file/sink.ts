@@ -92,7 +92,7 @@ their names.
 
 With \`replace: true\`, [\`once\`](../once.md) writes all records as one file, and renames that to \`path\` if it ends with
 exit code 0. After a failure, a signal or a dead letter, the old file stays as it is. Without records, the file has only the
-columns that the source knows and those in \`schema\`; DuckDB refuses a Parquet file without any. With \`--data-dir\`, it needs
+columns that the source knows and those in \`types\`; DuckDB refuses a Parquet file without any. With \`--data-dir\`, it needs
 \`--from-start\`. No other sink may write the file. \`requireEmpty\` writes one file too, also after dead letters.
 
 ### CSV

@@ -11,7 +11,8 @@ import { FileSource } from "./load/file_source.ts";
 import { LOGS_SINCE, startOfSeries } from "./follow/log_position.ts";
 import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";
-import { checkChoice, SOURCE_OPTIONS } from "./source_options.ts";
+import { checkChoice, PATH_LISTS_SINCE, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
+import { pathOf } from "./file_pattern.ts";
 
 export const FILE_SOURCE = source({
   name: "file",
@@ -21,15 +22,17 @@ export const FILE_SOURCE = source({
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   options: SOURCE_OPTIONS,
-  newerValues: (written) =>
-    written.format === "container"
+  newerValues: (written) => [
+    ...Array.isArray(written.path) ? [{ name: "path as a list", since: PATH_LISTS_SINCE }] : [],
+    ...written.format === "container"
       ? [{ name: "format: container", since: LOGS_SINCE }]
       : newerFormat(written),
+  ],
   check: (
     written,
   ) => [...checkFileDialect(written), ...checkTyping(written), ...checkChoice(written)],
   input: ({ path }) => typeof path === "string" && isStandardInput(path) ? "transient" : "stable",
-  files: { isLocal: true, inputPath: (config) => config.get("path") },
+  files: { isLocal: true, inputPaths: pathsIn },
   exactlyOnce: {
     // Only reading from its start gives the checksum of a file up to the offset.
     rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
@@ -48,7 +51,7 @@ export const FILE_SOURCE = source({
   whyJobOnly: ({ unzip }) =>
     unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
   create(options, context) {
-    const { path, follow, unzip, format } = options;
+    const { follow, unzip, format } = options;
     const { increment } = context.mode.job ?? {};
     if (increment?.kind === "files" && format !== "container") {
       return {
@@ -59,7 +62,7 @@ export const FILE_SOURCE = source({
         findGone: () => Promise.resolve(new Set()),
       };
     }
-    if (format === "container" || (follow && !isStandardInput(path))) {
+    if (format === "container" || (follow && !isStandardInput(pathOf(options)))) {
       return new LogSource(options, context);
     }
     if (!unzip) return new FileSource({ ...options, format }, context);
@@ -75,7 +78,7 @@ function describeEdit(
 ): string | undefined {
   // A follower finds its files in the positions of the old path.
   if (changed.includes("path") && config.get("follow") !== "true") {
-    return "has another path; a file that it has read is delivered again if a pattern replaces its " +
+    return "has another path; a file that it has read is delivered again if a pattern or list replaces its " +
       "path or the reverse, or if its path is written differently; move such files away first";
   }
   if (!hasDeadLetters || changed.every((name) => CHOICE_OPTIONS.includes(name))) return undefined;

@@ -9,14 +9,44 @@ import {
 } from "../../formats/options/format_options.ts";
 import { FORMAT_NAMES, type FormatName } from "../../formats/formats.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
-import type { Finding } from "../../steps/step.ts";
-import { isPattern } from "./file_pattern.ts";
+import type { Config, Finding } from "../../steps/step.ts";
+import { type FileChoice, isPattern } from "./file_pattern.ts";
 import { TYPING } from "../../formats/options/typing_options.ts";
+import { itemsOf } from "../../steps/options/record_key.ts";
+
+/** The first feature version in which `path` can be a list. */
+export const PATH_LISTS_SINCE = 8;
+
+const PATH_RULE = "must be a path or pattern, or a list of them";
+
+const LISTED_PATH: z.ZodString = z.string().min(1, { error: "must be a path or pattern" })
+  .refine((path) => !isStandardInput(path), {
+    error: "is the standard input, which cannot be in a list; give it a source of its own",
+  }).meta({ since: PATH_LISTS_SINCE });
+
+const PATH: z.ZodType<FileChoice["path"]> = z.union([
+  // A stage stores a list as JSON, which is decoded only if it does not pass as a path.
+  z.string().min(1).refine((text) => parseList(text) === undefined),
+  z.array(LISTED_PATH).min(1, { error: PATH_RULE }),
+], { error: PATH_RULE })
+  .transform((path) => Array.isArray(path) && path.length === 1 ? path[0] as string : path);
+
+/** Undefined for a single path. The pattern `[12]` is one, although it is JSON. */
+function parseList(text: string): readonly unknown[] | undefined {
+  return /^\[\d+\]$/.test(text) ? undefined : itemsOf(text);
+}
+
+/** The paths and patterns of a stage. A reference stays JSON. */
+export function pathsIn(config: Config): string[] {
+  const text = config.get("path");
+  if (text === undefined) return [];
+  return (parseList(text) ?? [text]).map((it) => typeof it === "string" ? it : JSON.stringify(it));
+}
 
 export const SOURCE_OPTIONS = z.strictObject({
-  path: z.string().min(1).meta({
+  path: PATH.meta({
     description:
-      "Path of the file, or a pattern such as `logs/*.jsonl`, which `**` extends to subfolders; `-` is the standard input of `once`",
+      "Path of the file, or a pattern such as `logs/*.jsonl`, which `**` extends to subfolders; or a [list of them](#choosing-files-and-lines). `-` is the standard input of `once`",
   }),
   follow: z.boolean().default(false).meta({
     description: "Whether the file is a log, which grows line by line and can be rotated",

@@ -120,7 +120,7 @@ function clientOptionsOf(
   const tlsPath = "oauth2.tls";
   if (tls !== undefined) return { url, tls, tlsPath };
   if (new URL(url).origin === new URL(api.url).origin) return api;
-  const ca = api.tls?.ca;
+  const ca = typeof api.tls === "object" ? api.tls.ca : undefined;
   return { url, tls: ca === undefined ? undefined : { ca }, tlsPath, keepsDefaults: true };
 }
 

@@ -2,19 +2,22 @@
 import * as z from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
-import { integer } from "../../steps/options/schema.ts";
+import { durationBetween } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
-import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
+import { checkTls, HTTPS_OPTION } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { OAUTH2_OPTION, OAUTH2_SECRETS } from "./oauth2.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 /** These headers carry credentials. */
 const SECRET_HEADERS = /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
 
 export const REQUEST_SECRETS: RegExp = new RegExp(
-  `${SECRET_HEADERS.source}|${OAUTH2_SECRETS.source}|^tls\\.key$`,
+  `${SECRET_HEADERS.source}|${OAUTH2_SECRETS.source}|${LOGIN_SECRETS.source}`,
   "i",
 );
+
+const DEFAULT_TIMEOUT = `${STEP_LIMITS.callTimeoutMs / 1_000}s`;
 
 export const REQUEST_OPTIONS = {
   headers: z.record(z.string().min(1), z.string(), { error: "must be a map of headers" })
@@ -23,8 +26,9 @@ export const REQUEST_OPTIONS = {
         "Further headers, which replace the defaults; those with credentials must be references",
     }),
   oauth2: OAUTH2_OPTION,
-  tls: TLS_OPTION,
-  timeoutMs: integer(1, HTTP_STEP_LIMITS.timeoutMs).default(STEP_LIMITS.callTimeoutMs).meta({
+  ...loginOptions(LOGINS_SINCE),
+  tls: HTTPS_OPTION,
+  timeout: durationBetween(1, HTTP_STEP_LIMITS.timeoutMs).prefault(DEFAULT_TIMEOUT).meta({
     since: 3,
     description: "Time for the service to answer a request",
   }),

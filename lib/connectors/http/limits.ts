@@ -10,7 +10,7 @@ export const HTTP_STEP_LIMITS = {
   urlValueChars: 2_048,
   /** Requests of an `http` sink with `ordering: none` and without `parallelism`. */
   requestsAtOnce: 32,
-  /** Limit of the option `timeoutMs`. */
+  /** Limit of the option `timeout`. */
   timeoutMs: 3_600_000,
   /** Bytes of one HTTP request, in memory until its records are on disk. */
   sourceRequestBytes: 16 * MIB,

@@ -10,7 +10,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../steps/step.ts";
-import { TLS_FIELDS } from "../../steps/tls_option.ts";
+import { HTTPS_OPTION } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { HTTP_URL } from "./url_template.ts";
 
@@ -20,7 +20,7 @@ export const OAUTH2_OPTION = z.strictObject({
   clientSecret: z.string().min(1),
   scopes: z.array(z.string().min(1)).default([]),
   parameters: z.record(z.string().min(1), z.string(), { error: "must be a map" }).default({}),
-  tls: TLS_FIELDS.optional().meta({ since: 7 }),
+  tls: HTTPS_OPTION,
 }).optional().meta({
   since: 5,
   description: "Gets a bearer token with [client credentials](../apis.md#oauth2)",

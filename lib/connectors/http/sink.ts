@@ -30,7 +30,7 @@ After an error with \`Retry-After\`, the node sends no request before that time,
 [limit](../limits.md#requests-and-nodes). Redirects are not followed. With \`batch: json\`, a payload that is not JSON becomes a
 dead letter. With \`csv\` or \`parquet\`, each batch is [a file](../formats.md#writing). \`compression\` sets \`Content-Encoding\`.
 
-If the same record gets no response twice (a closed connection, or \`timeoutMs\`), the sink sends \`OPTIONS\` before
+If the same record gets no response twice (a closed connection, or \`timeout\`), the sink sends \`OPTIONS\` before
 each further attempt. If the service answers that but not the record, it counts as status 500.
 
 Requests for the records of a partition are sent one after the other, and later records

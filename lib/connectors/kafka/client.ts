@@ -4,8 +4,9 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { toConnectionOptions } from "../../base/credentials/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { type WaitContext, withTimeLimit } from "../../steps/time_limit.ts";
-import { toClientTls } from "../../steps/tls_option.ts";
+import { requiredTls } from "../../steps/tls_option.ts";
 import type { Connection } from "./options.ts";
+import type { Login } from "../../steps/login_options.ts";
 
 type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
   close(force: boolean): Promise<void>;
@@ -19,7 +20,9 @@ export function loadKafka(): Promise<typeof Kafka> {
 }
 
 /** Options that all clients have. */
-export function clientOptions({ brokers, tls, sasl }: Omit<Connection, "topic">): ClientOptions {
+export function clientOptions(options: Omit<Connection, "topic">): ClientOptions {
+  const { brokers, mechanism, username, password = "" } = options;
+  const tls = requiredTls(options.tls);
   return {
     clientId: "conveyor-etl-router",
     bootstrapBrokers: brokers,
@@ -27,8 +30,8 @@ export function clientOptions({ brokers, tls, sasl }: Omit<Connection, "topic">)
     // Behind the limit of `callBrokers`, whose message is better.
     requestTimeout: 2 * STEP_LIMITS.callTimeoutMs,
     autocreateTopics: false,
-    ...(tls !== false && { tls: toConnectionOptions(tls === true ? {} : toClientTls(tls, "tls")) }),
-    ...(sasl && { sasl }),
+    ...(tls && { tls: toConnectionOptions(tls) }),
+    ...(username !== undefined && { sasl: { mechanism, username, password } }),
   };
 }
 
@@ -39,7 +42,7 @@ type ClientOptions = {
   readonly requestTimeout: number;
   readonly autocreateTopics: boolean;
   readonly tls?: ConnectionOptions;
-  readonly sasl?: NonNullable<Connection["sasl"]>;
+  readonly sasl?: Login & Pick<Connection, "mechanism">;
 };
 
 /** Runs a call with the time limit. */

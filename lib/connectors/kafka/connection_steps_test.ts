@@ -40,12 +40,16 @@ export async function testConnections(
   await test.step("SASL works, and its absence is named", async () => {
     const sasl = (env: string) => ({ mechanism: "PLAIN", username: "me", password: { env } });
     const broker = kafka.saslAddress;
+    assert.equal(await connect(broker, sasl("GOOD")), "done\n0,1,2");
     assert.equal(await connect(broker, { sasl: sasl("GOOD") }), "done\n0,1,2");
     assertBoth(
-      await connect(broker, { sasl: sasl("BAD") }),
-      /:\d+ refuses the login: .*check sasl \(permanent/,
+      await connect(broker, sasl("BAD")),
+      /:\d+ refuses the login: .*check username, password and mechanism \(permanent/,
     );
-    assertBoth(await connect(broker, {}), /:\d+ closed the connection; .* set sasl or tls$/);
+    assertBoth(
+      await connect(broker, {}),
+      /:\d+ closed the connection; .* set username and password or tls$/,
+    );
   });
 
   await test.step("TLS works with references, and what is missing is named", async () => {

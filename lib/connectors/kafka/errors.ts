@@ -70,7 +70,10 @@ function diagnose(
   }
   if (/SASL/.test(messages)) {
     const isLasting = !/^Connection|timed out|ECONN|EPIPE/.test(reason);
-    return { text: `${broker} refuses the login: ${reason}; check sasl`, isLasting };
+    return {
+      text: `${broker} refuses the login: ${reason}; check username, password and mechanism`,
+      isLasting,
+    };
   }
   if (isBrokerError(root)) {
     return { text: `${reason} (${root.apiId}, topic ${topic} at ${broker})`, isLasting: isDenied };
@@ -91,13 +94,13 @@ function diagnose(
 }
 
 /** A broker closes the connection of a client that does not authenticate, and gives no reason. */
-function credentialsHint({ sasl, tls }: Connection): string {
+function credentialsHint({ username, tls }: Connection): string {
   const hasCertificate = typeof tls === "object" && tls.cert !== undefined;
   const missing = [
-    ...(sasl === undefined ? ["sasl"] : []),
-    ...(tls === false ? ["tls"] : hasCertificate ? [] : ["tls.cert and tls.key"]),
+    ...(username === undefined ? ["username and password"] : []),
+    ...(!tls ? ["tls"] : hasCertificate ? [] : ["tls.cert and tls.key"]),
   ];
-  if (missing.length === 0) return "; if it is running, check sasl and tls.cert";
+  if (missing.length === 0) return "; if it is running, check the login and tls.cert";
   return `; if it requires authentication, set ${missing.join(" or ")}`;
 }
 

@@ -1,8 +1,9 @@
 /** How to connect to Kafka, for sources and sinks. */
 import * as z from "zod";
 import { parseAddress } from "../../base/config/mod.ts";
-import type { Finding } from "../../steps/step.ts";
-import { checkTls, TLS_FIELDS } from "../../steps/tls_option.ts";
+import type { Finding, Written } from "../../steps/step.ts";
+import { checkTls } from "../../steps/tls_option.ts";
+import { loginOptions } from "../../steps/login_options.ts";
 
 const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
@@ -17,27 +18,18 @@ export const CONNECTION = {
     description: "Addresses of some brokers, as `host:port`; the others are found through them",
   }),
   topic: TOPIC.meta({ description: "Name of the topic" }),
-  tls: z.union([z.boolean(), TLS_FIELDS], {
-    error: "must be true, or a map with ca, cert and key",
-  }).default(false).meta({
-    description:
-      "Whether to use TLS, or [`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps)",
-  }),
-  sasl: z.strictObject({
-    mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512"),
-    username: z.string().min(1),
-    password: z.string().min(1),
-  }).optional().meta({
-    description: "Credentials: `username`, `password` and `mechanism`, which is `PLAIN`, " +
-      "`SCRAM-SHA-256` or by default `SCRAM-SHA-512`",
+  ...loginOptions(),
+  mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512").meta({
+    description: "SASL mechanism for `username` and `password`",
   }),
 };
 
 export type Connection = z.output<z.ZodObject<typeof CONNECTION>>;
 
-export const SECRETS = /^(sasl\.password|(registry\.)?tls\.key|registry\.(password|token))$/;
+export const SECRETS = /^(password|(registry\.)?tls\.key|registry\.(password|token))$/;
 
-export function checkConnection({ tls, registry }: Readonly<Record<string, unknown>>): Finding[] {
+export function checkConnection(options: Written): Finding[] {
+  const { tls, registry } = options;
   const written = (registry ?? {}) as Readonly<Record<string, unknown>>;
   const { tls: own, username, password } = written;
   const findings: Finding[] = [];
@@ -62,8 +54,16 @@ export function checkConnection({ tls, registry }: Readonly<Record<string, unkno
     });
   }
   return [
+    ...checkLogin(options),
     ...checkTls(tls, "tls"),
     ...checkTls(own, "registry.tls"),
     ...findings.map((it) => ({ ...it, path: `registry.${it.path}` })),
   ];
+}
+
+function checkLogin(written: Written): Finding[] {
+  const given = ["username", "password", "mechanism"].find((name) => written[name] !== undefined);
+  if (given === undefined) return [];
+  return ["username", "password"].filter((name) => written[name] === undefined)
+    .map((path) => ({ severity: "error", path, message: `is missing; ${given} needs it` }));
 }

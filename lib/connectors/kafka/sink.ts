@@ -1,7 +1,12 @@
 import { Buffer } from "node:buffer";
 import type { Producer } from "@platformatic/kafka";
 import * as z from "zod";
-import { EvaluationContext, EvaluationError, type Warn } from "../../model/expressions/mod.ts";
+import {
+  EvaluationContext,
+  EvaluationError,
+  type JsonEvaluator,
+  type Warn,
+} from "../../model/expressions/mod.ts";
 import { formatValue } from "../../base/config/mod.ts";
 import { sink } from "../../steps/define_step.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";
@@ -27,6 +32,7 @@ import { REGISTRY_META, WRITING } from "./registry/options.ts";
 import { RecordError, type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import {
   DONE,
+  type Finding,
   rejected,
   type SinkContext,
   type Step,
@@ -34,6 +40,8 @@ import {
   warnOnce,
 } from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
+import { SPELLINGS_SINCE, toMessageKey } from "../../model/aliases/mod.ts";
+import { itemsOf } from "../../steps/options/record_key.ts";
 
 /** For each request: the client ignores the `acks` of its own options. */
 const ALL_REPLICAS = -1;
@@ -43,6 +51,12 @@ const PART_OF_NAME: ValueRule = {
   refuse: (value) =>
     /^[\w.-]+$/.test(value) ? undefined : "has other characters than a-z, A-Z, 0-9, _, . and -",
 };
+
+const KEY: z.ZodType<JsonEvaluator> = z.union(
+  [z.string(), z.number(), z.boolean(), z.array(z.string().meta({ since: SPELLINGS_SINCE }))],
+  { error: "must be a field, a list of fields, or a CEL expression on the variable `record`" },
+).transform((key) => toMessageKey(key) as string | number | boolean).pipe(jsonExpression())
+  .meta({ holds: "expression" });
 
 const OPTIONS = z.strictObject({
   ...CONNECTION,
@@ -55,9 +69,9 @@ const OPTIONS = z.strictObject({
     holds: "template",
     description: "Name of the topic; can contain `${…}`",
   }),
-  key: jsonExpression().optional().meta({
+  key: KEY.optional().meta({
     description:
-      "CEL expression for the key of a message, or null for none; the record's own key by default",
+      "Field, list of fields or expression for the key of a message, or null for none; the record's own key by default",
   }),
   compression: z.enum(["none", "gzip", "snappy", "lz4", "zstd"]).default("none").meta({
     since: 3,
@@ -82,7 +96,7 @@ export const KAFKA_SINK = sink({
   details:
     `The payload becomes the value of the message, an empty one null; metadata become headers, and the
 event time the timestamp. A message from the \`kafka\` source is copied exactly. Messages with the same key
-go to the same partition, the one that Java clients would choose, in their order.
+go to the same partition, the one that Java clients would choose, in their order. A key of several fields is a JSON list.
 
 A message that the brokers refuse becomes a dead letter with their reason: it is too large, its time is
 out of range, or it has no key in a compacted topic. An error that all messages get, such as a missing topic,
@@ -97,7 +111,7 @@ ${TEMPLATE_DETAILS}`,
   example: `kafka:
   brokers: [kafka-1:9092, kafka-2:9092]
   topic: orders
-  key: record.json.customer`,
+  key: customer`,
   secrets: SECRETS,
   options: OPTIONS,
   check: (
@@ -105,7 +119,7 @@ ${TEMPLATE_DETAILS}`,
   ) => [
     ...checkConnection(written),
     ...checkTemplate("topic", written.topic),
-    ...checkExpression("key", written.key),
+    ...checkKey(written.key),
   ],
   isBulk: true,
   target: { rules: { value: PART_OF_NAME } },
@@ -283,6 +297,14 @@ class KafkaSink implements Step {
       })
     );
   }
+}
+
+/** Releases up to 0.7.0 stored a YAML list as JSON, which is a constant in CEL. */
+function checkKey(key: unknown): Finding[] {
+  if (typeof key !== "string" || itemsOf(key) === undefined) return checkExpression("key", key);
+  const message = "is the same list for every message; to use fields, apply a manifest with a " +
+    "list such as key: [shop, id]";
+  return [{ severity: "warning", path: "key", message }];
 }
 
 function checkTopic(name: string): void {

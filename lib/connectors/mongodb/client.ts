@@ -6,9 +6,10 @@ import {
   MongoParseError,
 } from "mongodb";
 import { splitUrl, STEP_LIMITS } from "../../base/mod.ts";
-import { loginOf, type ServerOptions, tlsOf } from "../../steps/servers/options.ts";
+import { tlsOf } from "../../steps/servers/options.ts";
 import { ServerLink } from "../../steps/servers/server_link.ts";
 import type { WaitContext } from "../../steps/time_limit.ts";
+import { loginOf, type ServerOptions } from "../../steps/login_options.ts";
 
 export const CODES = {
   unauthorized: 13,

@@ -2,7 +2,8 @@ import * as z from "zod";
 import { splitUrl } from "../../base/mod.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
-import { LOGIN_OPTIONS } from "../../steps/servers/options.ts";
+import { keyNames } from "../../steps/options/schema.ts";
+import { loginOptions } from "../../steps/login_options.ts";
 
 /** Other parameters would weaken the acks, or read files and credentials of the node. */
 const PARAMETER =
@@ -26,13 +27,13 @@ export const OPTIONS = z.strictObject({
   collection: z.string().refine(isTemplate, { error: "must be the name of a collection" })
     .transform(parseTemplate)
     .meta({ holds: "template", description: "Name of the collection; can contain `${…}`" }),
-  key: z.array(KEY_FIELD).default([]).meta({
+  key: keyNames(KEY_FIELD).meta({
     description: "Fields that identify a document, which a record then replaces",
   }),
   deletes: z.boolean().default(false).meta({
     description: "Whether deletes, truncates and tombstones are applied; needs `key`",
   }),
-  ...LOGIN_OPTIONS,
+  ...loginOptions(),
 }).refine(({ key, deletes }) => !deletes || key.length > 0, {
   path: ["key"],
   error: "is missing; deletes needs it",

@@ -1,9 +1,9 @@
 import { sink } from "../../steps/define_step.ts";
 import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
-import { LOGIN_SECRETS } from "../../steps/servers/options.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 import { OPTIONS, PARAMETERS, PART_OF_NAME } from "./options.ts";
+import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const MONGODB_SINK = sink({
   name: "mongodb",

@@ -8,9 +8,11 @@ import {
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { ZERO_DATES_OPTION } from "./columns/zero_dates.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
+  ...loginOptions(LOGINS_SINCE),
   tables: z.array(z.string().min(1)).min(1).optional().meta({
     description:
       "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all of the URL's database by default",
@@ -53,6 +55,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   url: { env: DATABASE_URL }
   tables: [orders, customers]`,
   options: OPTIONS,
+  secrets: LOGIN_SECRETS,
   check: checkOptions,
   checkLoop: checkOwnTables,
   newerValues: selectionFeatures,

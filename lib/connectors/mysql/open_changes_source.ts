@@ -18,7 +18,7 @@ export function openChanges(
 ): SourceStep & SourceMethods<"changes"> {
   const names = namesOf(`${context.pipelineId}/${context.stageId}`, context.mode.job !== undefined);
   const withDatabase = async <T>(task: (database: Database) => Promise<T>): Promise<T> => {
-    using database = new Database(options.url, 2, context);
+    using database = new Database(options, 2, context);
     return await task(database).catch((error: unknown) => {
       throw error instanceof ConveyorError ? error : unavailable(error);
     });

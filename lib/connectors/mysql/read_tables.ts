@@ -14,7 +14,7 @@ import { PermanentError } from "../../steps/step.ts";
 
 export async function readTables(options: SourceOptions & ZeroDates, run: Run): Promise<void> {
   const { context, signal } = run;
-  using database = new Database(options.url, 1, context);
+  using database = new Database(options, 1, context);
   if (context.mode.job?.increment !== undefined) {
     return await copyTables({
       open: (rules, cleanUp) => openSnapshot(options, rules, database, run, cleanUp),

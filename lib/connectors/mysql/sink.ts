@@ -11,9 +11,11 @@ import {
   tableOptions,
 } from "../../databases/sql/options.ts";
 import { NAME_RULES } from "./columns/table.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
+  ...loginOptions(LOGINS_SINCE),
   ...tableOptions("Name of the table, or `database.table`; can contain `${…}`"),
   triggers: z.boolean().default(false).meta({
     description:
@@ -60,9 +62,13 @@ ${CHANGE_DETAILS}
   key: [id]
   create: true`,
   options: OPTIONS,
-  check: ({ url, table, ...others }) => [
+  secrets: LOGIN_SECRETS,
+  check: ({ table, ...others }) => [
     ...checkTableOptions(others),
-    ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
+    ...checkOptions({
+      ...others,
+      table: typeof table === "string" && parseTemplate(table).sample("x"),
+    }),
     ...checkTemplate("table", table),
   ],
   isBulk: true,

@@ -4,6 +4,7 @@ import { URL_DETAILS } from "./connection/url.ts";
 import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
 import { checkInput } from "../../databases/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
+import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const MYSQL_SOURCE = source({
   name: "mysql",
@@ -28,6 +29,7 @@ ${URL_DETAILS}`,
   options: pollingOptions(URL_OPTION, "Name of the table, or `database.table`", {
     zeroDates: WHOLE_ZERO_DATES_OPTION,
   }),
+  secrets: LOGIN_SECRETS,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: (written) => whyNotPolled(written) ?? whyNoZeroDates(written),
   input: () => "rereadable",

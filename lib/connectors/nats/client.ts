@@ -10,10 +10,11 @@ import {
   PermissionViolationError,
 } from "@nats-io/transport-node";
 import { messageOf, splitUrl, STEP_LIMITS } from "../../base/mod.ts";
-import { loginOf, tlsOf } from "../../steps/servers/options.ts";
+import { tlsOf } from "../../steps/servers/options.ts";
 import { ServerLink } from "../../steps/servers/server_link.ts";
 import type { WaitContext } from "../../steps/time_limit.ts";
 import type { Connection } from "./options.ts";
+import { loginOf } from "../../steps/login_options.ts";
 import "./patch_transport.ts";
 
 export type Client = {

@@ -2,8 +2,9 @@ import * as z from "zod";
 import { splitUrl } from "../../base/mod.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
-import { LOGIN_OPTIONS, SINCE_OPTION } from "../../steps/servers/options.ts";
+import { SINCE_OPTION } from "../../steps/servers/options.ts";
 import { NATS_LIMITS } from "./limits.ts";
+import { loginOptions } from "../../steps/login_options.ts";
 
 const TOKEN = /^[^\s\p{Cc}.*>]+$/u;
 
@@ -14,7 +15,7 @@ const URL_OPTION = z.string().refine(isUrl, {
 }).meta({ description: "`nats://HOST:PORT`, or `tls://…`; commas separate several hosts" });
 
 const LOGIN = {
-  ...LOGIN_OPTIONS,
+  ...loginOptions(),
   token: z.string().min(1).optional().meta({ description: "Token, in place of a password" }),
   credentials: z.string().min(1).optional().meta({
     description: "Content of a `.creds` file, or the seed of an NKey",

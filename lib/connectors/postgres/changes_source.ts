@@ -7,14 +7,14 @@ import {
   selectionFeatures,
 } from "../../databases/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
-import { checkOptions, isTooLong } from "./connection/checks.ts";
+import { checkOptions, isTooLong, URL_OPTION } from "./connection/checks.ts";
 import { dropSlotStatement, namesOf } from "./replication/names.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
-  url: z.string().regex(/^postgres(ql)?:\/\//, {
-    error: "must be a URL such as postgres://user@host:5432/database",
-  }).meta({ description: "Connection URL; with a password it must be a reference" }),
+  url: URL_OPTION,
+  ...loginOptions(LOGINS_SINCE),
   tables: z.array(z.string().min(1)).min(1).optional().meta({
     description:
       "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all by default",
@@ -68,6 +68,7 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   url: { env: DATABASE_URL }
   tables: [orders, customers]`,
   options: OPTIONS,
+  secrets: LOGIN_SECRETS,
   check: checkOptions,
   checkLoop: checkOwnTables,
   newerValues(written) {

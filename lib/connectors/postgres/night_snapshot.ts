@@ -59,7 +59,7 @@ export async function openSnapshot(
   run: Run,
   cleanUp: AsyncDisposableStack,
 ): Promise<Snapshot> {
-  const link = cleanUp.use(await Link.openSnapshot(options.url, run.context, run.signal));
+  const link = cleanUp.use(await Link.openSnapshot(options, run.context, run.signal));
   const { query } = options;
   const { tables = [], skipped = [] } = query === undefined ? await findTables(link, options) : {};
   const sources: Source[] = [];

@@ -25,7 +25,7 @@ export function openChanges(
     signal: AbortSignal,
     task: (query: Query, database: Database) => Promise<T>,
   ): Promise<T> => {
-    const connection = { url: options.url, connections: 2, applicationName: READER_NAME };
+    const connection = { ...options, connections: 2, applicationName: READER_NAME };
     const database = new Database(connection, context);
     try {
       return await task(queryOf(database, signal), database);

@@ -17,7 +17,7 @@ import type { Run } from "../../databases/changes/ports.ts";
 export async function readTables(options: SourceOptions, run: Run): Promise<void> {
   const { context, signal } = run;
   const connect = (): Database =>
-    new Database({ url: options.url, connections: 1, applicationName: READER_NAME }, context);
+    new Database({ ...options, connections: 1, applicationName: READER_NAME }, context);
   if (context.mode.job?.increment !== undefined) {
     return await copyTables({
       open: (rules, cleanUp) => openSnapshot(options, rules, run, cleanUp),

@@ -3,7 +3,7 @@ import { sink } from "../../steps/define_step.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { SERVER_SETTINGS_OPTION } from "../../steps/options/server_settings.ts";
 import { checkTemplate, parseTemplate } from "../../steps/options/template.ts";
-import { checkOptions } from "./connection/checks.ts";
+import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import {
   CHANGE_DETAILS,
   checkTableOptions,
@@ -12,11 +12,11 @@ import {
 } from "../../databases/sql/options.ts";
 import { CONVERT_OPTION } from "./convert/declarations.ts";
 import { NAME_RULES } from "./write/table.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
-  url: z.string().regex(/^postgres(ql)?:\/\//, {
-    error: "must be a URL such as postgres://user@host:5432/database",
-  }).meta({ description: "Connection URL; with a password it must be a reference" }),
+  url: URL_OPTION,
+  ...loginOptions(LOGINS_SINCE),
   ...tableOptions("Name of the table, or `schema.table`; can contain `${…}`"),
   convert: CONVERT_OPTION,
   triggers: z.boolean().default(false).meta({
@@ -74,9 +74,13 @@ ${CHANGE_DETAILS}
   key: [id]
   create: true`,
   options: OPTIONS,
-  check: ({ url, table, ...others }) => [
+  secrets: LOGIN_SECRETS,
+  check: ({ table, ...others }) => [
     ...checkTableOptions(others),
-    ...checkOptions({ url, table: typeof table === "string" && parseTemplate(table).sample("x") }),
+    ...checkOptions({
+      ...others,
+      table: typeof table === "string" && parseTemplate(table).sample("x"),
+    }),
     ...checkTemplate("table", table),
   ],
   isBulk: true,

@@ -3,6 +3,7 @@ import { checkInput } from "../../databases/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
 import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
+import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 const OPTIONS = pollingOptions(
   URL_OPTION,
@@ -41,6 +42,7 @@ ${URL_DETAILS}`,
   table: orders
   cursor: [updated_at]`,
   options: OPTIONS,
+  secrets: LOGIN_SECRETS,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",

@@ -40,7 +40,7 @@ export async function openWhole(
   run: Run,
   cleanUp: AsyncDisposableStack,
 ): Promise<WholeTable[]> {
-  const link = cleanUp.use(await Link.openSnapshot(options.url, run.context, run.signal));
+  const link = cleanUp.use(await Link.openSnapshot(options, run.context, run.signal));
   const { query } = options;
   if (query === undefined) return await openTables(link, options, run).catch(explain);
   return [await openQuery(link, query, options, run).catch(explain)];

@@ -2,9 +2,10 @@ import type { Buffer } from "node:buffer";
 import { isIP } from "node:net";
 import { ErrorReply, RedisClient, type TypeMapping } from "@redis/client";
 import { splitUrl, STEP_LIMITS } from "../../base/mod.ts";
-import { loginOf, type ServerOptions, tlsOf } from "../../steps/servers/options.ts";
+import { tlsOf } from "../../steps/servers/options.ts";
 import { ServerLink } from "../../steps/servers/server_link.ts";
 import type { WaitContext } from "../../steps/time_limit.ts";
+import { loginOf, type ServerOptions } from "../../steps/login_options.ts";
 
 export type Argument = string | Buffer;
 

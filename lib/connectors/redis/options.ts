@@ -3,7 +3,8 @@ import { splitUrl } from "../../base/mod.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
-import { LOGIN_OPTIONS, SINCE_OPTION } from "../../steps/servers/options.ts";
+import { SINCE_OPTION } from "../../steps/servers/options.ts";
+import { loginOptions } from "../../steps/login_options.ts";
 
 const URL_OPTION = z.string().refine(isUrl, {
   error: "must be a URL such as redis://cache:6379 or rediss://cache:6379/0",
@@ -18,7 +19,7 @@ export const SOURCE_OPTIONS = z.strictObject({
   stream: z.string().min(1).max(200).meta({ description: "Key of the stream" }),
   field: FIELD,
   since: SINCE_OPTION,
-  ...LOGIN_OPTIONS,
+  ...loginOptions(),
 });
 
 export const SINK_OPTIONS = z.strictObject({
@@ -31,7 +32,7 @@ export const SINK_OPTIONS = z.strictObject({
   maxLength: integer(1, Number.MAX_SAFE_INTEGER).optional().meta({
     description: "Trims the stream to about so many entries, also unread ones",
   }),
-  ...LOGIN_OPTIONS,
+  ...loginOptions(),
 });
 
 export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;

@@ -1,8 +1,8 @@
 import { sink } from "../../steps/define_step.ts";
 import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
-import { LOGIN_SECRETS } from "../../steps/servers/options.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { PART_OF_KEY, SINK_OPTIONS } from "./options.ts";
+import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const REDIS_SINK = sink({
   name: "redis",

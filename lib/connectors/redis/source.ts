@@ -1,8 +1,8 @@
 import { source } from "../../steps/define_step.ts";
-import { LOGIN_SECRETS } from "../../steps/servers/options.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { SOURCE_OPTIONS } from "./options.ts";
 import { earliestOffset, rewind } from "./position.ts";
+import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const REDIS_SOURCE = source({
   name: "redis",

@@ -2,7 +2,7 @@
 import { S3Client, type S3ClientConfig } from "@aws-sdk/client-s3";
 import { VerifyingAgent } from "../../base/https/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
-import { forOtherOrigins, toClientTls } from "../../steps/tls_option.ts";
+import { forOtherOrigins, httpsFieldsOf, toClientTls } from "../../steps/tls_option.ts";
 import { concernsCredentials } from "./errors.ts";
 import type { BucketOptions } from "./options.ts";
 
@@ -30,7 +30,7 @@ export class Client {
   readonly #addresses = new Set<string>();
 
   constructor(options: BucketOptions, context: StepContext) {
-    const tls = toClientTls(options.tls ?? {}, "tls");
+    const tls = toClientTls(httpsFieldsOf(options.tls, "tls", options.endpoint) ?? {}, "tls");
     const httpsAgent = new VerifyingAgent({
       tlsFor: (host, port) => this.#addresses.has(`${host}:${port}`) ? tls : forOtherOrigins(tls),
       usesProxy: false,

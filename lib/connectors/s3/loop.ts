@@ -29,8 +29,8 @@ function isSameBucket(a: ConfiguredStep, b: ConfiguredStep): boolean {
 }
 
 function sampleKey({ config }: ConfiguredStep): string | undefined {
-  const { key, prefix = "", format = "jsonl", compression } = fromStageConfig(config);
-  if (typeof key === "string") return parseTemplate(key).sample("x");
+  const { object, prefix = "", format = "jsonl", compression } = fromStageConfig(config);
+  if (typeof object === "string") return parseTemplate(object).sample("x");
   const name = OUTPUT_NAMES.find((it) => it === format);
   if (typeof prefix !== "string" || name === undefined) return undefined;
   const { extension, isBinary } = outputOf(name);

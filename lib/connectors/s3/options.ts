@@ -3,7 +3,7 @@ import { Minimatch } from "minimatch";
 import * as z from "zod";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
 import { type Finding, type StepStatus } from "../../steps/step.ts";
-import { checkTls, TLS_OPTION } from "../../steps/tls_option.ts";
+import { checkTls, HTTPS_OPTION } from "../../steps/tls_option.ts";
 
 export const BUCKET_OPTIONS = {
   bucket: z.string().regex(/^[\w.-]{1,255}$/, {
@@ -27,7 +27,7 @@ export const BUCKET_OPTIONS = {
   }).optional().meta({
     description: "`accessKeyId`, `secretAccessKey` and `sessionToken`, in place of the node's",
   }),
-  tls: TLS_OPTION,
+  tls: HTTPS_OPTION,
   anonymous: z.boolean().optional().meta({
     since: 5,
     description: "Whether requests have no credentials, for a public bucket",

@@ -46,7 +46,7 @@ export const S3_PLACES: Places = {
           }
           const objects = adds
             ? { prefix: `${asLiteral(target.start)}${table}/` }
-            : { key: path, ...wholeOptionsFor(existing) };
+            : { object: path, ...wholeOptionsFor(existing) };
           return { name: "s3", options: { ...address.options, ...objects, ...options } };
         },
       };

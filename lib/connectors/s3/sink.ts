@@ -46,11 +46,11 @@ const OPTIONS = z.strictObject({
   prefix: template().optional().meta({
     description: "Start of the keys, such as `orders/`; it can have `${…}`",
   }),
-  key: template().optional().meta({
+  object: template().optional().meta({
     since: 5,
     description: "For `once`, in place of `prefix`: key of the one object; it can have `${…}`",
   }),
-  ...wholeOptions("the object of `key`", 5),
+  ...wholeOptions("`object`", 5),
   format: z.enum(FILE_OUTPUT_NAMES).default("jsonl").meta({
     description: "See [formats](../formats.md#writing)",
   }),
@@ -99,7 +99,7 @@ they are then in the bucket twice.
 
 ### One object
 
-With \`key\` and \`replace\` or \`requireEmpty\`, a [job](../once.md) uploads one object when it ends, as a
+With \`object\` and \`replace\` or \`requireEmpty\`, a [job](../once.md) uploads one object when it ends, as a
 [\`file\` sink](file.md#replacing-a-file) writes one file. S3 takes up to 5 GB in one request.
 
 ### A prefix per value
@@ -113,8 +113,8 @@ control character or a leading dot. Slashes that are written in the expression m
   options: OPTIONS,
   check: (written) => [
     ...checkTemplate("prefix", written.prefix),
-    ...checkTemplate("key", written.key),
-    ...checkKey(written),
+    ...checkTemplate("object", written.object),
+    ...checkObject(written),
     ...checkWhole(written),
     ...checkAccess(written),
     ...checkPrefix(written),
@@ -127,12 +127,12 @@ control character or a leading dot. Slashes that are written in the expression m
   whyJobOnly: whyWholeNeedsJob,
   target: {
     rules: { value: FILE_NAME },
-    ...wholeTarget("key", "object"),
+    ...wholeTarget("object", "object"),
     logsChanges: (config) => logsChanges(config, config.get("format")),
   },
   create(options, context) {
-    const { key, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
-    const target = key ?? prefix;
+    const { object, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
+    const target = object ?? prefix;
     const output = format === "xlsx" ? WORKBOOK_FILE : outputOf(format);
     const packed = output.isBinary ? undefined : outerCompression(options);
     const store = new S3Store({
@@ -143,7 +143,7 @@ control character or a leading dot. Slashes that are written in the expression m
     const layout = new FileLayout({
       ...options,
       target,
-      kind: key ? "path" : "prefix",
+      kind: object ? "path" : "prefix",
       hasColumns: hasColumns(format),
     });
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
@@ -156,17 +156,17 @@ control character or a leading dot. Slashes that are written in the expression m
   },
 });
 
-function checkKey(
-  { key, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>,
+function checkObject(
+  { object, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>,
 ): Finding[] {
-  const error = (message: string): Finding[] => [{ severity: "error", path: "key", message }];
+  const error = (message: string): Finding[] => [{ severity: "error", path: "object", message }];
   const isOfJob = replace === true || requireEmpty === true;
-  if (key === undefined) {
+  if (object === undefined) {
     return isOfJob ? error("is missing; replace and requireEmpty need it") : [];
   }
   if (prefix !== undefined) return error("cannot be combined with prefix; remove one");
   if (!isOfJob) {
     return error("needs replace or requireEmpty, since an object cannot be appended to");
   }
-  return checkPrefix({ prefix: key }).map((finding) => ({ ...finding, path: "key" }));
+  return checkPrefix({ prefix: object }).map((finding) => ({ ...finding, path: "object" }));
 }

@@ -37,7 +37,7 @@ export async function readTables(options: Options, run: Run): Promise<void> {
 
 async function readNewRows(given: Options, run: Run): Promise<void> {
   // A job does not wait for more rows. `follow` only leaves those with a time in the future to a later run.
-  const options = { ...given, cursor: given.cursor ?? [], follow: true, intervalMs: 0 };
+  const options = { ...given, cursor: given.cursor ?? [], follow: true, interval: 0 };
   checkPolled(options);
   try {
     using file = await openSourceFile(options.path, run);

@@ -230,7 +230,7 @@ function optionsOf({ table, method }: TableFacts): ReadOptions {
     table: table.name?.name,
     cursor: method.given.map(({ name }) => name),
     follow: true,
-    intervalMs: 0,
+    interval: 0,
   };
 }
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { integer, isMap } from "../../steps/options/schema.ts";
+import { durationBetween, isMap } from "../../steps/options/schema.ts";
 import { SERVER_SETTINGS_OPTION } from "../../steps/options/server_settings.ts";
 import { PermanentError } from "../../steps/step.ts";
 import {
@@ -11,8 +11,9 @@ import {
   type WholeOptions,
 } from "../whole/options.ts";
 import type { ReadOptions } from "./polled.ts";
+import { loginOptions, LOGINS_SINCE, type ServerOptions } from "../../steps/login_options.ts";
 
-export type SourceOptions = ReadOptions & WholeOptions & { readonly url: string };
+export type SourceOptions = ReadOptions & WholeOptions & ServerOptions;
 
 /** `own`: the options that only this database has. */
 export function pollingOptions(
@@ -22,6 +23,7 @@ export function pollingOptions(
 ): z.ZodType<SourceOptions> {
   return z.strictObject({
     url,
+    ...loginOptions(LOGINS_SINCE),
     table: z.string().min(1).optional().meta({ description: tableDescription }),
     query: QUERY_OPTION,
     ...TABLES_OPTIONS,
@@ -33,7 +35,7 @@ export function pollingOptions(
     follow: z.boolean().default(true).meta({
       description: "Whether to wait for more rows when the end is reached",
     }),
-    intervalMs: integer(100, 86_400_000).default(1_000).meta({
+    interval: durationBetween(100, 86_400_000).prefault("1s").meta({
       description: "Polling interval",
     }),
     ...own,

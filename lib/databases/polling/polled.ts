@@ -8,7 +8,7 @@ export type ReadOptions = ServerSettings & {
   readonly query?: string | undefined;
   readonly cursor: readonly string[];
   readonly follow: boolean;
-  readonly intervalMs: number;
+  readonly interval: number;
 };
 
 /** What stays the same while a source runs. */

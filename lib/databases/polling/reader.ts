@@ -47,12 +47,12 @@ export class Reader {
 
   /** Ends only if the source does not follow. */
   async poll(): Promise<void> {
-    const { options: { follow, intervalMs }, context } = this;
+    const { options: { follow, interval }, context } = this;
     for (;;) {
       await this.#readNew();
       if (context.mode.job !== undefined) this.#watch.throwIfSkipped();
       if (!follow || endsWithInput(context.mode)) return;
-      await sleep(context.timers, intervalMs, this.run.signal);
+      await sleep(context.timers, interval, this.run.signal);
     }
   }
 

@@ -9,6 +9,7 @@ import {
 import type { Config, Finding, ReplicaOptions, SinkKind } from "../../steps/step.ts";
 import { template, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import type { TargetRules } from "../../steps/options/value_rule.ts";
+import { keyNames } from "../../steps/options/schema.ts";
 
 export function tableOptions(tableDescription: string): typeof OTHERS & {
   readonly table: ReturnType<typeof template>;
@@ -19,7 +20,7 @@ export function tableOptions(tableDescription: string): typeof OTHERS & {
 export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>>;
 
 const OTHERS = {
-  key: z.array(z.string().min(1)).default([]).meta({
+  key: keyNames(z.string().min(1)).meta({
     description:
       "Columns that identify a row; a record with the same key replaces its fields. They " +
       "need a primary key or unique index",

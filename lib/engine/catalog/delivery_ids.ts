@@ -15,7 +15,7 @@ export function findBuiltInSource({ stages }: PipelineSpec, sourceId: string): S
 /** See `Numbering.input`. The partition of a pattern's match is derived from its path. */
 export function inputOf(source: Stage | undefined, partition: number): string {
   if (source === undefined || partition !== 0) return "";
-  return findStep("source", source.builtin)?.files?.inputPath?.(source.config) ?? "";
+  return findStep("source", source.builtin)?.files?.inputPaths?.(source.config).join() ?? "";
 }
 
 /**

@@ -13,11 +13,13 @@ import {
   annotatedSchema,
   asReference,
   type Feature,
+  fromStageConfig,
   type JsonSchema,
   parseTemplate,
   writtenOptions,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
+import { aliasScopeOf, findNewSpellings, SPELLINGS_SINCE } from "../../model/aliases/mod.ts";
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 
@@ -57,7 +59,10 @@ function featuresOfStep({ stageType, builtin, config }: StepUse): Feature[] {
   function* walk(schema: JsonSchema, value: unknown, path: string): Generator<Feature> {
     if (schema.since !== undefined) yield optionOf(builtin, { name: path, since: schema.since });
     if (asReference(value) !== undefined) return;
-    for (const alternative of schema.anyOf ?? []) yield* walk(alternative, value, path);
+    for (const alternative of schema.anyOf ?? []) {
+      const isOtherType = alternative.type === "boolean" && typeof value !== "boolean";
+      if (!isOtherType) yield* walk(alternative, value, path);
+    }
     if (typeof value === "string" && schema.holds === "expression") {
       yield featureOfExpression(value);
     } else if (typeof value === "string" && schema.holds === "template") {
@@ -84,7 +89,12 @@ function featuresOfStep({ stageType, builtin, config }: StepUse): Feature[] {
 
 function featuresOfValues({ stageType, builtin, config }: StepUse): Feature[] {
   const kind = findStep(stageType, builtin);
-  const features = kind?.newerValues?.(writtenOptions(kind, config)) ?? [];
+  if (kind === undefined) return [];
+  const spellings = findNewSpellings(aliasScopeOf(kind), fromStageConfig(config));
+  const features = [
+    ...kind.newerValues?.(writtenOptions(kind, config)) ?? [],
+    ...spellings.map((name) => ({ name: `${name} in this form`, since: SPELLINGS_SINCE })),
+  ];
   return features.map((feature) => optionOf(builtin, feature));
 }
 

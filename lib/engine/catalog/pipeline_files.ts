@@ -12,7 +12,7 @@ export type PipelineFiles = {
 export function filesOf(spec: PipelineSpec): PipelineFiles {
   return {
     read: spec.stages.flatMap(({ stageType, builtin, config }) =>
-      findStep(stageType, builtin)?.files?.inputPath?.(config) ?? []
+      findStep(stageType, builtin)?.files?.inputPaths?.(config) ?? []
     ),
     written: sinksOf(spec).flatMap(({ builtin, config }) =>
       findStep("sink", builtin)?.files?.outputPath?.(config) ?? []

@@ -4,7 +4,7 @@ import { systemClock } from "../../base/system.ts";
 import { MissingFields, StageNotices, writtenOptions } from "../../steps/mod.ts";
 import { findStep } from "../catalog/mod.ts";
 
-/** Finds the names in `columns`, `key`, `partitionBy` and `schema` of a sink that no record has, as the sink would. */
+/** Finds the names in `columns`, `key`, `partitionBy` and `types` of a sink that no record has, as the sink would. */
 export class SinkFields {
   readonly #paths: readonly string[];
   readonly #missing = new MissingFields();
@@ -12,11 +12,11 @@ export class SinkFields {
 
   constructor({ builtin, config }: Stage) {
     const kind = findStep("sink", builtin);
-    const { columns, key, partitionBy, schema } = kind === undefined
+    const { columns, key, partitionBy, types } = kind === undefined
       ? {}
       : writtenOptions(kind, config);
     const lists = [columns, key, partitionBy].filter(Array.isArray);
-    const names = [...lists.flat(), ...Object.keys(Object(schema))];
+    const names = [...lists.flat(), ...Object.keys(Object(types))];
     this.#paths = names.filter((name) => typeof name === "string");
   }
 

@@ -112,7 +112,7 @@ export class Encoders {
           `column ${name} is ${type} in ${
             target || "the new files"
           }, but ${old} in earlier files, to which a ` +
-          "reader can round it; read them with union_by_name, and give the column its type in schema",
+          "reader can round it; read them with union_by_name, and give the column its type in types",
       });
     }
   }

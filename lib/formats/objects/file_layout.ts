@@ -21,7 +21,7 @@ import { CHANGE_TYPES, ChangeLog, warnOfUnchanged } from "./change_log.ts";
 import { warnOfMissingReasons, withFailure } from "./failure_line.ts";
 import { PartitionFolders } from "./partition_folders.ts";
 
-export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "schema"> & {
+export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "types"> & {
   readonly target: Template;
   /** Whether a target ends with the name of its file. */
   readonly kind: "path" | "prefix";
@@ -45,8 +45,8 @@ export class FileLayout {
   readonly #log: ChangeLog | undefined;
 
   constructor(private readonly options: FileLayoutOptions) {
-    const { partitionBy, schema, changes } = options;
-    this.#folders = partitionBy && new PartitionFolders(partitionBy, schema);
+    const { partitionBy, types, changes } = options;
+    this.#folders = partitionBy && new PartitionFolders(partitionBy, types);
     this.#log = changes ? new ChangeLog() : undefined;
   }
 
@@ -115,13 +115,13 @@ export class FileLayout {
 export function optionsOfFiles<Options extends LayoutOptions & OutputOptions>(
   options: Options,
 ): Options {
-  const { partitionBy = [], changes, schema = [], columns } = options;
+  const { partitionBy = [], changes, types = [], columns } = options;
   if (partitionBy.length === 0 && !changes) return options;
   const added = changes ? CHANGE_TYPES : new Map();
   const isInFile = (name: string): boolean => !partitionBy.includes(name);
   return {
     ...options,
-    schema: new Map([...schema, ...added].filter(([name]) => isInFile(name))),
+    types: new Map([...types, ...added].filter(([name]) => isInFile(name))),
     columns: columns && [...new Set([...columns, ...added.keys()])].filter(isInFile),
   };
 }

@@ -35,9 +35,9 @@ export class PartitionFolders {
   readonly #typesIn: (shape: Shape) => readonly (string | undefined)[];
 
   /** `names` need no escapes. */
-  constructor(private readonly names: readonly string[], schema: OutputOptions["schema"]) {
+  constructor(private readonly names: readonly string[], types: OutputOptions["types"]) {
     this.shapeInFile = cachedByShape((shape) => withoutFields(shape, names));
-    this.#declared = names.map((name) => toJson(schema?.get(name)));
+    this.#declared = names.map((name) => toJson(types?.get(name)));
     this.#typesIn = cachedByShape(({ fields }) =>
       names.map((name) => toJson(fields.find((field) => field.name === name)?.type))
     );

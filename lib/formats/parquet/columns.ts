@@ -94,7 +94,7 @@ export class Columns {
     const known = shape === this.#source.shape ? undefined : this.#withShape(this.root, shape);
     const { root: before = this.root, source = this.#source } = known ?? {};
     const isKnown = source.conflicts.length === 0 && names.every((it) => before.fields.has(it));
-    // A type of `schema` can change values, which `add` counts.
+    // A type of `types` can change values, which `add` counts.
     if (!isKnown || this.options.declared.size > 0) return false;
     try {
       const fields = new Map(before.fields);
@@ -125,7 +125,7 @@ export class Columns {
     if (count <= STEP_LIMITS.parquetColumns) return;
     throw new RecordError(
       `the file would have ${count} columns; the limit is ${STEP_LIMITS.parquetColumns}; remove ` +
-        "fields, or give an object the type json in schema",
+        "fields, or give an object the type json in types",
     );
   }
 
@@ -180,7 +180,7 @@ export class Columns {
         const stored = hasAnySize && this.options.hasFixedTypes
           ? { kind: "string" } as const
           : type;
-        return leafOf(stored, declared ? "schema" : "source", this.options.isForSpark);
+        return leafOf(stored, declared ? "option" : "source", this.options.isForSpark);
       }
       const fields = type.fields.map(({ name, type }) =>
         [name, this.#columnOf(type, join(path, name))] as const
@@ -234,13 +234,13 @@ export class Columns {
     }
     if (column.kind === "typed") {
       const leaf = withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
-      const change = leaf.origin === "schema" ? changeOf(leaf, json, path) : undefined;
+      const change = leaf.origin === "option" ? changeOf(leaf, json, path) : undefined;
       if (change !== undefined) this.#changes.push(change);
       return leaf;
     }
     if (depth >= STEP_LIMITS.parquetDepth) {
       throw new RecordError(
-        `${path} is nested more than ${depth} deep, which is the limit; give it the type json in schema`,
+        `${path} is nested more than ${depth} deep, which is the limit; give it the type json in types`,
       );
     }
     if (column.kind === "object") {
@@ -272,12 +272,12 @@ function misfit(path: string, json: string, column: Column): never {
   if (json[0] === '"' && isJson(json) && !(JSON.parse(json) as string).isWellFormed()) {
     throw new RecordError(
       `${path} is ${shortValue(json)}, which has half a surrogate pair, and Parquet stores only ` +
-        "valid UTF-8; correct the value, or give the field the type json in schema",
+        "valid UTF-8; correct the value, or give the field the type json in types",
     );
   }
   throw new RecordError(
     `${path} is ${shortValue(json)}, but its column has the type ${nameOf(column)}; convert the ` +
-      "value, or give the field another type in schema, such as string",
+      "value, or give the field another type in types, such as string",
   );
 }
 

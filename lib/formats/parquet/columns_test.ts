@@ -103,10 +103,10 @@ Deno.test("parquet: a zero keeps its sign", async () => {
   assert.deepEqual(await oneFile(zeros.map((it) => [it, "double"])), ["double", zeros.join(" ")]);
 });
 
-Deno.test("parquet: schema warns of what it rounds, and of a name that no record has", async () => {
-  const schema = new Map([["v", parseType("float")]]);
+Deno.test("parquet: types warns of what it rounds, and of a name that no record has", async () => {
+  const types = new Map([["v", parseType("float")]]);
   const [, values, warning] = await oneFile([["52.5200066123"], ["0.1"], ["0.123456789012"]], {
-    schema,
+    types,
   });
   assert.equal(values, "52.520008 0.1 0.12345679");
   assert.match(
@@ -114,14 +114,14 @@ Deno.test("parquet: schema warns of what it rounds, and of a name that no record
     /^2 values were rounded in column v, which is a float, such as 52.5200066123/,
   );
   const misspelled = await oneFile([['{"amount":1}']], {
-    schema: new Map([["amuont", parseType("int32")]]),
+    types: new Map([["amuont", parseType("int32")]]),
   });
   assert.match(misspelled[2]!, /^the field amuont was in no record so far; did you mean amount/);
 });
 
-Deno.test("parquet: schema takes an integer in any notation, and warns of a leading zero", async () => {
-  const schema = new Map([["v", parseType("int32")]]);
-  const [, values, warning] = await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { schema });
+Deno.test("parquet: types takes an integer in any notation, and warns of a leading zero", async () => {
+  const types = new Map([["v", parseType("int32")]]);
+  const [, values, warning] = await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { types });
   assert.equal(values, "300 1000 1067");
   assert.match(warning!, /^1 value was stored without a leading 0 or \+ in column v/);
 });
@@ -131,8 +131,8 @@ Deno.test("parquet: in a log of changes, a decimal without a size is a string", 
   assert.deepEqual(values, ["string", '"0.0000000001234"']);
 });
 
-Deno.test("parquet: types: spark writes only what Spark reads", async () => {
-  const options = { types: "spark" };
+Deno.test("parquet: typeSet: spark writes only what Spark reads", async () => {
+  const options = { typeSet: "spark" };
   const uuid = '"123e4567-e89b-12d3-a456-426614174000"';
   for (
     const [json, type] of [[uuid, "uuid"], ['"12:00:00"', "time"], [

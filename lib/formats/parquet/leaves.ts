@@ -15,8 +15,8 @@ import { type Convert, converterOf, DECIMAL_DIGITS, storedType } from "./scalars
 /** Immutable. */
 export type Typed = {
   readonly kind: "typed";
-  /** What has given the type. That of `schema` never changes. */
-  readonly origin: "schema" | "source" | "values";
+  /** What has given the type. That of `types` never changes. */
+  readonly origin: "option" | "source" | "values";
   readonly type: ScalarType;
   readonly convert: Convert;
   /** Of integers and decimals, for when they have to share their column with floats. */
@@ -50,7 +50,7 @@ export function leafOf(given: ScalarType, origin: Typed["origin"], isForSpark: b
 
 /** The column for the values of both. Undefined if there is none. */
 export function withType(leaf: Leaf, given: FieldType, isForSpark: boolean): Leaf | undefined {
-  if (leaf.kind === "typed" && leaf.origin === "schema") return leaf;
+  if (leaf.kind === "typed" && leaf.origin === "option") return leaf;
   const isNested = given.kind === "list" || given.kind === "object";
   const type = isNested ? given : storedType(given, isForSpark);
   if (leaf.kind !== "typed") {
@@ -71,14 +71,14 @@ export function withType(leaf: Leaf, given: FieldType, isForSpark: boolean): Lea
 
 /** The column with a value other than `null`. Undefined if it cannot have it. */
 export function withValue(leaf: Typed, json: string, isForSpark: boolean): Typed | undefined {
-  const next = leaf.origin === "schema" ? leaf : adapt(leaf, json, isForSpark);
+  const next = leaf.origin === "option" ? leaf : adapt(leaf, json, isForSpark);
   return next?.convert(json) === undefined ? undefined : next;
 }
 
 /** `text` follows "3 values were". */
 export type Change = { readonly key: string; readonly text: string };
 
-/** What a type of `schema` does to a value that it takes; undefined for nothing. */
+/** What a type of `types` does to a value that it takes; undefined for nothing. */
 export function changeOf(leaf: Typed, json: string, path: string): Change | undefined {
   const { kind } = leaf.type;
   if (kind !== "integer" && kind !== "decimal" && kind !== "float") return undefined;
@@ -86,8 +86,8 @@ export function changeOf(leaf: Typed, json: string, path: string): Change | unde
   if (!isRounded && !isCode(json)) return undefined;
   const at = `in column ${path}, which is a ${typeName(leaf.type)}, such as ${shortValue(json)}`;
   const text = isRounded
-    ? `rounded ${at}; to keep all digits, give it a decimal type in schema`
-    : `stored without a leading 0 or + ${at}; if they are codes, make it a string in schema`;
+    ? `rounded ${at}; to keep all digits, give it a decimal type in types`
+    : `stored without a leading 0 or + ${at}; if they are codes, make it a string in types`;
   return { key: `${isRounded ? "rounded" : "code"} ${path}`, text };
 }
 

@@ -37,7 +37,7 @@ export class ParquetEncoder implements Encoder {
   readonly #columns: Columns;
   readonly #matcher = new LayoutMatcher();
 
-  /** The names in `schema` that no record has had. */
+  /** The names in `types` that no record has had. */
   readonly #unseen: Set<string>;
 
   constructor(
@@ -45,10 +45,10 @@ export class ParquetEncoder implements Encoder {
     shape: Shape | undefined,
     private readonly notices: OutputNotices,
   ) {
-    const declared = options.schema ?? new Map();
+    const declared = options.types ?? new Map();
     this.#columns = new Columns({
       declared,
-      isForSpark: options.types === "spark",
+      isForSpark: options.typeSet === "spark",
       hasFixedTypes: options.changes === true,
       changed: notices.changed,
     }, shape);
@@ -136,11 +136,11 @@ class OutputFile {
   /** Where they have the value for each column. Of equal names, the last counts. */
   #indexes: ReadonlyMap<GroupColumn, number> = new Map();
 
-  constructor({ fields }: Struct, { compression = "zstd", types }: OutputOptions) {
+  constructor({ fields }: Struct, { compression = "zstd", typeSet }: OutputOptions) {
     const schema: SchemaElement[] = [{ name: "schema", num_children: fields.size }];
     for (const [name, column] of fields) {
       const start = schema.length;
-      const convert = describe(name, column, schema, types === "spark");
+      const convert = describe(name, column, schema, typeSet === "spark");
       const element = schema[start] as SchemaElement;
       const hasFloats = schema.slice(start).some(({ type }) =>
         type === "FLOAT" || type === "DOUBLE"

@@ -303,9 +303,11 @@ class PipelineCompiler {
   ): Processor | undefined {
     const configPath = [...base, builtin];
     const config = this.steps.toConfig(stageType, builtin, options ?? {});
-    if (config === undefined) {
-      const location = { ...document.locationOf(configPath), path: formatPath(configPath) };
-      this.errors.push({ ...location, message: "must be a map of options" });
+    if ("errors" in config) {
+      for (const { option, message } of config.errors) {
+        const path = option === undefined ? configPath : [...configPath, option];
+        this.errors.push({ ...document.locationOf(path), path: formatPath(path), message });
+      }
       return undefined;
     }
     const selector = { ...ANY_SERVICE, serviceName: this.#sourceIdOf(stageType, id) };
@@ -372,8 +374,8 @@ class PipelineCompiler {
     return {
       serviceName: "",
       maxRetries: retry.maxRetries,
-      initialBackoff: retry.backoffMs,
-      maxBackoff: retry.maxBackoffMs,
+      initialBackoff: retry.backoff,
+      maxBackoff: retry.maxBackoff,
       endpoint: undefined,
       keep: dlq?.keep ?? false,
       ...sink,

@@ -426,7 +426,7 @@ spec:
       "a.yaml:6: spec.parallelism: must be an integer from 0 to 4096, got 4097",
       'a.yaml:7: spec.ordering: must be partition or none, got "key"',
       "a.yaml:8: spec.batch.maxRecords: must be an integer from 0 to 10000, got 10001",
-      "a.yaml:8: spec.batch.maxWaitMs: must be an integer from 0 to 60000, got 60001",
+      'a.yaml:8: spec.batch.maxWait: must be a time with its unit, from 0s to 1m, got "60001ms"',
       "a.yaml:9: spec.maxRecordsPerSecond: must be an integer from 0 to 1000000, got 1000001",
     ],
   ],
@@ -521,23 +521,23 @@ const INVALID_PIPELINES: Readonly<
     `${CHAIN}  dlq:
     sink: rejected
     maxRetries: -1
-    retryBackoffMs: 86400001
-    maxRetryBackoffMs: 1.5`,
+    retryBackoff: 86400001ms
+    maxRetryBackoff: 1.5`,
     [
       "b.yaml:11: spec.dlq.maxRetries: must be an integer from 0 to 10000, got -1",
-      "b.yaml:12: spec.dlq.retryBackoffMs: must be an integer from 0 to 86400000, got 86400001",
-      "b.yaml:13: spec.dlq.maxRetryBackoffMs: must be an integer from 0 to 86400000, got 1.5",
+      'b.yaml:12: spec.dlq.retryBackoff: must be a time with its unit, from 0s to 1d, got "86400001ms"',
+      "b.yaml:13: spec.dlq.maxRetryBackoff: must be a time with its unit, from 0s to 1d, got 1.5",
     ],
   ],
   "an initial backoff above its maximum": [
     `${CHAIN}  retry: {backoffMs: 20000}`,
-    ["b.yaml:9: spec.retry.backoffMs: must be at most maxBackoffMs (10000), got 20000"],
+    ["b.yaml:9: spec.retry.backoff: must be at most maxBackoff (10s), got 20s"],
   ],
   "retries in dlq and retry": [
     `${CHAIN}  retry: {maxRetries: 5}\n  dlq: {sink: rejected, maxRetries: 3, retryBackoffMs: 1}`,
     [
       "b.yaml:10: spec.dlq.maxRetries: conflicts with spec.retry; set it only there",
-      "b.yaml:10: spec.dlq.retryBackoffMs: conflicts with spec.retry; set it only there",
+      "b.yaml:10: spec.dlq.retryBackoff: conflicts with spec.retry; set it only there",
     ],
   ],
   "a buffer out of range": [`${CHAIN}  maxBufferedRecords: 1000000001\n  whenFull: drop`, [
@@ -545,7 +545,7 @@ const INVALID_PIPELINES: Readonly<
     'b.yaml:10: spec.whenFull: must be pause or dead_letter, got "drop"',
   ]],
   "a backoff above its maximum": [`${CHAIN}  dlq: {sink: rejected, retryBackoffMs: 40000}`, [
-    "b.yaml:9: spec.dlq.retryBackoffMs: must be at most maxRetryBackoffMs (30000), got 40000",
+    "b.yaml:9: spec.dlq.retryBackoff: must be at most maxRetryBackoff (30s), got 40s",
   ]],
 };
 

@@ -29,7 +29,7 @@ export type ParseResult =
 /** What other tools call a key, for suggestions. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["size", "maxRecords"],
-  ["wait", "maxWaitMs"],
+  ["wait", "maxWait"],
   ["rateLimit", "maxRecordsPerSecond"],
   ["attempts", "maxRetries"],
 ]);

@@ -4,7 +4,8 @@ import { DELIVERY_LIMITS, PIPELINE_LIMITS } from "../../base/mod.ts";
 import { PIPELINE_DEFAULTS } from "../pipeline/mod.ts";
 import { DEFAULT_NAMESPACE } from "./pipeline_id.ts";
 import { DEFINITIONS, INLINE_STEPS, STEP_KEYS } from "./step_schema.ts";
-import { integer, name, stringMap } from "./values.ts";
+import { duration, integer, name, stringMap, withAliases } from "./values.ts";
+import { formatDuration } from "../aliases/mod.ts";
 
 /** Existing manifests may have the second one, which means the same. */
 export const API_VERSIONS = ["conveyor.etl/v1", "conveyor.router/v1"] as const;
@@ -16,52 +17,55 @@ const metadata = z.strictObject({
   annotations: stringMap().describe("As labels; `description` describes the pipeline"),
 });
 
+const BACKOFF: z.ZodType<number, string> = duration(PIPELINE_LIMITS.backoffMs);
+
 /** The defaults are those of the server for pipelines without `retry` and `dlq`. */
 const retry = z.strictObject({
   maxRetries: integer(PIPELINE_LIMITS.retries).default(DELIVERY_LIMITS.retries).describe(
     "Retries of a record before it becomes a dead letter",
   ),
-  backoffMs: integer(PIPELINE_LIMITS.backoffMs).default(DELIVERY_LIMITS.initialBackoffMs).describe(
+  backoff: BACKOFF.prefault(formatDuration(DELIVERY_LIMITS.initialBackoffMs)).describe(
     "Delay before the first retry",
   ),
-  maxBackoffMs: integer(PIPELINE_LIMITS.backoffMs).default(DELIVERY_LIMITS.maxBackoffMs).describe(
+  maxBackoff: BACKOFF.prefault(formatDuration(DELIVERY_LIMITS.maxBackoffMs)).describe(
     "Longest delay between retries",
   ),
-}).refine((it) => it.backoffMs <= it.maxBackoffMs, {
-  path: ["backoffMs"],
-  error: ({ input }) => {
-    const { backoffMs, maxBackoffMs } = input as Record<string, unknown>;
-    return `must be at most maxBackoffMs (${maxBackoffMs}), got ${backoffMs}`;
-  },
+}).superRefine((it, context) => {
+  const message = checkBackoff(it, "maxBackoff");
+  if (message !== undefined) context.addIssue({ code: "custom", path: ["backoff"], message });
 });
 
-const DLQ_RETRY_KEYS = ["maxRetries", "retryBackoffMs", "maxRetryBackoffMs"] as const;
+function checkBackoff(
+  { backoff, maxBackoff }: { readonly backoff: number; readonly maxBackoff: number },
+  limit: string,
+): string | undefined {
+  if (backoff <= maxBackoff) return undefined;
+  return `must be at most ${limit} (${formatDuration(maxBackoff)}), got ${formatDuration(backoff)}`;
+}
+
+const DLQ_RETRY_KEYS = ["maxRetries", "retryBackoff", "maxRetryBackoff"] as const;
 
 const dlq = z.strictObject({
   enabled: z.boolean().default(true).describe("Whether dead letters go to the sink"),
   sink: INLINE_STEPS.receiver.describe("Sink that receives dead letters"),
   keep: z.boolean().default(false).describe("Also stores them, so that they can be replayed"),
   maxRetries: integer(PIPELINE_LIMITS.retries).optional().describe("As `retry.maxRetries`"),
-  retryBackoffMs: integer(PIPELINE_LIMITS.backoffMs).optional().describe("As `retry.backoffMs`"),
-  maxRetryBackoffMs: integer(PIPELINE_LIMITS.backoffMs).optional().describe(
-    "As `retry.maxBackoffMs`",
-  ),
+  retryBackoff: BACKOFF.optional().describe("As `retry.backoff`"),
+  maxRetryBackoff: BACKOFF.optional().describe("As `retry.maxBackoff`"),
 }).superRefine((it, context) => {
-  const { backoffMs, maxBackoffMs } = retryOfDlq(it);
-  if (backoffMs <= maxBackoffMs) return;
-  const message = `must be at most maxRetryBackoffMs (${maxBackoffMs}), got ${backoffMs}`;
-  context.addIssue({ code: "custom", path: ["retryBackoffMs"], message });
+  const message = checkBackoff(retryOfDlq(it), "maxRetryBackoff");
+  if (message !== undefined) context.addIssue({ code: "custom", path: ["retryBackoff"], message });
 });
 
 /** Retries of a pipeline with `dlq` and without `retry`. */
 export function retryOfDlq(
-  { maxRetries = DELIVERY_LIMITS.retries, retryBackoffMs = 100, maxRetryBackoffMs = 30_000 }: {
+  { maxRetries = DELIVERY_LIMITS.retries, retryBackoff = 100, maxRetryBackoff = 30_000 }: {
     readonly maxRetries?: number | undefined;
-    readonly retryBackoffMs?: number | undefined;
-    readonly maxRetryBackoffMs?: number | undefined;
+    readonly retryBackoff?: number | undefined;
+    readonly maxRetryBackoff?: number | undefined;
   },
 ): z.output<typeof retry> {
-  return { maxRetries, backoffMs: retryBackoffMs, maxBackoffMs: maxRetryBackoffMs };
+  return { maxRetries, backoff: retryBackoff, maxBackoff: maxRetryBackoff };
 }
 
 const pipeline = z.strictObject({
@@ -87,8 +91,10 @@ const pipeline = z.strictObject({
   node: integer(Number.MAX_SAFE_INTEGER).default(PIPELINE_DEFAULTS.nodeId).describe(
     "Node that runs the whole pipeline; 0: any",
   ),
-  retry: retry.optional().describe("Retries of a record that fails"),
-  dlq: dlq.optional().describe("Sends dead letters to a sink; without it, the node stores them"),
+  retry: withAliases("retry", retry).optional().describe("Retries of a record that fails"),
+  dlq: withAliases("dlq", dlq).optional().describe(
+    "Sends dead letters to a sink; without it, the node stores them",
+  ),
 }).superRefine((it, context) => {
   for (const [one, several] of [["source", "sources"], ["sink", "sinks"]] as const) {
     if (it[one] === undefined && it[several] === undefined) {

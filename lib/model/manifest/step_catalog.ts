@@ -1,15 +1,18 @@
 import type { FieldError } from "../../base/mod.ts";
 import type { PipelineSpec, StageType } from "../pipeline/mod.ts";
 
+/** An error without `option` concerns the whole step. */
+type OptionError = { readonly option?: string; readonly message: string };
+
 /** The built-in steps that manifests can use. */
 export interface StepCatalog {
   has(role: StageType, builtin: string): boolean;
-  /** Converts the options of a step; undefined if they are not a map. */
+  /** Converts the options of a step to their stored form. */
   toConfig(
     role: StageType,
     builtin: string,
     options: unknown,
-  ): ReadonlyMap<string, string> | undefined;
+  ): ReadonlyMap<string, string> | { readonly errors: readonly OptionError[] };
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;
   /** Errors and warnings of the built-in steps, with paths as those of `validatePipeline`. */

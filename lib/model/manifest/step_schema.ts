@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { closestMatch, issueMessage } from "../../base/config/mod.ts";
 import {
+  manifestNameOf,
   type OptionField,
   STAGE_FIELDS,
   STAGE_OPTIONS,
@@ -10,12 +11,14 @@ import {
 } from "../pipeline/mod.ts";
 import {
   configValue,
+  duration,
   endpoint,
   findInexactNumber,
   integer,
   name,
   stringMap,
   tls,
+  withAliases,
 } from "./values.ts";
 
 const config = z.record(z.string(), configValue).default({}).describe(
@@ -48,18 +51,28 @@ export type GivenOptions = {
 
 type OptionsShape = { [Name in keyof StageOptions]: z.ZodOptional<z.ZodType<GivenOptions[Name]>> };
 
-function schemaOf(option: StageOption | OptionField): z.ZodOptional {
-  if (option.kind === "integer") return integer(option.max).optional();
+function schemaOf(name: string, option: StageOption | OptionField): z.ZodOptional {
+  if (option.kind === "group") return withAliases(name, groupSchema(option.fields)).optional();
   if (option.kind === "enum") return z.enum(option.values).optional();
-  const fields = Object.entries(option.fields).map(([name, field]) => [name, schemaOf(field)]);
-  return z.strictObject(Object.fromEntries(fields)).optional();
+  return (option.durationName ? duration(option.max) : integer(option.max)).optional();
+}
+
+/** Reads the fields by their names in manifests, and returns them by those in a stage. */
+function groupSchema(fields: Readonly<Record<string, OptionField>>): z.ZodType {
+  const entries = Object.entries(fields);
+  const shape = entries.map((
+    [name, field],
+  ) => [manifestNameOf(name, field), schemaOf(name, field)]);
+  return z.strictObject(Object.fromEntries(shape)).transform((given) =>
+    Object.fromEntries(entries.map(([name, field]) => [name, given[manifestNameOf(name, field)]]))
+  );
 }
 
 function shapeOf(isIncluded: (option: StageOption) => boolean): OptionsShape {
   const options = Object.entries<StageOption>(STAGE_OPTIONS).filter(([, o]) => isIncluded(o));
   const schemas = options.map((
     [name, option],
-  ) => [name, schemaOf(option).describe(option.description)]);
+  ) => [name, schemaOf(name, option).describe(option.description)]);
   return Object.fromEntries(schemas) as OptionsShape;
 }
 
@@ -197,5 +210,5 @@ export type InlineStep = z.output<
 export const STEP_KEYS: readonly string[] = [
   ...Object.values(STEP_SHAPES).flatMap(({ shape }) => Object.keys(shape)),
   ...Object.keys(grpc.shape),
-  ...STAGE_FIELDS.flatMap(({ path: [, field] }) => field ?? []),
+  ...STAGE_FIELDS.flatMap((field) => field.path[1] ? manifestNameOf(field.path[1], field) : []),
 ];

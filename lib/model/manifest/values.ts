@@ -1,7 +1,8 @@
 /** Schemas of values in manifests. */
 import * as z from "zod";
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
-import { type Address, formatValue, parseAddress } from "../../base/config/mod.ts";
+import { type Address, expectation, formatValue, parseAddress } from "../../base/config/mod.ts";
+import { explainOldName, formatDuration, parseDuration, toCurrent } from "../aliases/mod.ts";
 
 const NAME =
   `1 to ${MANIFEST_LIMITS.nameBytes} bytes without spaces, slashes or control characters`;
@@ -18,6 +19,29 @@ export const integer = (max: number): z.ZodInt => {
   const error = `must be an integer from 0 to ${max}`;
   return z.int({ error }).min(0, { error }).max(max, { error });
 };
+
+/** A time such as `100ms` or `5s`, as whole milliseconds. */
+export function duration(maxMs: number): z.ZodType<number, string> {
+  const error = `must be a time with its unit, from 0s to ${formatDuration(maxMs)}`;
+  return z.string({ error })
+    .refine((text) => parseDuration(text) <= maxMs, {
+      error: ({ input }) => expectation(error, input),
+      abort: true,
+    })
+    .transform((text) => Math.round(parseDuration(text)));
+}
+
+/** Also accepts the older spellings of the map `scope`. */
+export function withAliases<Output>(scope: string, schema: z.ZodType<Output>): z.ZodType<Output> {
+  return z.preprocess((given, context) => {
+    const value = toCurrent(scope, given);
+    for (const name of Object.keys(Object(value))) {
+      const message = explainOldName(scope, name, value);
+      if (message) context.issues.push({ code: "custom", input: value, path: [name], message });
+    }
+    return value;
+  }, schema);
+}
 
 export const stringMap = (): z.ZodType<Record<string, string>> =>
   z.record(z.string(), z.string()).default({});

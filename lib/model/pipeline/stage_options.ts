@@ -5,7 +5,12 @@
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 
 /** From 0 to `max`. The default is 0. */
-type IntegerField = { readonly kind: "integer"; readonly max: number };
+type IntegerField = {
+  readonly kind: "integer";
+  readonly max: number;
+  /** Set for milliseconds: the name under which a manifest has them, with a unit. */
+  readonly durationName?: string;
+};
 /** The default is the first value. Stored by index: append only. */
 type EnumField = { readonly kind: "enum"; readonly values: readonly [string, ...string[]] };
 export type OptionField = IntegerField | EnumField;
@@ -39,7 +44,7 @@ export const STAGE_OPTIONS = {
     kind: "group",
     fields: {
       maxRecords: { kind: "integer", max: PIPELINE_LIMITS.batchRecords },
-      maxWaitMs: { kind: "integer", max: PIPELINE_LIMITS.batchWaitMs },
+      maxWaitMs: { kind: "integer", max: PIPELINE_LIMITS.batchWaitMs, durationName: "maxWait" },
     },
     isForSources: false,
     description: "records per batch, and how long they wait for a fuller one; 0: 500 records",
@@ -79,6 +84,11 @@ export const STAGE_FIELDS: readonly StageField[] = Object.entries<StageOption>(S
       })
       : [{ ...option, path: [name], wirePath: [snakeCase(name)] }]
   );
+
+/** The name of a field in manifests. */
+export function manifestNameOf(name: string, field: OptionField): string {
+  return field.kind === "integer" ? field.durationName ?? name : name;
+}
 
 export function defaultOf(field: OptionField): OptionValue {
   return field.kind === "enum" ? field.values[0] : 0;

@@ -6,8 +6,8 @@ export type Files = {
   traits: {
     /** Whether the files exist on one machine only. In a cluster, the pipeline must then name its node. */
     readonly isLocal?: boolean;
-    /** Returns the path or pattern that the step reads. A source's path is part of its delivery ids. */
-    readonly inputPath?: (config: Config) => string | undefined;
+    /** Returns the paths or patterns that the step reads. A source's path is part of its delivery ids. */
+    readonly inputPaths?: (config: Config) => readonly string[];
     /** Returns the path that a sink writes, with a sample value for each `${…}`. */
     readonly outputPath?: (config: Config) => string | undefined;
   };

@@ -12,7 +12,7 @@ export type JsonSchema = {
   /** The first feature version that has the option; that of its step by default. */
   readonly since?: number;
   /** What a string is compiled as. */
-  readonly holds?: "expression" | "template";
+  readonly holds?: "expression" | "template" | "duration";
   readonly [keyword: string]: unknown;
 };
 
@@ -108,4 +108,9 @@ export function optionNames(kind: StepKind): string[] {
     pending.push(...Object.values(schema.properties ?? {}), ...schema.anyOf ?? []);
   }
   return names;
+}
+
+/** The JSON types of the values that an option accepts. */
+export function typesOf({ type, anyOf = [] }: JsonSchema): string[] {
+  return [...new Set([...[type ?? []].flat(), ...anyOf.flatMap(typesOf)])];
 }

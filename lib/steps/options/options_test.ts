@@ -111,7 +111,7 @@ Deno.test("a literal password is refused without being repeated", () => {
   const sasl = { username: "me", password: "s3cret" };
   const kafka = { brokers: ["a:1"], topic: "t", sasl };
   assert.deepEqual(errorsOf(kind("source", "kafka"), kafka), [
-    `sasl.password: ${line("password", "KAFKA_PASSWORD")}`,
+    `password: ${line("password", "KAFKA_PASSWORD")}`,
   ]);
   assert.deepEqual(
     errorsOf(kind("sink", "postgres"), { url: "postgres://me@host/db", table: "t" }),
@@ -188,7 +188,7 @@ Deno.test("references, secrets and PEM texts are found in the maps of a stage's 
   const literal = stored({ tls: { ...tls, key: "k" }, sasl: { username: "a", password: "b" } });
   assert.deepEqual(validateOptions(kafka, literal).map(({ path }) => path), [
     "tls.key",
-    "sasl.password",
+    "password",
   ]);
   // A pipeline that was stored with them goes on running.
   const resolved = await resolveOptions(kafka, literal, () => Promise.resolve("text"));

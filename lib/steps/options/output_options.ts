@@ -12,8 +12,8 @@ type Shape = {
   readonly escapeFormulas: z.ZodType<boolean>;
   readonly quoteEmpty: z.ZodType<boolean | undefined>;
   readonly byteOrderMark: z.ZodType<boolean | undefined>;
-  readonly schema: z.ZodType<DeclaredTypes | undefined>;
-  readonly types: z.ZodType<"all" | "spark" | undefined>;
+  readonly types: z.ZodType<DeclaredTypes | undefined>;
+  readonly typeSet: z.ZodType<"all" | "spark" | undefined>;
   readonly compression: z.ZodType<"none" | "gzip" | "zstd" | "snappy" | undefined>;
 };
 
@@ -49,7 +49,7 @@ export function outputOptions(csvSince: number): Shape {
       description:
         "Whether a new CSV file starts with a byte order mark, so that Excel reads UTF-8",
     }),
-    schema: z.record(z.string().min(1), type)
+    types: z.record(z.string().min(1), type)
       .transform((types) =>
         new Map(Object.entries(types).map(([name, it]) => [name, parseType(it)!]))
       )
@@ -57,7 +57,7 @@ export function outputOptions(csvSince: number): Shape {
         since: 4,
         description: "[Types](../formats.md#types-of-columns) of Parquet columns, by field",
       }),
-    types: z.enum(["all", "spark"]).optional().meta({
+    typeSet: z.enum(["all", "spark"]).optional().meta({
       since: 5,
       description: "`spark` writes only [Parquet types that Spark reads](../formats.md#spark)",
     }),
@@ -90,7 +90,7 @@ export function checkOutput(
       "quoteEmpty",
       "byteOrderMark",
     ]),
-    ...needs("parquet", ["schema", "types", ...compression === "snappy" ? ["compression"] : []]),
+    ...needs("parquet", ["types", "typeSet", ...compression === "snappy" ? ["compression"] : []]),
   ];
 }
 

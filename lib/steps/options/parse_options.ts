@@ -19,6 +19,8 @@ import { optionNames } from "./json_schema.ts";
 import { withValueAt } from "./with_value_at.ts";
 import { asReference, type Reference, referenceError } from "./reference.ts";
 import { fromStageConfig } from "./stage_config.ts";
+import { aliasScopeOf, explainOldName, toCurrent } from "../../model/aliases/mod.ts";
+import { isMap } from "./schema.ts";
 
 export type Located = { readonly path: readonly PropertyKey[]; readonly reference: Reference };
 
@@ -73,8 +75,10 @@ export async function resolveOptions(
   }
   const again = parse(kind, resolved);
   if (again.ok) return again.options;
+  // The value of a reference with an old name is now under another one.
+  const hasMoved = references.some(({ path }) => valueAt(again.value, path) === undefined);
   throw new OptionsError(again.issues.flatMap((issue) => {
-    const isSecret = references.some((one) => contains(one, issue.path));
+    const isSecret = hasMoved || references.some((one) => contains(one, issue.path));
     return fieldErrors(kind, issue, again.value, isSecret);
   }));
 }
@@ -95,10 +99,12 @@ export function withShorthand({ shorthand }: StepKind, value: unknown): unknown 
 }
 
 /** A string that the schema does not accept may be JSON, as in a stage's config. */
-function parse(kind: StepKind, value: unknown): Parsed {
+function parse(kind: StepKind, given: unknown): Parsed {
+  const value = toCurrent(aliasScopeOf(kind), given);
   const parsed = kind.options.safeParse(value);
   if (parsed.success) return { ok: true, options: parsed.data, value };
-  const issues = parsed.error.issues.flatMap((issue) => withinUnion(issue, value));
+  const issues = parsed.error.issues.flatMap((issue) => withinUnion(issue, value))
+    .flatMap((issue) => atOldNames(kind, issue, value));
   let decoded = value;
   for (const { path } of issues) {
     const json = parseJson(valueAt(value, path));
@@ -107,12 +113,31 @@ function parse(kind: StepKind, value: unknown): Parsed {
   return decoded === value ? { ok: false, issues, value } : parse(kind, decoded);
 }
 
-/** A union reports one issue for itself. If an alternative fails at a reference, its issues count. */
+/** An old name remains if its value is invalid, or is a reference that is converted once it is resolved. */
+function atOldNames(kind: StepKind, issue: z.core.$ZodIssue, value: unknown): z.core.$ZodIssue[] {
+  if (issue.code !== "unrecognized_keys") return [issue];
+  const scope = [aliasScopeOf(kind), ...issue.path].join(".");
+  return issue.keys.map((key) => {
+    const message = explainOldName(scope, key, valueAt(value, issue.path));
+    if (message === undefined) return { ...issue, keys: [key] };
+    return { code: "custom", path: [...issue.path, key], message };
+  });
+}
+
+/** A union reports one issue for itself. The issues of an alternative count if it fails at a reference, or alone takes a map. */
 function withinUnion(issue: z.core.$ZodIssue, value: unknown): z.core.$ZodIssue[] {
   if (issue.code !== "invalid_union") return [issue];
   const alternatives = issue.errors.map((issues) =>
     issues.flatMap((one) => withinUnion({ ...one, path: [...issue.path, ...one.path] }, value))
   );
+  const ofSameType = alternatives.filter((issues) =>
+    issues.every(({ code, path }) =>
+      code === "unrecognized_keys" || path.length > issue.path.length
+    )
+  );
+  if (ofSameType.length === 1 && isMap({ value: valueAt(value, issue.path) })) {
+    return ofSameType.flat();
+  }
   const isAtReference = ({ path }: z.core.$ZodIssue) =>
     path.length > issue.path.length && asReference(valueAt(value, path)) !== undefined;
   return alternatives.find((issues) => issues.every(isAtReference)) ??

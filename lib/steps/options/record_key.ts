@@ -1,4 +1,4 @@
-/** The option `key` of `dedupe` and `lookup`: an expression, or a list of them. */
+/** The option `key` of `dedupe` and `lookup`: a field or an expression, or a list of them. */
 import * as z from "zod";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import {
@@ -12,6 +12,7 @@ import type { Feature, Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import { readLongNumber } from "./read_text.ts";
 import { jsonExpression } from "./schema.ts";
+import { toKeyExpression } from "../../model/aliases/mod.ts";
 
 export type RecordKey = {
   /** Returns JSON text; an array for a list. */
@@ -28,7 +29,7 @@ export const CONSTANT_KEY = "is the same for every record; write an expression s
   "record.json.id, or a list such as [record.json.a, record.json.b]";
 
 export function recordKey(): z.ZodType<RecordKey> {
-  const error = "must be a CEL expression on the variable `record`, or a list of them";
+  const error = "must be a field or a CEL expression on the variable `record`, or a list of them";
   const item = z.string().meta({ holds: "expression", since: KEY_LISTS_VERSION });
   return z.union([z.string(), z.number(), z.boolean(), z.array(item)], { error })
     .transform((written, context): RecordKey => {
@@ -42,7 +43,7 @@ export function recordKey(): z.ZodType<RecordKey> {
       }
       // Also a list with an invalid item, which stored pipelines can have. `checkRecordKey` names the item.
       const whole = jsonExpression(readLongNumber).safeParse(
-        Array.isArray(written) ? JSON.stringify(written) : written,
+        Array.isArray(written) ? JSON.stringify(written) : toKeyExpression(written),
       );
       if (whole.success) {
         return { evaluate: whole.data, itemCount: undefined, isConstant: isConstant(whole.data) };
@@ -58,7 +59,7 @@ export function checkRecordKey(written: unknown): Finding[] {
   const findings = itemsOf(written)?.flatMap((item, i): Finding[] => {
     const [path, message] = [
       `key[${i}]`,
-      jsonExpression().safeParse(item).error?.issues[0]?.message,
+      jsonExpression().safeParse(toKeyExpression(item)).error?.issues[0]?.message,
     ];
     return message === undefined
       ? checkExpression(path, item)
@@ -89,7 +90,7 @@ export function itemsOf(written: unknown): readonly unknown[] | undefined {
 function compile(item: unknown): Evaluator<string> | undefined {
   if (typeof item === "object") return undefined;
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
-  const compiled = compileJson(String(item), budget, readLongNumber);
+  const compiled = compileJson(toKeyExpression(String(item)), budget, readLongNumber);
   return compiled.ok ? compiled.value : undefined;
 }
 

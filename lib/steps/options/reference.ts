@@ -32,7 +32,9 @@ export function referenceError(reference: Reference): string | undefined {
 
 /** What the option at `path` reads a file for. */
 export function fileUseOf(path: string): FileUse {
-  return /^(registry\.|(http\.)?(oauth2\.)?)tls\.(ca|cert|key)$/.test(path) ? "tls" : "reference";
+  return /^((registry|postgres|mysql)\.|(http\.)?(oauth2\.)?)tls\.(ca|cert|key)$/.test(path)
+    ? "tls"
+    : "reference";
 }
 
 /** Throws StepUnavailableError if the value cannot be read now. */

@@ -8,6 +8,8 @@ import {
   type JsonEvaluator,
   type ReadText,
 } from "../../model/expressions/mod.ts";
+import { expectation } from "../../base/config/mod.ts";
+import { formatDuration, parseDuration } from "../../model/aliases/mod.ts";
 
 const EXPRESSION = "a CEL expression on the variable `record`";
 
@@ -65,18 +67,31 @@ export function integer(min: number, max: number): z.ZodInt {
   return z.int({ error }).min(min, { error }).max(max, { error });
 }
 
-const UNITS_MS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
-const DURATION_PART = /(\d{1,9}(?:\.\d+)?)(ms|[dhms])/g;
-
 /** Such as `90s` or `1h30m`, as milliseconds. */
 export function duration(): z.ZodType<number, string> {
   const error = "must be a time with its unit, such as 90s, 10m, 24h or 7d";
-  const toMs = (text: string) =>
-    [...text.matchAll(DURATION_PART)]
-      .reduce((sum, [, count, unit]) => sum + Number(count) * UNITS_MS[unit as "s"], 0);
+  return z.string({ error }).refine((text) => parseDuration(text) > 0, { error })
+    .transform(parseDuration).meta({ holds: "duration" });
+}
+
+/** A duration with limits, as whole milliseconds. */
+export function durationBetween(minMs: number, maxMs: number): z.ZodType<number, string> {
+  const range = `from ${formatDuration(minMs)} to ${formatDuration(maxMs)}`;
+  const error = `must be a time with its unit, ${range}`;
+  const toMs = (text: string): number => Math.round(parseDuration(text));
   return z.string({ error })
-    .refine((text) => text.replaceAll(DURATION_PART, "") === "" && toMs(text) > 0, { error })
-    .transform(toMs);
+    .refine((text) => toMs(text) >= minMs && toMs(text) <= maxMs, {
+      error: ({ input }) => expectation(error, input),
+    })
+    .transform(toMs).meta({ holds: "duration" });
+}
+
+/** The option `key` of a sink: one name or a list of names, as a list. */
+export function keyNames(name: z.ZodString): z.ZodType<string[], string | string[] | undefined> {
+  const error = "must be a name, or a list of names";
+  // A stage stores a list as JSON, which is decoded only if it does not pass as a name.
+  const one = name.refine((text) => !/^\s*[[{]/.test(text), { error });
+  return z.union([one, z.array(name)], { error }).default([]).transform((names) => [names].flat());
 }
 
 /** At least one entry. */

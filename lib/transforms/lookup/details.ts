@@ -5,7 +5,7 @@ const LIMITS = STEP_LIMITS;
 /** The page of `lookup`, below the table of its options. */
 export const DETAILS: string =
   `Give one of \`file\`, \`postgres\`, \`mysql\`, \`sqlite\` and \`http\`. For a key of several columns, write two lists:
-\`column: [country, zip]\` and \`key: [record.json.country, record.json.zip]\`. A null key is a miss. A record that lacks the
+\`column: [country, zip]\` and \`key: [country, zip]\`. A null key is a miss. A record that lacks the
 key's field becomes a dead letter; to make that a miss, write \`key: 'has(record.json.customer) ? record.json.customer : null'\`.
 
 ## A database
@@ -15,19 +15,20 @@ steps:
   - lookup:
       sqlite: { path: shop.db, query: "select sku, name, price from items where is_active" }
       column: sku
-      key: record.json.sku
+      key: sku
       into: item
       missing: null
   - flatten: {} # makes item_sku, item_name and item_price
 \`\`\`
 
-| Option           | Description                                                                                       |
-| ---------------- | ------------------------------------------------------------------------------------------------- |
-| \`url\`            | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference     |
-| \`path\`           | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it         |
-| \`table\`          | a table or view                                                                                   |
-| \`query\`          | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key         |
-| \`serverSettings\` | whether a query or view runs in [the server's time zone](../export.md#time-zones), and not in UTC |
+| Option                        | Description                                                                                       |
+| ----------------------------- | ------------------------------------------------------------------------------------------------- |
+| \`url\`                         | for [\`postgres\`](postgres.md) and [\`mysql\`](mysql.md); with a password it must be a reference     |
+| \`username\`, \`password\`, \`tls\` | [login](README.md#logins) for \`postgres\` and \`mysql\`                                              |
+| \`path\`                        | for \`sqlite\`: the database file. In a cluster, every node that runs the pipeline needs it         |
+| \`table\`                       | a table or view                                                                                   |
+| \`query\`                       | a \`select\` in place of \`table\`. It returns \`column\` too, and has no condition for the key         |
+| \`serverSettings\`              | whether a query or view runs in [the server's time zone](../export.md#time-zones), and not in UTC |
 
 The step sends one statement for the distinct keys of a batch that are not in the cache. \`column\` needs an index; without
 one, each statement scans the table, and with SQLite the node does nothing else meanwhile. The statement runs in a read-only transaction, so a query that
@@ -65,13 +66,14 @@ steps:
       into: item
 \`\`\`
 
-| Option                                  | Description                                                |
-| --------------------------------------- | ---------------------------------------------------------- |
-| \`url\`                                   | address with \`\${…}\` for the key, in its path or query      |
-| \`body\`                                  | expression for JSON, such as \`'{"sku": record.json.sku}'\`  |
-| \`method\`                                | \`GET\`, \`POST\` or \`PUT\`; \`POST\` with \`body\`, else \`GET\`     |
-| \`headers\`, \`oauth2\`, \`tls\`, \`timeoutMs\` | as in the [\`http\` sink](http.md#sink)                      |
-| \`concurrency\`                           | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
+| Option                                | Description                                                |
+| ------------------------------------- | ---------------------------------------------------------- |
+| \`url\`                                 | address with \`\${…}\` for the key, in its path or query      |
+| \`body\`                                | expression for JSON, such as \`'{"sku": record.json.sku}'\`  |
+| \`method\`                              | \`GET\`, \`POST\` or \`PUT\`; \`POST\` with \`body\`, else \`GET\`     |
+| \`headers\`, \`oauth2\`, \`tls\`, \`timeout\` | as in the [\`http\` sink](http.md#sink)                      |
+| \`username\`, \`password\`                | [login](README.md#logins)                                  |
+| \`concurrency\`                         | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
 The step sends one request for each distinct URL and body of a batch that is not in the cache. It can repeat a request, so
 that must change nothing. Each value in the URL is percent-encoded, so it
@@ -102,7 +104,7 @@ Each node keeps the answers of a database or an API in memory. The cache never h
   } | keys that are kept; 0 turns the cache off                                   |
 | \`maxBytes\`        | ${
     LIMITS.lookupCacheBytes / MIB
-  } MiB  | memory that they may take, as a number of bytes                             |
+  } MiB  | memory that they may take, such as \`100MB\`                                  |
 | \`ttl\`             | \`${
     LIMITS.lookupTtlMs / 1_000
   }s\`   | lifetime of an answer, so a record can get a row as it was that long ago    |
@@ -128,7 +130,7 @@ reach the target, and \`verify\` compares all columns but \`into\`. Set \`missin
 
 \`\`\`yaml
 steps:
-  - lookup: { file: countries.csv, column: code, key: record.json.country, into: country_info }
+  - lookup: { file: countries.csv, column: code, key: country, into: country_info }
 \`\`\`
 
 The file is read as by the [file source](file.md#formats), so values from CSV are strings. Two strings are

@@ -18,14 +18,20 @@ import { asReference } from "../../steps/options/reference.ts";
 import { duration, field, integer, isMap } from "../../steps/options/schema.ts";
 import type { Feature, Finding, Written } from "../../steps/step.ts";
 import type { CacheLimits } from "./answer_cache.ts";
+import { size } from "../../steps/options/output_options.ts";
 
 const FORMAT_OPTIONS = formatOptions({ skipRows: 4, delimiter: 4, columns: 4, header: 4 });
+
+const CACHE_SIZE: z.ZodType<number> = size().refine(
+  (bytes) => bytes <= STEP_LIMITS.lookupCacheBytesMax,
+  { error: `must be at most ${STEP_LIMITS.lookupCacheBytesMax} bytes` },
+);
 
 const CACHE = z.strictObject({
   maxKeys: integer(0, STEP_LIMITS.lookupCacheKeysMax).optional().meta({
     description: "Keys whose answers are kept; 0 turns the cache off",
   }),
-  maxBytes: integer(1, STEP_LIMITS.lookupCacheBytesMax).optional().meta({
+  maxBytes: CACHE_SIZE.optional().meta({
     description: "Memory that the answers may take",
   }),
   ttl: duration().optional().meta({ description: "Lifetime of an answer, such as `10m`" }),
@@ -44,7 +50,7 @@ const COMMON_OPTIONS = z.strictObject({
     }),
   key: recordKey().optional().meta({
     description:
-      "Expression for the key of a record, or a list with one for each column; required with `column`",
+      "Field or expression for the key of a record, or a list with one for each column; required with `column`",
   }),
   into: field().meta({ description: "Field that gets the row, as an object" }),
   missing: z.union([z.enum(["dead_letter", "null"]), z.null()], {
@@ -143,13 +149,16 @@ function namesOf(column: unknown): readonly string[] | undefined {
   return items?.length && items.every((item) => typeof item === "string") ? items : undefined;
 }
 
-export function findNewerValues({ key, column, format }: Written): Feature[] {
+export function findNewerValues({ key, column, format, cache }: Written): Feature[] {
+  const { maxBytes } = Object(cache);
+  const hasUnit = typeof maxBytes === "string" && /\D/.test(maxBytes);
   const names = [
     ...namesOf(column) ? ["column as a list"] : [],
     ...typeof format === "string" && !/^(json|[ct]sv)$/.test(format) ? [`format: ${format}`] : [],
   ];
   return [
     ...newerKeyValues(key),
+    ...hasUnit ? [{ name: "cache.maxBytes with a unit", since: 8 }] : [],
     ...newerFormat({ format }, 4),
     ...names.map((name) => ({ name, since: 4 })),
   ];

@@ -2,13 +2,14 @@
 import * as z from "zod";
 import { isMap } from "../../steps/options/schema.ts";
 import type { ServerSettings } from "../../steps/options/server_settings.ts";
+import type { ServerOptions } from "../../steps/login_options.ts";
 
 export type TableOptions = {
   readonly table?: string | undefined;
   readonly query?: string | undefined;
 };
 
-export type ServerTableOptions = TableOptions & ServerSettings & { readonly url: string };
+export type ServerTableOptions = TableOptions & ServerSettings & ServerOptions;
 
 /** `place`: the options that name the database. */
 export function tableOptions<Place extends z.ZodRawShape>(

@@ -53,6 +53,7 @@ export const API: Layers = {
     purpose: "What takes several gRPC calls, for commands and the HTTP API",
     folders: [
       "base",
+      "model/aliases",
       "model/manifest",
       "model/pipeline",
       "steps",

@@ -75,6 +75,7 @@ export const APP: Layers = {
       "base/credentials",
       "base/https",
       "base/protobuf",
+      "model/aliases",
       "model/manifest",
       "model/pipeline",
       "model/record",

@@ -139,6 +139,7 @@ export const ENGINE: Layers = {
     folders: [
       "base",
       "base/config",
+      "model/aliases",
       "model/expressions",
       "model/pipeline",
       "model/record",

@@ -16,9 +16,13 @@ export const MODEL: Layers = {
     folders: ["base", "model/expressions"],
     packages: ["node:crypto"],
   }),
+  "model/aliases": pure({
+    purpose: "The older spellings of options, in which pipelines are stored",
+    folders: ["base"],
+  }),
   "model/manifest": pure({
     purpose: "Pipelines as YAML files",
-    folders: ["base", "base/config", "model/pipeline"],
+    folders: ["base", "base/config", "model/aliases", "model/pipeline"],
     packages: ["yaml", "zod"],
   }),
   "model/record": pure({

@@ -10,6 +10,7 @@ export const BELOW_STEPS: readonly string[] = [
   "base/credentials",
   "base/https",
   "base/protobuf",
+  "model/aliases",
   "model/expressions",
   "model/pipeline",
   "model/record",
@@ -29,6 +30,7 @@ export const STEP_HELPERS: readonly string[] = [
   "job.ts",
   "lines.ts",
   "loads.ts",
+  "login_options.ts",
   "missing_fields.ts",
   "names.ts",
   "numbering.ts",
@@ -55,7 +57,7 @@ export const STEPS: Layers = {
       options: { purpose: "Validation of options, references to secrets", folders: ["plan"] },
       plan: { purpose: "What a job will do, decided before its first row", folders: [] },
       servers: {
-        purpose: "Logins, connections, answers per record, streams",
+        purpose: "Connections, answers per record, streams",
         folders: ["options"],
       },
       places: { purpose: "The steps for the paths and URLs of `copy`", folders: ["options"] },
@@ -63,6 +65,7 @@ export const STEPS: Layers = {
     shared: [
       "in_slices.ts",
       "job.ts",
+      "login_options.ts",
       "names.ts",
       "source_run.ts",
       "step.ts",

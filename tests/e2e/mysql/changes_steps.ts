@@ -85,7 +85,7 @@ export async function testChangesSource(t: Deno.TestContext, server: TestMysql):
   await t.step("a limit of the server on the time of statements cuts no read", async () => {
     const name = isMysql ? "max_execution_time" : "max_statement_time";
     await run(`set global ${name} = 100000`);
-    using database = new Database(url, 1, testContext());
+    using database = new Database({ url }, 1, testContext());
     const wait = { signal: new AbortController().signal };
     const [[limit] = []] = await database.use(wait, ({ rows }) => rows(`select @@${name}`))
       .finally(() => run(`set global ${name} = 0`));

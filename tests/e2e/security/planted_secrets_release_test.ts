@@ -177,7 +177,7 @@ function casesOf(kind: StepKind, places: Places): Case[] {
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
 function* variantsOf({ options }: Case): Generator<unknown> {
   yield options;
-  const { registry, signature, cursor, body, exclude, path } = Object(options);
+  const { registry, signature, cursor, body, exclude, path, brokers } = Object(options);
   if (exclude && path) yield { ...options as object, path: join(path, "../../*.csv") };
   if (body?.action) yield { ...options as object, batch: "lines" };
   if (body?.envelope) yield { ...options as object, batch: "json" };
@@ -189,7 +189,9 @@ function* variantsOf({ options }: Case): Generator<unknown> {
     yield { ...options as object, registry: { username: OTHER, ...registry, tls: pair } };
     yield { ...options as object, registry: { schema: OTHER, keySchema: OTHER, ...registry } };
   }
-  for (const path of [["tls"], ["oauth2", "tls"], ["http", "tls"], ["http", "oauth2", "tls"]]) {
+  if (brokers) yield { username: OTHER, password: OTHER, ...options as object };
+  for (const parent of [[], ["oauth2"], ["http"], ["http", "oauth2"], ["postgres"], ["mysql"]]) {
+    const path = [...parent, "tls"];
     const tls = path.reduce((value, name) => value?.[name], Object(options));
     // The header of the example excludes `oauth2`.
     const { headers: _headers, ...others } = Object(options);
@@ -211,7 +213,7 @@ function* variantsOf({ options }: Case): Generator<unknown> {
   }
   yield { ...whole, replace: true };
   const { every: _every, keep: _keep, ...single } = whole;
-  yield { ...single, format: "xlsx", replace: true, ...single.bucket ? { key: "a.xlsx" } : {} };
+  yield { ...single, format: "xlsx", replace: true, ...single.bucket ? { object: "a.xlsx" } : {} };
 }
 
 function manifestOf(id: string, { role, name }: StepKind, options: unknown, dir: string): string {

@@ -4,6 +4,7 @@ import { asLiteral, type Origin, type Target, type WrittenStep } from "../../../
 import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
 import type { CopyRequest } from "./request.ts";
+import { aliasScopeOf, toCurrent } from "../../../model/aliases/mod.ts";
 
 type Options = WrittenStep["options"];
 
@@ -36,7 +37,8 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   try {
     const sink = target.stepFor(table, request.existing, request.write);
     const isCsv = merge(sink.options, request.write).format === "csv";
-    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, request.write);
+    const own = toCurrent(aliasScopeOf({ role: "sink", name: sink.name }), request.write);
+    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, own);
     return { source, sink: { name: sink.name, options: written } };
   } catch (error) {
     throw explainFor("TO", error);
@@ -44,12 +46,13 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
 }
 
 export function manifestOf({ source, sink }: CopySteps): unknown {
+  const read = toCurrent(aliasScopeOf({ role: "source", name: source.name }), source.options);
   return {
     apiVersion: "conveyor.etl/v1",
     kind: "Pipeline",
     metadata: { name: "copy" },
     spec: {
-      source: { id: "from", [source.name]: source.options },
+      source: { id: "from", [source.name]: read },
       sink: { id: "to", [sink.name]: sink.options },
     },
   };

@@ -11,7 +11,7 @@ import {
   type SourceContext,
   type SourceStep,
 } from "../../../steps/step.ts";
-import { type FilePattern, patternOf } from "../file_pattern.ts";
+import { type FilePattern, pathOf, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodeUnread, lastChangeOf } from "../file_position.ts";
 import { TableWarnings } from "../find_tables.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
@@ -48,7 +48,8 @@ export class LogSource implements SourceStep {
   }
 
   async partitions(): Promise<readonly number[]> {
-    const { options: { path }, context } = this;
+    const { context } = this;
+    const path = pathOf(this.options);
     const { logs, firstRun } = this.#shared;
     const pattern = this.#pattern;
     const matched = await pattern?.match() ?? this.#matched ?? [path];

@@ -3,7 +3,7 @@ import { resolve } from "@std/path";
 import type { Message } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { sleep } from "../../../base/wait.ts";
-import { type FilePattern, isPattern, patternOf } from "../file_pattern.ts";
+import { type FilePattern, isPattern, pathOf, patternOf } from "../file_pattern.ts";
 import { isReadToEnd, isUnfinished, lastChangeOf } from "../file_position.ts";
 import { TableWarnings } from "../find_tables.ts";
 import { PathColumns } from "../../../formats/path_columns.ts";
@@ -58,6 +58,7 @@ type Shared = {
 
 export class FileSource implements SourceStep {
   readonly #shared: Shared;
+  readonly #path: string;
   readonly #pattern: FilePattern | undefined;
   readonly #pathColumns: PathColumns;
   readonly #tables: TableWarnings;
@@ -78,6 +79,7 @@ export class FileSource implements SourceStep {
     private readonly context: SourceContext<"forgetsPartitions">,
   ) {
     const { path } = options;
+    this.#path = pathOf(options);
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
@@ -98,10 +100,10 @@ export class FileSource implements SourceStep {
   async partitions(signal: AbortSignal): Promise<readonly number[]> {
     const skipsExisting = this.options.since === "latest";
     if (this.#pattern === undefined) {
-      if (this.#partitions === undefined) await this.#tables.check([this.options.path]);
-      const isFile = this.#partitions === undefined && !isStandardInput(this.options.path);
-      if (isFile && skipsExisting) await this.#firstRun.onListed([this.options.path]);
-      if (isFile) await this.#survey([this.options.path], signal);
+      if (this.#partitions === undefined) await this.#tables.check([this.#path]);
+      const isFile = this.#partitions === undefined && !isStandardInput(this.#path);
+      if (isFile && skipsExisting) await this.#firstRun.onListed([this.#path]);
+      if (isFile) await this.#survey([this.#path], signal);
       return this.#partitions ??= ONLY_PARTITION;
     }
     if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
@@ -126,17 +128,17 @@ export class FileSource implements SourceStep {
       ),
     );
     const shared = this.#shared;
-    if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.options.path;
+    if (matched.length > 0 || shared.running.size > 0) shared.matchedPattern = this.#path;
     const { mode, status } = this.context;
     const expectsMore = !endsWithInput(mode) || skipsExisting;
     const canBeEmpty = expectsMore && this.#pattern.changedMs !== undefined;
-    if (shared.matchedPattern !== this.options.path && unfinished.size === 0 && !canBeEmpty) {
-      throw new PermanentError(`${this.options.path} matches no file`);
+    if (shared.matchedPattern !== this.#path && unfinished.size === 0 && !canBeEmpty) {
+      throw new PermanentError(`${this.#path} matches no file`);
     }
     if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
       shared.hasFewerRuns = false;
       this.#matched = matched;
-      this.#paths = toPartitions(this.options.path, matched, shared.running, status);
+      this.#paths = toPartitions(this.#path, matched, shared.running, status);
       const marker = skipsExisting ? [MARKER_PARTITION] : [];
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished, ...marker])];
       shared.turns?.add(this.#paths.values());
@@ -177,19 +179,19 @@ export class FileSource implements SourceStep {
       });
     }
     const { standardInput } = context.mode.job ?? {};
-    if (isStandardInput(options.path) && standardInput !== undefined) {
+    if (isStandardInput(this.#path) && standardInput !== undefined) {
       const format = { ...options, name: "" };
       signal.addEventListener("abort", () => standardInput.close());
       return await readStandardInput(standardInput, format, context, from, push);
     }
     const isMatch = this.#pattern !== undefined;
-    const isLater = options.since === "latest" && !this.#firstRun.findExisting(options.path)?.size;
+    const isLater = options.since === "latest" && !this.#firstRun.findExisting(this.#path)?.size;
     if (!isMatch && isLater) this.#firstRun.mark(read);
     if (isMatch && !this.#paths.has(partition)) await this.partitions(signal);
     const unread = new UnreadInput(partition, from, context, progress);
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
     this.#unfinished?.delete(partition);
-    const name = isMatch ? this.#paths.get(partition) : this.options.path;
+    const name = isMatch ? this.#paths.get(partition) : this.#path;
     if (name === undefined) return;
     const readNew = async (own: PartitionRead): Promise<void> => {
       const isDone = this.#finished.has(name) && await this.#isReadToEnd(name, from?.position);
@@ -295,7 +297,7 @@ export class FileSource implements SourceStep {
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */
   async #runRemoved(partition: number, unread: UnreadInput, signal: AbortSignal): Promise<void> {
     if (unread.exists && !await unread.isElsewhere()) {
-      const { name = `a file that matched ${this.options.path}` } = unread.file;
+      const { name = `a file that matched ${this.#path}` } = unread.file;
       await unread.reportVanished(
         `${name} was removed before its end was read; put it there again to deliver the rest`,
       );

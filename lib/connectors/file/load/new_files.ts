@@ -21,7 +21,7 @@ import {
   PermanentError,
   type StepContext,
 } from "../../../steps/step.ts";
-import { isPattern, patternOf } from "../file_pattern.ts";
+import { isPattern, pathOf, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodePending, decodeUnread, isUnfinished } from "../file_position.ts";
 import { SETTLE_MS } from "../file_reading.ts";
 import { TableWarnings } from "../find_tables.ts";
@@ -51,13 +51,15 @@ async function listFiles(
   signal: AbortSignal,
 ): Promise<Listing> {
   const pattern = patternOf(options, context);
-  const paths = await pattern?.match() ?? [options.path];
+  const paths = await pattern?.match() ?? [pathOf(options)];
   const onEmpty = (): never => {
-    throw new PermanentError(`${options.path} ${pattern ? "matches no file" : "does not exist"}`);
+    throw new PermanentError(
+      `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`,
+    );
   };
   await new TableWarnings(context).check(paths);
   const stat = new QuickStat();
-  const folder = folderOf(options.path);
+  const folder = folderOf(pathOf(options));
   const files: ListedFile[] = [];
   let state: FileInfo | undefined;
   for (const path of paths) {

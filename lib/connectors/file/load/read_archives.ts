@@ -12,7 +12,7 @@ import {
 } from "../../../formats/files/whole_files.ts";
 import { FileError } from "../../../formats/file_text.ts";
 import { type PartitionRead, PermanentError, type StepContext } from "../../../steps/step.ts";
-import { type FileChoice, patternOf } from "../file_pattern.ts";
+import { type FileChoice, pathOf, patternOf } from "../file_pattern.ts";
 import { NAME as STANDARD_INPUT_NAME, partsOf } from "./read_standard_input.ts";
 
 type Options = WholeOptions & EntryRules & FileChoice;
@@ -46,7 +46,7 @@ async function* openArchives(
   context: StepContext,
   signal: AbortSignal,
 ): AsyncGenerator<WholeFile & { readonly release: () => void }> {
-  const { path } = choice;
+  const path = pathOf(choice);
   const { mode, files } = context;
   const { standardInput } = mode.job ?? {};
   if (isStandardInput(path) && standardInput !== undefined) {

@@ -26,7 +26,7 @@ export async function fetchFile(
   context: StepContext,
   signal: AbortSignal,
 ): Promise<Download> {
-  const limit = { signal, limitMs: options.timeoutMs };
+  const limit = { signal, limitMs: options.timeout };
   const answered = await requestFile(options, context, limit);
   const { response: { headers }, url } = answered;
   const name = fileNameOf(new URL(options.url), url, headers);

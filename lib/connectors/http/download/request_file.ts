@@ -4,17 +4,15 @@ import { sleep } from "../../../base/wait.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { answerOf, exchange, type Limit, locationOf } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
-import type { TlsOptions } from "../../../steps/tls_option.ts";
 import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { REDIRECTS, withoutUnpacking } from "../poll/page_fetch.ts";
-import { userOf, withoutUser } from "../poll/page_request.ts";
+import { loginHeader, withoutUser } from "../login.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
-export type DownloadOptions = {
-  readonly url: string;
+export type DownloadOptions = ServerOptions & {
   readonly headers: Readonly<Record<string, string>>;
-  readonly tls?: TlsOptions | undefined;
-  readonly timeoutMs: number;
+  readonly timeout: number;
   readonly format?: string | undefined;
   readonly encoding?: string | undefined;
 };
@@ -66,7 +64,7 @@ async function request(
   let url = first;
   for (let count = 0; count <= pollRedirects; count++) {
     const isOwn = url.origin === first.origin;
-    const headers = isOwn ? mergeHeaders(userOf(options.url), options.headers) : new Headers();
+    const headers = isOwn ? mergeHeaders(loginHeader(options), options.headers) : new Headers();
     const init = { headers: withoutUnpacking(headers) };
     const response = await exchange(
       client,
@@ -106,7 +104,7 @@ function describeStatus(
     : message.slice(0, 300);
   if (status === 401 || status === 403) {
     return isOwn
-      ? { text: `${answer}; check the login in the URL, or set headers`, options: [["headers"]] }
+      ? { text: `${answer}; check the login, or set headers`, options: [["headers"]] }
       : `${answer}; credentials do not follow a redirect to another host, so use its URL if it needs them`;
   }
   const isTransient = status >= 500 || status === 202;

@@ -13,12 +13,15 @@ import { readWholeFiles, requireWholeJob } from "../../../formats/files/whole_fi
 import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
 import { HTTP_URL } from "../url_template.ts";
 import { fetchFile } from "./fetch_file.ts";
+import { checkLogin } from "../login.ts";
 
 const OPTIONS = z.strictObject({
   url: HTTP_URL.meta({ description: "URL of the file" }),
   headers: REQUEST_OPTIONS.headers,
+  username: REQUEST_OPTIONS.username,
+  password: REQUEST_OPTIONS.password,
   tls: REQUEST_OPTIONS.tls,
-  timeoutMs: REQUEST_OPTIONS.timeoutMs.meta({
+  timeout: REQUEST_OPTIONS.timeout.meta({
     description: "Time for the server to answer, and to send each part of the file",
   }),
   unzip: UNZIP,
@@ -41,7 +44,7 @@ The file has the last part of the URL's path as its name. If that has no known e
 Text that is not UTF-8 is read in the charset of the response. If the server accepts no connection, or answers 408, 425, 429 or
 502 to 504, the job waits for up to \`--timeout\`.
 
-Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login of the URL.
+Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login.
 \`HTTPS_PROXY\`, \`HTTP_PROXY\` and \`NO_PROXY\` apply.`,
   example: 'download: { url: "https://example.com/orders.csv", detectTypes: true }',
   shorthand: "url",
@@ -49,6 +52,7 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
   options: OPTIONS,
   check: (written) => [
     ...checkHeaders(written),
+    ...checkLogin(written),
     ...checkRequestTls(written),
     ...checkFileDialect(written),
     ...checkTyping(written),

@@ -9,6 +9,7 @@ import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from 
 import { checkOAuth2 } from "../oauth2.ts";
 import { urlTemplate } from "../url_template.ts";
 import { HttpFinder } from "./http_finder.ts";
+import { checkLogin } from "../login.ts";
 
 const OPTIONS = z.strictObject({
   url: urlTemplate().meta({
@@ -40,6 +41,7 @@ export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
     ...checkExpression("body", written.body),
     ...checkLiteral("body", written.body),
     ...checkHeaders(written),
+    ...checkLogin(written),
     ...checkRequestTls(written),
     ...checkOAuth2(written),
   ],

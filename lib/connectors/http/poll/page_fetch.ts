@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
 import type { HttpClient } from "../../../steps/http_client.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
-import { type PageRequest, withoutUser } from "./page_request.ts";
+import { type PageRequest } from "./page_request.ts";
 import {
   answerOf,
   exchange,
@@ -15,6 +15,7 @@ import {
 } from "../../../steps/http_request.ts";
 import type { AccessTokens } from "../access_tokens.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { withoutUser } from "../login.ts";
 
 export type PageResponse = {
   /** After redirections. */

@@ -92,7 +92,7 @@ export class PageReader {
           throw new PermanentError(message);
         }
         const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
-        const ownMs = Math.min(retryMs, Math.max(this.options.intervalMs, 10 * MIN_RETRY_MS));
+        const ownMs = Math.min(retryMs, Math.max(this.options.interval, 10 * MIN_RETRY_MS));
         this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
         status.report({ kind: "wait", key: "request", text: message });
       }
@@ -101,7 +101,7 @@ export class PageReader {
 
   /** Throws StepUnavailableError. */
   async readOnce<T>(request: PageRequest, parse: (it: PageResponse) => Work<T>): Promise<T> {
-    const { options: { url, timeoutMs }, context, signal } = this;
+    const { options: { url, timeout }, context, signal } = this;
     const { clock, timers, status } = context;
     const { host, origin } = new URL(url);
     for (let leftMs; (leftMs = this.#pausedUntil - clock.monotonic()) > 0;) {
@@ -115,7 +115,7 @@ export class PageReader {
       );
     }
     const api = { origin, client: this.#client, tokens: this.#tokens };
-    const response = await fetchPage(request, api, context, { signal, limitMs: timeoutMs })
+    const response = await fetchPage(request, api, context, { signal, limitMs: timeout })
       .catch((error: unknown) => {
         if (error instanceof PageError) this.#pausedUntil = clock.monotonic() + error.pauseMs;
         throw error instanceof PermanentError ? new PageError(error.message, "none") : error;

@@ -7,6 +7,7 @@ import { mergeHeaders } from "../headers.ts";
 import { type PollOptions, visitLeaves } from "./poll_options.ts";
 import { parsePollTemplate, renderJson, renderText, type Variables } from "./poll_template.ts";
 import { URL_SEGMENT } from "../url_template.ts";
+import { loginHeader, withoutUser } from "../login.ts";
 
 /** Names a page. */
 export type PageCursor =
@@ -27,11 +28,6 @@ export type PageRequest = {
 };
 
 const FORM = /^application\/x-www-form-urlencoded/i;
-
-/** `fetch` would send these as credentials. */
-export function withoutUser(url: URL | string): URL {
-  return Object.assign(new URL(url), { username: "", password: "", hash: "" });
-}
 
 /** The texts of `url` and `body` in which `${…}` counts, by the paths of their options. */
 export function templatesIn({ url, body }: { url?: unknown; body?: unknown }): [string, string][] {
@@ -95,7 +91,7 @@ function firstRequest(options: PollOptions, variables: Variables): PageRequest {
         ? "application/json"
         : `${accepted[format] ?? "application/octet-stream"}, */*;q=0.5`,
       ...body !== undefined && { "content-type": "application/json" },
-      ...userOf(options.url),
+      ...loginHeader(options),
     }, options.headers);
     return { url, method: options.method ?? (body === undefined ? "GET" : "POST"), headers, body };
   } catch (error) {
@@ -132,15 +128,4 @@ function withValue(
       return rest;
     }
   }
-}
-
-/** The header for the login of a URL. */
-export function userOf(url: string): Record<string, string> {
-  const { username, password } = new URL(url);
-  if (username === "" && password === "") return {};
-  const user = `${username}:${password}`.replaceAll(
-    /%([\da-f]{2})/gi,
-    (_, hex) => String.fromCharCode(parseInt(hex, 16)),
-  );
-  return { authorization: `Basic ${btoa(user)}` };
 }

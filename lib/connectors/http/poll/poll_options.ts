@@ -4,7 +4,14 @@ import { FORMAT_NAMES } from "../../../formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { formatOptions } from "../../../formats/options/format_options.ts";
 import { asReference } from "../../../steps/options/reference.ts";
-import { duration, encoding, field, integer, isMap } from "../../../steps/options/schema.ts";
+import {
+  duration,
+  durationBetween,
+  encoding,
+  field,
+  integer,
+  isMap,
+} from "../../../steps/options/schema.ts";
 import { HEADER_NAME, REQUEST_OPTIONS } from "../headers.ts";
 import { isStart } from "./since.ts";
 import { HTTP_URL } from "../url_template.ts";
@@ -66,7 +73,7 @@ export const POLL_OPTIONS = z.strictObject({
   items: path().prefault(PAYLOAD).meta({
     description: "Field of the response with the list of records; `.` is the response itself",
   }),
-  intervalMs: integer(10, 7 * 86_400_000).default(60_000).meta({
+  interval: durationBetween(10, 7 * 86_400_000).prefault("1m").meta({
     description: "Polling interval",
   }),
   next: path().optional().meta({

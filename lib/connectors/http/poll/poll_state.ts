@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { SourceContext } from "../../../steps/step.ts";
-import { FIRST, type PageCursor, requestFor, templatesIn, withoutUser } from "./page_request.ts";
+import { FIRST, type PageCursor, requestFor, templatesIn } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { type Hidden, identify, OptionWords } from "./poll_identity.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -10,6 +10,7 @@ import { NOTHING_SEEN, PollPositions, type Seen, STORED_CHARS } from "./poll_pos
 import type { Known, Scan } from "./poll_scan.ts";
 import { parsePollTemplate } from "./poll_template.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { withoutUser } from "../login.ts";
 
 export type PollState = {
   readonly place: PageCursor;

@@ -72,7 +72,7 @@ export class Poller {
   }
 
   async keepPolling(): Promise<void> {
-    const { options: { intervalMs, resume }, context, run, signal } = this;
+    const { options: { interval, resume }, context, run, signal } = this;
     const { status, timers, clock, mode } = context;
     try {
       for (;;) {
@@ -87,7 +87,7 @@ export class Poller {
         if (endsWithInput(mode) && problem !== undefined) throw new PermanentError(problem);
         if (endsWithInput(mode)) return;
         status.report({ kind: "wait", key: "pages", text: problem });
-        run.dueAt = clock.monotonic() + intervalMs;
+        run.dueAt = clock.monotonic() + interval;
       }
     } finally {
       for (const key of ["pages", "request"]) status.report({ kind: "wait", key, text: undefined });

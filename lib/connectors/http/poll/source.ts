@@ -11,6 +11,7 @@ import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions, newerFormat } from "../../../formats/options/format_options.ts";
 import type { Finding, PartitionRead, StepContext, Written } from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
+import { checkLogin } from "../login.ts";
 
 const PAGING = ["next", "cursor", "page", "offset"] as const;
 const SECRET_FIELDS =
@@ -37,6 +38,7 @@ export const POLL = source({
   check: (written) =>
     [
       checkHeaders,
+      checkLogin,
       checkOAuth2,
       checkRequestTls,
       checkCsvOptions,

@@ -10,6 +10,7 @@ import { checkHeaders, checkRequestTls, REQUEST_OPTIONS } from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { urlTemplate } from "../url_template.ts";
 import { responseCondition, responseValue } from "./response_expression.ts";
+import { checkLogin } from "../login.ts";
 
 export const ITEMS = "${items}";
 const NO_ENVELOPE =
@@ -82,6 +83,7 @@ export function checkSinkOptions(written: Readonly<Record<string, unknown>>): Fi
   return [
     ...checkTemplate("url", written.url),
     ...checkHeaders(written),
+    ...checkLogin(written),
     ...checkRequestTls(written),
     ...checkOAuth2(written),
     ...checkOutput(written, written.batch ?? "none", "batch"),

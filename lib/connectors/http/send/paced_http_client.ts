@@ -15,6 +15,8 @@ import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import type { Options } from "./options.ts";
 import { isOutage, isSuccess } from "./statuses.ts";
+import type { LoginOptions } from "../../../steps/login_options.ts";
+import { loginHeader, withoutUser } from "../login.ts";
 
 export type Reply = {
   readonly status: number;
@@ -26,12 +28,12 @@ export type Reply = {
   readonly location?: string | undefined;
 };
 
-export type ServiceOptions = Pick<Options, "url" | "tls" | "headers" | "oauth2" | "timeoutMs">;
+export type ServiceOptions = LoginOptions & Pick<Options, "url" | "headers" | "oauth2" | "timeout">;
 
 /** Reads the whole body of a 2xx. Returns undefined if it is too large. */
 export type ReadBody = (response: Response) => Promise<string | undefined>;
 
-/** `isForeign`: a redirect has led to another origin, which gets no token. */
+/** `isForeign`: a redirect has led to another origin, which gets no token and no login. */
 type Request = RequestInit & { readonly headers: Headers; readonly isForeign?: boolean };
 /** `resetMs`: the time until a rate limit that has refused the request is reset. */
 type PausingReply = Reply & { readonly retryAfterMs: Millis; readonly resetMs: Millis };
@@ -45,6 +47,8 @@ const CERTIFICATE_REFUSED =
 export class PacedHttpClient {
   readonly #client: HttpClient;
   readonly #tokens: AccessTokens | undefined;
+  /** The header for `username` and `password`. The client itself sends the login of a URL. */
+  readonly #login: string | undefined;
   /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
   readonly #pause: { until: Millis; reason: string };
 
@@ -56,6 +60,8 @@ export class PacedHttpClient {
   ) {
     const api = { url: options.url.sample("x"), tls: options.tls };
     this.#client = new HttpClient(api);
+    const hasLogin = options.username !== undefined || options.password !== undefined;
+    this.#login = hasLogin ? loginHeader({ ...options, url: api.url }).authorization : undefined;
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));
     if (!isDeepStrictEqual([kept.tokens?.options, kept.tokens?.api], [options.oauth2, api])) {
       kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, api, context);
@@ -77,15 +83,17 @@ export class PacedHttpClient {
     const { clock } = this.context;
     const pause = this.#pause;
     if (clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
-    const limit = { signal, limitMs: this.options.timeoutMs };
+    const limit = { signal, limitMs: this.options.timeout };
+    const login = init.isForeign ? undefined : this.#login;
+    const target = login === undefined ? url : withoutUser(url).href;
     const send = async (authorization?: string): Promise<PausingReply> => {
       if (authorization !== undefined) init.headers.set("authorization", authorization);
       const read = (it: Response) => this.#readSuccess(it, url);
-      const answer = await exchange(this.#client, url, init, this.context, limit, read);
+      const answer = await exchange(this.#client, target, init, this.context, limit, read);
       return answer instanceof Response ? await this.#readError(answer, url) : answer;
     };
     const tokens = init.isForeign ? undefined : this.#tokens;
-    const reply = await (tokens?.authorize(limit, send) ?? send());
+    const reply = await (tokens?.authorize(limit, send) ?? send(login));
     const { status, message, retryAfterMs, resetMs } = reply;
     onStatus?.(status);
     const pauseMs = retryAfterMs || resetMs;

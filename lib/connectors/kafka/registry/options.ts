@@ -1,6 +1,7 @@
 /** The option `registry` of the Kafka source and sink. */
 import * as z from "zod";
-import { TLS_FIELDS } from "../../../steps/tls_option.ts";
+import { tlsOption } from "../../../steps/tls_option.ts";
+import { loginOptions, LOGINS_SINCE } from "../../../steps/login_options.ts";
 
 const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
 const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
@@ -16,12 +17,11 @@ const CONNECTION = {
   url: z.union([ADDRESS, z.array(ADDRESS.meta({ since: 5 })).min(1)], {
     error: `${ADDRESS_RULE}, or a list of them`,
   }),
-  username: z.string().min(1).optional(),
-  password: z.string().min(1).optional(),
+  ...loginOptions(),
   token: z.string().regex(/^[!-~]+$/, { error: "must be a token without spaces" }).optional(),
   logicalCluster: CLOUD_ID,
   identityPool: CLOUD_ID,
-  tls: TLS_FIELDS.optional(),
+  tls: tlsOption({ switchSince: LOGINS_SINCE }),
   keys: z.boolean().optional(),
 };
 

@@ -27,8 +27,9 @@ import type { Layout } from "./rows.ts";
 import { readCharsets } from "./server.ts";
 import { type Aliases, maxAliasesOf } from "./stable_ids.ts";
 import { readTableMap, type Writer } from "./table_map.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
-export type ReaderOptions = SharedOptions & { readonly url: string };
+export type ReaderOptions = SharedOptions & ServerOptions;
 
 /** How the rows that follow a table map become records. */
 export type LoggedRelation = Layout & Relation<Table>;

@@ -1,11 +1,12 @@
-/** Opens a connection: the hosts in turn, with TLS as `ssl-mode` says. */
+/** Opens a connection: the hosts in turn, with TLS as `tls` or `ssl-mode` says. */
 import { connect as openSocket, type Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
+import type { PeerCertificate, TLSSocket } from "node:tls";
 import type { Connection, SslOptions } from "mysql2";
 import {
   explainTlsFailure,
   findChainError,
   readDefaultAuthorities,
+  serverCheck,
   type TlsSettingNames,
 } from "../../../base/credentials/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
@@ -14,10 +15,13 @@ import { withTimeLimit } from "../../../steps/time_limit.ts";
 import { isLasting, messageOf } from "./errors.ts";
 import { Link } from "./link.ts";
 import type { Address, Target } from "./url.ts";
+import { tlsSettingNames } from "../../../steps/tls_option.ts";
 
 export type Context = Pick<StepContext, "timers" | "status" | "files">;
 
 type Internals = { readonly stream: TLSSocket; startTLS(onSecure: (error?: Error) => void): void };
+
+type PeerCheck = (peer: PeerCertificate) => Error | undefined;
 
 const NO_TLS = "HANDSHAKE_NO_SSL_SUPPORT";
 const TLS_NAMES: TlsSettingNames = {
@@ -51,7 +55,8 @@ export async function connect(target: Target, context: Context, stop: AbortSigna
     } catch (error) {
       stop.throwIfAborted();
       const message = messageOf(error);
-      const failure = explainTlsFailure(message, "the server", TLS_NAMES);
+      const names = target.tls ? tlsSettingNames("tls") : TLS_NAMES;
+      const failure = explainTlsFailure(message, "the server", names);
       isPermanent &&= error instanceof PermanentError || isLasting(error) ||
         codeOf(error) === NO_TLS ||
         failure?.isLasting === true || NO_PUBLIC_KEY.test(message);
@@ -95,10 +100,11 @@ async function logIn(
     ),
     connectAttributes: { program_name: "conveyor-etl-router" },
   });
-  if (ssl?.rejectUnauthorized && !parameters.has("ssl-ca")) verifyBeforeLogin(connection);
+  const verify = ssl?.rejectUnauthorized ? checkOf(target, address, `${ssl.ca}`) : undefined;
+  if (verify !== undefined) verifyBeforeLogin(connection, verify);
   try {
     await new Promise((resolve, reject) => connection.on("connect", resolve).on("error", reject));
-    if (ssl?.rejectUnauthorized && parameters.has("ssl-ca")) {
+    if (ssl?.rejectUnauthorized && verify === undefined) {
       warnIfUnverified(connection, `${ssl.ca}`, context);
     }
     return { connection, socket };
@@ -109,14 +115,23 @@ async function logIn(
   }
 }
 
+/** With the option `tls`, the check includes the name: the library knows only that of the address. */
+function checkOf(
+  { tls, parameters }: Target,
+  { host }: Address,
+  ca: string,
+): PeerCheck | undefined {
+  const hasOwnCa = tls?.ca !== undefined || parameters.has("ssl-ca");
+  const authorities = hasOwnCa ? ca : readDefaultAuthorities().certificates;
+  if (tls !== undefined) return (peer) => serverCheck(authorities)(tls.serverName ?? host, peer);
+  return hasOwnCa ? undefined : (peer) => findChainError(peer, authorities, "server");
+}
+
 /** The library has no option for the second check that Deno needs. */
-function verifyBeforeLogin(connection: Connection): void {
+function verifyBeforeLogin(connection: Connection, check: PeerCheck): void {
   const internals = connection as unknown as Internals;
   const startTls = internals.startTLS.bind(connection);
-  const verify = (): Error | undefined => {
-    const chain = internals.stream.getPeerCertificate(true);
-    return findChainError(chain, readDefaultAuthorities().certificates, "server");
-  };
+  const verify = (): Error | undefined => check(internals.stream.getPeerCertificate(true));
   internals.startTLS = (onSecure) => startTls((error) => onSecure(error ?? verify()));
 }
 
@@ -131,7 +146,7 @@ function warnIfUnverified(connection: Connection, ca: string, { status }: Contex
 }
 
 async function tlsOptions(
-  { sslMode, parameters }: Target,
+  { sslMode, parameters, tls }: Target,
   { files }: Context,
 ): Promise<SslOptions | undefined> {
   if (sslMode === "disabled" || (sslMode === "preferred" && parameters.has("socket"))) {
@@ -141,7 +156,8 @@ async function tlsOptions(
   for (const name of ["ca", "cert", "key"] as const) {
     const path = parameters.get(`ssl-${name}`);
     try {
-      if (path !== undefined) {
+      if (tls?.[name] !== undefined) pems[name] = tls[name];
+      else if (path !== undefined) {
         pems[name] = await Deno.readTextFile(await files.resolve(path, "tls"));
       }
     } catch (error) {
@@ -152,7 +168,7 @@ async function tlsOptions(
   // Public authorities sign for everyone, so verify_ca needs the name as well.
   const verifyIdentity = sslMode === "verify_identity" || (rejectUnauthorized && !pems.ca);
   if (rejectUnauthorized) pems.ca ??= readDefaultAuthorities().pem;
-  return { ...pems, rejectUnauthorized, verifyIdentity };
+  return { ...pems, rejectUnauthorized, verifyIdentity: verifyIdentity && tls === undefined };
 }
 
 function codeOf(error: unknown): unknown {

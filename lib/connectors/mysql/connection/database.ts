@@ -2,6 +2,7 @@ import { Semaphore } from "../../../base/concurrency.ts";
 import { connect, type Context } from "./connect.ts";
 import type { Link, Server, Wait } from "./link.ts";
 import { parseUrl, type Target } from "./url.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
 const IDLE_MS = 60_000;
 
@@ -30,8 +31,8 @@ export class Database implements Disposable {
   readonly #idle = new Map<Link, () => void>();
   #isClosed = false;
 
-  constructor(url: string, connections: number, private readonly context: Context) {
-    this.#target = parseUrl(url);
+  constructor(server: ServerOptions, connections: number, private readonly context: Context) {
+    this.#target = parseUrl(server.url, server);
     this.#slots = new Semaphore(connections);
   }
 

@@ -1,6 +1,9 @@
 /** `mysql://user:password@host:3306/database`, with the parameters of the `mysql` client. */
 import { foldParameter as fold, splitUrl } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
+import type { ClientTls } from "../../../base/credentials/mod.ts";
+import type { LoginOptions } from "../../../steps/login_options.ts";
+import { requiredTls } from "../../../steps/tls_option.ts";
 
 const SSL_MODES = ["disabled", "preferred", "required", "verify_ca", "verify_identity"] as const;
 const PARAMETERS = [
@@ -15,6 +18,8 @@ export type Target = {
   readonly addresses: readonly Address[];
   readonly database: string | undefined;
   readonly sslMode: typeof SSL_MODES[number];
+  /** The option `tls`, if it is set. */
+  readonly tls: ClientTls | undefined;
   /** With `user` and `password`. */
   readonly parameters: ReadonlyMap<string, string>;
 };
@@ -25,8 +30,8 @@ writable one is used. Its parameters are those of the \`mysql\` client: \`ssl-mo
 \`ssl-ca\`), \`ssl-ca\`, \`ssl-cert\`, \`ssl-key\`, \`socket\`, \`connect-timeout\`, and \`get-server-public-key=true\` to log in to MySQL
 without TLS. Its files must be in the working directory or \`steps.paths\`.`;
 
-/** Its errors contain no part of the password. */
-export function parseUrl(url: string): Target {
+/** The options of `login` replace their parts of the URL. Errors contain no part of the password. */
+export function parseUrl(url: string, login: LoginOptions = {}): Target {
   const { user, password, hosts, path: database, query } = splitUrl(url);
   if (database.includes("@")) throw invalid("write / and ? in a password as %2F and %3F");
   const parameters = new Map<string, string>();
@@ -41,14 +46,20 @@ export function parseUrl(url: string): Target {
     }
     parameters.set(name, decode(value));
   }
+  if (login.username !== undefined) parameters.set("user", login.username);
+  if (login.password !== undefined) parameters.set("password", login.password);
+  const tls = requiredTls(login.tls);
   const mode = parameters.get("ssl-mode") ?? (parameters.has("ssl-ca") ? "verify_ca" : "preferred");
   const sslMode = SSL_MODES.find((it) => fold(it) === fold(mode));
   if (sslMode === undefined) throw invalid(`ssl-mode must be one of ${SSL_MODES.join(", ")}`);
-  if (!parameters.has("user")) throw invalid("it has no user; write mysql://user@host/database");
+  if (!parameters.has("user")) {
+    throw invalid("it has no user; write mysql://user@host/database, or set username");
+  }
   return {
     addresses: hosts.split(",").map(parseAddress),
     database: database ? decode(database) : undefined,
-    sslMode,
+    sslMode: tls === undefined ? sslMode : tls.insecure ? "required" : "verify_identity",
+    tls,
     parameters,
   };
 }

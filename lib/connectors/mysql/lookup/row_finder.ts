@@ -43,7 +43,7 @@ export class MysqlRowFinder implements RowFinder {
     private readonly columns: readonly string[],
     private readonly context: StepContext,
   ) {
-    this.#database = new Database(options.url, 1, context);
+    this.#database = new Database(options, 1, context);
   }
 
   async find(keys: readonly TableKey[], signal: AbortSignal): Promise<ReadonlyMap<number, Rows>> {

@@ -6,12 +6,18 @@ import {
 } from "../../../transforms/lookup_systems/table_options.ts";
 import { SERVER_SETTINGS_OPTION } from "../../../steps/options/server_settings.ts";
 import { checkOptions, URL_OPTION } from "../connection/options.ts";
+import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../../steps/login_options.ts";
 
 export const MYSQL_LOOKUP: LookupSystem<ServerTableOptions> = {
   name: "mysql",
-  options: tableOptions({ url: URL_OPTION, serverSettings: SERVER_SETTINGS_OPTION }).meta({
+  options: tableOptions({
+    url: URL_OPTION,
+    ...loginOptions(LOGINS_SINCE),
+    serverSettings: SERVER_SETTINGS_OPTION,
+  }).meta({
     description: "`url`, and `table` or `query` of [a database](#a-database) in MySQL or MariaDB",
   }),
+  secrets: LOGIN_SECRETS,
   check: checkOptions,
   hasColumns: true,
   async open(options, match, context) {

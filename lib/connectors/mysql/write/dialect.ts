@@ -50,6 +50,7 @@ import { columnTypeOf, valuesOf } from "../columns/types.ts";
 import type { TableCells } from "../../../databases/sql/write/bulk.ts";
 import { RowWriter } from "./write_rows.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
 export const MYSQL: Dialect<MysqlColumn> = {
   name: "mysql",
@@ -87,8 +88,7 @@ export const MYSQL: Dialect<MysqlColumn> = {
   },
 };
 
-export type Options = SqlOptions & ServerSettings & {
-  readonly url: string;
+export type Options = SqlOptions & ServerSettings & ServerOptions & {
   readonly connections: number;
   readonly triggers: boolean;
 };
@@ -106,7 +106,7 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     private readonly context: StepContext,
     private readonly staging: Staging = NO_STAGING,
   ) {
-    this.#database = new Database(options.url, options.connections, context);
+    this.#database = new Database(options, options.connections, context);
   }
 
   transaction<T>(

@@ -4,6 +4,7 @@ import * as z from "zod";
 import { type Finding, StepUnavailableError } from "../../../steps/step.ts";
 import { parseUrl } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import { checkTls } from "../../../steps/tls_option.ts";
 
 export const URL_OPTION: z.ZodString = z.string().regex(/^postgres(ql)?:\/\//, {
   error: "must be a URL such as postgres://user@host:5432/database",
@@ -16,10 +17,13 @@ export function isTooLong(name: string): boolean {
   return 3 * name.length > limit && Buffer.byteLength(name) > limit;
 }
 
-export function checkOptions({ url, table, tables }: Readonly<Record<string, unknown>>): Finding[] {
+export function checkOptions(
+  { url, tls, table, tables }: Readonly<Record<string, unknown>>,
+): Finding[] {
   const listed = Array.isArray(tables) ? tables : [];
   return [
     ...checkUrl(url),
+    ...checkTls(tls, "tls"),
     ...checkTable("table", table),
     ...listed.flatMap((name, i) => checkTable(`tables[${i}]`, name)),
   ];

@@ -13,6 +13,7 @@ import { CopyDataFilter, type OnCopyData } from "./copy_data.ts";
 import { isLastingState, messageOf, sqlState } from "./errors.ts";
 import { listTransports } from "./tls.ts";
 import type { Server, SessionKind, Target } from "./url.ts";
+import { tlsSettingNames } from "../../../steps/tls_option.ts";
 
 /** `name` is for messages, such as `PostgreSQL at db:5432`. */
 export type Connection = { readonly client: Client; readonly name: string };
@@ -26,7 +27,7 @@ const TLS_NAMES: TlsSettingNames = {
   pair: "sslcert and sslkey",
   insecure: "sslmode=require without sslrootcert",
 };
-const NO_PASSWORD = "the server needs a password; add it to the URL";
+const NO_PASSWORD = "the server needs a password; add it to the URL, or set password";
 const NO_BINDING = "channel_binding=require needs TLS and SCRAM, which the server does not use";
 
 export async function connect(
@@ -97,7 +98,7 @@ async function connectTo(
       return client;
     } catch (error) {
       destroy(client);
-      errors.add(explain(error));
+      errors.add(explain(error, target));
       if (messageOf(error) !== NO_TLS || errors.size === 1) isRefused = isRefusal(error);
       if (!shouldFallBack) break;
     }
@@ -113,10 +114,11 @@ function isRefusal(error: unknown): boolean {
     explainTlsFailure(message, "the server", TLS_NAMES)?.isLasting === true;
 }
 
-function explain(error: unknown): string {
+function explain(error: unknown, { tls }: Target): string {
   const [message, state] = [messageOf(error), sqlState(error)];
   if (state !== undefined) return `${message} [${state}]`;
-  return explainTlsFailure(message, "the server", TLS_NAMES)?.message ?? message;
+  const names = tls ? tlsSettingNames("tls") : TLS_NAMES;
+  return explainTlsFailure(message, "the server", names)?.message ?? message;
 }
 
 async function createClient(

@@ -10,6 +10,7 @@ import { sqlState, unavailable } from "./errors.ts";
 import { ENTER_SERVER_ZONE, noteServerZone } from "./server_zone.ts";
 import { parseUrl, type Target } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
 const IDLE_MS = 60_000;
 const CLOSE_MS = 1_000;
@@ -70,8 +71,7 @@ export async function describe(
     .map((it) => ({ name: it.name, type: it.dataTypeID, modifier: it.dataTypeModifier }));
 }
 
-export type DatabaseOptions = {
-  readonly url: string;
+export type DatabaseOptions = ServerOptions & {
   readonly connections: number;
   readonly applicationName: string;
 };
@@ -98,10 +98,10 @@ export class Database {
   #isClosed = false;
 
   constructor(
-    { url, connections, applicationName }: DatabaseOptions,
+    { url, connections, applicationName, ...login }: DatabaseOptions,
     private readonly context: StepContext,
   ) {
-    const target = parseUrl(url, context.env);
+    const target = parseUrl(url, context.env, login);
     const options = new Map([["application_name", applicationName], ...target.options]);
     this.#target = { ...target, options };
     this.#slots = new Semaphore(connections);

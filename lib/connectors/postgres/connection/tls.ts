@@ -17,18 +17,24 @@ export async function listTransports(
 }
 
 async function tlsOptions(
-  { sslMode, options }: Target,
+  { sslMode, options, tls }: Target,
   host: string,
   files: FileAccess,
 ): Promise<ConnectionOptions> {
   const read = (name: string) => readFile(name, options.get(name), files);
-  const ca = options.get("sslrootcert") === "system" ? undefined : await read("sslrootcert");
-  const [cert, key] = [await read("sslcert"), await read("sslkey")];
+  const isSystem = options.get("sslrootcert") === "system";
+  const ca = tls?.ca ?? (isSystem ? undefined : await read("sslrootcert"));
+  const cert = tls?.cert ?? await read("sslcert");
+  const key = tls?.key ?? await read("sslkey");
   const common: ConnectionOptions = {
     ...(cert !== undefined && { cert, key: key ?? cert }),
     ...(isIP(host) === 0 && { servername: host }),
     minVersion: options.get("ssl_min_protocol_version") === "TLSv1.3" ? "TLSv1.3" : "TLSv1.2",
   };
+  if (tls !== undefined) {
+    const serverName = tls.serverName ?? host;
+    return { ...common, ...toConnectionOptions({ ...tls, ca, serverName }) };
+  }
   if (ca === undefined) {
     if (!sslMode.startsWith("verify")) return { ...common, rejectUnauthorized: false };
     // Public authorities sign for everyone, so verify-ca needs the name as well.

@@ -1,6 +1,9 @@
 /** Connection URLs, read as libpq reads them. No error contains the password. */
 import { splitUrl } from "../../../base/mod.ts";
 import { PermanentError } from "../../../steps/step.ts";
+import type { ClientTls } from "../../../base/credentials/mod.ts";
+import type { LoginOptions } from "../../../steps/login_options.ts";
+import { requiredTls } from "../../../steps/tls_option.ts";
 
 const SSL_MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
 const SESSION_KINDS = [
@@ -20,6 +23,8 @@ export type Server = { readonly host: string; readonly address: string; readonly
 
 export type Target = {
   readonly servers: readonly Server[];
+  /** The option `tls`, if it is set. */
+  readonly tls: ClientTls | undefined;
   readonly sslMode: SslMode;
   readonly sessionKind: SessionKind;
   /** Options of libpq, by their names. */
@@ -63,7 +68,11 @@ const UNSUPPORTED =
   /^(service|passfile|sslpassword|sslcrl(dir)?|requirepeer|require_auth|replication|oauth_\w+)$/;
 
 /** Throws PermanentError for a URL that libpq refuses or that needs what is not supported. */
-export function parseUrl(url: string, env: (name: string) => string | undefined): Target {
+export function parseUrl(
+  url: string,
+  env: (name: string) => string | undefined,
+  login: LoginOptions = {},
+): Target {
   const options = new Map<string, string>();
   const settings = new Map<string, string>();
   for (const [name, value] of readParts(url).map(translate)) {
@@ -71,6 +80,9 @@ export function parseUrl(url: string, env: (name: string) => string | undefined)
     if (OPTIONS.has(name)) options.set(name, value);
     else if (!IGNORED.has(name)) settings.set(name, value);
   }
+  if (login.username !== undefined) options.set("user", login.username);
+  if (login.password !== undefined) options.set("password", login.password);
+  const tls = requiredTls(login.tls);
   const zone = findZone(options.get("options") ?? "");
   const hasZone = settings.keys().some((name) => name.toLowerCase() === "timezone");
   if (zone !== undefined && !hasZone) settings.set("TimeZone", zone);
@@ -88,7 +100,8 @@ export function parseUrl(url: string, env: (name: string) => string | undefined)
   const sslMode = choose(options, "sslmode", SSL_MODES) ?? "prefer";
   return {
     servers: listServers(options),
-    sslMode: options.get("sslrootcert") === "system" ? "verify-full" : sslMode,
+    tls,
+    sslMode: tls || options.get("sslrootcert") === "system" ? "verify-full" : sslMode,
     sessionKind: choose(options, "target_session_attrs", SESSION_KINDS) ?? "any",
     options,
     settings,

@@ -15,8 +15,9 @@ import { parseUrl } from "../connection/url.ts";
 import { IS_USER_SCHEMA } from "./catalog_queries.ts";
 import { PostgresJournal } from "./journal.ts";
 import { readSchema } from "./read_schema.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
-type Options = { readonly url: string; readonly triggers: boolean };
+type Options = ServerOptions & { readonly triggers: boolean };
 
 const APPLICATION = "conveyor-etl-router cutover";
 /** The mirror queues behind a statement that waits for its lock. */
@@ -50,7 +51,7 @@ export async function withDestination<T>(
   signal: AbortSignal,
   task: (destination: Destination) => Promise<T>,
 ): Promise<T> {
-  const parsed = parseUrl(options.url, context.env);
+  const parsed = parseUrl(options.url, context.env, options);
   const target = {
     ...parsed,
     options: new Map([["application_name", APPLICATION], ...parsed.options]),
@@ -62,7 +63,7 @@ export async function withDestination<T>(
   const session = await connect(target, context, connecting.signal)
     .finally(() => signal.removeEventListener("abort", abort));
   const database = new Database(
-    { url: options.url, connections: 1, applicationName: APPLICATION },
+    { ...options, connections: 1, applicationName: APPLICATION },
     context,
   );
   try {

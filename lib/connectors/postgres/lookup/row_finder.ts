@@ -59,9 +59,8 @@ export class PostgresRowFinder implements RowFinder {
     private readonly columns: readonly string[],
     private readonly context: StepContext,
   ) {
-    const { url } = options;
     this.#database = new Database(
-      { url, connections: 1, applicationName: APPLICATION_NAME },
+      { ...options, connections: 1, applicationName: APPLICATION_NAME },
       context,
     );
   }

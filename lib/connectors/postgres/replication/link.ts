@@ -13,6 +13,7 @@ import { setTlsReading } from "../../../base/credentials/mod.ts";
 import { Inbox } from "./inbox.ts";
 import { isKeepalive } from "./pgoutput.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
 export type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs" | "slowMs">>;
 
@@ -50,8 +51,12 @@ export class Link implements Disposable {
   }
 
   /** A replication connection, whose statements take no parameters. */
-  static async open(url: string, context: StepContext, signal: AbortSignal): Promise<Link> {
-    const parsed = parseUrl(url, context.env);
+  static async open(
+    server: ServerOptions,
+    context: StepContext,
+    signal: AbortSignal,
+  ): Promise<Link> {
+    const parsed = parseUrl(server.url, context.env, server);
     const options = new Map([
       ["application_name", READER_NAME],
       ...parsed.options,
@@ -75,8 +80,12 @@ export class Link implements Disposable {
   }
 
   /** An ordinary connection, in a transaction that sees all that is committed. It also passes a pooler. */
-  static async openSnapshot(url: string, context: StepContext, signal: AbortSignal): Promise<Link> {
-    const parsed = parseUrl(url, context.env);
+  static async openSnapshot(
+    server: ServerOptions,
+    context: StepContext,
+    signal: AbortSignal,
+  ): Promise<Link> {
+    const parsed = parseUrl(server.url, context.env, server);
     const options = new Map([["application_name", READER_NAME], ...parsed.options]);
     using cleanUp = new DisposableStack();
     const connection = await connect({ ...parsed, options }, context, signal);

@@ -147,7 +147,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
 
   async openSnapshot(): Promise<Scanner<Table>> {
     const { options, run } = this.ports;
-    return new PostgresScanner(await Link.openSnapshot(options.url, run.context, run.signal));
+    return new PostgresScanner(await Link.openSnapshot(options, run.context, run.signal));
   }
 
   openStream(): ReplicationStream {
@@ -195,7 +195,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
 
   #connect(): Promise<Link> {
     const { options, run } = this.ports;
-    return Link.open(options.url, run.context, run.signal);
+    return Link.open(options, run.context, run.signal);
   }
 }
 

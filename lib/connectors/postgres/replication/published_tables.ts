@@ -11,8 +11,9 @@ import { converterOf } from "./json_values.ts";
 import type { Names } from "./names.ts";
 import type { WireColumn } from "./pgoutput.ts";
 import type { Table } from "./tables.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
-export type ReaderOptions = SharedOptions & { readonly url: string };
+export type ReaderOptions = SharedOptions & ServerOptions;
 
 export class PublishedTables extends MirroredTables<Table, Catalog> {
   constructor(

@@ -38,6 +38,7 @@ import { PostgresSession, type SessionParts } from "./session.ts";
 import { planLines } from "./statements.ts";
 import { NAME_RULES, type PostgresColumn } from "./table.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import type { ServerOptions } from "../../../steps/login_options.ts";
 
 export const POSTGRES: Dialect<PostgresColumn> = {
   name: "postgres",
@@ -79,8 +80,7 @@ export const POSTGRES: Dialect<PostgresColumn> = {
   },
 };
 
-export type Options = SqlOptions & ServerSettings & {
-  readonly url: string;
+export type Options = SqlOptions & ServerSettings & ServerOptions & {
   readonly connections: number;
   readonly triggers: boolean;
   readonly sequences: boolean;

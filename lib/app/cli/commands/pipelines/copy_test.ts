@@ -75,7 +75,7 @@ Deno.test("copy reads all tables, some, one or a query", async () => {
     {
       s3: {
         bucket: "lake",
-        key: "a.tsv.gz",
+        object: "a.tsv.gz",
         requireEmpty: true,
         format: "csv",
         delimiter: "tab",

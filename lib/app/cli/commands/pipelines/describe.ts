@@ -26,6 +26,7 @@ import {
   isFinished,
 } from "../../pipelines/pipeline_status.ts";
 import { findPipeline, pipelineNotFound } from "../../pipelines/pipelines.ts";
+import { aliasScopeOf, toCurrent } from "../../../../model/aliases/mod.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [, id = ""], servers } = invocation;
@@ -140,18 +141,22 @@ function formatRecordsSent(status: PipelineStatus__Output | null): string[] {
 
 function formatStageOptions({ stages }: PipelineConfig__Output): string[] {
   const rows = stages.flatMap((stage) =>
-    changedOptions(parseStageOptions(stage)).map((
-      [path, value],
-    ) => [stage.id, path.join("."), String(value)])
+    changedOptions(parseStageOptions(stage)).flatMap(([[option, field], value]) => {
+      if (field === undefined) return [[stage.id, option, String(value)]];
+      return Object.entries(toCurrent(option, { [field]: value }))
+        .map(([name, shown]) => [stage.id, `${option}.${name}`, String(shown)]);
+    })
   );
   return rows.length === 0 ? [] : [formatTable(["STAGE", "OPTION", "VALUE"], rows, "")];
 }
 
 function formatStageConfigs({ stages }: PipelineConfig__Output): string[] {
-  const rows = stages.flatMap(({ id, config }) =>
-    Object.entries(config).sort(([a], [b]) => a < b ? -1 : 1)
-      .map(([key, value]) => [id, key, value])
-  );
+  const rows = stages.flatMap(({ id, stage_type: type, builtin: name, config }) => {
+    const role = type.replace("STAGE_TYPE_", "").toLowerCase();
+    return Object.entries<unknown>(toCurrent(aliasScopeOf({ role, name }), config))
+      .sort(([a], [b]) => a < b ? -1 : 1)
+      .map(([key, value]) => [id, key, typeof value === "string" ? value : JSON.stringify(value)]);
+  });
   return rows.length === 0 ? [] : [formatTable(["STAGE", "SETTING", "VALUE"], rows, "")];
 }
 

@@ -109,7 +109,7 @@ spec:
 rejected   parallelism           8
 rejected   ordering              none
 rejected   batch.maxRecords      500
-rejected   batch.maxWaitMs       50
+rejected   batch.maxWait         50ms
 rejected   maxRecordsPerSecond   1000
 `;
         assert.ok(out.endsWith(`\n\n${options}`) || out.includes(`\n\n${options}\n`), out);
@@ -121,7 +121,7 @@ rejected   maxRecordsPerSecond   1000
         assert.equal(
           (await runOnServer("apply", "-f", dir)).out,
           `pipeline plain updated
-  sink rejected: batch.maxWaitMs: 50 → 60
+  sink rejected: batch.maxWait: 50ms → 60ms
   whenFull: removed
 `,
         );
