@@ -271,6 +271,9 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
     );
     const env = {
       CONVEYOR_STEPS__PATHS: dir,
+      // The examples of `s3` have no endpoint.
+      AWS_ENDPOINT_URL: `${places.http}/401`,
+      AWS_EC2_METADATA_DISABLED: "true",
       ...{ ONE: "1", ORDERS_TOKEN: "token", ORDERS_AUTHORIZATION: "token", MASK_SECRET: "token" },
       ...Object.fromEntries([...cases].map(([id, { value }]) => [variableOf(id), value])),
     };
