@@ -22,6 +22,7 @@ const SHIMS = {
 /** The command of a task, from another folder. */
 function inRoot(command: string, deno: string): string {
   return command.replace(/^deno run/, `"${deno}" run --config "${ROOT}/deno.json"`)
+    .replace("$(cat ", `$(cat "${ROOT}"/`)
     .replace(/ ([\w/]+\.ts)/, ` "${ROOT}/$1"`);
 }
 

@@ -137,7 +137,8 @@ for (const release of RELEASES.filter((it) => existsSync(join(DIR, it, POSITIONS
     for (
       const line of Deno.readTextFileSync(join(DIR, release, POSITIONS_FILE)).trim().split("\n")
     ) {
-      const saved: SavedPosition = JSON.parse(line);
+      // The saved meaning has the names that the code of its release had; the bytes have none of them.
+      const saved: SavedPosition = JSON.parse(line.replaceAll('"isPacked":', '"isCompressed":'));
       const meaning = decodeSaved(saved);
       if (!includes(meaning, saved.meaning)) assert.deepEqual(meaning, saved.meaning, saved.name);
     }
