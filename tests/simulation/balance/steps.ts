@@ -21,6 +21,8 @@ const OBJECT_MS: Millis = 8_000;
 /** The systems that the simulated steps read and write. */
 export class Systems {
   isProducing = true;
+  /** Time that each new call of a sink takes in addition. */
+  callDelayMs: Millis = 0;
   /** Pipelines whose sources have no new records for now. */
   silent: ReadonlySet<string> = new Set();
   /** By the timers of a process, and by pipeline. */
@@ -103,7 +105,7 @@ export class Systems {
             // Before the answer, so that a call which is cut short shows as a repeat.
             if (!holds) this.oracle.onWritten(context, texts);
             if (recordMs > 0) await this.hosts.compute(context.timers, recordMs * texts.length);
-            await sleep(context.timers, callMs);
+            await sleep(context.timers, callMs + this.callDelayMs);
             if (!holds) return texts.map(() => DONE);
             if (!object?.isOpen) object = new OpenObject(context, this.oracle);
             object.texts.push(...texts);

@@ -1,6 +1,7 @@
 import { gzipSync } from "node:zlib";
 import type { Clock } from "../../../lib/base/mod.ts";
 import type { Folder } from "./folder.ts";
+import type { PendingDelay } from "./pending_delay.ts";
 
 /** A process. It yields the time until its next step. */
 export type Steps = Generator<number, void>;
@@ -29,7 +30,12 @@ export class LogFiles {
   readonly name: string;
   readonly generations: Generation[] = [];
 
-  constructor(readonly stem: string, readonly folder: Folder, private readonly clock: Clock) {
+  constructor(
+    readonly stem: string,
+    readonly folder: Folder,
+    private readonly clock: Clock,
+    readonly delay: PendingDelay,
+  ) {
     this.name = `${stem}.log`;
     this.#create();
   }
@@ -51,6 +57,7 @@ export class LogFiles {
   *replaceLog(to: string | undefined): Steps {
     this.current.rotatedAt = this.clock.monotonic();
     yield* to === undefined ? this.remove(this.name) : this.rename(this.name, to);
+    yield* this.delay.wait("new file");
     this.#create();
     yield CALL_MS;
   }
@@ -59,6 +66,7 @@ export class LogFiles {
     const old = this.current;
     old.copiedSize = old.size;
     yield* this.#write(to, this.folder.read(this.name));
+    yield* this.delay.wait("truncation");
     this.folder.truncate(this.name);
     Object.assign(old, { name: to, rotatedAt: this.clock.monotonic(), writerCount: 0 });
     this.#create();

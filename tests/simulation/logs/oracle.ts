@@ -1,4 +1,5 @@
 /** Compares what the source has delivered and reported with what was written. It reads no position. */
+import { LOG_LIMITS } from "../../../lib/connectors/file/follow/core/mod.ts";
 import type { Delivery, Report, SourceHost } from "./host.ts";
 import type { Generation } from "./log_files.ts";
 import type { Fault, Scenario } from "./scenario.ts";
@@ -60,15 +61,23 @@ export function* judge(history: History): Generator<Violation> {
     yield* judgeOrder(log, deliveries, scenario);
     yield* judgeLosses(log, byText, history);
   }
-  const hasCopies = scenario.style === "copytruncate";
   const problem = host.errors[0] ??
-    host.warnings.find(({ text }) => !(hasCopies && isOfBackup(text)))?.text;
+    host.warnings.find(({ text }) => !isExpected(text, scenario))?.text;
   if (problem !== undefined) yield { check: LOG_CHECKS.healthy, detail: problem };
 }
 
-/** Until the log is truncated, its copy looks like a backup. */
-function isOfBackup(warning: string): boolean {
-  return /equals the first \d+ bytes/.test(warning);
+function isExpected(warning: string, scenario: Scenario): boolean {
+  const { style, delay } = scenario;
+  // Until the log is truncated, its copy looks like a backup.
+  if (/equals the first \d+ bytes/.test(warning)) return style === "copytruncate";
+  if (/is read from its start/.test(warning)) return hasStaleCopy(scenario);
+  const hasLongPause = delay?.event === "rest of a line" && delay.ms > LOG_LIMITS.restMs;
+  return hasLongPause && /waiting for the end of the line/.test(warning);
+}
+
+/** Whether the first copy is too old at its truncation to be searched for. */
+function hasStaleCopy({ delay }: Scenario): boolean {
+  return delay?.event === "truncation" && delay.ms > LOG_LIMITS.copyMs;
 }
 
 function withoutKnownNumbers(deliveries: readonly Delivery[]): Delivery[] {
@@ -81,10 +90,11 @@ function withoutKnownNumbers(deliveries: readonly Delivery[]): Delivery[] {
 function* judgeOrder(
   { lines }: LogWriters,
   deliveries: readonly Delivery[],
-  { hasLateWriter, style }: Scenario,
+  { hasLateWriter, style, delay }: Scenario,
 ): Generator<Violation> {
+  const hasOneWriter = !hasLateWriter && delay?.event !== "late line";
   // A single writer finishes the old file first, so its late lines are in order too.
-  const ordered = lines.filter((it) => !it.isLate || !hasLateWriter)
+  const ordered = lines.filter((it) => !it.isLate || hasOneWriter)
     // A line that a truncation has parted from its line break arrives when its file is quiet.
     .filter((it) => style !== "copytruncate" || (it.files.size === 1 && !it.isErased));
   const ranks = new Map(ordered.map(({ text }, rank) => [text, rank]));
@@ -133,6 +143,7 @@ function* judgeLosses(
     return isCopy && known.length < 2 && goneAt < passedAt(file);
   };
   const causes = files.generations.filter((it) => isInDoubt(it) || isUnproven(it));
+  if (hasStaleCopy(scenario)) causes.push(files.generations[0]!);
   // `app-1.log` can be another program's log, unless the source has seen its own file get such a name.
   const hasUnknownNames = scenario.style === "log4j" && isInDoubt(files.generations[0]!);
   for (const line of lines) {
@@ -143,7 +154,7 @@ function* judgeLosses(
     const detail = line.text.slice(0, 12);
     causes.push(own[0]!);
     const isGoneInStop = own.some((it) => it.goneAt !== undefined && wasRestarted(it));
-    if (line.isErased || (line.isLate && isGoneInStop)) {
+    if (line.isErased || line.isUnwatched || (line.isLate && isGoneInStop)) {
       count("losses that nothing shows");
       continue;
     }

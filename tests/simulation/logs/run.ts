@@ -8,6 +8,7 @@ import { SourceHost } from "./host.ts";
 import { LogFiles, type Steps } from "./log_files.ts";
 import { MemoryFolder } from "./memory_folder.ts";
 import { judge, LOG_CHECKS, type Outage, type Violation } from "./oracle.ts";
+import { PendingDelay } from "./pending_delay.ts";
 import type { Scenario } from "./scenario.ts";
 import { interceptCalls } from "./system_calls.ts";
 import { LogWriters } from "./writers.ts";
@@ -33,6 +34,7 @@ class LogSimulation {
   readonly #time = new VirtualTime();
   readonly #random: Random;
   readonly #folder: Folder;
+  readonly #delay: PendingDelay;
   readonly #host: SourceHost;
   readonly #logs: LogWriters[];
   /** The writers that have not ended, each with its timer. */
@@ -66,13 +68,15 @@ class LogSimulation {
     const trace = (line: string): void => this.#note(line);
     const timers = this.#timers;
     this.#host = new SourceHost({ scenario, folder: folder.path, clock, timers, random, trace });
+    this.#delay = new PendingDelay(scenario.delay);
     this.#logs = scenario.logNames.map((stem) => {
       let hasPosition = false;
       const isFollowed = (): boolean =>
         hasPosition ||= this.#host.deliveries.some((it) =>
           it.isCommitted && it.text.startsWith(`<${stem}`)
         );
-      return new LogWriters(new LogFiles(stem, folder, time), scenario, random, time, isFollowed);
+      const files = new LogFiles(stem, folder, time, this.#delay);
+      return new LogWriters(files, scenario, random, time, isFollowed);
     });
   }
 
@@ -98,6 +102,7 @@ class LogSimulation {
     const counts = new Map([["lines", this.#host.deliveries.length]]);
     const count = (name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1);
     for (const { fault } of this.#outages) count(fault);
+    if (this.#delay.isUsed) count("delays");
     count(this.#host.notices.size > 0 ? "runs with a notice" : "runs without a notice");
     const history = { scenario, logs: this.#logs, host: this.#host, outages: this.#outages, count };
     const violations = [...judge(history)];
@@ -115,15 +120,18 @@ class LogSimulation {
     const time = this.#time;
     const host = this.#host;
     host.start();
+    // No file is rotated before the first position, so an earlier delay would test little.
+    while (this.#delay.isFor("recovery") && host.deliveries.length === 0) await sleep(time, 1);
     while (this.#processes.size > 0) {
       await sleep(time, this.#random.exponential(3 * rotationMs) + 1);
       if (faults.length === 0) continue;
       const fault = this.#random.pick(faults);
       const from = time.monotonic();
-      const lengthMs = this.#random.exponential(2 * rotationMs) + 1;
+      const delayMs = this.#delay.take("recovery");
+      const lengthMs = delayMs ?? this.#random.exponential(2 * rotationMs) + 1;
       this.#note(`${fault} for ${lengthMs.toFixed()} ms`);
       if (fault === "slow sink") {
-        host.blockedUntil = Math.max(host.blockedUntil, from + 3 * lengthMs);
+        host.blockedUntil = Math.max(host.blockedUntil, from + (delayMs ?? 3 * lengthMs));
         continue;
       }
       if (fault === "pause") this.#pausedUntil = from + lengthMs;

@@ -18,6 +18,8 @@ export type Style = typeof STYLES[number];
 /** What happens to the source while the logs are written. */
 export type Fault = "slow sink" | "pause" | "stop" | "crash";
 
+export type DelayedEvent = "late line" | "rest of a line" | "new file" | "truncation" | "recovery";
+
 export type Scenario = FileSystemTraits & {
   readonly seed: number;
   readonly style: Style;
@@ -41,6 +43,8 @@ export type Scenario = FileSystemTraits & {
   readonly faults: readonly Fault[];
   /** Whether the target drops the records whose numbers it has. */
   readonly isExactlyOnce: boolean;
+  /** The first event of this kind comes after this time. */
+  readonly delay?: { readonly event: DelayedEvent; readonly ms: number };
 };
 
 export function drawLogScenario(seed: number): Scenario {

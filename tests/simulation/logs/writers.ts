@@ -16,6 +16,8 @@ export type Line = {
   isLate: boolean;
   /** Whether a part was written between a copy and its truncation. */
   isErased: boolean;
+  /** Whether the line was written to a file that the source need not watch any more. */
+  isUnwatched?: boolean;
 };
 
 type OpenLog = { readonly appender: Appender; generation: Generation };
@@ -23,6 +25,8 @@ type OpenLog = { readonly appender: Appender; generation: Generation };
 /** The longest pause within a line. After 5 s, a rotated file's last line counts as complete. */
 const PIECE_MS = 1_000;
 const FULL_LINES = 100;
+/** The promise of docs/logs.md for late lines, which a change of the limits must not move. */
+const WATCHED = { newestFiles: 7, quietMs: 300_000 } as const;
 
 /** The processes that write and rotate one log. */
 export class LogWriters {
@@ -51,6 +55,7 @@ export class LogWriters {
       this.#runProgram(),
       ...EXTERNAL.includes(style) ? [this.#runRotator()] : [],
       ...hasLateWriter ? [this.#runLateWriter()] : [],
+      ...this.files.delay.isFor("late line") ? [this.#runIdleWriter()] : [],
     ];
   }
 
@@ -101,6 +106,20 @@ export class LogWriters {
     this.#close(log);
   }
 
+  /** Keeps the first file open, and writes one line to it after the delay. */
+  *#runIdleWriter(): Steps {
+    const log = this.#open();
+    const { generation } = log;
+    while (generation.rotatedAt === undefined || generation.writerCount > 1) yield this.#lineMs;
+    yield* this.files.delay.wait("late line");
+    const line = this.#startLine();
+    line.isUnwatched = this.files.current.index > WATCHED.newestFiles &&
+      this.clock.monotonic() - generation.rotatedAt >= WATCHED.quietMs;
+    this.#write(log, line, Buffer.from(`${line.text}\n`));
+    this.lines.push(line);
+    this.#close(log);
+  }
+
   get #mayOpen(): boolean {
     return this.files.current.rotatedAt === undefined;
   }
@@ -124,11 +143,13 @@ export class LogWriters {
     const { line, entry, isLast } = scenario.format === "raw" ? this.#nextLine() : this.#nextPart();
     const bytes = Buffer.from(`${entry}\n`);
     const cutChance = scenario.style === "copytruncate" ? 0.03 : 0.4;
-    const cut = random.chance(cutChance) ? random.integer(1, bytes.length) : 0;
+    const delayMs = this.isFollowed() ? this.files.delay.take("rest of a line") : undefined;
+    const isCut = delayMs !== undefined || random.chance(cutChance);
+    const cut = isCut ? random.integer(1, bytes.length) : 0;
     if (cut > 0) {
       this.#write(log, line, bytes.subarray(0, cut));
       this.#isMidLine = true;
-      yield Math.min(PIECE_MS, this.#lineMs);
+      yield delayMs ?? Math.min(PIECE_MS, this.#lineMs);
     }
     this.#write(log, line, bytes.subarray(cut));
     this.#isMidLine = false;

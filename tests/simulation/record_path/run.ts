@@ -142,7 +142,8 @@ class Run {
     this.#destroyer?.start();
     this.#badDisks?.start();
     this.#workers?.start();
-    await this.#wait(this.scenario.stormMs);
+    const { delays = [], stormMs } = this.scenario;
+    await this.#wait(Math.max(stormMs, this.#surroundings.scheduleDelays(delays)));
     await this.loop.runUntil(() => this.#destroyer?.isDone ?? true, this.scenario.stormMs);
     this.#badDisks?.stop();
     this.#workers?.stop();

@@ -69,6 +69,8 @@ export type Scenario = Pick<RecordEnvironment, "buffer"> & {
   readonly features: ReadonlySet<Feature>;
   /** Duration of the phase with faults. */
   readonly stormMs: Millis;
+  /** The phase goes on until a pause and an outage of each of these lengths have ended. */
+  readonly delays?: readonly Millis[];
   readonly pipelineIds: readonly string[];
   readonly partitionCount: number;
   readonly limits: Partial<DeliveryLimits>;

@@ -1,3 +1,5 @@
+import type { Millis } from "../../../lib/base/mod.ts";
+import { pauseProcess } from "../faults/process_faults.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 import { DEAD_LETTER_SINK, isService } from "./graph.ts";
@@ -6,6 +8,9 @@ import { TwoDisks } from "./oracle/two_disks.ts";
 import { RecordDisks } from "./record_disks.ts";
 import type { Scenario } from "./scenario.ts";
 import { type OutageKind, Services } from "./services.ts";
+
+/** Time between two scheduled delays, in which records flow. */
+const FLOW_MS: Millis = 500;
 
 /** The disks and services around the nodes, and their faults. */
 export class Surroundings {
@@ -49,13 +54,33 @@ export class Surroundings {
     });
   }
 
-  #startOutage(kind: OutageKind): void {
+  /** Schedules a pause of a node and an outage of a service for each delay. Returns the time until all have ended. */
+  scheduleDelays(delays: readonly Millis[]): Millis {
+    const { world } = this;
+    const random = this.#random;
+    const schedule = (start: (span: Millis) => void): Millis => {
+      let at = FLOW_MS;
+      for (const span of random.shuffle(delays)) {
+        world.time.after(at, () => start(span));
+        at += span + FLOW_MS;
+      }
+      return at;
+    };
+    schedule((span) => this.#startOutage(random.pick(["is unreachable", "hangs"]), span));
+    return schedule((span) => {
+      if (pauseProcess(world, random, random.pick(world.processes), span)) {
+        world.coverage.count("delays");
+      }
+    });
+  }
+
+  #startOutage(kind: OutageKind, delay?: Millis): void {
     const random = this.#random;
     const { id, current: { graph } } = random.pick(this.history.pipelines);
     if (graph === undefined) return;
     const stageIds = graph.stages.map(({ id }) => id).filter(isService);
     if (graph.deadLetterSink !== "none") stageIds.push(DEAD_LETTER_SINK);
-    const span = random.exponential(random.pick([300, 1_000, 4_000]));
+    const span = delay ?? random.exponential(random.pick([300, 1_000, 4_000]));
     this.services.startOutage(id, random.pick(stageIds), kind, span);
   }
 }
