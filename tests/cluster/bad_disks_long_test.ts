@@ -55,7 +55,21 @@ Deno.test("owner and holder come back with an older disk, and then the owner is 
     await expectOnce(other, owner, receiver, count);
   }));
 
-Deno.test("a node with a cut database is refilled with records, dead letters, keys and counts", () =>
+type BadDatabase = { readonly damage: (dataDir: string) => Promise<void>; readonly error: RegExp };
+
+const BAD_DATABASES: readonly BadDatabase[] = [{
+  damage: (dataDir) => Deno.truncate(join(dataDir, "records.kv-wal"), 4_096),
+  error: /has lost the last .* "refill --data-dir DIR"/,
+}, {
+  async damage(dataDir) {
+    for (const name of ["records.kv", "records.kv-wal"]) {
+      await Deno.writeTextFile(join(dataDir, name), "no database".repeat(1_000));
+    }
+  },
+  error: /not a database.* "refill --data-dir DIR"/,
+}];
+
+Deno.test("a node with a cut or unreadable database is refilled with records, dead letters, keys and counts", () =>
   withTempDir((folder) =>
     withHooks(async ([owner, holder, other], receiver, cluster) => {
       receiver.status = 400;
@@ -83,22 +97,28 @@ Deno.test("a node with a cut database is refilled with records, dead letters, ke
           },
         }),
       );
-      await pipelineWhen(other, "log", (it) => it.ledger.accepted === 20 && it.on_one_disk === 0);
-      await Promise.all(cluster.nodes.map((node) => node.kill()));
-      await Deno.truncate(join(owner.dataDir, "records.kv-wal"), 4_096);
-      await addLines(21, 30);
-      owner.spawn({ peers: null });
-      const { code, log: lines } = await owner.waitForExit();
-      assert.equal(code, 1);
-      assert.match(lines.at(-1)?.message ?? "", /has lost the last .* "refill --data-dir DIR"/);
+      let count = 20;
+      for (const { damage, error } of BAD_DATABASES) {
+        await pipelineWhen(other, "log", (it) =>
+          it.ledger.accepted === count && it.on_one_disk === 0);
+        await Promise.all(cluster.nodes.map((node) =>
+          node.kill()
+        ));
+        await damage(owner.dataDir);
+        await addLines(count + 1, count += 5);
+        owner.spawn({ peers: null });
+        const { code, log: lines } = await owner.waitForExit();
+        assert.equal(code, 1);
+        assert.match(lines.at(-1)?.message ?? "", error);
 
-      const refill = await runProgram(["refill", "--data-dir", owner.dataDir]);
-      assert.match(refill.stdout, /moved the record files of node 1 to /, refill.stderr);
-      // The node with the copies is the last to start.
-      await Promise.all([owner.restart(), other.restart()]);
-      await cluster.leader([owner, other]);
-      await holder.restart();
-      await whenCopied(other, 190, 5);
+        const refill = await runProgram(["refill", "--data-dir", owner.dataDir]);
+        assert.match(refill.stdout, /moved the record files of node 1 to /, refill.stderr);
+        // The node with the copies is the last to start.
+        await Promise.all([owner.restart(), other.restart()]);
+        await cluster.leader([owner, other]);
+        await holder.restart();
+        await whenCopied(other, 190, 5);
+      }
       assert.match((await runProgram(["refill", "--data-dir", owner.dataDir])).stderr, /is in use/);
       assert.deepEqual(await post(owner, 3), { accepted: 1, duplicates: 1 });
       receiver.status = 200;

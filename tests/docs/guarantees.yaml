@@ -53,11 +53,13 @@ docs/guarantees.md:
       - file: lib/engine/replication/bad_disks_test.ts
         name: lost dead letters come back from a holder that was absent at the start
     The record files are cut, or do not open:
-      # Not asserted: pushed records with numbers, and files that do not open.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: "numbered records return to the emptied disk of their ${role}"
       - file: tests/cluster/bad_disks_long_test.ts
-        name: a node with a cut database is refilled with records, dead letters, keys and counts
+        name: a node with a cut or unreadable database is refilled with records, dead letters, keys and counts
     A record or its copy is damaged:
-      # Not asserted: numbered records.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: a damaged record with a number is replaced by its copy
       - file: lib/engine/sources/bad_disks_test.ts
         name: "a dead letter that is damaged on its ${role} is replaced from the other disk"
       - file: tests/cluster/bad_disks_long_test.ts
@@ -65,7 +67,8 @@ docs/guarantees.md:
       - file: lib/engine/dispatch/dispatcher_test.ts
         name: a record that is damaged on disk becomes a dead letter
     A node is lost while the other disks are full:
-      # Not asserted: dead letters with full disks.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: dead letters outlive their node while the other disks are full
       - file: tests/cluster/bad_disks_long_test.ts
         name: a takeover on disks that are 90 % full delivers everything
       - file: lib/engine/replication/bad_disks_test.ts
@@ -103,7 +106,7 @@ docs/guarantees.md:
         name: the failure of one node, of most nodes and of one disk cost what the page says
     The record files of one node:
       - file: tests/cluster/bad_disks_long_test.ts
-        name: a node with a cut database is refilled with records, dead letters, keys and counts
+        name: a node with a cut or unreadable database is refilled with records, dead letters, keys and counts
     Most nodes stop or crash:
       - file: tests/cluster/losses_long_test.ts
         name: the failure of one node, of most nodes and of one disk cost what the page says
@@ -126,39 +129,50 @@ docs/guarantees.md:
       - file: lib/engine/replication/bad_disks_test.ts
         name: "records that only an older disk and a removed node had are listed as lost"
     Two of five nodes become absent at about the same time:
-      # Not asserted: a removal.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: with two of five nodes absent, delivery waits until both are removed
       - file: lib/engine/replication/rare_cases_test.ts
         name: with two of five nodes absent, delivery waits until one is back
     Two of five nodes are lost:
-      # Not asserted: --force, and nodes that are lost at the same time.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: two of five nodes that are lost at once lose only what no third node has
+      - file: lib/engine/replication/second_failures_test.ts
+        name: if owner and holder are lost, a removal needs --force
       - file: lib/engine/replication/bad_disks_test.ts
         name: two of five nodes that are lost one after the other lose nothing
     A copy is damaged, and its owner is lost before the holder's next start:
-      # Not asserted: a damaged header.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: a copy with a damaged header loses its own records, and the loss is listed
       - file: lib/engine/replication/copies_test.ts
         name: a damaged copy waits for its owner, whose removal loses only the damaged record
     A dead letter is damaged before it has a copy:
       - file: lib/engine/replication/letters_test.ts
         name: a dead letter that is damaged before it has a copy is replaced by its record
     A record is damaged before it has a copy:
-      # Not asserted: a repeat before the ack.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: a record that is damaged before its copy arrives if its sender repeats it
       - file: lib/engine/dispatch/dispatcher_test.ts
         name: a record that is damaged on disk becomes a dead letter
 
   Repeats:
     A node crashes within a second of reading from a SQL database, `s3` or `poll`:
-      # Not asserted: the repeats, which the row only allows.
+      - file: tests/contract/steps/losses_long_test.ts
+        name: "source ${name}: a crash repeats a record with a new number"
+      - file: tests/contract/steps/losses_long_test.ts
+        name: "source ${database}: a crash repeats a row with a new number"
       - file: lib/engine/sources/late_writes_test.ts
         name: "records without a copy are not counted, and are dropped when their partition moves"
     A node is suspended during a call for longer than `records.owner_timeout_secs`:
       - file: lib/engine/replication/rare_cases_test.ts
         name: an owner that is suspended during a call repeats only that batch
     A node is lost while replays wait on it:
-      # Not asserted: the return of the others, which the row only allows.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: replays that wait on a lost node are dead letters again
       - file: lib/engine/replication/bad_disks_test.ts
         name: "a finished replay does not come back as a dead letter: ${loss}"
     A partition moves after a replay without `--committed`:
-      # Not asserted: the repeats, which the row only allows.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: a replay before its commit arrives twice if its partition moves
       - file: lib/engine/replication/counts_test.ts
         name: --committed replays no dead letter whose record the next owner would deliver again
       - file: lib/engine/all_nodes/cluster_records_test.ts
@@ -166,7 +180,8 @@ docs/guarantees.md:
       - file: lib/engine/replication/lost_node_test.ts
         name: the replicated ledger counts a replay as dead until it is finished
     A node is lost just after a discard:
-      # Not asserted: their return, which the row only allows.
+      - file: lib/engine/replication/second_failures_test.ts
+        name: dead letters return if their node is lost before another learns of the discard
       - file: lib/engine/replication/rare_cases_test.ts
         name: "discarded dead letters stay away after ${loss}"
 
@@ -183,7 +198,8 @@ docs/guarantees.md:
       - file: tests/e2e/mysql/exactly_once_steps.ts
         name: an earlier owner, and a table without transactions, are refused
         runBy: tests/e2e/mysql/servers_long_test.ts
-      # Not asserted: the wait itself, and MySQL.
+      - file: tests/contract/steps/suspended_write_long_test.ts
+        name: the next owner waits for a suspended write until the time limit of calls
       - file: lib/connectors/postgres/exactly_once_long_test.ts
         name: the transaction of a write may be idle for at most 30 seconds
     the answer to a commit is lost:
@@ -230,7 +246,8 @@ docs/guarantees.md:
       - file: tests/e2e/records/exactly_once_limits_long_test.ts
         name: a waiting record is written again after an edit of table, split or the option
     an edit replaces the `path` of a file by a pattern:
-      # Not asserted: the repeats; only the warning is.
+      - file: tests/e2e/records/exactly_once_limits_long_test.ts
+        name: a file is written again when a pattern replaces its path
       - file: lib/engine/catalog/edit_effects_test.ts
         name: "edits that repeat rows get a warning"
     the sink has taken the id of another sink:
@@ -262,10 +279,11 @@ docs/guarantees.md:
       - file: tests/e2e/mirror/schema_cases.ts
         name: a column takes the name of one that was dropped or renamed
         runBy: tests/e2e/mirror/cases_long_test.ts
-    A table is read again, and a transform changes its key or another pipeline has its target:
+    A table is read again, and a transform changes its key or another enabled pipeline has its target:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: rows that are gone stay if a transform changes the key
-      # Not asserted: a disabled pipeline, and one without `create`.
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: rows of a pipeline without create stay in a shared target until it is disabled
       - file: tests/e2e/mirror/sink_cases.ts
         name: a pipeline with a publication shares only the tables that it fills
         runBy: tests/e2e/mirror/rare_cases_long_test.ts
@@ -286,7 +304,8 @@ docs/guarantees.md:
       - file: lib/engine/catalog/edit_effects_test.ts
         name: "an edit that leaves old rows in a mirror names reread"
     A table has no key:
-      # Not asserted: the repeats; only the warning is.
+      - file: tests/e2e/mirror/rare_cases_long_test.ts
+        name: reread removes the repeated rows of a table without a key
       - file: lib/connectors/postgres/changes_source_long_test.ts
         name: "partitions have the name of their table; a table without a key has whole rows"
 
@@ -415,7 +434,8 @@ docs/once.md:
       - file: tests/e2e/once_cron_long_test.ts
         name: a job that fails waits for the answer of a slow sink, and does not repeat its record
     The last run ended by `kill -9`:
-      # Not asserted: the repeats, which the row only allows.
+      - file: tests/e2e/once_long_test.ts
+        name: after kill -9, only the record in delivery is written twice
       - file: tests/e2e/once_long_test.ts
         name: records survive a blocked sink, kill -9 and Ctrl-C
     An edit repeats or skips records:
@@ -514,7 +534,6 @@ docs/kafka.md:
       - file: lib/formats/schemas/lenient_values_test.ts
         name: a value that violates a format of JSON Schema is written
     is an update that lacks a column of its table:
-      # Not asserted: Protobuf.
       - file: lib/connectors/kafka/registry_test.ts
         name: an update is not written with null for a value that it lacks
     a new field, a larger integer, a fraction for an integer:

@@ -63,6 +63,35 @@ Deno.test("a followed file is read as far as its lines are complete", () =>
     assert.equal(await read(folder, "out.jsonl"), rows(1, 3));
   }));
 
+Deno.test("after kill -9, only the record in delivery is written twice", () =>
+  withTempDir(async (folder) => {
+    const received: number[] = [];
+    const killed = Promise.withResolvers<void>();
+    await using server = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen() {} },
+      async (request) => {
+        const ids = (await request.text()).matchAll(/"id":(\d+)/g);
+        for (const [, id] of ids) received.push(Number(id));
+        if (received.includes(2)) await killed.promise;
+        return new Response("");
+      },
+    );
+    const sink = `sink: { http: { url: "http://127.0.0.1:${server.addr.port}/" } }`;
+    await writeManifest(folder, `source: { file: in.jsonl }, ${sink}`);
+    const args = ["--data-dir", "state"];
+    await Deno.writeTextFile(join(folder, "in.jsonl"), rows(1, 1));
+    assert.equal((await once(folder, args)).code, 0);
+    await Deno.writeTextFile(join(folder, "in.jsonl"), rows(2, 2), { append: true });
+    const job = start(folder, args);
+    await job.close();
+    await until("the sink is called", () => received.includes(2) || undefined);
+    job.child.kill("SIGKILL");
+    await job.ended;
+    killed.resolve();
+    assert.equal((await once(folder, args)).code, 0);
+    assert.deepEqual(received, [1, 2, 2]);
+  }));
+
 Deno.test("records survive a blocked sink, kill -9 and Ctrl-C", () =>
   withTempDir(async (folder) => {
     const received = new Set<number>();

@@ -267,6 +267,10 @@ Deno.test("no placeholder of Debezium is taken for a value", () => {
 Deno.test("an update is not written with null for a value that it lacks", async () => {
   await using registry = new MockRegistry();
   registry.add("avro-value", avro({ id: "int", text: ["null", "string"] }));
+  registry.add("protobuf-value", {
+    schemaType: "PROTOBUF",
+    schema: 'syntax = "proto3"; message R { int32 id = 1; optional string text = 2; }',
+  });
   registry.add("narrow-value", avro({ id: "int" }));
   registry.add("json-value", { schemaType: "JSON", schema: '{"properties":{"text":{}}}' });
   const encoder = new MessageEncoder({ url: registry.url, register: false }, testContext());
@@ -278,6 +282,8 @@ Deno.test("an update is not written with null for a value that it lacks", async 
     return (await encoder.encode(topic, [message], signal)).get(message) ?? "";
   };
   assert.match(await errorOf("avro", "update"), /text is absent from the update/);
+  assert.match(await errorOf("protobuf", "update"), /text is absent from the update/);
+  assert.equal(await errorOf("protobuf", "delete"), "");
   for (const [topic, op] of [["avro", "delete"], ["narrow", "update"], ["json", "update"]]) {
     assert.equal(await errorOf(topic!, op!), "");
   }

@@ -206,6 +206,15 @@ testChanges("postgres_changes reads rows and changes", async (t, { server, run, 
       ]);
       assert.match(source.status.warnings.join(), /no primary key in public."K"/);
       assert.match(source.status.warnings.join(), /lack the generated columns public."K".g/);
+      // A crash loses the commit, and the row has no key by which a sink could recognize it.
+      source.isHeld = true;
+      await run(`insert into "K" values (3)`);
+      for (let start = 0; start < 2; start++) {
+        source.start();
+        assert.deepEqual(await source.waitFor(1), ['insert K {"n":3}']);
+        assert.equal(source.records[0]?.key?.length ?? 0, 0);
+        await source.stop();
+      }
     },
   );
 

@@ -101,6 +101,42 @@ const CASES: Cases = {
     assert.deepEqual(await m.to("select v from t where id = 99"), ["gone"]);
   },
 
+  async "reread removes the repeated rows of a table without a key"(m) {
+    await m.from(
+      "create table t (n int); alter table t replica identity full; insert into t values (1), (1), (2)",
+    );
+    await m.apply();
+    await m.equal();
+    await waitForEndOfRead(m);
+    await m.to("insert into t values (1), (2)");
+    await m.post("reread", { table: "t" });
+    await m.equal();
+  },
+
+  async "rows of a pipeline without create stay in a shared target until it is disabled"(m) {
+    const other = `${m.name}_other`;
+    await m.from(`${T}; create table u (like t including all); insert into u values (9, 'u')`);
+    await m.apply();
+    await m.equal();
+    await waitForEndOfRead(m);
+    try {
+      await m.apply({ tables: ["u"] }, { table: "t", create: false }, {}, other);
+      await m.equal("table t union table u order by 1", "table t order by 1");
+      await m.to("update t set v = 'stale' where id = 1");
+      await m.post("reread", { table: "t" });
+      await m.says(/can remain in the sink/);
+      await waitForEndOfRead(m);
+      await m.equal("table t union table u order by 1", "table t order by 1");
+      await m.mirrors.api(`pipelines/${other}/disable`, {});
+      // A running source remembers a shared target until it reads the catalog again.
+      await m.whileStopped(() => Promise.resolve());
+      await m.post("reread", { table: "t" });
+      await m.equal();
+    } finally {
+      await m.mirrors.api(`pipelines/${other}?force=true`, undefined, "DELETE");
+    }
+  },
+
   async "a file gets a truncate before the rows that are read again"(m) {
     const { folder } = m.mirrors;
     const waitForOps = (count: number) =>

@@ -79,6 +79,16 @@ Deno.test("what exactlyOnce writes again", (t) =>
       await waitForRows("taken", 1);
     });
 
+    await t.step("a file is written again when a pattern replaces its path", async () => {
+      await Deno.writeTextFile(join(posting.folder, "in.jsonl"), '{"n":1}\n');
+      for (const [name, count] of [["in.jsonl", 1], ["in*.jsonl", 2]] as const) {
+        const source = { file: join(posting.folder, name) };
+        await posting.apply({ matched: { source, sink: sinkOf("matched") } });
+        await posting.when("matched", ({ ledger }) => ledger.delivered >= count);
+        assert.equal(countOf("matched"), count);
+      }
+    });
+
     const source = { generate: { count: 1, template: { n: "1" } } };
 
     await t.step("offsets delete writes the rows again", async () => {
