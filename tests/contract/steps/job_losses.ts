@@ -7,14 +7,19 @@ import type { TestDatabase } from "./database_servers.ts";
 /** Returns the arguments of a job that appends the new rows of a table to `out.jsonl`. */
 export type TableJob = (url: string, table: string, folder: string) => Promise<string[]>;
 
-export const nightlyCopy: TableJob = (url, table) =>
-  Promise.resolve(["copy", url, "out.jsonl", "--table", table, "--cursor", "batch"]);
+export function nightlyCopy(url: string, table: string): Promise<string[]> {
+  return Promise.resolve(["copy", url, "out.jsonl", "--table", table, "--cursor", "batch"]);
+}
 
-export const onceFromSqlite: TableJob = async (path, table, folder) => {
+export async function onceFromSqlite(
+  path: string,
+  table: string,
+  folder: string,
+): Promise<string[]> {
   const source = JSON.stringify({ sqlite: { path, table, cursor: ["batch"] } });
   await writeManifest(folder, `source: ${source}, sink: { file: out.jsonl }`);
   return ["once", "-f", "job.yaml"];
-};
+}
 
 /** A transaction commits late during the first run, and rows vanish before the second. */
 export async function checkJob(database: TestDatabase, job: TableJob): Promise<void> {

@@ -1,5 +1,7 @@
 /** The parts of the contract of sources in which records can be lost without an error. */
 import assert from "node:assert/strict";
+import { STEP_LIMITS } from "../../../lib/base/mod.ts";
+import { patchValue } from "../../simulation/mutants/mutant.ts";
 import { until } from "../../support/until.ts";
 import { ResumingSource } from "./resuming_source.ts";
 
@@ -69,6 +71,9 @@ export async function checkLateCommit(
   folder: string,
 ): Promise<void> {
   await using source = new ResumingSource(name, input.options, folder);
+  using patches = new DisposableStack();
+  // A source shows its wait only after this time.
+  patches.defer(patchValue(STEP_LIMITS, "slowCallMs", 200));
   for (const late of [1, 4]) {
     const commit = await input.begin(late);
     try {

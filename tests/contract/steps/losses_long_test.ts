@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import { withFolder } from "../../../lib/steps/fixtures_test.ts";
 import { uniqueName } from "../../support/shared_servers.ts";
-import { DATABASE_SERVERS, type DatabaseServer, openSqlite } from "./database_servers.ts";
-import { checkJob, nightlyCopy, onceFromSqlite } from "./job_losses.ts";
+import { DATABASE_SERVERS, type DatabaseServer } from "./database_servers.ts";
 import {
   checkLateCommit,
   checkNewNumbers,
@@ -43,6 +42,7 @@ Deno.test("the contract of losses covers every source", () => {
     ...Object.keys(VANISHING_INPUTS),
     ...Object.keys(DATABASE_SERVERS).flatMap((name) => [name, `${name}_changes`]),
     ...Object.keys(EXEMPT),
+    // See tests/e2e/late_commits_long_test.ts.
     "sqlite",
   ];
   const sources = STEPS.filter(({ role }) => role === "source").map(({ name }) => name);
@@ -68,14 +68,8 @@ for (const name of ["poll", "s3"]) {
 Deno.test("the readers of databases skip no row", (t) =>
   withFolder(async (folder) => {
     await using stack = new AsyncDisposableStack();
-    const jobs: Record<string, () => Promise<void>> = {
-      "source sqlite": () => checkJob(openSqlite(stack, `${folder}/once.db`), onceFromSqlite),
-      "nightly copy from sqlite": () =>
-        checkJob(openSqlite(stack, `${folder}/copy.db`), nightlyCopy),
-    };
     for (const [database, start] of Object.entries(DATABASE_SERVERS)) {
       const server = await start(stack);
-      jobs[`nightly copy from ${database}`] = () => checkJob(server, nightlyCopy);
       await t.step(`source ${database}: a crash repeats a row with a new number`, async () => {
         await checkNewNumbers(database, await createTable(server, database), folder);
       });
@@ -88,16 +82,4 @@ Deno.test("the readers of databases skip no row", (t) =>
         });
       }
     }
-    // A job reports its wait only after seconds, so the jobs run at the same time.
-    await Promise.all(
-      Object.entries(jobs).map(([name, fn]) =>
-        t.step({
-          name: `${name}: a transaction commits late, and input vanishes`,
-          fn,
-          sanitizeOps: false,
-          sanitizeResources: false,
-          sanitizeExit: false,
-        })
-      ),
-    );
   }));

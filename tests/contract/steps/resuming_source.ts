@@ -1,5 +1,4 @@
 import { Buffer } from "node:buffer";
-import type { Clock } from "../../../lib/base/mod.ts";
 import { systemClock } from "../../../lib/base/system.ts";
 import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
 import { testContext } from "../../../lib/steps/fixtures_test.ts";
@@ -12,12 +11,6 @@ import {
 } from "../../../lib/steps/mod.ts";
 import { uniqueName } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
-
-/** A source shows a wait only after seconds. */
-const FAST_CLOCK: Clock = {
-  wall: () => systemClock.wall(),
-  monotonic: () => 20 * systemClock.monotonic(),
-};
 
 /** Runs a source of records `{ id }` as a node does: its position and its notices survive a restart. */
 export class ResumingSource implements AsyncDisposable {
@@ -69,7 +62,6 @@ export class ResumingSource implements AsyncDisposable {
       pipelineId: this.#pipelineId,
       folder: this.folder,
       mode: ON_NODE,
-      clock: FAST_CLOCK,
       status,
     });
     const source = openSource(findStep("source", this.name)!, this.options, context);
