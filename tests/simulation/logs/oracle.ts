@@ -128,7 +128,11 @@ function* judgeLosses(
   /** Whether the file was gone before the source could know its end and its successor. */
   const isInDoubt = (file: Generation): boolean => {
     const { bornAt, rotatedAt = 0, goneAt = Infinity } = file;
-    const isQuick = goneAt - rotatedAt < NOTICED_MS && scenario.style !== "removal";
+    const next = scenario.delay?.event === "new file"
+      ? files.generations[file.index + 1]
+      : undefined;
+    const isQuick = goneAt - (next?.bornAt ?? rotatedAt) < NOTICED_MS &&
+      scenario.style !== "removal";
     return goneAt < passedAt(file) && (isQuick || hasOutage(bornAt, passedAt(file)));
   };
   /** Less than two lines do not identify a copy, so only the file before it shows that none is missing. */
