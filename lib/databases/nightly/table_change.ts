@@ -1,32 +1,30 @@
-/** Finds what a table with a cursor has that its target lacks. With a key, rows are read again whenever in doubt. */
-import type { TableLoad } from "../../steps/loads.ts";
+/** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
 import { type NightRules, PermanentError, type StepContext } from "../../steps/step.ts";
-import { compareOrigins, type Cursor } from "../polling/cursor.ts";
 import { warnByCatalog, warnOfReuse } from "../polling/cursor_warnings.ts";
 import { CursorWatch } from "../polling/cursor_watch.ts";
 import type { Facts, ReadOptions, Relation } from "../polling/polled.ts";
+import {
+  type Answers,
+  decideWithKey,
+  decideWithoutKey,
+  describeChanged,
+  describeDropped,
+  findChangedColumns,
+  hasSameCursor,
+  type KnownTable,
+  type RowRange,
+} from "./change_rules.ts";
 import type { CursorQueries } from "./cursor_queries.ts";
 import { type SnapshotTable, subjectOf } from "./snapshot.ts";
-import { compareColumns, isCoarse, isTime, type Method, subtract } from "./table_rules.ts";
+import { isCoarse, isTime, subtract } from "./table_rules.ts";
 
-export type TableFacts = {
+export type TableFacts = KnownTable & {
   readonly table: SnapshotTable;
-  readonly method: Extract<Method, { kind: "cursor" }>;
   readonly queries: CursorQueries;
   readonly facts: Facts;
-  readonly earlier: TableLoad | undefined;
-  readonly target: "empty" | "changed" | undefined;
-  /** The columns of the target, if the entry does not say which ones were copied. */
-  readonly targetColumns: readonly string[] | undefined;
 };
 
-export type Change = {
-  /** The position to read after; undefined to read all rows. */
-  readonly last: Cursor | undefined;
-  /** The last row by the cursor, if it is after `last`. */
-  readonly newest: Cursor | undefined;
-  /** Whether the rows with the last value, and those of `--overlap`, are read again. */
-  readonly hasDoubt: boolean;
+export type Change = RowRange & {
   readonly notes: readonly string[];
   /** Throws PermanentError if there are rows that no run can read. */
   readonly check?: () => void;
@@ -63,48 +61,39 @@ async function findWithKey(
   rules: NightRules,
   context: StepContext,
 ): Promise<Change | undefined> {
-  const { table, queries, earlier, method } = known;
+  const { table, queries } = known;
   warnOfOrder(known, context);
+  const traits = { overlapMs: rules.overlapMs, hasClock: queries.order.clock !== undefined };
+  const answers: Partial<Answers> = {};
+  let decision = decideWithKey(known, traits, answers);
+  while (decision.kind === "ask") {
+    Object.assign(answers, await runQuery(known, decision.query));
+    decision = decideWithKey(known, traits, answers);
+  }
+  if (decision.kind === "unchanged") return undefined;
   const notes = describeDropped(known);
-  const readAll = async (reason: string | undefined): Promise<Change> => {
-    if (reason !== undefined) notes.push(`${subjectOf(table)} is read again, since ${reason}`);
-    const newest = await queries.findNewest(undefined, "possibly");
-    return { last: undefined, newest: newest?.cursor, hasDoubt: false, notes };
-  };
+  if (decision.kind === "continue") return { ...decision.range, notes };
+  const { reason } = decision;
+  if (reason !== undefined) notes.push(`${subjectOf(table)} is read again, since ${reason}`);
+  const newest = await queries.findNewest(undefined, "possibly");
+  return { last: undefined, newest: newest?.cursor, hasDoubt: false, notes };
+}
+
+async function runQuery(known: TableFacts, query: keyof Answers): Promise<Partial<Answers>> {
+  const { queries, earlier } = known;
   const last = earlier?.position;
-  if (last === undefined) {
-    return isCurrent(known) && !await queries.exists("true") ? undefined : await readAll(undefined);
+  switch (query) {
+    case "recent":
+      return { recent: (last && await queries.readRecent(last)) ?? null };
+    case "doubtful":
+      return { doubtful: (last && await queries.readDoubtful(last)) ?? null };
+    case "newest":
+      return { newest: await queries.findNewest(last, "possibly") ?? null };
+    case "lateCount":
+      return { lateCount: await countLateRows(known) };
+    case "hasRowsBeyond":
+      return { hasRowsBeyond: await queries.exists(queries.beyond(last)) };
   }
-  const reason = whyReadAll(known);
-  if (reason !== undefined) return await readAll(reason);
-  const recent = earlier?.recent;
-  if (recent && isCurrent(known) && `${await queries.readRecent(last)}` === `${recent}`) {
-    return undefined;
-  }
-  const newest = await queries.findNewest(last, "possibly");
-  if (newest?.isReached === false && queries.order.clock === undefined) {
-    return await readAll("it ends before its last position");
-  }
-  const [value = ""] = last;
-  // An entry without hashes had many rows with that value, unless it is from 0.6.0.
-  const isShared = method.cursor.length > 1 && (earlier?.columns !== undefined || isTime(value));
-  const isLikely = (isShared && isCoarse(value)) ||
-    (rules.overlapMs > 0 && subtract(value, 0) !== undefined);
-  const hasDoubt = recent === undefined
-    ? isLikely || await countLateRows(known) > 0
-    : (await queries.readDoubtful(last))?.some((it) => !recent.includes(it)) ?? true;
-  // The table may have been emptied and filled again.
-  const isRewritten = earlier?.origin?.files[0] !== known.facts.files[0];
-  if (
-    hasDoubt && (isRewritten || (method.cursor.length === 1 && subtract(value, 0) === undefined))
-  ) {
-    return await readAll(
-      isRewritten ? "it was truncated or rewritten" : "the row at its last position has changed",
-    );
-  }
-  const hasRows = hasDoubt || newest?.isNew || await queries.exists(queries.beyond(last));
-  if (!hasRows && isCurrent(known)) return undefined;
-  return { last, newest: newest?.isNew ? newest.cursor : undefined, hasDoubt, notes };
 }
 
 /** A file has no key, so a doubt can only be reported. */
@@ -153,15 +142,9 @@ async function findWithoutKey(
     );
   }
   const check = (): void => watch.throwIfSkipped();
-  const isNew = newest !== undefined && (newest.isNew || last === undefined);
-  if (!isNew && last === position && isCurrent(known)) return void check();
-  return {
-    last,
-    newest: isNew ? newest.cursor : undefined,
-    hasDoubt: false,
-    notes: describeDropped(known),
-    check,
-  };
+  const range = decideWithoutKey(known, last !== undefined, newest);
+  if (range === undefined) return void check();
+  return { ...range, notes: describeDropped(known), check };
 }
 
 /** Counts the rows that got the last value of the cursor after the last run, and sort before its position. */
@@ -169,49 +152,6 @@ async function countLateRows({ earlier, queries }: TableFacts): Promise<number> 
   const { ties, position } = earlier ?? {};
   if (ties === undefined || `${ties.position}` !== `${position}`) return 0;
   return await queries.countTies(ties.position) - ties.count;
-}
-
-function whyReadAll(known: TableFacts): string | undefined {
-  const { earlier, facts, target, table } = known;
-  if (target === "empty") return "its target is missing or empty";
-  if (!hasSameCursor(known)) return "it has another cursor or key";
-  const changed = findChangedColumns(known);
-  if (changed.length > 0) return `it has ${describeChanged(changed)}`;
-  const change = compareOrigins(earlier?.origin, facts);
-  if (change === "none") return undefined;
-  if (change === "restarted") return "it was truncated or rewritten";
-  return table.name === undefined ? "it or its database has changed" : "it was created again";
-}
-
-/** Whether the entry and the target need no update, unless there are rows. */
-function isCurrent(known: TableFacts): boolean {
-  const { earlier, table, target, facts } = known;
-  return earlier?.columns?.length === table.columns.length && target === undefined &&
-    findChangedColumns(known).length === 0 && hasSameCursor(known) &&
-    compareOrigins(earlier.origin, facts) === "none";
-}
-
-function hasSameCursor({ earlier, method }: TableFacts): boolean {
-  return `${earlier?.cursor}` === `${method.cursor.map(({ name }) => name)}`;
-}
-
-function findChangedColumns({ earlier, table, targetColumns }: TableFacts): readonly string[] {
-  if (earlier?.columns !== undefined) return compareColumns(earlier.columns, table.columns).changed;
-  const copied = new Set(targetColumns?.map((name) => name.toLowerCase()));
-  return table.columns.map(({ name }) => name).filter((it) =>
-    copied.size > 0 && !copied.has(it.toLowerCase())
-  );
-}
-
-function describeChanged(names: readonly string[]): string {
-  const list = names.map((name) => JSON.stringify(name)).join(", ");
-  return `the new or changed ${names.length === 1 ? "column" : "columns"} ${list}`;
-}
-
-function describeDropped({ earlier, table }: TableFacts): string[] {
-  return compareColumns(earlier?.columns ?? [], table.columns).dropped.map((name) =>
-    `${subjectOf(table)} no longer has the column "${name}"; the target keeps its old values`
-  );
 }
 
 /** A date needs no warning, since its last day is read again. */
