@@ -29,7 +29,9 @@ async function createTable(
   const readsLog = source.endsWith("_changes");
   await server.run(`create table ${table} (id int primary key)`);
   return {
-    options: readsLog ? { url, tables: [table] } : { url, table, cursor: ["id"], intervalMs: 100 },
+    options: readsLog
+      ? { url, tables: [table] }
+      : { url, table, cursor: ["id"], interval: "100ms" },
     add: (id) => server.run(`insert into ${table} values (${id})`),
     begin: (id) => server.begin(`insert into ${table} values (${id})`),
     vanish: () => readsLog ? server.dropLog() : server.run(`delete from ${table}`),

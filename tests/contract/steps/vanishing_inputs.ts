@@ -33,7 +33,7 @@ export const VANISHING_INPUTS: Readonly<Record<string, OpenInput>> = {
     );
     const url = `http://127.0.0.1:${server.addr.port}/?from=\${since}`;
     return {
-      options: { url, since: { field: "id", start: 0 }, intervalMs: 20 },
+      options: { url, since: { field: "id", start: 0 }, interval: "20ms" },
       add: (id) => void ids.push(id),
       vanish: () => void ids.splice(0),
       report: { kind: "none" },
