@@ -4,8 +4,7 @@ import { parseUrl } from "./connection/url.ts";
 
 export const MYSQL_PLACES: Places = databasePlaces("mysql", ({ text, written }) => {
   if (!/^(mysql|mariadb):\/\//.test(text)) return undefined;
-  // The step checks for a user, since an option can name it.
-  const { addresses, database, parameters } = parseUrl(text, { username: "" });
+  const { addresses, database, parameters } = parseUrl(text);
   const ids = addresses.map(({ host, port }) => serverId(host, port, database));
   return {
     id: `mysql ${parameters.get("socket") ?? ""}${ids}`,
