@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { describeNoConnection } from "./http_client.ts";
+import { describeNoConnection, HttpClient } from "./http_client.ts";
 
 Deno.test("a failed connection names the proxy that applies, without its login", () => {
   const env = { https_proxy: "http://ann:p@ss/@gate:3128/", NO_PROXY: "inner" };
@@ -9,4 +9,10 @@ Deno.test("a failed connection names the proxy that applies, without its login",
     "inner does not answer",
     "shop does not answer",
   ]);
+});
+
+Deno.test("a password is not sent in the clear beside settings for TLS", () => {
+  const options = { tls: { serverName: "shop" }, password: "secret" };
+  assert.throws(() => new HttpClient({ ...options, url: "http://shop" }), /does not encrypt/);
+  assert.doesNotThrow(() => new HttpClient({ ...options, url: "https://shop" }));
 });

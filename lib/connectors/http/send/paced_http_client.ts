@@ -59,7 +59,7 @@ export class PacedHttpClient {
     private readonly readBody?: ReadBody,
   ) {
     const api = { url: options.url.sample("x"), tls: options.tls };
-    this.#client = new HttpClient(api);
+    this.#client = new HttpClient({ ...api, password: options.password });
     const hasLogin = options.username !== undefined || options.password !== undefined;
     this.#login = hasLogin ? loginHeader({ ...options, url: api.url }).authorization : undefined;
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));
