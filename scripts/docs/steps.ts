@@ -54,6 +54,7 @@ const REFERENCES = `## Options that steps share
 | \`types\`                                             | a map of columns to their [types](../formats.md#types-of-columns)                                                                       |
 | \`follow\`                                            | whether a source on a node waits for more input. The default is \`false\` for \`file\` and \`s3\`, and \`true\` for \`postgres\` and \`mysql\`      |
 
+In \`dedupe\`, \`lookup\` and \`kafka\`, a name with a dot or another symbol needs an expression: \`record.json["Sepal.Length"]\`.
 A list is an error for an option that takes one string. [Older spellings](../compatibility.md#older-spellings-of-options) keep working.
 
 ## Logins

@@ -30,7 +30,7 @@ Every file that matches a pattern is a partition of its own, so the order betwee
 \`detectTypes\` reads them in the order of their names. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
 A node waits for the first match in an existing folder.
 
-A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match is read once. An item
+A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match by the same path is read once. An item
 without a match gets a warning, and fails a job without \`--data-dir\`.
 
 An \`exclude\` pattern without a slash matches the name of a file. With a slash, it matches its path or a folder above it.

@@ -51,6 +51,7 @@ Deno.test("both spellings give the same stored pipeline, which a node of 0.7.0 c
     [FILE, "path: a.log", "path: [a.log]"],
     [LOOKUP, "timeoutMs: 5000", "timeout: 5s"],
     [DEDUPE, "key: record.json.customer.id", "key: customer.id"],
+    [DEDUPE, "key: record.json.id", "key: [id]"],
     [DEDUPE, "key: [record.json.shop, record.json.id]", "key: [shop, id]"],
     [KAFKA, `sasl: { ${LOGIN} }, key: record.json.id`, `${LOGIN}, key: [id]`],
     [KAFKA, 'key: "[record.json.a, record.json.b]"', "key: [a, b]"],

@@ -1,7 +1,7 @@
 /** The name of a field in `key` stands for the expression that reads this field. */
 
 const FIELD_PATH = /^[\p{L}_@][\p{L}\p{M}\p{N}_ -]*(\.[\p{L}_@][\p{L}\p{M}\p{N}_ -]*)*$/u;
-/** Also matches a mistyped expression such as `json.id`, which must stay an error. */
+/** The pattern of expressions also matches a mistyped expression such as `json.id`, which must stay an error. */
 const EXPRESSION = /\b(record|json) *\.|^(record|true|false|null) *$/;
 const IDENTIFIER = /^(?!(in|true|false|null)$)[a-z_]\w*$/i;
 

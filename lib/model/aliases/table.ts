@@ -59,7 +59,8 @@ export const ALIASES: readonly Alias[] = [
     ...extended("key", toList),
     scopes: ["sink postgres", "sink mysql", "sink sqlite", "sink mongodb"],
   },
-  { ...extended("key", toExpressions), scopes: ["transform dedupe", "transform lookup"] },
+  { ...extended("key", toDedupeKey), scopes: ["transform dedupe"] },
+  { ...extended("key", toExpressions), scopes: ["transform lookup"] },
   { ...extended("key", toMessageKey), scopes: ["sink kafka"] },
   { ...extended("path", toOnlyItem), scopes: ["source file"] },
 ];
@@ -80,6 +81,12 @@ function toExpressions(key: unknown): unknown {
   const items = decode(key);
   if (!Array.isArray(items)) return toKeyExpression(key);
   return items.some((item) => toKeyExpression(item) !== item) ? items.map(toKeyExpression) : key;
+}
+
+/** `[id]` is the same key as `id`. A list of one expression stays a list, since its keys can be stored. */
+function toDedupeKey(key: unknown): unknown {
+  const expressions = toExpressions(key);
+  return expressions === key ? key : toOnlyItem(expressions);
 }
 
 function toOnlyItem(value: unknown): unknown {
