@@ -94,7 +94,7 @@ export async function checkLateCommit(
   assert.deepEqual(source.ids.toSorted(), [1, 2, 3, 4, 5, 6]);
 }
 
-/** A crash loses the position of the last record of a source that numbers by time. */
+/** Checks a source that numbers by time after a crash, which loses the position of its last record. */
 export async function checkNewNumbers(name: string, input: Input, folder: string): Promise<void> {
   await using source = new ResumingSource(name, input.options, folder);
   await input.add(1);
