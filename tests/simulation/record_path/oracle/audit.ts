@@ -24,6 +24,8 @@ export class Audit {
   readonly #streams: readonly (readonly SentRecord[])[];
   /** Stored, sent to the dead-letter sink or discarded; by record key. */
   readonly #letters: ReadonlyMap<string, readonly Letter[]>;
+  /** The results of `#findGap` for the current record. Without them, its time is exponential in the stages. */
+  readonly #gaps = new Map<string, string | undefined>();
 
   /** `stored`: the dead letters that the nodes list. */
   constructor(readonly promises: Promises, readonly stored: readonly Letter[]) {
@@ -36,6 +38,7 @@ export class Audit {
   findLoss(): string | undefined {
     for (const record of this.#streams.flat()) {
       if (!this.promises.isOwed(record)) continue;
+      this.#gaps.clear();
       const gap = this.#findGap(record, sourceOf(record), record);
       if (gap !== undefined) return gap;
     }
@@ -84,11 +87,14 @@ export class Audit {
     item: Item,
     path: readonly string[] = [],
   ): string | undefined {
-    const gap = this.#findDirectGap(record, stageId, item, path);
-    if (gap === undefined) return undefined;
+    const key = `${stageId} ${itemKey(item)} ${path.toSorted()}`;
+    if (this.#gaps.has(key)) return this.#gaps.get(key);
+    const direct = this.#findDirectGap(record, stageId, item, path);
     const isDone = (part: Item): boolean =>
       part.part !== item.part && this.#findDirectGap(record, stageId, part, path) === undefined;
-    return this.#isDoneInReplay(record, stageId, item, isDone) ? undefined : gap;
+    const gap = direct && this.#isDoneInReplay(record, stageId, item, isDone) ? undefined : direct;
+    this.#gaps.set(key, gap);
+    return gap;
   }
 
   /** Finds the gap of an item that passes no added step before the stage. */
