@@ -122,7 +122,6 @@ export class Claims {
       await plane.read(() => {}, { consistency: "linearizable" });
     }
     const owners = this.#read(claims);
-    const successors = this.#successors.filter((id) => !plane.localState.removedNodes.has(id));
     const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
     const roomy = copied.length === 0
       ? undefined
@@ -134,7 +133,7 @@ export class Claims {
       return [id, { fixed, isWanted: placement.wantsCopies(id) }];
     }));
     const ownerOf = (id: PartitionId) =>
-      sources.get(id.sourceId)?.fixed ?? successors[id.partition % successors.length] ??
+      sources.get(id.sourceId)?.fixed ?? this.#successorFor(id) ??
         this.#renumberingOwner(id) ?? (roomy && passedOn.has(partitionKey(id)) ? roomy : nodeId);
     const entries = claims.flatMap((id, i) => {
       const { owner, epoch = 0 } = owners[i] ?? {};
@@ -167,6 +166,14 @@ export class Claims {
       for (const id of some) appendTo(groups, standIns?.get(id.sourceId) ?? intended, id);
     }
     return groups;
+  }
+
+  /** A partition is claimed because its owner does not respond, so that node is no successor. */
+  #successorFor(id: PartitionId): NodeId | undefined {
+    const { localState: state } = this.#options.plane;
+    const { owner } = getOwnership(state, id);
+    const successors = this.#successors.filter((it) => it !== owner && !state.removedNodes.has(it));
+    return successors[id.partition % successors.length];
   }
 
   /** The first owner of an internal partition is the node that may have records for it. */
