@@ -279,11 +279,11 @@ docs/guarantees.md:
       - file: tests/e2e/mirror/schema_cases.ts
         name: a column takes the name of one that was dropped or renamed
         runBy: tests/e2e/mirror/cases_long_test.ts
-    A table is read again, and a transform changes its key or another enabled pipeline has its target:
+    A table is read again, and a transform changes its key or another pipeline has its target:
       - file: tests/e2e/mirror/rare_cases_long_test.ts
         name: rows that are gone stay if a transform changes the key
       - file: tests/e2e/mirror/rare_cases_long_test.ts
-        name: rows of a pipeline without create stay in a shared target until it is disabled
+        name: rows of a pipeline without create stay in a shared target until it is deleted
       - file: tests/e2e/mirror/sink_cases.ts
         name: a pipeline with a publication shares only the tables that it fills
         runBy: tests/e2e/mirror/rare_cases_long_test.ts

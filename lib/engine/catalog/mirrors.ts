@@ -211,7 +211,7 @@ export class Mirrors implements MirrorAccess {
   #openTargetTables(spec: PipelineSpec, signal: AbortSignal): TargetTables {
     const others = () =>
       Array.from(this.options.state().pipelines.values(), (it) => it.spec)
-        .filter(({ id, enabled }) => id !== spec.id && enabled);
+        .filter((other) => other.id !== spec.id && !isPredecessor(other, spec));
     return new PipelineTargetTables(spec, others, (stage) => this.#contextOf(spec, stage), signal);
   }
 
@@ -314,6 +314,13 @@ export class Mirrors implements MirrorAccess {
   #specOf(pipelineId: string): PipelineSpec | undefined {
     return this.options.state().pipelines.get(pipelineId)?.spec;
   }
+}
+
+/** A disabled mirror of the same tables. Any other pipeline has rows of its own in a target, also while it is disabled. */
+function isPredecessor(other: PipelineSpec, mirror: PipelineSpec): boolean {
+  const [theirs, own] = [sourceOfChanges(other), sourceOfChanges(mirror)];
+  return !other.enabled && theirs !== undefined &&
+    ["url", "tables", "exclude"].every((it) => theirs.config.get(it) === own?.config.get(it));
 }
 
 function readerOptionsOf({ builtin, config }: Stage): Partial<ReaderOptions> {

@@ -113,7 +113,7 @@ const CASES: Cases = {
     await m.equal();
   },
 
-  async "rows of a pipeline without create stay in a shared target until it is disabled"(m) {
+  async "rows of a pipeline without create stay in a shared target until it is deleted"(m) {
     const other = `${m.name}_other`;
     await m.from(`${T}; create table u (like t including all); insert into u values (9, 'u')`);
     await m.apply();
@@ -130,11 +130,17 @@ const CASES: Cases = {
       await m.mirrors.api(`pipelines/${other}/disable`, {});
       // A running source remembers a shared target until it reads the catalog again.
       await m.whileStopped(() => Promise.resolve());
+      await m.to("update t set v = 'stale' where id = 1");
       await m.post("reread", { table: "t" });
-      await m.equal();
+      await m.equal("table t union table u order by 1", "table t order by 1");
+      await waitForEndOfRead(m);
+      await m.equal("table t union table u order by 1", "table t order by 1");
     } finally {
       await m.mirrors.api(`pipelines/${other}?force=true`, undefined, "DELETE");
     }
+    await m.whileStopped(() => Promise.resolve());
+    await m.post("reread", { table: "t" });
+    await m.equal();
   },
 
   async "a file gets a truncate before the rows that are read again"(m) {
