@@ -19,6 +19,7 @@ export { HTTP2_PREFACE } from "./http2.ts";
 export { BoundedMap } from "./bounded_map.ts";
 export { OldestKeys } from "./oldest_keys.ts";
 export { NOTICES_FILE, PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
+export * from "./problems/mod.ts";
 export { Queue } from "./queue.ts";
 export * from "./rng.ts";
 export * from "./time.ts";

@@ -10,6 +10,10 @@ export const BASE: Layers = {
         purpose: "Every limit and default, by name; those of settings are in `config/schema.ts`",
         folders: [],
       },
+      problems: {
+        purpose: "A problem as data, and the effect and remedy of every code",
+        folders: [],
+      },
     },
   }),
   "base/config": pure({

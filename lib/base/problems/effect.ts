@@ -1,0 +1,18 @@
+/** What a problem does to records, the worst first. */
+export const EFFECTS = ["loss", "repeat", "changed", "stalled", "advice"] as const;
+
+export type Effect = typeof EFFECTS[number];
+
+/** Declares a code. `help CODE` and the manual's list of problems are made from it. */
+export type CodeDeclaration = {
+  readonly effect: Effect;
+  /** What has happened, in whole sentences. */
+  readonly meaning: string;
+  /** What to do, unless the problem has its own remedy. It is written like an error message. */
+  readonly remedy: string;
+};
+
+/** Negative if `a` is worse than `b`. */
+export function compareEffects(a: Effect, b: Effect): number {
+  return EFFECTS.indexOf(a) - EFFECTS.indexOf(b);
+}

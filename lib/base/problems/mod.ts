@@ -1,0 +1,19 @@
+/**
+ * A problem as data, and the declaration of every code.
+ *
+ * In: a code, and the details of one occurrence.
+ * Out: problems with their effect and remedy; their order; their JSON.
+ * Owns: the codes, and the effect of each.
+ * Never: decides whether something is a problem, or reads the words of a text.
+ */
+export { type CodeDeclaration, compareEffects, type Effect, EFFECTS } from "./effect.ts";
+export {
+  createProblem,
+  groupProblems,
+  type Problem,
+  PROBLEM_CODES,
+  type ProblemCode,
+  type ProblemDetails,
+  type ProblemJson,
+  toProblemJson,
+} from "./problem.ts";

@@ -1,0 +1,71 @@
+import type { NodeId } from "../ids.ts";
+import type { Millis } from "../time.ts";
+import { CLUSTER_CODES } from "./cluster_codes.ts";
+import { type CodeDeclaration, compareEffects, type Effect } from "./effect.ts";
+import { STEP_CODES } from "./step_codes.ts";
+
+export type ProblemCode = keyof typeof STEP_CODES | keyof typeof CLUSTER_CODES;
+
+export const PROBLEM_CODES: Readonly<Record<ProblemCode, CodeDeclaration>> = {
+  ...CLUSTER_CODES,
+  ...STEP_CODES,
+};
+
+/** Nodes exchange this type as JSON. */
+export type Problem = {
+  /** A `ProblemCode`, unless a node of a later version has reported the problem. */
+  readonly code: string;
+  readonly effect: Effect;
+  readonly pipelineId?: string | undefined;
+  readonly stageId?: string | undefined;
+  readonly nodeId?: NodeId | undefined;
+  /** Distinguishes problems with the same code and stage. It stays the same when the text changes. */
+  readonly key?: string | undefined;
+  /** Wall-clock time; undefined if it is unknown. */
+  readonly since?: Millis | undefined;
+  readonly text: string;
+  readonly remedy: string;
+};
+
+export type ProblemDetails = Omit<Problem, "code" | "effect" | "remedy"> & {
+  readonly remedy?: string | undefined;
+};
+
+/** A problem in `-o json`, in the HTTP API and in an alert. */
+export type ProblemJson = {
+  readonly code: string;
+  readonly effect: Effect;
+  readonly pipeline: string | null;
+  readonly stage: string | null;
+  readonly node: number | null;
+  readonly since: string | null;
+  readonly text: string;
+  readonly remedy: string;
+};
+
+export function createProblem(code: ProblemCode, details: ProblemDetails): Problem {
+  const { effect, remedy } = PROBLEM_CODES[code];
+  return { code, effect, ...details, remedy: details.remedy ?? remedy };
+}
+
+/** Returns one group per code, the worst effect first. Otherwise the order stays. */
+export function groupProblems<T extends Pick<Problem, "code" | "effect">>(
+  problems: readonly T[],
+): (readonly [T, ...T[]])[] {
+  const sorted = problems.toSorted((a, b) => compareEffects(a.effect, b.effect));
+  return [...Map.groupBy(sorted, ({ code }) => code).values()] as [T, ...T[]][];
+}
+
+export function toProblemJson(problem: Problem): ProblemJson {
+  const { code, effect, pipelineId, stageId, nodeId, since, text, remedy } = problem;
+  return {
+    code,
+    effect,
+    pipeline: pipelineId ?? null,
+    stage: stageId ?? null,
+    node: nodeId ?? null,
+    since: since === undefined ? null : new Date(since).toISOString(),
+    text,
+    remedy,
+  };
+}
