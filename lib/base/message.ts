@@ -1,10 +1,11 @@
-/** Messages as data. Code decides by a message's code and options; its text is only for people. */
+/** Messages as data. Code decides by a message's cause and options; its text is only for people. */
+import type { ProblemCode } from "./problems/mod.ts";
 
 /** An option of a step that a message names as a remedy, with the value that it proposes. */
 export type NamedOption = readonly [name: string, value?: string | undefined];
 
 /** The causes that some caller handles in its own way. */
-export type MessageCode =
+export type MessageCause =
   /** `requireEmpty` refuses the target. */
   | "target_has_data"
   /** A table cannot be replaced, since the rows of another one refer to it. */
@@ -18,10 +19,17 @@ export type MessageCode =
 
 export type Message = {
   readonly text: string;
-  readonly code?: MessageCode | undefined;
+  readonly cause?: MessageCause | undefined;
   /** The table, file or field that the message is about. */
   readonly subject?: string | undefined;
   readonly options?: readonly NamedOption[] | undefined;
+};
+
+/** A message that becomes a problem. */
+export type Warning = Message & {
+  readonly code: ProblemCode;
+  /** Replaces the remedy that the code declares. */
+  readonly remedy?: string | undefined;
 };
 
 /** An error that keeps the data of its message. */
@@ -35,9 +43,9 @@ export class MessageError extends Error {
   }
 }
 
-/** Returns the first message with a code or options in an error and its causes. */
+/** Returns the first message with a cause or options in an error and its causes. */
 export function findMessage(error: unknown): Message | undefined {
   if (!(error instanceof Error)) return undefined;
   const data = error instanceof MessageError ? error.data : undefined;
-  return data?.code ?? data?.options ? data : findMessage(error.cause);
+  return data?.cause ?? data?.options ? data : findMessage(error.cause);
 }

@@ -51,6 +51,6 @@ export async function readBodyRecords(
 function tooLarge(maxBytes: number): FileError {
   return new FileError({
     text: `unpacks to more than ${maxBytes} bytes, which is the limit`,
-    code: "unpacked_too_large",
+    cause: "unpacked_too_large",
   });
 }

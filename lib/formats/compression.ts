@@ -100,7 +100,7 @@ export function unpack(name: Compression, read: Read): Read {
       throw new FileError({
         text:
           `unpacks to more than ${gzipRatio} times its size, which is the limit; unpack it yourself`,
-        code: "unpacked_too_large",
+        cause: "unpacked_too_large",
       });
     }
     return bytes;

@@ -87,6 +87,7 @@ export class PathColumns {
     const isNull = FILE_OF_DUCKDB.test(path);
     this.status.report({
       kind: "warning",
+      code: "type_doubtful",
       key: `null folder ${name}`,
       text:
         `the folder ${name}=${NULL_WORD} is read as ${isNull ? "null" : "a string"}; if that is ` +
@@ -102,6 +103,7 @@ export class PathColumns {
     this.#hasWarned = true;
     this.status.report({
       kind: "warning",
+      code: "input_left_out",
       key: "partitions",
       text: `the records lack ${lacked.join(", ")}, which only the path has, as in ${
         path.slice(0, path.lastIndexOf("/") + 1)

@@ -1,4 +1,4 @@
-import type { Message } from "../base/mod.ts";
+import type { Message, ProblemCode } from "../base/mod.ts";
 import type { RecordError } from "../model/record/mod.ts";
 import type { StepStatus } from "../steps/step.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
@@ -6,7 +6,7 @@ import type { Typing, TypingOptions } from "./typing/typing.ts";
 /** What the reader of one input reports. */
 export type ReadNotices = {
   /** The records may not be what the user expects. The warning names the last input with the same text. */
-  onWarning(message: Message): void;
+  onWarning(code: ProblemCode, message: Message): void;
   /** Says what was left out, as the options or the format demand. */
   onNote(text: string): void;
   /** A record becomes a dead letter. */
@@ -15,11 +15,12 @@ export type ReadNotices = {
 
 export function noticesFor(status: StepStatus, input: string): ReadNotices {
   return {
-    onWarning: (message) => {
+    onWarning: (code, message) => {
       const { text } = message;
       status.report({
         ...message,
         kind: "warning",
+        code,
         key: `read ${text}`,
         text: `${input}: ${text}`,
       });

@@ -1,21 +1,28 @@
 /** Values that a sink has changed, as its target demands. None is changed without a warning. */
-import type { Message } from "../base/mod.ts";
+import type { Message, Warning } from "../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../model/record/mod.ts";
 import { MissingFields } from "./missing_fields.ts";
 import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
 
+export type ChangeCode = "values_changed" | "values_adapted";
+
 export class ChangedValues {
-  readonly #counts = new Map<string, Message & { count: number }>();
+  readonly #counts = new Map<string, Warning & { count: number }>();
 
   /** `describe` is called for the first value of a key. Its result follows "3 values were". */
-  note(key: string, describe: () => string | Message, options?: Message["options"]): void {
+  note(
+    code: ChangeCode,
+    key: string,
+    describe: () => string | Message,
+    options?: Message["options"],
+  ): void {
     const known = this.#counts.get(key);
     if (known !== undefined) return void known.count++;
     const found = describe();
     const message = typeof found === "string" ? { text: found, options } : found;
-    this.#counts.set(key, { ...message, count: 1 });
+    this.#counts.set(key, { ...message, code, count: 1 });
   }
 
   /** Call it once the values are written. */
@@ -40,7 +47,7 @@ export class OutputNotices extends MissingFields {
     for (const { name, change, remedy } of this.#losses) {
       if (columns?.has(name) === false) continue;
       const place = `${change} in column ${JSON.stringify(name)}`;
-      this.changed.note(place, () => `${place}; ${remedy}`);
+      this.changed.note("values_changed", place, () => `${place}; ${remedy}`);
     }
   }
 

@@ -36,6 +36,7 @@ export class MissingFields {
         const hint = didYouMean(missing.hint) || "; check its name";
         status.report({
           kind: "warning",
+          code: "field_missing",
           key,
           text: `the field ${path} was in no record so far${hint}`,
           isProvisional: true,

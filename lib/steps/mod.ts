@@ -57,3 +57,11 @@ export * from "./places/place.ts";
 export { NO_PLAN } from "./plan/plan.ts";
 export { MissingFields } from "./missing_fields.ts";
 export { StageNotices, type Wait } from "./stage_notices.ts";
+export {
+  listWarnings,
+  NO_PROBLEMS,
+  SHOWN_ADVICE,
+  type StageProblem,
+  StageProblems,
+  type StageWarning,
+} from "./stage_problems.ts";

@@ -1,5 +1,5 @@
 /** What a running step reports to the user. `describe`, the web page, the log and a job show it. */
-import type { Message } from "../base/mod.ts";
+import type { Clock, Message, Millis, Warning } from "../base/mod.ts";
 
 /** Identifies a notice among those of its kind and stage. A number is the partition of a source. */
 export type NoticeKey = string | number | symbol;
@@ -10,19 +10,25 @@ type Standing = Omit<Message, "text"> & {
   readonly text: string | undefined;
 };
 
+type Coded = Pick<Warning, "code" | "remedy">;
+
 export type Notice =
   /** The stage is blocked for this reason. */
   | Standing & { readonly kind: "wait" }
   /** The stage works, but its results may not be what the user expects. */
-  | Standing & {
+  | Standing & Coded & {
     readonly kind: "warning";
     /** A later record can disprove it, so a job does not print it at once. */
     readonly isProvisional?: true;
+    /** It reports something that has happened, not a state. Each report is a new occurrence. */
+    readonly isEvent?: boolean;
   }
+  /** Withdraws a warning. */
+  | Standing & { readonly kind: "warning"; readonly text: undefined }
   /** A source cannot read `count` records any more. The count is the total for the key. */
-  | Standing & { readonly kind: "skipped"; readonly count: number }
+  | Standing & Coded & { readonly kind: "skipped"; readonly count: number }
   /** A warning with a running total. With the unit `value` and the text "rounded", it reads "3 values were rounded". */
-  | Message & {
+  | Warning & {
     readonly kind: "count";
     readonly key: string;
     /** Is added to the total. */
@@ -34,13 +40,14 @@ export type Notice =
   /**
    * Input has vanished before the source read it. Await the report before pushing a later position. The
    * notice stays until the user dismisses it, so a restart must find the same key for the same loss.
+   * Its code is always `input_vanished`.
    */
   | Message & { readonly kind: "vanished"; readonly key: string }
   /** A write of a sink got no answer, so the target may have stored it. The engine warns of the repeat. */
   | Omit<Message, "text"> & { readonly kind: "unanswered"; readonly text?: undefined }
   /** A result that is no warning, such as detected types. A job prints it, and a node logs it. */
   | Message & { readonly kind: "note" }
-  /** The code and options of an error. The error itself travels as text, in a dead letter or a status. */
+  /** The cause and options of an error. The error itself travels as text, in a dead letter or a status. */
   | Message & { readonly kind: "error" };
 
 export interface Reporter {
@@ -48,12 +55,15 @@ export interface Reporter {
   report(notice: Notice): Promise<void> | void;
 }
 
+const RENEWAL_MS: Millis = 1_000;
+
 /** Returns a function for the warnings of expressions, which can occur for every record. */
-export function warnOnce(status: Reporter): (text: string) => void {
-  const reported = new Set<string>();
+export function warnOnce(status: Reporter, clock: Clock): (text: string) => void {
+  const reportedAt = new Map<string, Millis>();
   return (text) => {
-    if (reported.has(text)) return;
-    reported.add(text);
-    status.report({ kind: "warning", key: text, text });
+    const now = clock.monotonic();
+    if (now - (reportedAt.get(text) ?? -Infinity) < RENEWAL_MS) return;
+    reportedAt.set(text, now);
+    status.report({ kind: "warning", code: "expression_doubtful", isEvent: true, key: text, text });
   };
 }

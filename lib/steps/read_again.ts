@@ -8,6 +8,8 @@ export type ReadAgain = {
   readonly reason: string;
   /** Whether a sink is known to update rows by their key. */
   readonly hasKey?: boolean | undefined;
+  /** Whether the user has asked for it, or the sinks absorb all repeats. */
+  readonly isHarmless?: boolean;
 };
 
 /**
@@ -22,9 +24,12 @@ export function reportReadAgain(
   // Only a new warning is logged.
   status.report({ kind: "warning", key: `again ${key}`, text: undefined });
   if (decision === undefined) return;
+  const code = decision.isHarmless ? "table_read_again" : "input_read_again";
   const effect = decision.hasKey ? ", and overwrite newer rows with the same key" : "";
   status.report({
     kind: "warning",
+    code,
+    isEvent: true,
     key: `again ${key}`,
     text:
       `${decision.input} is read from its start, since ${decision.reason}; records can arrive again${effect}`,

@@ -8,6 +8,13 @@ import type {
   SourceContext,
   StepStatus,
 } from "./step.ts";
+import {
+  listWarnings,
+  NO_PROBLEMS,
+  type StageProblem,
+  StageProblems,
+  type StageWarning,
+} from "./stage_problems.ts";
 
 export type Wait = { readonly reason: string; readonly since: Millis };
 
@@ -24,8 +31,6 @@ export type NoticeListener = {
   readonly store?: StoreNotice;
 };
 
-type Warning = { readonly text: string; readonly isProvisional: boolean };
-
 type CountNotice = Notice & { readonly kind: "count" };
 
 const NOTICES_SINCE = 5;
@@ -35,24 +40,16 @@ export function keepsNotices({ featureVersion }: Pick<SourceContext, "featureVer
   return (featureVersion?.() ?? Infinity) >= NOTICES_SINCE;
 }
 
-/** Warnings of one stage that are shown; the others are counted. */
-const SHOWN_WARNINGS = 10;
-/** A warning with a count names a column, so more of them are shown. */
-const SHOWN_COUNTS = 200;
-const KEPT_COUNTS = 1_000;
-
 /** What the built-in step of one stage has reported on this node. */
 export class StageNotices implements StepStatus {
   readonly #waits = new Map<NoticeKey, Wait>();
-  readonly #warnings = new Map<NoticeKey, Warning>();
-  readonly #skipped = new Map<
-    NoticeKey,
-    { readonly count: number; readonly reason: string | undefined }
-  >();
+  readonly #skipped = new Map<NoticeKey, number>();
   readonly #counts = new Map<string, CountNotice>();
   readonly #finished = new Set<number>();
   readonly #progress = new Map<number, InputProgress>();
   readonly #lags = new Map<number, PartitionLag>();
+  /** Created for the first warning. */
+  #problems: StageProblems | undefined;
   /** The writes of a sink whose outcome is unknown. */
   unansweredCount = 0;
   retainedBytes: number | undefined;
@@ -69,9 +66,9 @@ export class StageNotices implements StepStatus {
       case "wait":
         return this.#setWait(notice.key, notice.text);
       case "warning":
-        return this.#setWarning(notice.key, notice.text, notice.isProvisional);
+        return this.#setWarning(notice);
       case "skipped":
-        return this.#setSkipped(notice.key, notice.count, notice.text);
+        return this.#setSkipped(notice);
       case "count":
         return this.#addCount(notice);
       case "vanished":
@@ -89,30 +86,42 @@ export class StageNotices implements StepStatus {
     this.#waits.set(key, { reason, since: this.#waits.get(key)?.since ?? this.clock.wall() });
   }
 
-  #setWarning(key: NoticeKey, text: string | undefined, isProvisional: boolean = false): void {
-    if (text === undefined) return void this.#warnings.delete(key);
-    if (!this.#warnings.has(key)) this.listener.onWarning?.(text);
-    this.#warnings.set(key, { text, isProvisional });
+  #setWarning(notice: Notice & { readonly kind: "warning" }): void {
+    const key = typeof notice.key === "number" ? `partition ${notice.key}` : notice.key;
+    if (notice.text === undefined) this.#problems?.delete(key);
+    else this.#setProblem(key, { ...notice, text: notice.text });
   }
 
-  #setSkipped(key: NoticeKey, count: number, reason: string | undefined): void {
-    if (count === 0) return void this.#skipped.delete(key);
-    const isNew = count !== this.#skipped.get(key)?.count;
-    if (reason !== undefined && isNew) this.listener.onWarning?.(reason);
-    this.#skipped.set(key, { count, reason });
+  #setSkipped(notice: Notice & { readonly kind: "skipped" }): void {
+    const { count, text } = notice;
+    const key = `skipped count ${String(notice.key)}`;
+    const isSame = count === this.#skipped.get(notice.key);
+    if (count === 0) this.#skipped.delete(notice.key);
+    else this.#skipped.set(notice.key, count);
+    if (count === 0 || text === undefined) return this.#problems?.delete(key);
+    if (isSame) return;
+    // The log gets every new count.
+    if (this.#problems?.has(key)) this.listener.onWarning?.(text);
+    this.#setProblem(key, { ...notice, text, isEvent: true });
   }
 
   #addCount(notice: CountNotice): void {
+    if (notice.count === 0) return;
     const before = this.#counts.get(notice.key);
-    // Records can have any number of fields.
-    if (notice.count === 0 || (before === undefined && this.#counts.size >= KEPT_COUNTS)) return;
-    if (before === undefined) this.listener.onWarning?.(formatTotal(notice));
     const kept = notice.isLatest ? notice : before ?? notice;
-    this.#counts.set(notice.key, { ...kept, count: notice.count + (before?.count ?? 0) });
+    const total = { ...kept, count: notice.count + (before?.count ?? 0) };
+    const warning = { ...total, text: formatTotal(total), isEvent: true, isTotal: true };
+    if (this.#setProblem(`count ${notice.key}`, warning)) this.#counts.set(notice.key, total);
   }
 
   async #store(key: string, text: string): Promise<void> {
-    if (!await this.listener.store?.(key, text)) this.#setWarning(`vanished ${key}`, text);
+    if (await this.listener.store?.(key, text)) return;
+    this.#setProblem(`vanished ${key}`, { code: "input_vanished", text, isEvent: true });
+  }
+
+  #setProblem(key: string | symbol, warning: StageWarning): boolean {
+    this.#problems ??= new StageProblems(this.clock, this.listener.onWarning);
+    return this.#problems.set(key, warning);
   }
 
   setFinished(partition: number, isFinished: boolean): void {
@@ -169,29 +178,16 @@ export class StageNotices implements StepStatus {
   }
 
   get skippedCount(): number {
-    return this.#skipped.values().reduce((sum, { count }) => sum + count, 0);
+    return this.#skipped.values().reduce((sum, count) => sum + count, 0);
   }
 
-  /** The warnings whose counts can still rise. */
-  get totals(): string[] {
-    return [...new Set(this.#counts.values().map(formatTotal))];
+  /** The problems lack their pipeline and stage. */
+  get problems(): readonly StageProblem[] {
+    return this.#problems?.list() ?? NO_PROBLEMS;
   }
 
-  /** The warnings that a later record can disprove. */
-  get provisional(): string[] {
-    return [...this.#warnings.values().filter((it) => it.isProvisional).map(({ text }) => text)];
-  }
-
-  /** All warnings: the reasons why records were skipped, the plain ones, and `totals`. */
   get warnings(): string[] {
-    const reasons = this.#skipped.values().flatMap(({ reason }) =>
-      reason === undefined ? [] : [reason]
-    );
-    const plain = [...new Set([...reasons, ...this.#warnings.values().map(({ text }) => text)])];
-    const { totals } = this;
-    const shown = [...plain.slice(0, SHOWN_WARNINGS), ...totals.slice(0, SHOWN_COUNTS)];
-    const hiddenCount = plain.length + totals.length - shown.length;
-    return hiddenCount === 0 ? shown : [...shown, `and ${hiddenCount} more warnings`];
+    return [...listWarnings(this.problems)];
   }
 }
 

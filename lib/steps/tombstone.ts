@@ -24,6 +24,8 @@ export function warnOfTombstone(record: StepRecord, status: StepStatus): void {
   if (!isTombstone(record)) return;
   status.report({
     kind: "warning",
+    code: "values_missing",
+    isEvent: true,
     key: "tombstones",
     text: `a Kafka tombstone was written as an empty line, without its key; ${REMEDY}`,
   });

@@ -102,7 +102,13 @@ class Dedupe {
     this.#seen.capacity = Math.min(options.maxKeys, STEP_LIMITS.dedupeKeysMin);
     this.#originals = new Originals(context.backlog);
     this.#dead = new DeadOriginals(() => {
-      context.status.report({ kind: "warning", key: "dead", text: DEAD_ORIGINAL });
+      context.status.report({
+        kind: "warning",
+        code: "target_differs",
+        isEvent: true,
+        key: "dead",
+        text: DEAD_ORIGINAL,
+      });
     });
     context.watchDeadLetters?.((record) => this.#onDeadLetter(record));
     this.#rewindCount = context.backlog?.rewindCount();
@@ -144,13 +150,25 @@ class Dedupe {
     const isIncomplete = this.#nowMs < this.#seen.isIncompleteUntil;
     status.report({
       kind: "warning",
+      code: "duplicates_pass",
       key: "maxKeys",
       text: isIncomplete ? this.#explainForgetting() : undefined,
     });
-    status.report({ kind: "warning", key: "unknown", text: this.#unknown?.warningAt(this.#nowMs) });
+    status.report({
+      kind: "warning",
+      code: "repeats_possible",
+      key: "unknown",
+      text: this.#unknown?.warningAt(this.#nowMs),
+    });
     if (this.#hasRecords) {
       const text = this.#hasKeys ? undefined : NO_KEY;
-      status.report({ kind: "warning", key: "key", text, isProvisional: true });
+      status.report({
+        kind: "warning",
+        code: "field_missing",
+        key: "key",
+        text,
+        isProvisional: true,
+      });
     }
     return outcome;
   }

@@ -46,7 +46,7 @@ export function transformEach(
   around: Around = (_count, _signal, pass) => pass(),
 ): PassStep {
   const missing = keep("missing fields", () => new MissingFields());
-  const warn = warnOnce(status);
+  const warn = warnOnce(status, clock);
   const eachAt = (nowMs: number): EachRecord => (record, work) => {
     const context = new EvaluationContext(record, nowMs, warn);
     if (record.isLarge) return guard(transformLarge(transform, record, missing, context));

@@ -46,7 +46,7 @@ function records(): RecordSource {
   const settings = { maxTotalRecords: 100, maxPerStage: 10, backpressureThreshold: 0.8 };
   const stage = {
     ...{ stageId: 'a"b', buffered: 4, inFlight: 1, averageLatency: 3, recordsSent: {} },
-    ...{ warnings: [], totals: [], provisional: [], isPaused: false, skipped: 0 },
+    ...{ warnings: [], problems: [], isPaused: false, skipped: 0 },
     ...{ processed: 20, errors: 3, deadLettered: 1, dead: 2, oldestBuffered: 1_500, bytes: 99 },
     ...{ lastError: "no", lastErrorAt: 5, blockedBy: "no service", blockedSince: 6 },
   };

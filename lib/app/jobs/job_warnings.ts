@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { StageStats } from "../../engine/mod.ts";
 
-type StageWarnings = Pick<StageStats, "warnings" | "totals" | "provisional">;
+type StageWarnings = Pick<StageStats, "warnings" | "problems">;
 
 /** A provisional warning waits this long, so that a long job names a misspelled field before its end. */
 const PROVISIONAL_MS: Millis = 10_000;
@@ -12,7 +12,9 @@ export class JobWarnings {
   readonly #since = new Map<string, ReadonlyMap<string, Millis>>();
 
   /** Returns the lines that are due, also those of earlier calls. Counts wait for the end. */
-  update(stage: string, { warnings, totals, provisional }: StageWarnings, now: Millis): string[] {
+  update(stage: string, { warnings, problems }: StageWarnings, now: Millis): string[] {
+    const totals = problems.filter((it) => it.isTotal).map(({ text }) => text);
+    const provisional = problems.filter((it) => it.isProvisional).map(({ text }) => text);
     const before = this.#since.get(stage);
     const sinceOf = (text: string): Millis => before?.get(text) ?? now;
     this.#since.set(stage, new Map(warnings.map((text) => [text, sinceOf(text)])));

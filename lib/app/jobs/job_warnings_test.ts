@@ -1,12 +1,22 @@
+import { createProblem } from "../../base/mod.ts";
 import assert from "node:assert/strict";
 import { JobWarnings } from "./job_warnings.ts";
 
-const NONE = { warnings: [], totals: [], provisional: [] };
-const MISSING = { ...NONE, warnings: ["no email"], provisional: ["no email"] };
+const problemOf = (text: string) => createProblem("field_missing", { text });
+const NONE = { warnings: [], problems: [] };
+const MISSING = {
+  ...NONE,
+  warnings: ["no email"],
+  problems: [{ ...problemOf("no email"), isProvisional: true }],
+};
 
 Deno.test("a plain warning is due at once, and a count at the end, with its total", () => {
   const warnings = new JobWarnings();
-  const withCount = (text: string) => ({ ...NONE, warnings: ["slow", text], totals: [text] });
+  const withCount = (text: string) => ({
+    ...NONE,
+    warnings: ["slow", text],
+    problems: [{ ...problemOf(text), isTotal: true }],
+  });
   assert.deepEqual(warnings.update("p/a", withCount("1 rounded"), 0), ["p/a: slow"]);
   assert.deepEqual(warnings.update("p/a", withCount("2 rounded"), 60_000), ["p/a: slow"]);
   assert.deepEqual(warnings.standing, ["p/a: slow", "p/a: 2 rounded"]);

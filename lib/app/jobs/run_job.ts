@@ -3,13 +3,7 @@ import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import {
-  type JobContext,
-  type KeptText,
-  type LoadResult,
-  type Mode,
-  StageNotices,
-} from "../../steps/mod.ts";
+import type { JobContext, KeptText, LoadResult, Mode } from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -101,8 +95,11 @@ const NOTICE_MS: Millis = 2_000;
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(options: JobOptions): Promise<JobResult> {
   const { input, listener } = options;
-  const notices = new StageNotices(options.clock, { onWarning: (text) => listener.onNotice(text) });
-  const notify = (text: string): void => void notices.report({ kind: "warning", key: text, text });
+  const printed = new Set<string>();
+  const notify = (text: string): void => {
+    if (!printed.has(text)) listener.onNotice(text);
+    printed.add(text);
+  };
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
     const { dataDir } = node;
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, notify);
@@ -339,7 +336,7 @@ class Job {
       isDryRun: this.parts.input.kind === "dry_run",
       onNotice: (_, stageId, { kind, text, ...data }) => {
         if (text === undefined) return;
-        if (data.code ?? data.options) listener.onMessage?.(stageId, { ...data, text });
+        if (data.cause ?? data.options) listener.onMessage?.(stageId, { ...data, text });
         if (kind === "note") listener.onNote(text);
       },
       onCall: (name, records) => {

@@ -71,7 +71,7 @@ export class LoadingJob {
         onNotice: (text) => this.isReferred ? undefined : listener.onNotice(text),
         onNote: (text) => listener.onNote(text),
         onMessage: (stageId, message) => {
-          this.isReferred ||= message.code === "target_is_referred" && this.#progress.isEmpty;
+          this.isReferred ||= message.cause === "target_is_referred" && this.#progress.isEmpty;
           listener.onMessage?.(stageId, message);
         },
         onDeadLetters: (letters) => this.#onDeadLetters(letters),

@@ -1,4 +1,5 @@
 /** Compares a target of a copy that continues with what the last run has left. */
+import type { ProblemCode } from "../../base/mod.ts";
 import type { TargetLoad } from "../../steps/mod.ts";
 
 export type TargetRules = {
@@ -17,7 +18,9 @@ export type SeenTarget = {
   readonly size: number | undefined;
 };
 
-export type Verdict = { readonly kind: "refusal" | "warning"; readonly text: string };
+export type Verdict =
+  | { readonly kind: "refusal"; readonly text: string }
+  | { readonly kind: "warning"; readonly code: ProblemCode; readonly text: string };
 
 const START_OR_APPEND =
   "--from-start to copy everything again, or --append to write only what is new";
@@ -31,7 +34,7 @@ export function judgeTarget(
 ): Verdict | undefined {
   const verdict = known === undefined ? judgeNew(seen, rules) : judgeKnown(seen, known, rules);
   const subject = rules.isDatabase ? `table ${seen.name}` : seen.name;
-  return verdict && { kind: verdict.kind, text: `${subject} ${verdict.text}` };
+  return verdict && { ...verdict, text: `${subject} ${verdict.text}` };
 }
 
 function judgeNew(
@@ -68,6 +71,7 @@ function judgeTable(
   if (differenceOf(seen.size, known.size) >= 0) return undefined;
   // Deleting rows is often intended, as for retention.
   return warn(
+    "target_differs",
     `has shrunk from ${known.size} to ${seen.size} rows since the last run, and deleted rows are ` +
       `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}`,
   );
@@ -88,7 +92,7 @@ function judgeFile(
   const problem = known.isRunning
     ? "has rows of a run that was killed, and can get some of them twice"
     : `has grown since the last run, and gets rows twice if ${dataDir} is an older copy`;
-  return warn(`${problem}; ${REBUILD}`);
+  return warn("records_sent_again", `${problem}; ${REBUILD}`);
 }
 
 function differenceOf(now: number | undefined, before: number | undefined): number {
@@ -99,6 +103,6 @@ function refuse(text: string): Verdict {
   return { kind: "refusal", text };
 }
 
-function warn(text: string): Verdict {
-  return { kind: "warning", text };
+function warn(code: ProblemCode, text: string): Verdict {
+  return { kind: "warning", code, text };
 }

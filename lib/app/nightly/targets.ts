@@ -1,4 +1,5 @@
 /** Notices rows that were deleted from the targets, or added by others. No list of loads can know of these. */
+import type { Message, Warning } from "../../base/mod.ts";
 import { loadIdOf, type TargetLoad } from "../../steps/mod.ts";
 import type { Findings, GuardedTarget } from "../jobs/mod.ts";
 import type { IncrementalRun } from "./night.ts";
@@ -46,14 +47,16 @@ export class Targets {
     const hasKey = rules.isDatabase && (!readsFiles || rules.key.length > 0);
     const readsAgain = hasKey && !readsFiles && this.night.job.input.kind !== "replay";
     const own = { dataDir, isDatabase: rules.isDatabase, hasKey, readsAgain, isFromStart };
-    const findings = { refusal: [] as { text: string }[], warning: [] as { text: string }[] };
+    const refusals: Message[] = [];
+    const warnings: Warning[] = [];
     for (const { name, hasData } of targets) {
       if (!hasData) this.#sizes.set(name, hasData === false ? 0 : undefined);
       const seen = { name, hasData, size: await this.#measure(name) };
       const verdict = judgeTarget(seen, isNewInput ? undefined : this.#get(name), own);
-      if (verdict !== undefined) findings[verdict.kind].push({ text: verdict.text });
+      if (verdict?.kind === "refusal") refusals.push({ text: verdict.text });
+      if (verdict?.kind === "warning") warnings.push({ code: verdict.code, text: verdict.text });
     }
-    return { refusals: findings.refusal, warnings: findings.warning };
+    return { refusals, warnings };
   }
 
   /** Call it before the first row. */

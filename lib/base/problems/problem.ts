@@ -23,6 +23,8 @@ export type Problem = {
   readonly key?: string | undefined;
   /** Wall-clock time; undefined if it is unknown. */
   readonly since?: Millis | undefined;
+  /** Wall-clock time of the latest occurrence. Only an event has it: a problem that is never withdrawn. */
+  readonly lastAt?: Millis | undefined;
   readonly text: string;
   readonly remedy: string;
 };

@@ -1,3 +1,4 @@
+import { ADVICE_CODES } from "./advice_codes.ts";
 import type { CodeDeclaration } from "./effect.ts";
 
 /** The problems that steps, the delivery of records and jobs report. A released code is never renamed or removed. */
@@ -7,4 +8,103 @@ export const STEP_CODES = {
     meaning: "Input was deleted or overwritten before its source read it.",
     remedy: "supply the input again if you can, and keep it longer",
   },
+  input_missed: {
+    effect: "loss",
+    meaning: "A source has passed over files, objects or items, or cannot rule that out. It " +
+      "does not return to them.",
+    remedy: "compare the target with the input, and supply what is missing again",
+  },
+  records_dropped: {
+    effect: "loss",
+    meaning: "A source has dropped records that were invalid, or that arrived faster than it " +
+      "could accept them.",
+    remedy: "correct the cause, and send the records again",
+  },
+  cursor_misses_rows: {
+    effect: "loss",
+    meaning: "The cursor of a table does not rise in the order in which rows are committed, so" +
+      " some rows are never read.",
+    remedy: "correct the cursor or its column, then read the table from its start",
+  },
+  delivery_unconfirmed: {
+    effect: "loss",
+    meaning: "Records count as delivered, although the target may not have stored them.",
+    remedy: "check the target, and send missing records again",
+  },
+  target_lost_rows: {
+    effect: "loss",
+    meaning: "The target has lost rows that were delivered, and they are not delivered again.",
+    remedy: "restore the rows, or read the source from its start",
+  },
+  input_read_again: {
+    effect: "repeat",
+    meaning: "A source reads input that it has read before, so records can arrive twice.",
+    remedy: "check the target for duplicates; a sink with a key absorbs them",
+  },
+  records_sent_again: {
+    effect: "repeat",
+    meaning:
+      "A sink gets records a second time, for example after a write whose outcome is unknown.",
+    remedy: "check the target for duplicates; a sink with a key or exactlyOnce absorbs them",
+  },
+  duplicates_pass: {
+    effect: "repeat",
+    meaning: "A dedupe step has forgotten keys too early, so it lets duplicates pass.",
+    remedy: "check the target for duplicates, and the limits of the step",
+  },
+  values_changed: {
+    effect: "changed",
+    meaning:
+      "Values were rounded, cut or converted, since the target cannot store them as they are.",
+    remedy: "give the column a type that fits, then load the rows again",
+  },
+  values_missing: {
+    effect: "changed",
+    meaning: "Records were written without some of their values.",
+    remedy: "correct the cause, then load these rows again",
+  },
+  line_split: {
+    effect: "changed",
+    meaning: "One line of a file has arrived as several records.",
+    remedy: "remove the partial records from the target",
+  },
+  out_of_order: {
+    effect: "changed",
+    meaning:
+      "Records were delivered after later ones, so an older value can have replaced a newer one.",
+    remedy: "check the target if the order matters",
+  },
+  target_differs: {
+    effect: "changed",
+    meaning: "The rows of a target differ from those of its source, or can differ.",
+    remedy: "correct the cause, then load the rows again; for a mirror, run verify --repair",
+  },
+  changes_not_logged: {
+    effect: "changed",
+    meaning:
+      "The log of the source database leaves out some changes, so the target does not get them.",
+    remedy: "correct the settings of the database, then run verify --repair",
+  },
+  triggers_fire: {
+    effect: "changed",
+    meaning: "Triggers or foreign keys of the target act on the copied rows, and can change them.",
+    remedy: "disable them in the target, then load the rows again",
+  },
+  input_refused: {
+    effect: "stalled",
+    meaning: "A source refuses requests or connections. Their records arrive only if they are " +
+      "sent again.",
+    remedy: "correct the sender, or the options of the source",
+  },
+  rows_refused: {
+    effect: "stalled",
+    meaning: "A database refuses rows until its table is changed.",
+    remedy: "alter the table, then write the rows again",
+  },
+  table_not_read: {
+    effect: "stalled",
+    meaning: "A source cannot read a table that it has selected.",
+    remedy: "correct the table, or exclude it",
+  },
+  ...ADVICE_CODES,
 } as const satisfies Record<string, CodeDeclaration>;

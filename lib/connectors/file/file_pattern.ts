@@ -114,7 +114,12 @@ export class FilePattern {
     const text = hasFiles ? undefined : `${item.pattern} matches no file`;
     if (text === undefined) this.#unmatched.delete(item);
     else if (mode.kind === "whole_job") throw new PermanentError(text);
-    status.report({ kind: "warning", key: `path ${this.#patterns.indexOf(item)}`, text });
+    status.report({
+      kind: "warning",
+      code: "input_empty",
+      key: `path ${this.#patterns.indexOf(item)}`,
+      text,
+    });
   }
 
   async #walkPattern({ set, globParts }: Minimatch, found: Set<string>): Promise<void> {

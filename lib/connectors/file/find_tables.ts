@@ -31,6 +31,7 @@ export class TableWarnings {
       if (table === undefined) continue;
       return status.report({
         kind: "warning",
+        code: "target_differs",
         key: `table ${root}`,
         text: describeTable(root || "./", table.format),
       });

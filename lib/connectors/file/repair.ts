@@ -29,6 +29,6 @@ export function isRepair(
   if (context.mode.job === undefined) return false;
   const text = `${name} is not read again with the new options, since its other rows would be ` +
     "written twice; put the lines that have failed into a new file, and move this one away";
-  context.status.report({ kind: "warning", key: `repair ${name}`, text });
+  context.status.report({ kind: "warning", code: "earlier_state", key: `repair ${name}`, text });
   return false;
 }

@@ -55,7 +55,7 @@ with the next number.`,
       checkPosition(from, NO_BYTES, context);
       const { rate, count = Infinity } = options;
       const first = Number(from?.sequence ?? 0n) + 1;
-      const warn = warnOnce(context.status);
+      const warn = warnOnce(context.status, context.clock);
       const slices = new Slices(context);
       const startMs = context.clock.monotonic();
       for (let next = first; next <= count && !signal.aborted;) {

@@ -85,8 +85,8 @@ export async function readAsFile(
   await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
     .catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
-      const { code, text } = error.about("the body");
-      throw new RequestError(code === "unpacked_too_large" ? 413 : 400, text);
+      const { cause, text } = error.about("the body");
+      throw new RequestError(cause === "unpacked_too_large" ? 413 : 400, text);
     });
   if (length === 0) throw new RequestError(400, "the request has no body");
   return payloads;

@@ -17,6 +17,7 @@ export class Refusals {
     const count = ++this.#count === 1 ? "1 request was" : `${this.#count} requests were`;
     context.status.report({
       kind: "warning",
+      code: "input_refused",
       key: "refused",
       text: `${count} refused, the last at ${at} with status ${status}: ${
         reason.slice(0, REASON_CHARS)

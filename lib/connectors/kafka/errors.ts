@@ -39,14 +39,14 @@ export function hasErrorId(error: unknown, id: string): boolean {
 
 export function unavailable(error: unknown, connection: Connection): StepUnavailableError {
   if (error instanceof StepUnavailableError) return error;
-  const { text, code, isLasting } = diagnose(error, connection);
-  return new (isLasting ? PermanentError : StepUnavailableError)({ text: `Kafka: ${text}`, code });
+  const { text, cause, isLasting } = diagnose(error, connection);
+  return new (isLasting ? PermanentError : StepUnavailableError)({ text: `Kafka: ${text}`, cause });
 }
 
 /** As `unavailable`, for a request about one topic. */
 export function topicError(error: unknown, connection: Connection): StepUnavailableError {
   const outage = unavailable(error, connection);
-  if (outage.data.code === "not_found") return new TargetError(outage.data, "missing");
+  if (outage.data.cause === "not_found") return new TargetError(outage.data, "missing");
   const isOfTopic = hasErrorId(error, "TOPIC_AUTHORIZATION_FAILED") ||
     hasErrorId(error, "INVALID_TOPIC_EXCEPTION");
   return isOfTopic ? new TargetError(outage.message) : outage;
@@ -66,7 +66,7 @@ function diagnose(
   const isDenied = /_AUTHORIZATION_FAILED/.test(isBrokerError(root) ? root.apiId : reason);
   if (/^Unknown topic/.test(reason)) {
     const text = `${reason} at ${broker}; create it, or correct topic`;
-    return { text, code: "not_found", isLasting: true };
+    return { text, cause: "not_found", isLasting: true };
   }
   if (/SASL/.test(messages)) {
     const isLasting = !/^Connection|timed out|ECONN|EPIPE/.test(reason);

@@ -96,6 +96,7 @@ export class LagReporter {
         : unavailable(error, connection).message;
       context.status.report({
         kind: "warning",
+        code: "check_unavailable",
         key: `group ${number}`,
         text: `cannot report offsets to group ${group}: ${reason}`,
       });

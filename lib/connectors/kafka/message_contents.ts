@@ -87,6 +87,8 @@ export class MessageContents {
   #warnOfInsert(column: string): void {
     this.context.status.report({
       kind: "warning",
+      code: "values_missing",
+      isEvent: true,
       key: `inserts ${this.topic}`,
       text:
         `${this.topic} has a row whose key changed, without its large value of ${column}, which a ` +
@@ -97,6 +99,8 @@ export class MessageContents {
   #warnOfUpdate(): void {
     this.context.status.report({
       kind: "warning",
+      code: "target_differs",
+      isEvent: true,
       key: `updates ${this.topic}`,
       text:
         `${this.topic} has updates without a key, so a sink cannot find the old rows; give the table ` +

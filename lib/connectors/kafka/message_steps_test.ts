@@ -189,7 +189,7 @@ export async function testMessages(
     // A position of version 1.
     const records = await read("short", 5, { sequence: 5n, position: Buffer.from("short") });
     assert.equal(status.skippedCount, 10);
-    status.report({ kind: "skipped", key: 0, count: 0, text: "" });
+    status.report({ kind: "skipped", code: "input_vanished", key: 0, count: 0, text: "" });
     await read("short", 4, records[0]);
     assert.equal(status.skippedCount, 10);
     assert.match(status.warnings.join(), /^up to 10 messages of short, partition 0, were deleted/);

@@ -210,7 +210,13 @@ export class PartitionReader {
     const { context, number } = this.options;
     const { lostCount } = this.#position;
     const warning = keepsNotices(context) ? undefined : this.#describeLoss(lostCount);
-    context.status.report({ kind: "skipped", key: number, count: lostCount, text: warning });
+    context.status.report({
+      kind: "skipped",
+      code: "input_vanished",
+      key: number,
+      count: lostCount,
+      text: warning,
+    });
   }
 
   /** "Up to": an offset can also belong to a transaction marker or a compacted message. */

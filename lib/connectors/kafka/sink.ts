@@ -273,7 +273,11 @@ class KafkaSink implements Step {
   #toMessage(record: StepRecord, position: number, topic: string, nowMs: number): Message {
     const { key: ownKey, value: payload, headers } = toMessageParts(record);
     const keyJson = this.options.key?.(
-      new EvaluationContext(record, nowMs, this.#warn ??= warnOnce(this.context.status)),
+      new EvaluationContext(
+        record,
+        nowMs,
+        this.#warn ??= warnOnce(this.context.status, this.context.clock),
+      ),
     );
     const key = keyJson === undefined ? ownKey : toKey(keyJson);
     const isTombstone = this.options.tombstones && record.change.op === "delete";

@@ -19,7 +19,7 @@ import {
   parseUuid,
   textOf,
 } from "../../model/values/mod.ts";
-import { type ChangedValues, shortValue } from "../../steps/changed_values.ts";
+import { type ChangeCode, type ChangedValues, shortValue } from "../../steps/changed_values.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 
 export type Fields = Map<string, unknown>;
@@ -46,6 +46,7 @@ export class Documents {
       if (!hasStringAt(document, path.split("."))) continue;
       this.#name = path;
       this.#note(
+        "values_adapted",
         "stored as strings",
         "since parse types only top-level fields; move it there before parse",
       );
@@ -154,18 +155,26 @@ export class Documents {
     if (this.key.includes(this.#name)) {
       throw this.#refuse("is in the key, and a date has only milliseconds; make it a string");
     }
-    this.#note("cut to milliseconds", `such as ${text}; to keep all digits, make it a string`);
+    this.#note(
+      "values_changed",
+      "cut to milliseconds",
+      `such as ${text}; to keep all digits, make it a string`,
+    );
     return date;
   }
 
   #keep(text: string, { kind }: FieldType): string {
-    this.#note("stored as strings", `since MongoDB has no ${kind} ${shortValue(text)}`);
+    this.#note(
+      "values_adapted",
+      "stored as strings",
+      `since MongoDB has no ${kind} ${shortValue(text)}`,
+    );
     return text;
   }
 
-  #note(change: string, details: string): void {
+  #note(code: ChangeCode, change: string, details: string): void {
     const place = `${change} in the field ${formatValue(this.#name)}`;
-    this.changed.note(place, () => `${place}, ${details}`);
+    this.changed.note(code, place, () => `${place}, ${details}`);
   }
 
   #refuse(problem: string): RecordError {

@@ -18,7 +18,12 @@ export async function prepareIndex(
     const name = collection.collectionName;
     const text = `the collection ${name} has no index on ${key.join(", ")}, so each write ` +
       "reads all its documents; create a unique one";
-    status.report({ kind: "warning", key: `index ${name}`, text: hasIndex ? undefined : text });
+    status.report({
+      kind: "warning",
+      code: "index_missing",
+      key: `index ${name}`,
+      text: hasIndex ? undefined : text,
+    });
   } catch (error) {
     // A role can have the right to write without that for indexes.
     if (codeOf(error) !== CODES.unauthorized) throw error;

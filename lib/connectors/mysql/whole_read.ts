@@ -83,6 +83,7 @@ export async function findTables(
   for (const grant of catalog.missingGrants) {
     status.report({
       kind: "warning",
+      code: "input_left_out",
       key: grant,
       text: `tables without a privilege are hidden, and not read; run \`${grant}\``,
     });
@@ -92,6 +93,7 @@ export async function findTables(
     const names = listNames(unversioned);
     status.report({
       kind: "warning",
+      code: "database_setup",
       key: "engine",
       text: `no transactions in ${names}: rows can be newer than the snapshot`,
     });

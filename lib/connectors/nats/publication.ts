@@ -163,6 +163,7 @@ export class Publication {
     if (this.#duplicateCount === 0) return;
     this.context.status.report({
       kind: "count",
+      code: "repeats_absorbed",
       key: "duplicates",
       unit: "record",
       count: this.#duplicateCount,

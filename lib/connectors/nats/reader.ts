@@ -167,7 +167,13 @@ export class StreamReader {
     if ((later.at(-1)?.sequence ?? known) - known === later.length) return;
     const text = `messages within the stream ${stream} were deleted before they were read, ` +
       `as by a limit per subject; the last gap is after number ${known}`;
-    this.context.status.report({ kind: "warning", key: "gap", text });
+    this.context.status.report({
+      kind: "warning",
+      code: "input_missed",
+      isEvent: true,
+      key: "gap",
+      text,
+    });
   }
 
   /** Returns the sequence number after which the messages have this time or a later one. */

@@ -181,7 +181,7 @@ export class StreamReader {
     const text = page.state.exists
       ? undefined
       : `Redis has no stream ${stream}; add an entry to it, or correct stream`;
-    this.context.status.report({ kind: "warning", key: "missing", text });
+    this.context.status.report({ kind: "warning", code: "input_empty", key: "missing", text });
     return page;
   }
 

@@ -45,6 +45,7 @@ export class TableWarnings {
       const isRead = this.#folders.values().some((folder) => folder.startsWith(root));
       this.status.report({
         kind: "warning",
+        code: "target_differs",
         key: `table ${root}`,
         text: isRead ? warning : undefined,
       });

@@ -73,7 +73,7 @@ async function listObjects(options: Options, access: Access, status: StepStatus)
   return {
     files: [...files.values()],
     optionsChecksum: crc32(JSON.stringify(deciding)),
-    onEmpty: () => void status.report({ kind: "warning", key: "empty", text }),
+    onEmpty: () => void status.report({ kind: "warning", code: "input_empty", key: "empty", text }),
     convert: (earlier) => convert(earlier, files),
   };
 }

@@ -120,6 +120,7 @@ export function findHiddenRows(prefix: string, key: string): string | undefined 
 export function warnOfHidden(status: StepStatus, key: string | undefined): void {
   status.report({
     kind: "warning",
+    code: "input_left_out",
     key: "hidden",
     text: key &&
       `objects such as ${key} are not read, since a part of the key starts with _ or a dot; set match to choose them`,

@@ -115,6 +115,7 @@ export class PrefixReader {
       const isEmpty = count === 0 && from === undefined && intervalMs === undefined;
       status.report({
         kind: "warning",
+        code: "input_empty",
         key: "empty",
         text: isEmpty ? `s3://${bucket}/${prefix} has no objects` : undefined,
       });
@@ -398,6 +399,8 @@ export class PrefixReader {
     const { bucket, prefix } = this.options;
     this.run.context.status.report({
       kind: "warning",
+      code: "input_missed",
+      isEvent: true,
       key: `late ${this.#missedCount += count}`,
       text:
         `${count} objects below s3://${bucket}/${prefix} are not read: they have appeared long after ` +

@@ -64,7 +64,7 @@ export class S3Store implements ObjectStore {
     } catch (error) {
       if (!(error instanceof DeniedError)) throw error;
       const text = `a loss of earlier objects would not be noticed: ${error.message}`;
-      this.context.status.report({ kind: "warning", key: "size", text });
+      this.context.status.report({ kind: "warning", code: "check_unavailable", key: "size", text });
       return undefined;
     }
   }

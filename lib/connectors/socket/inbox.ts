@@ -87,7 +87,9 @@ export class Inbox {
     const stored = Promise.resolve(status.report({ kind: "vanished", key, text }))
       .then(() => true, () => false);
     const isStored = await unlessAborted(stored, late.signal).finally(cancel);
-    if (!isStored) status.report({ kind: "warning", key, text });
+    if (!isStored) {
+      status.report({ kind: "warning", code: "input_vanished", isEvent: true, key, text });
+    }
   }
 
   async #pushAll(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Address } from "../../base/config/mod.ts";
-import { messageOf, STEP_LIMITS } from "../../base/mod.ts";
+import { messageOf, type ProblemCode, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { descriptorLimit } from "../../formats/files/descriptor_limit.ts";
 import { Slices } from "../../steps/in_slices.ts";
@@ -46,7 +46,7 @@ export class TcpReceiver {
     const { cert = "", key = "" } = tls ? toClientTls(tls, "tls") : {};
     const handlers: Handlers = {
       admit: (connection) => this.#admit(connection),
-      fail: (error) => this.#warn("could not be accepted", messageOf(error)),
+      fail: (error) => this.#warn("input_refused", "could not be accepted", messageOf(error)),
     };
     await listen(address, tls && { cert, key }, handlers, signal);
     await this.#drain();
@@ -76,11 +76,19 @@ export class TcpReceiver {
   #admit(connection: Connection): void {
     const { maxConnections } = this.options;
     if (this.#connections.size >= maxConnections) {
-      this.#warn("were refused", `${maxConnections} are open; raise maxConnections`);
+      this.#warn(
+        "input_refused",
+        "were refused",
+        `${maxConnections} are open; raise maxConnections`,
+      );
       return connection.close();
     }
     if (totalCount >= descriptorLimit() * SOCKET_LIMITS.descriptorShare) {
-      this.#warn("were refused", `${totalCount} are open; raise the node's limit of open files`);
+      this.#warn(
+        "input_refused",
+        "were refused",
+        `${totalCount} are open; raise the node's limit of open files`,
+      );
       return connection.close();
     }
     totalCount++;
@@ -126,23 +134,23 @@ export class TcpReceiver {
     const { connectTimeoutMs } = STEP_LIMITS;
     const problem = "have failed in the TLS handshake";
     const cancel = this.context.timers.after(connectTimeoutMs, () => {
-      this.#warn(problem, `it has not ended within ${connectTimeoutMs} ms`);
+      this.#warn("connection_doubtful", problem, `it has not ended within ${connectTimeoutMs} ms`);
       connection.close();
     });
     try {
       return await connection.shakeHands?.() === true;
     } catch (error) {
-      this.#warn(problem, messageOf(error));
+      this.#warn("connection_doubtful", problem, messageOf(error));
       return false;
     } finally {
       cancel();
     }
   }
 
-  #warn(problem: string, reason: string): void {
+  #warn(code: ProblemCode, problem: string, reason: string): void {
     const count = (this.#problemCounts.get(problem) ?? 0) + 1;
     this.#problemCounts.set(problem, count);
     const text = `connections ${problem} (${count} so far): ${reason}`;
-    this.context.status.report({ kind: "warning", key: problem, text });
+    this.context.status.report({ kind: "warning", code, isEvent: true, key: problem, text });
   }
 }

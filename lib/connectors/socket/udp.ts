@@ -86,7 +86,7 @@ export class UdpReceiver {
     const { byInbox, byKernel } = this.#dropped;
     const report = (key: string, count: number, cause: string): void => {
       const text = `${count} datagrams were dropped, since ${cause}`;
-      this.context.status.report({ kind: "skipped", key, count, text });
+      this.context.status.report({ kind: "skipped", code: "records_dropped", key, count, text });
     };
     report("inbox", byInbox, "the pipeline was full or too slow; send by TCP");
     report(

@@ -93,7 +93,12 @@ function readOrder(
   const notation = new CursorNotation();
   for (const [value] of examples) notation.add(value);
   const column = `column "${name}" of ${subjectOf(table)}`;
-  run.context.status.report({ kind: "warning", key: column, text: notation.findWarning(column) });
+  run.context.status.report({
+    kind: "warning",
+    code: "cursor_misses_rows",
+    key: column,
+    text: notation.findWarning(column),
+  });
   const { clock } = notation;
   return {
     clock,

@@ -128,7 +128,12 @@ export class SqlitePolled implements Polled {
       signal.throwIfAborted();
     }
     const text = notation.findWarning(`column "${first}" of ${nameOf(options)}`);
-    context.status.report({ kind: "warning", key: "cursor notation", text });
+    context.status.report({
+      kind: "warning",
+      code: "cursor_misses_rows",
+      key: "cursor notation",
+      text,
+    });
     this.#updateFormat();
     const aliases = names.map((_, i) => `c${i}`);
     this.relation = {

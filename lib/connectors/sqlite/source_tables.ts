@@ -56,6 +56,7 @@ export function findTables(
     if (names.some((it) => foldCase(it) === foldCase(name))) continue;
     status.report({
       kind: "warning",
+      code: "input_left_out",
       key: `virtual ${name}`,
       text:
         `virtual table ${name} is not read, and can have the only copy of its rows; name it too, or exclude it`,

@@ -51,7 +51,12 @@ export function formatTable(
   });
   for (const { name, type, mixture } of columns.filter((it) => it.mixture !== undefined)) {
     const warning = `column "${name}" of ${subject} has ${mixture}, so its type is ${type.kind}`;
-    status.report({ kind: "warning", key: `${subject} ${name}`, text: warning });
+    status.report({
+      kind: "warning",
+      code: "type_doubtful",
+      key: `${subject} ${name}`,
+      text: warning,
+    });
   }
   // SQLite allows null in a primary key, and tells 1 from '1'.
   const keyColumns = columns.filter(({ name }) => table.key.includes(name));
@@ -59,7 +64,12 @@ export function formatTable(
   const key = isUnique ? table.key : [];
   if (!isUnique) {
     const warning = `the primary key of ${subject} has null or mixed values, so its copy has none`;
-    status.report({ kind: "warning", key: `key of ${subject}`, text: warning });
+    status.report({
+      kind: "warning",
+      code: "target_layout",
+      key: `key of ${subject}`,
+      text: warning,
+    });
   }
   const fields = columns.map(({ name, type, declared, mixture, isNotNull, sample }): Field => ({
     name,

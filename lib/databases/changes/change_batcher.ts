@@ -147,6 +147,8 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
     status.report({
       kind: "warning",
+      code: "target_differs",
+      isEvent: true,
       key: `large ${table}`,
       text:
         `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes as JSON, where binary ` +
@@ -163,6 +165,7 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     this.#open = undefined;
     this.run.context.status.report({
       kind: "warning",
+      code: "transaction_split",
       key: "large transaction",
       text: `a transaction after ${this.lsn} has more than ${transactionRecords} changes or ` +
         `${transactionBytes} bytes, so readers of the sink could see it in parts`,

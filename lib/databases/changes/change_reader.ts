@@ -138,7 +138,15 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
   async readRows(isNew: boolean): Promise<void> {
     const warning = "the read was interrupted, and continues in a newer snapshot; " +
       "if the tables were written meanwhile, run the job again";
-    if (!isNew) this.run.context.status.report({ kind: "warning", key: "snapshot", text: warning });
+    if (!isNew) {
+      this.run.context.status.report({
+        kind: "warning",
+        code: "target_differs",
+        isEvent: true,
+        key: "snapshot",
+        text: warning,
+      });
+    }
     this.#isNew = isNew;
     await this.log.tables.refresh();
     if (isNew) await this.#plan.check();
@@ -262,6 +270,7 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     if (exact === undefined && !this.log.tables.hasCopies) {
       this.run.context.status.report({
         kind: "warning",
+        code: "repeats_possible",
         key: "snapshot",
         text:
           "the first read uses a snapshot that is newer than the start of the changes, so a row can " +
@@ -277,7 +286,12 @@ class ChangeReader<T extends LoggedTable, P extends LogPosition> {
     for (const table of rereads.pending) {
       await log.database.waitForWriters(table, (names) => {
         const text = `table ${table.sqlName} waits for ${names} to commit`;
-        run.context.status.report({ kind: "warning", key: "reading", text });
+        run.context.status.report({
+          kind: "warning",
+          code: "work_in_progress",
+          key: "reading",
+          text,
+        });
       });
     }
     await log.database.waitUntilVisible();

@@ -131,6 +131,7 @@ export class ReadProgress implements Disposable {
     if (mode.job !== undefined || clock.monotonic() < this.shownFromMs) return;
     status.report({
       kind: "warning",
+      code: "work_in_progress",
       key: "reading",
       text: `table ${this.table.sqlName} is being read: ${text}`,
     });

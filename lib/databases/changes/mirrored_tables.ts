@@ -1,4 +1,5 @@
 /** The tables of one run of a source: their catalog as it was last read, their formats and their target tables. */
+import type { ProblemCode } from "../../base/mod.ts";
 import type { SourceTable } from "../../model/record/mod.ts";
 import { rereadCommand } from "../mirror/keys.ts";
 import type {
@@ -132,6 +133,7 @@ export abstract class MirroredTables<
     for (const { sqlName, problem } of skipped) {
       status.report({
         kind: "warning",
+        code: "table_not_read",
         key: `skipped ${sqlName}`,
         text: `${sqlName} is left out: ${problem}`,
       });
@@ -142,11 +144,17 @@ export abstract class MirroredTables<
     const hasChanges = this.run.context.mode.kind !== "whole_job";
     status.report({
       kind: "warning",
+      code: "repeats_possible",
       key: "keys",
       text: keyless !== "" && hasChanges ? twice : undefined,
     });
     const empty = "there are no tables that the source may read";
-    status.report({ kind: "warning", key: "empty", text: tables.length === 0 ? empty : undefined });
+    status.report({
+      kind: "warning",
+      code: "input_empty",
+      key: "empty",
+      text: tables.length === 0 ? empty : undefined,
+    });
   }
 
   async formatOf(table: T): Promise<RowFormat> {
@@ -205,21 +213,33 @@ export abstract class MirroredTables<
   }
 
   /** Says that the target tables of a table can differ, until it has been read again. */
-  warn({ oid, sqlName }: T, problem: string | undefined): void {
+  warn(
+    { oid, sqlName }: T,
+    problem: string | undefined,
+    code: ProblemCode = "target_differs",
+  ): void {
     const { status, pipelineId, mode } = this.run.context;
     const remedy = mode.kind === "whole_job"
       ? "empty it before each run, or use --data-dir, with which later runs apply deletes"
       : `run ${rereadCommand(pipelineId, sqlName)}`;
     status.report({
       kind: "warning",
+      code,
       key: `differs ${oid}`,
       text: problem && `table ${sqlName} ${problem}; ${remedy}`,
     });
   }
 
   /** Says why a table is read from its start. `undefined` withdraws that. */
-  reportReadAgain({ oid, sqlName }: T, reason: string | undefined): void {
-    const decision = reason === undefined ? undefined : { input: `table ${sqlName}`, reason };
+  reportReadAgain(
+    { oid, sqlName }: T,
+    reason: string | undefined,
+    isRequested: boolean = false,
+  ): void {
+    const isHarmless = isRequested || this.hasCopies;
+    const decision = reason === undefined
+      ? undefined
+      : { input: `table ${sqlName}`, reason, isHarmless };
     reportReadAgain(this.run.context.status, oid, decision);
   }
 
@@ -238,6 +258,7 @@ export abstract class MirroredTables<
     const isMixed = this.#sinks.hasLog && this.#sinks.hasReplica;
     this.run.context.status.report({
       kind: "warning",
+      code: "option_doubtful",
       key: "sinks",
       text: isMixed ? warning : undefined,
     });

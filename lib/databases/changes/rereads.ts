@@ -83,6 +83,7 @@ export class Rereads<T extends LoggedTable> {
         "key, and other tables write to the same one; add a primary key";
       return void run.context.status.report({
         kind: "warning",
+        code: "target_differs",
         key: `stays ${oid}`,
         text: warning,
       });
@@ -160,6 +161,7 @@ export class Rereads<T extends LoggedTable> {
       const waiting = listNames(pending.filter((it) => it !== table));
       context.status.report({
         kind: "warning",
+        code: "work_in_progress",
         key: "pending",
         text: waiting && context.mode.job === undefined
           ? `tables wait to be read: ${waiting}`
@@ -207,7 +209,7 @@ export class Rereads<T extends LoggedTable> {
     const isBegun = batcher.position.copy?.table === this.#idOf(table);
     const startsAgain = isBegun && !hasKey(table) && !canResume(run, table, database);
     const reason = startsAgain ? INTERRUPTED : this.scheduled.get(table.oid);
-    if (reason !== undefined) tables.reportReadAgain(table, reason);
+    if (reason !== undefined) tables.reportReadAgain(table, reason, this.#requested.has(table.oid));
     await database.waitForWriters(table, (names) => progress.show(`it waits for ${names}`));
     // Changes from before a gap must not be repeated on the rows.
     await this.#waitForStream(job);
@@ -265,6 +267,7 @@ export class Rereads<T extends LoggedTable> {
         "delete them there";
       run.context.status.report({
         kind: "warning",
+        code: "target_differs",
         key: `stays ${table.oid}`,
         text: stays > 0 ? warning : undefined,
       });
@@ -290,6 +293,7 @@ export class Rereads<T extends LoggedTable> {
     if (this.#requested.has(oid)) return;
     this.ports.run.context.status.report({
       kind: "warning",
+      code: "table_read_again",
       key: `deleted ${oid}`,
       text:
         `table ${sqlName} was read again, which deleted ${rows} in the sink; if another program ` +

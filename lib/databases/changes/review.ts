@@ -57,6 +57,8 @@ export class Review<T extends LoggedTable, P extends LogPosition> {
     for (const table of tables) rereads.schedule(table, "the log lacks some of its changes");
     run.context.status.report({
       kind: "warning",
+      code: log.tables.hasCopies ? "table_read_again" : "input_missed",
+      isEvent: true,
       key: `gap ${cause}`,
       text: `${cause}, so ${names} had to be read again${remedy && "; "}${remedy}`,
     });

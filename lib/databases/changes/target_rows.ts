@@ -63,13 +63,15 @@ export async function warnOfTargetRows<T extends LoggedTable>(
         const result = hasKey(table)
           ? "those that the source lacks stay"
           : "has no key, so they stay beside those that are read";
-        tables.warn(table, `had rows in the sink before, and ${result}`);
+        const code = targetRows === "keep" ? "earlier_state" : "target_differs";
+        tables.warn(table, `had rows in the sink before, and ${result}`, code);
       }
     }
   }).catch(() => {});
   if (targetRows === "keep" || filled.length === 0) return;
   status.report({
     kind: "warning",
+    code: "earlier_state",
     key: "target rows",
     text: `${describeFilled(filled)}; set \`targetRows: replace\` to delete these rows whenever ` +
       "a table is read, or `targetRows: keep` to accept them",

@@ -1,4 +1,5 @@
 /** Copies what is new in the tables of a database, from one snapshot. A table that fails does not stop the others. */
+import type { ProblemCode } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
@@ -160,7 +161,8 @@ class TablesCopy {
   /** After a typo in `--cursor`, all tables would be replaced. Throws PermanentError. */
   #checkSelection({ tables, skipped }: Pick<Snapshot, "tables" | "skipped">): void {
     const { night, run: { context: { status } } } = this;
-    const warn = (text: string): void => void status.report({ kind: "warning", key: text, text });
+    const warn = (code: ProblemCode, text: string): void =>
+      void status.report({ kind: "warning", code, key: text, text });
     for (const { sqlName: name, problem } of skipped) {
       night.addError(problem);
       night.addResult({ name, action: "failed" });
@@ -174,11 +176,12 @@ class TablesCopy {
         name === undefined ? `column ${columns}` : `name ${name}`
       }`;
       if (this.#loads.size === 0) throw new PermanentError(`${text}; correct it`);
-      warn(text);
+      warn("option_doubtful", text);
     }
     const ids = new Set(tables.map((it) => this.#idOf(it)));
     for (const { name } of this.#loads.values().filter(({ id }) => !ids.has(id))) {
       warn(
+        "input_left_out",
         `table ${name} is no longer copied, since it is gone or left out; its target keeps its rows`,
       );
     }

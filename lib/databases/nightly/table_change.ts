@@ -1,6 +1,7 @@
 /** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
+import type { ProblemCode } from "../../base/mod.ts";
 import { type NightRules, PermanentError, type StepContext } from "../../steps/step.ts";
-import { warnByCatalog, warnOfReuse } from "../polling/cursor_warnings.ts";
+import { warnByCatalog, warnOfReuse, withCodes } from "../polling/cursor_warnings.ts";
 import { CursorWatch } from "../polling/cursor_watch.ts";
 import type { Facts, ReadOptions, Relation } from "../polling/polled.ts";
 import {
@@ -45,13 +46,18 @@ export async function findChange(
     const names = given.map(({ name }) => name);
     warn(
       context,
+      "cursor_misses_rows",
       `${subjectOf(table)} is read in the order of "${names[0]}", so a row is missed if only ` +
         `"${names[1]}" changes; make greatest(${names.join(", ")}) the cursor, with --query`,
     );
   }
   const [value] = values;
   if (!rules.hasSeveralTables && rules.overlapMs > 0 && value && subtract(value, 0) === undefined) {
-    warn(context, `--overlap has no effect, since the cursor of ${subjectOf(table)} is no time`);
+    warn(
+      context,
+      "option_doubtful",
+      `--overlap has no effect, since the cursor of ${subjectOf(table)} is no time`,
+    );
   }
   return change;
 }
@@ -115,7 +121,12 @@ async function findWithoutKey(
     {
       mode: context.mode,
       clock: context.clock,
-      status: { report: ({ kind, text }) => warn(context, kind === "warning" ? text : undefined) },
+      status: {
+        report(notice) {
+          if (notice.kind !== "warning" || notice.text === undefined) return;
+          warn(context, notice.code, notice.text);
+        },
+      },
     },
     position && { cursor: position, origin: earlier?.origin },
   );
@@ -127,6 +138,7 @@ async function findWithoutKey(
   if (changed.length > 0) {
     warn(
       context,
+      "values_missing",
       `${subjectOf(table)} has ${describeChanged(changed)}, which the rows of earlier runs lack; ` +
         "to copy them again, empty the target and add --from-start",
     );
@@ -135,6 +147,7 @@ async function findWithoutKey(
   if (lateCount > 0) {
     warn(
       context,
+      "cursor_misses_rows",
       `${subjectOf(table)} has rows that got the cursor ${
         last?.[0]
       } after a run had passed it, and ` +
@@ -158,11 +171,10 @@ async function countLateRows({ earlier, queries }: TableFacts): Promise<number> 
 function warnOfOrder(known: TableFacts, context: StepContext): void {
   const options = optionsOf(known);
   const relation = { ...relationOf(known), clock: undefined };
-  const { order, standby, index } = warnByCatalog(options, relation, known.facts, true);
+  const found = warnByCatalog(options, relation, known.facts, true);
   const isReused = known.facts.reusesValues && known.earlier === undefined;
-  for (
-    const text of [order, standby, index, isReused ? warnOfReuse(options, relation) : undefined]
-  ) warn(context, text);
+  const reuse = isReused ? warnOfReuse(options, relation) : undefined;
+  for (const { code, text } of withCodes({ ...found, reuse })) warn(context, code, text);
 }
 
 function optionsOf({ table, method }: TableFacts): ReadOptions {
@@ -179,6 +191,6 @@ export function relationOf({ table: { from, key }, method, queries }: TableFacts
   return { from, columns, key, included: [], clock: queries.order.clock };
 }
 
-function warn({ status }: StepContext, text: string | undefined): void {
-  if (text !== undefined) status.report({ kind: "warning", key: text, text });
+function warn({ status }: StepContext, code: ProblemCode, text: string | undefined): void {
+  if (text !== undefined) status.report({ kind: "warning", code, key: text, text });
 }

@@ -1,7 +1,28 @@
 /** Why a cursor may miss rows. Each warning has a key, and is undefined if it does not apply. */
+import type { ProblemCode } from "../../base/mod.ts";
 import type { Facts, Inspection, ReadOptions, Relation } from "./polled.ts";
 
-export type Warnings = Readonly<Record<string, string | undefined>>;
+const CODES = {
+  order: "cursor_misses_rows",
+  standby: "cursor_misses_rows",
+  origin: "cursor_misses_rows",
+  ahead: "cursor_misses_rows",
+  behind: "cursor_doubtful",
+  reuse: "cursor_doubtful",
+  held: "cursor_doubtful",
+  index: "index_missing",
+} as const;
+
+type Key = keyof typeof CODES;
+
+export type Warnings = { readonly [key in Key]?: string | undefined };
+
+export function withCodes(
+  warnings: Warnings,
+): { readonly key: Key; readonly code: ProblemCode; readonly text: string | undefined }[] {
+  const keys = Object.keys(warnings) as Key[];
+  return keys.map((key) => ({ key, code: CODES[key], text: warnings[key] }));
+}
 
 export function nameOf({ table }: ReadOptions): string {
   return table === undefined ? "the query" : `table ${table}`;

@@ -13,6 +13,7 @@ import {
   warnByRows,
   type Warnings,
   warnOfReuse,
+  withCodes,
 } from "./cursor_warnings.ts";
 import type { Facts, Polled, ReadOptions } from "./polled.ts";
 
@@ -85,6 +86,7 @@ export class CursorWatch {
     this.#nullCount = found.nullCount;
     status.report({
       kind: "skipped",
+      code: "cursor_misses_rows",
       key: "null cursor",
       count: found.nullCount,
       text: `${this.#nullRows}; give them a value`,
@@ -106,8 +108,8 @@ export class CursorWatch {
   }
 
   #warn(warnings: Warnings): void {
-    for (const [key, text] of Object.entries(warnings)) {
-      this.context.status.report({ kind: "warning", key, text });
+    for (const warning of withCodes(warnings)) {
+      this.context.status.report({ kind: "warning", ...warning });
     }
   }
 }

@@ -107,6 +107,7 @@ export class Reader {
     if (this.#position !== undefined) {
       this.context.status.report({
         kind: "warning",
+        code: "repeats_possible",
         key: "long cursor",
         text:
           `the cursor columns of a row exceed the limit of ${STEP_LIMITS.positionBytes} bytes, so a ` +

@@ -1,5 +1,5 @@
 /** Conversions of the values of a column, for a database that has them. */
-import type { Message } from "../../base/mod.ts";
+import type { Message, Warning } from "../../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../../model/record/mod.ts";
 import { matchesPattern } from "../../steps/names.ts";
 import type { ColumnConversion } from "../../steps/capabilities/mirror_ports.ts";
@@ -75,8 +75,8 @@ export function findObjections<C extends Column>(
   route: Route,
   shape: Shape,
   table: TableShape<C>,
-): { readonly refusals: Message[]; readonly warnings: Message[] } {
-  const found = { refusals: [] as Message[], warnings: [] as Message[] };
+): { readonly refusals: Message[]; readonly warnings: Warning[] } {
+  const found = { refusals: [] as Message[], warnings: [] as Warning[] };
   if (conversions === undefined) return found;
   const columns = table.columnsFor(shape);
   for (const source of sourceColumnsOf(route, shape)) {
@@ -84,7 +84,8 @@ export function findObjections<C extends Column>(
     const treatment = column && conversions.treat(source, column, table.isCreated(column));
     if (treatment?.kind !== "refused" && treatment?.kind !== "pending") continue;
     const isRefusal = treatment.kind === "refused" && treatment.isCertain;
-    found[isRefusal ? "refusals" : "warnings"].push(treatment.message);
+    if (isRefusal) found.refusals.push(treatment.message);
+    else found.warnings.push({ ...treatment.message, code: "type_doubtful" });
   }
   return found;
 }

@@ -1,4 +1,5 @@
 /** Makes one table ready for rows: creates it, follows the definition of its source, and checks its columns. */
+import type { Warning } from "../../base/mod.ts";
 import type { Field, Shape } from "../../model/record/mod.ts";
 import { inAnyCase, lettersOf } from "../../steps/names.ts";
 import { isPartOfSourceName } from "../../steps/options/job_target.ts";
@@ -133,9 +134,13 @@ export class Preparation<C extends Column> {
     const { names } = this.rows[0];
     for (const key of conversions?.findMisspelled(sources) ?? []) {
       if (names.some((name) => key.endsWith(`.${name}`))) continue;
-      warnings.push({ text: `convert has ${key}, but that table has no such column` });
+      warnings.push({
+        code: "option_doubtful",
+        text: `convert has ${key}, but that table has no such column`,
+      });
     }
-    for (const message of [...refusals, ...warnings]) {
+    const tolerated = refusals.map((it): Warning => ({ ...it, code: "values_changed" }));
+    for (const message of [...tolerated, ...warnings]) {
       status.report({ kind: "warning", key: message.text, ...message });
     }
   }
@@ -204,6 +209,7 @@ export class Preparation<C extends Column> {
     const { name, status } = this.target;
     status.report({
       kind: "warning",
+      code: "target_layout",
       key: `reused ${name} ${column}`,
       text:
         `column "${column}" of table ${name} had the values of a dropped column, and gets those of ` +

@@ -67,7 +67,7 @@ export function* toRows(
   const rows = new Array<Row | undefined>(records.length).fill(undefined);
   const transactions = new Array<string | undefined>(deletes ? records.length : 0).fill(undefined);
   const rule = valueRuleOf(template, rules);
-  const tableOf = tableFinder(template, rule, clock.wall(), warnOnce(status));
+  const tableOf = tableFinder(template, rule, clock.wall(), warnOnce(status, clock));
   const isMirrored = rule === rules.mirrored;
   const isNamedBySource = template.expressions.every(isPartOfSourceName);
   const payloads = new Payloads(records);

@@ -235,6 +235,7 @@ export class SqlSink<C extends Column> implements Step {
         // A deferred constraint refuses only the commit, which names no change.
         this.context.status.report({
           kind: "warning",
+          code: "transaction_split",
           key: "parts",
           text: `a transaction was applied in parts, since its commit failed: ${error.message}`,
         });

@@ -87,7 +87,13 @@ export class SqlTarget<C extends Column> {
     if (this.job === undefined) return void status.report({ kind: "unanswered" });
     const text = `a commit got no answer, so ${count} rows can be written twice; ` +
       "to rule that out, run the job again with replace or key";
-    status.report({ kind: "warning", key: Symbol(), text });
+    status.report({
+      kind: "warning",
+      code: "records_sent_again",
+      isEvent: true,
+      key: Symbol(),
+      text,
+    });
   }
 
   /** The table as of the last commit. */

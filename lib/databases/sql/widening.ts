@@ -72,6 +72,8 @@ export class Widening<C extends Column> {
       if (old?.kind === "float" && !rounds) {
         this.context.status.report({
           kind: "warning",
+          code: "values_changed",
+          isEvent: true,
           key: `widened ${idOf(demand)}`,
           text:
             `column "${column.name}" of table ${name} was widened to ${type}, where an earlier 0.1 ` +
@@ -93,6 +95,7 @@ export class Widening<C extends Column> {
     if (earlier === null) return;
     this.context.status.report({
       kind: "warning",
+      code: "values_adapted",
       key: `widened ${idOf(demand)}`,
       text: `column "${demand.column}" of table ${demand.table} became text for a time with ` +
         "nanoseconds; earlier rows have a space before the time, and later ones a T, so equal times " +
@@ -107,6 +110,8 @@ export class Widening<C extends Column> {
     const reason = messageOf(error.cause ?? error);
     this.context.status.report({
       kind: "warning",
+      code: "rows_refused",
+      isEvent: true,
       key: `narrow ${idOf(demand)}`,
       text: `column "${demand.column}" of table ${demand.table} cannot be widened to ` +
         `${type || "no type"}: ${reason}; alter it`,

@@ -158,7 +158,7 @@ export class MemberRequestHandler {
       ...this.#readCopies(pipelineId)(pipelineId),
       stages: Object.fromEntries(
         stages.map((stage) => {
-          const { stageId, totals: _, provisional: __, isPaused: ___, ...progress } = stage;
+          const { stageId, problems: _, isPaused: __, ...progress } = stage;
           return [stageId, progress];
         }),
       ),

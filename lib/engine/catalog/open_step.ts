@@ -200,12 +200,8 @@ class Opener<T extends Step | SourceStep> {
   }
 
   redactPlan({ tables, refusals, warnings, notes }: LoadPlan): LoadPlan {
-    const redact = (messages: readonly Message[]): Message[] =>
-      messages.map(({ text, subject, ...rest }) => ({
-        ...rest,
-        text: this.#redactor.redact(text),
-        subject: subject && this.#redactor.redact(subject),
-      }));
+    const redact = <M extends Message>(messages: readonly M[]): M[] =>
+      messages.map((it) => this.#redactor.redactMessage(it));
     return { tables, refusals: redact(refusals), warnings: redact(warnings), notes: redact(notes) };
   }
 

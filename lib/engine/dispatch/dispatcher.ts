@@ -1,3 +1,4 @@
+import { BacklogProblems } from "./backlog_problems.ts";
 import {
   type Cancel,
   type Clock,
@@ -63,6 +64,7 @@ export class Dispatcher implements RunnerEvents {
   readonly taps: StageTaps;
   readonly held: HeldBatches;
   readonly misrouted: MisroutedRecords;
+  readonly backlogProblems: BacklogProblems;
   isStopping = false;
   readonly #options: PipelineRunnerOptions;
   readonly #runners = new Map<string, PipelineRunner>();
@@ -114,7 +116,8 @@ export class Dispatcher implements RunnerEvents {
       events: this,
     };
     records.deadLetters.limitBytes = limits.storedDeadLetterBytes;
-    this.misrouted = new MisroutedRecords(this.#options.channels, logger);
+    this.misrouted = new MisroutedRecords(this.#options.channels, logger, clock);
+    this.backlogProblems = new BacklogProblems(records, clock);
     this.#unwatch = records.watch({
       onRecords: (partition, pipelineIds) => this.#add(partition, pipelineIds),
       deliveryOf: (partition) => findDelivery(this, partition),

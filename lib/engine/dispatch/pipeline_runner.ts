@@ -11,7 +11,13 @@ import {
 } from "./core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { isInternalSource } from "../../cluster/state/mod.ts";
-import { type Backlog, Slices, type StageNotices } from "../../steps/mod.ts";
+import {
+  type Backlog,
+  NO_PROBLEMS,
+  Slices,
+  type StageNotices,
+  type StageProblem,
+} from "../../steps/mod.ts";
 import { BatchRouter, type SentCounts } from "../routing/batch_router.ts";
 import type { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
@@ -372,8 +378,8 @@ export class PipelineRunner implements PipelinePorts {
   }
 
   /** See `PipelineWarnings.reportRepeats`. Empty unless the stage is a sink. */
-  reportRepeats(stageId: string): readonly string[] {
-    if (this.#pools.get(stageId)?.stage.stageType !== "sink") return [];
+  reportRepeats(stageId: string): readonly StageProblem[] {
+    if (this.#pools.get(stageId)?.stage.stageType !== "sink") return NO_PROBLEMS;
     return this.warnings.reportRepeats(stageId, this.driver.core.healthOf(stageId));
   }
 

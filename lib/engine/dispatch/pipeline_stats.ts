@@ -1,8 +1,8 @@
-import type { Millis } from "../../base/mod.ts";
+import { createProblem, type Millis } from "../../base/mod.ts";
 import type { LedgerCounts, PipelineBacklog, ReplayCounts } from "../buffer/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
-import { describeRepeats } from "../store/move_repeats.ts";
+import { listWarnings, NO_PROBLEMS, type StageProblem } from "../../steps/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { DEAD_LETTER_STAGE } from "./core/mod.ts";
 import type { Dispatcher } from "./dispatcher.ts";
@@ -16,11 +16,10 @@ export type StageStats = StageProgress & {
   readonly bytes: number;
   /** Records that became dead letters since the start of the node. */
   readonly deadLettered: number;
+  /** The warnings of its step and of the engine. A blockage, errors and dead letters are not among them. */
+  readonly problems: readonly StageProblem[];
+  /** The texts of `problems`; see `listWarnings`. */
   readonly warnings: readonly string[];
-  /** The warnings whose counts can still rise. A job prints them at its end. */
-  readonly totals: readonly string[];
-  /** The warnings that a later record can disprove. */
-  readonly provisional: readonly string[];
   /** Whether `blockedBy` names a pause. */
   readonly isPaused: boolean;
 };
@@ -119,18 +118,19 @@ export class PipelineStatsReader {
       const buffered = stats.buffered + (isEntry ? unread : 0) +
         this.dispatcher.held.countOf(pipelineId, stageId);
       const notices = this.#sourceNotices(stage);
-      const own = stage?.stageType === "source" ? this.#sourceWarnings(backlog) : [];
-      const misrouted = this.#misroutedWarnings(stage);
+      const heldBack = unread > 0 && runner ? findHeldBack(stats, runner) : NO_PROBLEMS;
+      const found = join(join(this.#problemsOf(stage, backlog), stats.problems), heldBack);
+      const problems = found.length === 0
+        ? found
+        : found.map((it) => ({ ...it, pipelineId, stageId }));
       return {
         ...stats,
-        ...(unread > 0 && runner && heldBackWarning(stats, runner)),
         ...holderProblem(pipelineId, stage, heldSources),
         ...notices,
-        ...(notices.warnings && { warnings: [...notices.warnings, ...stats.warnings] }),
         ...(notices.isFinished && { isFinished: unacceptedCount === 0 }),
-        ...(own.length > 0 && { warnings: [...own, ...notices.warnings ?? [], ...stats.warnings] }),
-        ...(misrouted.length > 0 && { warnings: [...misrouted, ...stats.warnings] }),
         ...(stage?.stageType === "source" && this.#diskProblem(uncopied.has(pipelineId))),
+        problems,
+        warnings: listWarnings(problems),
         buffered,
         dead: dead.get(stageId) ?? 0,
         oldestBuffered: buffered > 0 ? age : 0,
@@ -170,31 +170,17 @@ export class PipelineStatsReader {
     return holders;
   }
 
-  #misroutedWarnings(stage: Stage | undefined): string[] {
-    if (stage === undefined || stage.stageType === "source" || stage.builtin !== "") return [];
-    return this.dispatcher.misrouted.warningsOf(stage.selector.serviceName);
-  }
-
-  #sourceWarnings(backlog: PipelineBacklog): string[] {
-    const { unreportedRepeats } = backlog;
-    return [
-      this.#lackOfRoom(backlog),
-      unreportedRepeats > 0 ? describeRepeats(unreportedRepeats) : undefined,
-    ]
-      .filter((warning) => warning !== undefined);
-  }
-
-  /** A job reads faster than it delivers, so that is no news there. */
-  #lackOfRoom(backlog: PipelineBacklog): string | undefined {
-    const { buffer: { flow }, intake, pipelines, nodeId } = this.records;
-    const { pipelineId, capacity } = backlog;
-    if (this.dispatcher.isJob || !pipelines.get(pipelineId)?.spec.enabled) return undefined;
-    const free = flow.freeCapacity([backlog]);
-    if (free > 0 && !intake.hasWaitingPost(pipelineId)) return undefined;
-    const [full, { used, limit }, setting] = free < capacity.free
-      ? [`node ${nodeId}`, flow.capacity, "buffer.max_total_records, which all pipelines share"]
-      : ["the pipeline", capacity, "maxBufferedRecords or buffer.max_per_stage"];
-    return `waits for room: ${full} has ${used} records, and the limit is ${limit} (${setting})`;
+  /** Returns the problems that the runner of the pipeline does not know. */
+  #problemsOf(stage: Stage | undefined, backlog: PipelineBacklog): readonly StageProblem[] {
+    if (stage === undefined) return NO_PROBLEMS;
+    const { misrouted, backlogProblems, isJob } = this.dispatcher;
+    const { serviceName } = stage.selector;
+    const isBuiltin = stage.builtin !== "";
+    if (stage.stageType !== "source") {
+      return isBuiltin ? NO_PROBLEMS : misrouted.problemsOf(serviceName);
+    }
+    const notices = isBuiltin ? this.records.sourceNotices.get(serviceName) : undefined;
+    return join(backlogProblems.read(backlog, isJob), notices?.problems);
   }
 
   #diskProblem(needsCopies: boolean): Partial<StageStats> {
@@ -209,10 +195,9 @@ export class PipelineStatsReader {
     if (stage?.stageType !== "source" || stage.builtin === "") return {};
     const notices = this.records.sourceNotices.get(stage.selector.serviceName);
     if (notices === undefined) return {};
-    const { wait, warnings, skippedCount: skipped, isFinished, lags, retainedBytes, logLag } =
-      notices;
+    const { wait, skippedCount: skipped, isFinished, lags, retainedBytes, logLag } = notices;
     const blockage = wait && { blockedBy: wait.reason, blockedSince: wait.since };
-    return { warnings, skipped, isFinished, lags, retainedBytes, logLag, ...blockage };
+    return { skipped, isFinished, lags, retainedBytes, logLag, ...blockage };
   }
 
   /** The stage that unread records wait for. If that depends on the record, it is the source stage. */
@@ -243,26 +228,40 @@ function holderProblem(
 }
 
 /** A sink in another branch gets only `leadBytes` ahead of a blocked stage. */
-function heldBackWarning(stats: StageStats, runner: PipelineRunner): Partial<StageStats> {
+function findHeldBack(stats: StageStats, runner: PipelineRunner): readonly StageProblem[] {
   const { routes, driver: { core } } = runner;
-  const { stageId, buffered, blockedBy, warnings } = stats;
+  const { stageId, buffered, blockedBy } = stats;
   const isSink = routes.stages.some(({ id, stageType }) => id === stageId && stageType === "sink");
-  if (!isSink || buffered > 0 || blockedBy !== undefined) return {};
+  if (!isSink || buffered > 0 || blockedBy !== undefined) return NO_PROBLEMS;
   const blocked = routes.stages.find(({ id }) => core.statusOf(id).blockage !== undefined);
-  if (blocked === undefined) return {};
+  if (blocked === undefined) return NO_PROBLEMS;
   const downstream = new Set([blocked.id]);
   for (const id of downstream) for (const next of routes.targets(id)) downstream.add(next);
-  if (downstream.has(stageId)) return {};
-  return { warnings: [...warnings, `gets no more records while stage ${blocked.id} is blocked`] };
+  if (downstream.has(stageId)) return NO_PROBLEMS;
+  const since = core.statusOf(blocked.id).blockage?.since;
+  const text = `gets no more records while stage ${blocked.id} is blocked`;
+  return [createProblem("backpressure", { key: "held back", since, text })];
+}
+
+/** Allocates nothing for a stage without problems. */
+function join(
+  a: readonly StageProblem[] = NO_PROBLEMS,
+  b: readonly StageProblem[] = NO_PROBLEMS,
+): readonly StageProblem[] {
+  return b.length === 0 ? a : a.concat(b);
+}
+
+function markAsDlq(problem: StageProblem): StageProblem {
+  return { ...problem, key: `dlq ${problem.key}`, text: `${problem.text} (dlq)` };
 }
 
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
   const status = runner?.driver.core.statusOf(stageId);
   const notices = runner?.noticesOf(stageId);
-  const ofEngine = runner?.reportRepeats(stageId) ?? [];
+  const ofEngine = join(runner?.reportRepeats(stageId), runner?.warnings.conditions.of(stageId));
   const { health, blockage = notices?.wait } = status ?? {};
   const ofDeadLetters = health?.deadLetterCount ? runner?.noticesOf(DEAD_LETTER_STAGE) : undefined;
-  const ofDlq = (texts: readonly string[] = []) => texts.map((it) => `${it} (dlq)`);
+  const ofSteps = join(notices?.problems, ofDeadLetters?.problems.map(markAsDlq));
   return {
     stageId,
     processed: health?.processedCount ?? 0,
@@ -278,16 +277,8 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     lastErrorAt: health?.lastError?.at,
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
-    warnings: (notices?.warnings ?? []).concat(
-      ofDlq(ofDeadLetters?.warnings),
-      ofEngine,
-      runner?.warnings.conditions.of(stageId) ?? [],
-    ),
-    totals: (notices?.totals ?? []).concat(
-      ofDlq(ofDeadLetters?.totals),
-      ofEngine,
-    ),
-    provisional: (notices?.provisional ?? []).concat(ofDlq(ofDeadLetters?.provisional)),
+    problems: join(ofSteps, ofEngine),
+    warnings: NO_PROBLEMS,
     isPaused: status?.blockage?.kind === "paused",
     skipped: 0,
     ...notices?.cacheUse &&

@@ -1,3 +1,4 @@
+import { NO_PROBLEMS, type StageProblem } from "../../steps/mod.ts";
 import type { Clock } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { isExactlyOnce } from "../../model/pipeline/mod.ts";
@@ -22,6 +23,8 @@ export class PipelineWarnings {
   /** An edit clears them. */
   readonly conditions: StageWarnings;
   readonly #repeats: StageWarnings;
+  /** The last reported count, by reason and stage. */
+  readonly #repeatCounts = new Map<string, number>();
 
   constructor(
     private readonly pipelineId: string,
@@ -34,12 +37,21 @@ export class PipelineWarnings {
   }
 
   /** Returns the warnings of a sink with their current counts, and logs the first of each reason. */
-  reportRepeats(stageId: string, { repeats }: StageStatus["health"]): readonly string[] {
-    return Array.from(repeats, ([reason, count]) => {
-      const text = describeRepeat(reason, count);
-      this.#repeats.add(stageId, text, reason);
-      return text;
-    });
+  reportRepeats(stageId: string, { repeats }: StageStatus["health"]): readonly StageProblem[] {
+    if (repeats.size === 0) return NO_PROBLEMS;
+    for (const [reason, count] of repeats) {
+      const id = `${reason} ${stageId}`;
+      if (this.#repeatCounts.get(id) === count) continue;
+      this.#repeatCounts.set(id, count);
+      const isLate = reason === "overtaken" || reason === "rerouted";
+      this.#repeats.set(stageId, reason, {
+        code: isLate ? "out_of_order" : "records_sent_again",
+        text: describeRepeat(reason, count),
+        isEvent: true,
+        isTotal: true,
+      });
+    }
+    return this.#repeats.of(stageId);
   }
 
   /** Call at the start of a call that sends `count` records to another system. */

@@ -1,4 +1,5 @@
-import { BoundedMap } from "../../base/mod.ts";
+import { NO_PROBLEMS } from "../../steps/mod.ts";
+import { BoundedMap, type Clock, createProblem, type Problem } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ReplicatedState, Service } from "../../cluster/state/mod.ts";
 import type { ChannelPool } from "./channel_pool.ts";
@@ -6,7 +7,7 @@ import type { ChannelPool } from "./channel_pool.ts";
 /** Above it, the oldest warning is dropped. The log has all. */
 const MAX_WARNINGS = 100;
 
-type Warning = Pick<Service, "name" | "serviceId"> & { readonly text: string };
+type Warning = Pick<Service, "name" | "serviceId"> & { readonly problem: Problem };
 
 /**
  * Reports records that the wrong process may have taken: one that is still connected when it registers under
@@ -16,12 +17,17 @@ export class MisroutedRecords {
   /** By the id of the suspended registration. */
   readonly #warnings = new BoundedMap<string, Warning>(MAX_WARNINGS);
 
-  constructor(private readonly channels: ChannelPool, private readonly logger: Logger) {}
+  constructor(
+    private readonly channels: ChannelPool,
+    private readonly logger: Logger,
+    private readonly clock: Clock,
+  ) {}
 
   /** For the stages that select this name. */
-  warningsOf(serviceName: string): string[] {
-    return [...this.#warnings.values()].flatMap(({ name, text }) =>
-      name === serviceName ? text : []
+  problemsOf(serviceName: string): readonly Problem[] {
+    if (this.#warnings.size === 0) return NO_PROBLEMS;
+    return [...this.#warnings.values()].flatMap(({ name, problem }) =>
+      name === serviceName ? problem : []
     );
   }
 
@@ -48,6 +54,9 @@ export class MisroutedRecords {
     const text = `${count} records for service ${serviceId} may have reached ${newer.serviceId}, ` +
       "which has registered at its address since; they count as delivered, so check both services";
     this.logger.warn(text);
-    this.#warnings.set(registrationId, { name, serviceId, text });
+    const since = this.clock.wall();
+    const details = { key: `misrouted ${registrationId}`, since, lastAt: since, text };
+    const problem = createProblem("delivery_unconfirmed", details);
+    this.#warnings.set(registrationId, { name, serviceId, problem });
   }
 }

@@ -212,6 +212,7 @@ export class PartitionRun {
       const reason = `partition ${number}: invalid records were skipped: ${result.reason}`;
       status.report({
         kind: "skipped",
+        code: "records_dropped",
         key: `run ${number}`,
         count: this.#skippedCount,
         text: reason,

@@ -360,7 +360,12 @@ export class RunningSource {
       );
     const warning = "continues at the offsets of a deleted pipeline with this name; to start " +
       `from the beginning, disable the pipeline, and run offsets delete ${sourceId}`;
-    status.report({ kind: "warning", key: INHERITED, text: isInherited ? warning : undefined });
+    status.report({
+      kind: "warning",
+      code: "earlier_state",
+      key: INHERITED,
+      text: isInherited ? warning : undefined,
+    });
   }
 
   /** A failure does not hold up the reading. */

@@ -6,7 +6,7 @@ import type { CallOutcome } from "../dispatch/core/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { RecordList, sourceErrorOf, StepRecord } from "../../model/record/mod.ts";
 import { AllowedFiles } from "../../formats/mod.ts";
-import { IN_TRIAL, Slices, type StepResult } from "../../steps/mod.ts";
+import { IN_TRIAL, listWarnings, Slices, type StepResult } from "../../steps/mod.ts";
 import { recordChecker, runsInPass, targetFinder } from "../catalog/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { PipelineDriver, type TakenBatch } from "../dispatch/pipeline_driver.ts";
@@ -132,7 +132,7 @@ export class PipelineTrial {
     const ofSinks = [...this.#fields]
       .flatMap(([id, { warnings }]) => warnings.map((it) => `${id}: ${it}`));
     const ofExpressions = this.spec.stages.flatMap(({ id }) =>
-      this.#warnings.of(id).map((it) => `${id}: ${it}`)
+      listWarnings(this.#warnings.of(id)).map((it) => `${id}: ${it}`)
     );
     return [...ofTransforms, ...ofSinks, ...ofExpressions];
   }

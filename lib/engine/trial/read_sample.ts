@@ -94,7 +94,9 @@ function itemsOfResponse(
   const json = new TextDecoder().decode(record.payload);
   const { items, warning } =
     findStep("source", builtin)?.samples?.items?.(json, fromStageConfig(config)) ?? {};
-  if (warning !== undefined) status.report({ kind: "warning", key: "items", text: warning });
+  if (warning !== undefined) {
+    status.report({ kind: "warning", code: "format_doubtful", key: "items", text: warning });
+  }
   return items?.map((item) => ({ ...record, payload: new TextEncoder().encode(item) })) ?? [record];
 }
 

@@ -164,7 +164,7 @@ class CsvFormat implements RecordFormat {
       }
     });
     const footer = describeFooter(rows.filter((row) => row.some(Boolean)).slice(-LAST_ROWS));
-    if (footer !== undefined) notices?.onWarning(footer);
+    if (footer !== undefined) notices?.onWarning("format_doubtful", footer);
   }
 
   #whySkipped(values: readonly string[]): SkipReason | undefined {
@@ -182,7 +182,7 @@ class CsvFormat implements RecordFormat {
     if (this.#hasWarnedOfQuotes || notices === undefined || given !== undefined) return;
     if (!spansWholeRows(text.chars.slice(start, end), this.detected, this.#prefixes.length)) return;
     this.#hasWarnedOfQuotes = true;
-    notices.onWarning({
+    notices.onWarning("format_doubtful", {
       text: `a value in quotes spans lines that look like whole rows, ${
         quote(text.decode(start, end))
       }; if they are, set quote: none on a file or s3 source`,

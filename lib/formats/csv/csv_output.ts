@@ -218,6 +218,7 @@ export class CsvOutput {
     if (first === undefined) this.#firstEmpty.set(column, json);
     if (first === undefined || first === json) return;
     this.missing.changed.note(
+      "values_adapted",
       `empty ${column}`,
       () =>
         `written as an empty cell for ${json} in column ${
@@ -231,7 +232,7 @@ export class CsvOutput {
   #nullOf(columns: readonly string[]): string {
     if (columns.length > 1 || !this.options.quoteEmpty) return "";
     const change = 'written as "" in place of null, since an empty line would be no row';
-    this.missing.changed.note("only null", () => change);
+    this.missing.changed.note("values_adapted", "only null", () => change);
     return "";
   }
 
@@ -245,6 +246,7 @@ export class CsvOutput {
   #textOf(text: string, column?: string): string {
     if (column !== undefined && !text.isWellFormed()) {
       this.missing.changed.note(
+        "values_changed",
         `surrogate ${column}`,
         () =>
           `given U+FFFD for half of a surrogate pair in column ${
@@ -255,6 +257,7 @@ export class CsvOutput {
     if (this.options.escapeFormulas === false || !isFormula(text)) return this.#quote(text);
     if (column !== undefined) {
       this.missing.changed.note(
+        "values_adapted",
         `formula ${column}`,
         () =>
           `given a leading ' in column ${JSON.stringify(column)}, such as ${

@@ -38,7 +38,7 @@ export function unzip(
     const { chosen, warning } = chooseEntries(named, rules);
     for (const { entry, name } of chosen) checkEntry(entry, name);
     checkSize(chosen.map(({ entry }) => entry), await file.content.readSize());
-    if (warning !== undefined) noticesFor(status, file.name).onWarning(warning);
+    if (warning !== undefined) noticesFor(status, file.name).onWarning("input_left_out", warning);
     const files: WholeFile[] = [];
     for (const { entry, name } of chosen) {
       const content = await spool.add(untilAborted(zip.read(entry, name), signal));
@@ -71,7 +71,7 @@ function checkSize(entries: readonly ZipEntry[], archiveBytes: number): void {
   throw new FileError({
     text: `unpacks to ${bytes} bytes; the limit is ${gzipFreeBytes}, or ${gzipRatio} times the ` +
       `size of the archive; if you trust it, ${UNPACK}`,
-    code: "unpacked_too_large",
+    cause: "unpacked_too_large",
   });
 }
 

@@ -24,7 +24,7 @@ export function checkHeader(
   const doubt = (message: Message, isStrong: boolean): void => {
     const isStrict = detectTypes && refusesDoubt && !typing?.headerRules?.acceptsDoubt;
     if (isStrong && isStrict) throw new ContentError(message);
-    notices?.onWarning(message);
+    notices?.onWarning("format_doubtful", message);
   };
   switch (finding.kind) {
     case "first":
@@ -77,7 +77,7 @@ export function checkHeaderRows(
     options: [["headerRows", `${headerRows - 1}`], ["header", "true"]],
   };
   if (detectTypes && refusesDoubt) throw new ContentError(message);
-  notices?.onWarning(message);
+  notices?.onWarning("format_doubtful", message);
 }
 
 /** Nothing then distinguishes a header from a row of data. */

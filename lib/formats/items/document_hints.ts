@@ -17,7 +17,7 @@ export function withDocumentHints(detect: DetectFormat, options: FormatOptions):
     const warnOfList = (): void => {
       if (!options.detectTypes || !hasList) return;
       const text = `a whole JSON document is one record; ${remedy.text}`;
-      options.notices?.onWarning({ ...remedy, text });
+      options.notices?.onWarning("format_doubtful", { ...remedy, text });
     };
     if (extent === "longer") return watchingLimit(format, remedy, options, warnOfList);
     warnOfList();
@@ -53,7 +53,7 @@ function watchingLimit(
       if (!isFirst) return cut;
       if (part.ending === "limit" && !("payload" in cut)) {
         if (options.refusesDoubt) throw new FileError({ ...remedy, text });
-        options.notices?.onWarning({ ...remedy, text });
+        options.notices?.onWarning("format_doubtful", { ...remedy, text });
       } else if ("waitsFor" in cut) return cut;
       else onWithinLimit();
       isFirst = false;

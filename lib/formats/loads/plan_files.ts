@@ -1,4 +1,5 @@
 /** Decides what a run of `copy --data-dir` reads of its files, and says why. */
+import type { ProblemCode } from "../../base/mod.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import { addRanges, gapsOf, type Ranges } from "../../steps/ranges.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
@@ -83,7 +84,7 @@ function reportLate({ matches, loads }: PlanFacts, status: StepStatus): void {
   const text =
     `${late.file.path} has arrived after ${lastNames.get(seriesOf(late.load))}, and overwrites ` +
     "rows with the same key; to load all files in the order of their names, add --from-start";
-  status.report({ kind: "warning", key: text, text });
+  status.report({ kind: "warning", code: "out_of_order", key: text, text });
 }
 
 /** New options are meant to repair the dead letters of a file. */
@@ -95,7 +96,7 @@ function planAgain({ file, load }: Match, facts: PlanFacts, status: StepStatus):
   if (needsRepair(load, facts)) {
     const text = `${file.path} is read again with the new options, and so are the later files; ` +
       "its rows overwrite those of later files that are gone";
-    status.report({ kind: "warning", key: text, text });
+    status.report({ kind: "warning", code: "input_read_again", key: text, text });
   }
   const unread = {
     mark: undefined,
@@ -125,7 +126,7 @@ async function planRepair(
   const text =
     `${file.path} is not read again with the new options, since its other rows would be ` +
     "written twice; put the lines that have failed into a new file, and move this one away";
-  status.report({ kind: "warning", key: `repair ${file.path}`, text });
+  status.report({ kind: "warning", code: "earlier_state", key: `repair ${file.path}`, text });
   return undefined;
 }
 
@@ -137,7 +138,8 @@ function report(
   const hasKey = night.rules.key.length > 0;
   const other = ("other" in finding && finding.other) || "a loaded file";
   const note = (text: string): void => void status.report({ kind: "note", text });
-  const warn = (text: string): void => void status.report({ kind: "warning", key: text, text });
+  const warn = (code: ProblemCode, text: string): void =>
+    void status.report({ kind: "warning", code, key: text, text });
   switch (finding.kind) {
     case "same":
     case "new":
@@ -157,9 +159,11 @@ function report(
         `${path} has the same content as ${other}, and is loaded since the last file wins`,
       );
     case "repeat":
-      return hasKey ? undefined : warn(`${path} has all rows of ${other}, so they arrive twice`);
+      if (hasKey) return;
+      return warn("input_read_again", `${path} has all rows of ${other}, so they arrive twice`);
     case "continued_line":
       return warn(
+        "line_split",
         `${path}: a last line was continued after it was read, so its first part can have arrived ` +
           "as a record too; remove that, and give files their name only when they are complete",
       );
@@ -209,6 +213,7 @@ function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status:
   const problem = `the target has lost rows of files that are gone: ${
     listNames(lost.map(([name]) => name))
   }; put them there again`;
-  if (night.rules.hasAppend) status.report({ kind: "warning", key: "lost files", text: problem });
-  else night.addError(problem);
+  if (night.rules.hasAppend) {
+    status.report({ kind: "warning", code: "target_lost_rows", key: "lost files", text: problem });
+  } else night.addError(problem);
 }

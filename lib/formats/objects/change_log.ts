@@ -45,6 +45,7 @@ export class ChangeLog {
     if (first === name) return;
     status.report({
       kind: "warning",
+      code: "target_layout",
       key: "tables",
       text:
         `tables ${first} and ${name} go to the same files, so no query gives either; write to ` +
@@ -80,6 +81,8 @@ export function warnOfUnchanged(records: RecordList, status: StepStatus): void {
     if (unchanged === undefined) continue;
     return void status.report({
       kind: "warning",
+      code: "values_missing",
+      isEvent: true,
       key: "unchanged",
       text: `an update of table ${table} lacks the large values of ${unchanged}, which ` +
         "did not change and are written as null; set changes: true, or give the table replica " +

@@ -107,6 +107,7 @@ export class Encoders {
       if (old === type || type === "null") continue;
       status.report({
         kind: "warning",
+        code: "type_doubtful",
         key: `type ${name}`,
         text:
           `column ${name} is ${type} in ${
@@ -120,7 +121,7 @@ export class Encoders {
   /** After each call. */
   report(status: StepStatus): void {
     this.#notices.report(status);
-    status.report({ kind: "warning", key: "types", text: this.#conflict });
+    status.report({ kind: "warning", code: "type_doubtful", key: "types", text: this.#conflict });
   }
 
   /** The line that the encoder needs later, or why it refuses the record. */

@@ -20,6 +20,7 @@ export function warnOfMissingReasons(records: RecordList, status: StepStatus): v
   if (records.length === 0 || !records.at(0).metadata.has("conveyor.attempts")) return;
   status.report({
     kind: "warning",
+    code: "option_doubtful",
     key: "reasons",
     text: "dead letters are written without their reason, stage and id; set `reasons: true`, or " +
       "`reasons: false` for the payload alone",

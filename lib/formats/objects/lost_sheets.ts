@@ -1,5 +1,5 @@
 /** A workbook is replaced as a whole, also if the job writes only one of its sheets. */
-import type { Message } from "../../base/mod.ts";
+import type { Warning } from "../../base/mod.ts";
 import { listNames } from "../known_names.ts";
 import { readSheetNames } from "../xlsx/workbook.ts";
 import { sheetNameFor } from "../xlsx/write/workbook.ts";
@@ -11,7 +11,7 @@ export async function findLostSheets(
   target: string,
   wanted: readonly string[],
   signal: AbortSignal,
-): Promise<Message[]> {
+): Promise<Warning[]> {
   const old: string[] = [];
   // A file that cannot be read can still be replaced.
   await store.readFirst?.(target, signal, async (file) => {
@@ -22,5 +22,8 @@ export async function findLostSheets(
   const kept = new Set(written.map((name) => name.toLowerCase()));
   const lost = old.filter((name) => !kept.has(name.toLowerCase()));
   if (lost.length === 0) return [];
-  return [{ text: `${target} is replaced as a whole, and loses these sheets: ${listNames(lost)}` }];
+  return [{
+    code: "target_layout",
+    text: `${target} is replaced as a whole, and loses these sheets: ${listNames(lost)}`,
+  }];
 }

@@ -278,6 +278,7 @@ class ObjectSink implements JobOutput {
     round.flush();
     this.context.status.report({
       kind: "warning",
+      code: "target_layout",
       key: "objects",
       text:
         `records go to more than ${STEP_LIMITS.openObjects} places at a time, so the objects are ` +

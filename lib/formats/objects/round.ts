@@ -104,8 +104,15 @@ export class Round implements Hold {
       `the records of ${count} ${count === 1 ? "object" : "objects"} are written a second ` +
       "time: a stop or an edit came while the sink could not write the others of the same interval";
     // A job that stops no longer reads the status.
-    if (job === undefined) status.report({ kind: "warning", key: Symbol(), text: warning });
-    else status.report({ kind: "note", text: `${pipelineId}/${stageId}: ${warning}` });
+    if (job === undefined) {
+      status.report({
+        kind: "warning",
+        code: "records_sent_again",
+        isEvent: true,
+        key: Symbol(),
+        text: warning,
+      });
+    } else status.report({ kind: "note", text: `${pipelineId}/${stageId}: ${warning}` });
   }
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {

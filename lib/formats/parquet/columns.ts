@@ -85,7 +85,9 @@ export class Columns {
     if (root !== this.root || root.fields.size === 0) this.#check(root);
     this.root = root;
     this.#source = source;
-    for (const { key, text } of this.#changes) this.options.changed.note(key, () => text);
+    for (const { key, text } of this.#changes) {
+      this.options.changed.note("values_changed", key, () => text);
+    }
   }
 
   /** Adds all rows. Returns false, and changes nothing, if a row is refused or needs a new column. */

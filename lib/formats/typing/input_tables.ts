@@ -193,7 +193,12 @@ export class InputTables {
       for (
         const text of found.flatMap((it) => describeTypeChange(earlier.get(it.name), it) ?? [])
       ) {
-        this.context.status.report({ kind: "warning", key: `${name} ${text}`, text });
+        this.context.status.report({
+          kind: "warning",
+          code: "type_doubtful",
+          key: `${name} ${text}`,
+          text,
+        });
       }
       const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
       tables.set(name, updateTable(tables.get(name), table, found));
@@ -216,7 +221,12 @@ export class InputTables {
         const survey = this.#surveyOf(name, header);
         const warning = findOtherColumns(name, header, survey);
         if (warning) {
-          this.context.status.report({ kind: "warning", key: `columns of ${name}`, ...warning });
+          this.context.status.report({
+            kind: "warning",
+            code: "format_doubtful",
+            key: `columns of ${name}`,
+            ...warning,
+          });
         }
         return survey.rows(header);
       },
@@ -345,7 +355,7 @@ export class InputTables {
       const state = typed.isParsed(column) ? "has other values too" : "stays a string";
       const text = doubt && `column ${column}${within} ${state}: ${doubt.text}`;
       const key = `type of ${column}${within}`;
-      this.context.status.report({ ...doubt, kind: "warning", key, text });
+      this.context.status.report({ ...doubt, kind: "warning", code: "type_doubtful", key, text });
     }
     const described = typed.describe();
     // The plan of a dry run has the columns.

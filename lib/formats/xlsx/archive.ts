@@ -59,6 +59,6 @@ function checkEntry(part: string, entry: ZipEntry, maxBytes: number): void {
   throw new FileError({
     text:
       `unpacks to ${uncompressedSize} bytes in ${part}; the limit is ${limit}; split it, or save it as CSV`,
-    code: "unpacked_too_large",
+    cause: "unpacked_too_large",
   });
 }

@@ -69,7 +69,9 @@ function checkChoice(
     });
   }
   for (const name of excludeSheets.filter((it) => !all.some((sheet) => matches(it, sheet)))) {
-    notices?.onWarning({ text: `has no sheet ${quote(name)} to leave out, only ${listOf(all)}` });
+    notices?.onWarning("option_doubtful", {
+      text: `has no sheet ${quote(name)} to leave out, only ${listOf(all)}`,
+    });
   }
   const hidden = all.filter((it) =>
     it.isHidden && !filled.includes(it) && !isExcluded(it, options)
@@ -82,7 +84,7 @@ function checkChoice(
     throw new ContentError({ text, options: choice });
   }
   const text = `skipped what is hidden: sheet ${listOf(hidden)}; the option sheet reads one`;
-  if (typing === undefined) notices?.onWarning({ text, options: choice });
+  if (typing === undefined) notices?.onWarning("input_left_out", { text, options: choice });
   else typing.note(text);
 }
 
@@ -94,7 +96,7 @@ function reportBlank(all: readonly Sheet[], blank: readonly Sheet[], options: Fo
   const named = blank.filter((it) => it === main || !hasDefaultName(it));
   const result = tables ? ", so its table is not written and keeps any rows that it has" : "";
   for (const { name } of named) {
-    notices?.onWarning({
+    notices?.onWarning("input_empty", {
       text: `sheet ${quote(name)} is blank${result}; if that is expected, list it in excludeSheets`,
       options: [["excludeSheets", name]],
     });

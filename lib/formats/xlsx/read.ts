@@ -97,5 +97,10 @@ async function* withoutFooter(
   if (note !== undefined) notices?.onNote(`sheet ${quote(name)}: ${note}`);
   if (!looksForFooter(options)) return;
   const footer = describeFooter(last.map(({ cells }) => cells.flatMap((cell) => cell?.text ?? [])));
-  if (footer) notices?.onWarning({ ...footer, text: `sheet ${quote(name)}: ${footer.text}` });
+  if (footer) {
+    notices?.onWarning("format_doubtful", {
+      ...footer,
+      text: `sheet ${quote(name)}: ${footer.text}`,
+    });
+  }
 }

@@ -76,7 +76,7 @@ function findAcceptedStart(
     const { number } = sample[start] as SheetRow;
     const text =
       `row ${number} is read as the header, since the job was started before 0.6.0, but ${error.message}`;
-    options.notices?.onWarning({ ...error.data, text });
+    options.notices?.onWarning("format_doubtful", { ...error.data, text });
     return start;
   }
 }

@@ -74,7 +74,7 @@ export function wholeTarget(option: string, kind = ""): NonNullable<SinkKind["ta
 
 export function targetHasData(target: string): PermanentError {
   const text = `${target} has data, so nothing is written to it with requireEmpty`;
-  return new PermanentError({ text, code: "target_has_data", subject: target });
+  return new PermanentError({ text, cause: "target_has_data", subject: target });
 }
 
 /** The target of the records with this metadata. Throws EvaluationError. */

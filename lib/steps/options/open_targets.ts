@@ -31,7 +31,7 @@ export class OpenTargets<Target> {
     if (!this.hasOverflowed) return;
     const warning = `${option} has led to more than ${this.limit} ${targets}, and each ${cost}; ` +
       "if that is not meant, use a value with fewer variants";
-    status.report({ kind: "warning", key: targets, text: warning });
+    status.report({ kind: "warning", code: "target_layout", key: targets, text: warning });
   }
 
   delete(name: string): void {

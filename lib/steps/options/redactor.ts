@@ -1,6 +1,6 @@
-import { percentDecoded, STEP_LIMITS } from "../../base/mod.ts";
+import { type Message, percentDecoded, STEP_LIMITS } from "../../base/mod.ts";
 import type { Fields, Logger } from "../../base/telemetry/mod.ts";
-import type { StepStatus } from "../step.ts";
+import type { Notice, StepStatus } from "../step.ts";
 import { secretParts } from "./literal_secrets.ts";
 import { base64Of, escapedFormsOf, formsOf, lettersOf } from "./secret_forms.ts";
 
@@ -107,10 +107,7 @@ export class Redactor {
 
   wrapStatus(status: StepStatus): StepStatus {
     return {
-      report: (notice) =>
-        status.report(
-          notice.text === undefined ? notice : { ...notice, text: this.redact(notice.text) },
-        ),
+      report: (notice) => status.report(this.redactMessage(notice)),
       setFinished: (partition, isFinished) => status.setFinished(partition, isFinished),
       setProgress: (...progress) => status.setProgress(...progress),
       setLag: (partition, lag) =>
@@ -119,6 +116,21 @@ export class Redactor {
       setLogLag: (lag) => status.setLogLag(lag),
       countCacheUse: (use) => status.countCacheUse(use),
     };
+  }
+
+  /** Redacts every field of a message or notice that can have a value of the user. */
+  redactMessage<T extends Message | Notice>(message: T): T {
+    const redacted: Record<string, unknown> = { ...message };
+    for (const field of ["text", "subject", "remedy", "key"]) {
+      const value = redacted[field];
+      if (typeof value === "string") redacted[field] = this.redact(value);
+    }
+    if (message.options !== undefined) {
+      redacted.options = message.options.map(([name, value]) =>
+        value === undefined ? [name] : [name, this.redact(value)]
+      );
+    }
+    return redacted as T;
   }
 
   /** A logger that redacts messages and fields. */

@@ -51,7 +51,12 @@ export class ReferencedValues {
       const warning = result instanceof Error
         ? `${result.message}; the step keeps the previous value until the file has a new one`
         : undefined;
-      this.context.status.report({ kind: "warning", key: `reference ${file}`, text: warning });
+      this.context.status.report({
+        kind: "warning",
+        code: "connection_doubtful",
+        key: `reference ${file}`,
+        text: warning,
+      });
     }
     return !isSame && second.every((it) => typeof it === "string");
   }

@@ -29,6 +29,7 @@ export function warnOfMode(status: StepStatus, subject: string, mode: string): v
 function warn(status: StepStatus, subject: string, difference: string): void {
   status.report({
     kind: "warning",
+    code: "database_setup",
     key: `${subject} ${difference}`,
     text:
       `${subject} ${difference}; set serverSettings: true to run it as they do, or false to keep this`,

@@ -184,7 +184,7 @@ export function* findTargets(
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const [{ fixed }, nowMs] = [template, clock.wall()];
   if (fixed !== undefined) return { targetAt: () => fixed, results };
-  const warn = warnOnce(status);
+  const warn = warnOnce(status, clock);
   const targets = new Array<string>(records.length).fill("");
   for (let i = 0; i < records.length; i++) {
     yield;

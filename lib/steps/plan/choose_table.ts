@@ -24,7 +24,7 @@ export function chooseTable(
   if (isBetter && input?.otherName?.isLikely !== false) {
     const text = `the rows of ${name} go to table ${other.name}, which has their columns; ` +
       "if another table is meant, name it";
-    return { value: other, warnings: [{ text, options: [["table"]] }] };
+    return { value: other, warnings: [{ code: "target_layout", text, options: [["table"]] }] };
   }
   if (own === undefined || own.name === name) return { value: own };
   return { value: own, notes: [{ text: `the rows of ${name} go to table ${own.name}` }] };

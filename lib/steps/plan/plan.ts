@@ -1,5 +1,5 @@
 /** What a job will do, decided before its first row. */
-import type { Message } from "../../base/mod.ts";
+import type { Message, Warning } from "../../base/mod.ts";
 import { type FieldType, mapFields, type Shape } from "../../model/record/mod.ts";
 import type { Family, InputTable } from "./facts.ts";
 
@@ -7,7 +7,7 @@ export type LoadPlan = {
   readonly tables: readonly TablePlan[];
   /** With one of them, the job writes nothing. */
   readonly refusals: readonly Message[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
   readonly notes: readonly Message[];
 };
 

@@ -1,5 +1,5 @@
 /** Decides what a column gets. The type of the target comes before the one that was detected. */
-import type { Message } from "../../base/mod.ts";
+import type { Warning } from "../../base/mod.ts";
 import type { FieldType } from "../../model/record/mod.ts";
 import { shortTypeName } from "../../model/values/mod.ts";
 import type { NamedColumn } from "./column_names.ts";
@@ -98,7 +98,10 @@ function planTyped(
       ? ""
       : "; its rows get the text of their stored values";
     const text = `${where} becomes text, since not all values of the input are ${family}s${kept}`;
-    return { value: { ...plan, type: STRING, target }, warnings: [{ text }] };
+    return {
+      value: { ...plan, type: STRING, target },
+      warnings: [{ code: "type_doubtful", text }],
+    };
   }
   const doubt = findings?.ambiguities.get(family);
   if (doubt !== undefined && type.kind === "string" && findings?.typedBy === "values") {
@@ -128,7 +131,7 @@ function findZoneChange(
   { source, type }: NamedColumn,
   column: ExistingColumn,
   place: ColumnPlace,
-): Message[] {
+): Warning[] {
   const own = column.type;
   const isMoment = type.kind === "timestamp" || type.kind === "date";
   if (own?.kind !== "timestamp" || !isMoment) return [];
@@ -143,6 +146,7 @@ function findZoneChange(
     ? `has a time zone, so times without one are taken for ${zone}`
     : `has no time zone, so times with one are converted to ${zone}`;
   return [{
+    code: "values_adapted",
     text: `${describe(column, place)} ${change}${source.native ? `; ${FOLLOW_TYPE}` : ""}`,
   }];
 }
@@ -152,11 +156,14 @@ function findPadding(
   { source: { native } }: NamedColumn,
   column: ExistingColumn,
   place: ColumnPlace,
-): Message[] {
+): Warning[] {
   const isOutdated = column.isCreated && column.typeName.startsWith("character(") &&
     /^(text|character varying)/.test(native?.name ?? "");
   return isOutdated
-    ? [{ text: `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}` }]
+    ? [{
+      code: "values_changed",
+      text: `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}`,
+    }]
     : [];
 }
 

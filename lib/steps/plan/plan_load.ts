@@ -180,7 +180,7 @@ function checkEmptyFiles(
   // The job itself reports an input that is empty as a whole.
   if (emptyFiles.length === 0 || tables.length === 0) return {};
   const problem = `${list(emptyFiles, String)} ${emptyFiles.length === 1 ? "is" : "are"} empty`;
-  if (mode !== "replace") return { warnings: [{ text: problem }] };
+  if (mode !== "replace") return { warnings: [{ code: "input_empty", text: problem }] };
   const text = `${problem}, so rows can be missing; remove empty files, or give them a header`;
   return { refusals: [{ text }] };
 }

@@ -170,6 +170,7 @@ class CurrentTable {
       this.#state = state;
       status.report({
         kind: "warning",
+        code: "format_doubtful",
         key: name,
         text: table.warning && `${name}: ${table.warning}`,
       });

@@ -65,7 +65,7 @@ export class SystemLookup implements Step {
   ) {
     this.#cache = context.keep("answers", () => new AnswerCache(settings.cache));
     this.#turn = context.keep("turn to ask", () => new Semaphore(1));
-    this.#warn = warnOnce(context.status);
+    this.#warn = warnOnce(context.status, context.clock);
     this.#untypedShapeOf = cachedByShape((shape) => withoutFields(shape, [settings.into]));
   }
 

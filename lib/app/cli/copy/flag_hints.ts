@@ -78,9 +78,9 @@ export class FlagHints {
   }
 
   /** Call it before the message is printed. */
-  add(role: Role, { text, code, subject, options = [] }: Message): void {
+  add(role: Role, { text, cause, subject, options = [] }: Message): void {
     const printed = escapeControlCharacters(text);
-    if (code === "target_has_data") {
+    if (cause === "target_has_data") {
       const update = "createKey" in this.steps.sink.options ? " --key COLUMNS to update it," : "";
       const { format } = this.steps.sink.options;
       const remedy = format === "xlsx" || format === "json"
@@ -88,7 +88,7 @@ export class FlagHints {
         : `add --append to keep it,${update} or --replace`;
       this.#replacements.set(printed, escapeControlCharacters(`${subject} has data; ${remedy}`));
     }
-    if (code === "advises_step") {
+    if (cause === "advises_step") {
       const remedy = this.#readsDatabase ? "--query" : "--type COLUMN=TYPE";
       const replacement = `${subject}; to change that, convert them with ${remedy}`;
       this.#replacements.set(printed, escapeControlCharacters(replacement));

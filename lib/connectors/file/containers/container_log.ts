@@ -69,7 +69,12 @@ export class ContainerLog {
     if (this.#origin?.isComplete === false) {
       const text = `${this.name} has no readable ${DOCKER_SETTINGS} beside it, so its records ` +
         "lack the container's name, image and labels";
-      this.context.status.report({ kind: "warning", key: DOCKER_SETTINGS, text });
+      this.context.status.report({
+        kind: "warning",
+        code: "input_left_out",
+        key: DOCKER_SETTINGS,
+        text,
+      });
     }
     this.#joiner ??= await readParts(state, find);
     this.#key = key;
@@ -107,7 +112,13 @@ export class ContainerLog {
     if (entry.isPartial) {
       const text = `${this.name} has a line of more than ${MAX_LINE_BYTES / MIB} MiB, which ` +
         "arrives as several records";
-      this.context.status.report({ kind: "warning", key: "long line", text });
+      this.context.status.report({
+        kind: "warning",
+        code: "line_split",
+        isEvent: true,
+        key: "long line",
+        text,
+      });
     }
     return { payload: this.#toPayload(line) };
   }

@@ -127,7 +127,7 @@ function warnOfHeader({ name, options, context: { status } }: LogRun): void {
   if (options.columns !== undefined || options.header !== undefined) return;
   const text = `${name} was truncated, and its first row is read as the header; set columns, ` +
     "or header: true if the header is written again";
-  status.report({ kind: "warning", key: `header ${name}`, text });
+  status.report({ kind: "warning", code: "format_doubtful", key: `header ${name}`, text });
 }
 
 /** A job's log has searched its folder before it ended. */
@@ -188,6 +188,13 @@ function createReading(run: LogRun, container: ContainerLog | undefined): LogRea
     clock,
     parsedBytes: container === undefined ? 0 : MIB,
     logCount: () => Math.max(1, logs.paths.size),
-    onContinuedLine: () => status.report({ kind: "warning", key: "continued line", text }),
+    onContinuedLine: () =>
+      status.report({
+        kind: "warning",
+        code: "line_split",
+        isEvent: true,
+        key: "continued line",
+        text,
+      }),
   };
 }

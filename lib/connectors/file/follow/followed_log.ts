@@ -58,7 +58,7 @@ export class FollowedLog {
       case "notice":
         return status.report({ ...report, kind: "vanished", key: `${partition} ${report.key}` });
       case "warning":
-        return status.report(report);
+        return status.report({ ...report, isEvent: true });
       case "read_again": {
         const hasKey = mode.job?.hasKey?.(pipelineId);
         const decision = { input: this.settings.name, reason: READ_AGAIN.changed, hasKey };

@@ -162,7 +162,9 @@ export class LogFollower {
   #showStatus(): void {
     const { log: { settings, state }, partition: key, context: { status } } = this.options;
     const { problem = this.#failure, warning } = statusOf(settings, state);
-    if (warning !== this.#warning) status.report({ kind: "warning", key, text: warning });
+    if (warning !== this.#warning) {
+      status.report({ kind: "warning", code: "line_incomplete", key, text: warning });
+    }
     this.#warning = warning;
     if (settings.lifetime === "endless") status.report({ kind: "wait", key, text: problem });
     else this.#showProgress(countUnreadBytes(state));

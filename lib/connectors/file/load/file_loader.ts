@@ -441,6 +441,7 @@ export class FileLoader {
     this.#report(undefined);
     this.context.status.report({
       kind: "warning",
+      code: "line_incomplete",
       key: partition,
       text: isAtRest && waitsFor !== "" ? message : undefined,
     });

@@ -257,6 +257,8 @@ export class FileSource implements SourceStep {
         onContinuedLine: () =>
           context.status.report({
             kind: "warning",
+            code: "line_split",
+            isEvent: true,
             key: "continued line",
             ...describeContinuedLine(shownName, this.options),
           }),

@@ -118,7 +118,12 @@ export class CsvFile {
   #warnOfMissingMark(): void {
     const text =
       "rows were appended to a file without a byte order mark, which only a new file gets";
-    this.context.status.report({ kind: "warning", key: "byte order mark", text });
+    this.context.status.report({
+      kind: "warning",
+      code: "target_layout",
+      key: "byte order mark",
+      text,
+    });
   }
 
   /** On a node, records of any kind can follow each other. */

@@ -37,7 +37,12 @@ export class FileStore implements ObjectStore {
     if (other !== undefined) {
       const warning = `${name} is replaced, but not the files that were added to it, such as ` +
         `${basename(other.path)}; remove them if they have old rows`;
-      this.context.status.report({ kind: "warning", key: `added ${name}`, text: warning });
+      this.context.status.report({
+        kind: "warning",
+        code: "target_layout",
+        key: `added ${name}`,
+        text: warning,
+      });
     }
     if (!this.options.requireEmpty) return;
     const info = await Deno.stat(path).catch(() => undefined);

@@ -177,6 +177,7 @@ export class LineSink implements Step {
         if (repair !== undefined) {
           this.context.status.report({
             kind: "warning",
+            code: "line_incomplete",
             key: `end ${path}`,
             text: `${path} ${repair}`,
           });
@@ -203,6 +204,7 @@ export class LineSink implements Step {
         columns = added.columns;
         this.context.status.report({
           kind: "warning",
+          code: "target_layout",
           key: "columns",
           text:
             `${path} is too large to get the column ${

@@ -46,7 +46,13 @@ export async function fetchFile(
   if (linkOf(headers) !== undefined) {
     const text =
       `${url.host} links to a next page, but only this one is read; to read all pages, use the source poll`;
-    context.status.report({ kind: "warning", key: "next page", text });
+    context.status.report({
+      kind: "warning",
+      code: "input_missed",
+      isEvent: true,
+      key: "next page",
+      text,
+    });
   }
   const encoding = options.encoding ?? await findStatedEncoding(content, answered, context.status);
   return { name, content, encoding };
@@ -114,7 +120,7 @@ async function* readBody(
   if (stated !== null || headers.has("transfer-encoding") || !endsWithConnection) return;
   const text = `${host} has not stated the size of the file, so a download that broke off would ` +
     "look complete; check the number of rows";
-  context.status.report({ kind: "warning", key: "size", text });
+  context.status.report({ kind: "warning", code: "check_unavailable", key: "size", text });
 }
 
 /** A server can compress the body although the request has not allowed it. */

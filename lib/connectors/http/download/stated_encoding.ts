@@ -20,7 +20,13 @@ export async function findStatedEncoding(
   if ((await content.read(0, 1_024)).includes(0)) {
     const text =
       `${host} states the charset ${charset}; if lines are not UTF-8, set it as encoding`;
-    status.report({ kind: "warning", key: "charset", text, options: [["encoding", charset]] });
+    status.report({
+      kind: "warning",
+      code: "format_doubtful",
+      key: "charset",
+      text,
+      options: [["encoding", charset]],
+    });
     return undefined;
   }
   if (await isMostlyUtf8(content)) return undefined;

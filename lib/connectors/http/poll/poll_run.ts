@@ -139,6 +139,7 @@ export class PollRun {
     if (obstacle !== undefined && this.options.resume) {
       this.context.status.report({
         kind: "warning",
+        code: "repeats_possible",
         key: "position",
         text:
           `the URL or cursor of a page ${obstacle} and is not stored, so a restart reads earlier pages again`,

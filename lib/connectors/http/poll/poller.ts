@@ -7,6 +7,7 @@ import {
   PermanentError,
   type StepContext,
   StepUnavailableError,
+  warnOnce,
 } from "../../../steps/step.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
 import {
@@ -36,6 +37,17 @@ import { endScan, scanPage, type ScanRule, type Trace } from "./poll_scan.ts";
 import { type PollState, START } from "./poll_state.ts";
 import { formatLevel, levelOf } from "./since.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
+
+const WARNINGS = {
+  scroll: { code: "input_missed", isEvent: true },
+  page: { code: "input_missed", isEvent: true },
+  moved: { code: "input_missed", isEvent: true },
+  more: { code: "input_missed" },
+  order: { code: "input_missed" },
+  repeats: { code: "input_read_again", isEvent: true },
+  empty: { code: "input_empty", isEvent: true },
+  path: { code: "field_missing" },
+} as const;
 
 type Page = Content & {
   readonly digests: readonly string[];
@@ -229,7 +241,7 @@ export class Poller {
     const { items, digests, traces, lacksPath, warning } = page;
     const { scan } = run.state;
     this.#hasPath ||= page.rows.length > 0 && !lacksPath;
-    this.#warn("page", warning);
+    this.#warn(items.length === 0 ? "empty" : "page", warning);
     if (lacksPath || this.#hasPath) {
       const message = this.#hasPath
         ? undefined
@@ -281,7 +293,13 @@ export class Poller {
       if (isDoubtful || this.signal.aborted || !(error instanceof StepUnavailableError)) {
         throw error;
       }
-      this.#warn("order", `cannot check the first page for new items: ${error.message}`);
+      const text = `cannot check the first page for new items: ${error.message}`;
+      this.context.status.report({
+        kind: "warning",
+        code: "check_unavailable",
+        key: "order",
+        text,
+      });
     }
   }
 
@@ -330,7 +348,7 @@ export class Poller {
   #requestFor(place: PageCursor): PageRequest {
     const { options, run: { state: { scan } } } = this;
     const since = options.since && formatLevel(scan?.since, options.since);
-    const warn = (text: string) => this.#warn(text, text);
+    const warn = warnOnce(this.context.status, this.context.clock);
     return requestFor(place, options, { since, nowMs: scan?.startedAt ?? 0, warn });
   }
 
@@ -380,8 +398,8 @@ export class Poller {
     throw new PageError(`the items from ${this.#host} have no ${field}; ${fields}`, "none");
   }
 
-  #warn(key: string, message: string | undefined, replaces = message !== undefined): void {
-    if (replaces) this.context.status.report({ kind: "warning", key, text: message });
+  #warn(key: keyof typeof WARNINGS, text: string | undefined, replaces = text !== undefined): void {
+    if (replaces) this.context.status.report({ kind: "warning", ...WARNINGS[key], key, text });
   }
 }
 

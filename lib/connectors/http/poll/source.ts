@@ -76,6 +76,7 @@ async function poll(
   });
   context.status.report({
     kind: "warning",
+    code: "option_doubtful",
     key: "template",
     text: mistake && `${mistake.path}: ${mistake.message}`,
   });

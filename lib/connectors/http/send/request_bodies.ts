@@ -107,7 +107,7 @@ export class RequestBodies {
       const context = new EvaluationContext(
         record,
         nowMs,
-        this.#warn ??= warnOnce(this.context.status),
+        this.#warn ??= warnOnce(this.context.status, this.context.clock),
       );
       const item = body.item?.(context) ?? jsonLineOf(record);
       if (item === "null") throw new RecordError(explainNull(record));

@@ -1,4 +1,5 @@
 /** Warnings that count the records that may be lost, repeated or out of order. */
+import type { ProblemCode } from "../../../base/mod.ts";
 import type { StepStatus } from "../../../steps/step.ts";
 
 /** Each text follows "3 records were". */
@@ -13,6 +14,13 @@ const TEXTS = {
     "matters, send a version with each record, otherwise set `ordering: none`",
 } as const;
 
+const CODES: Readonly<Record<keyof typeof TEXTS, ProblemCode>> = {
+  refused: "delivery_unconfirmed",
+  halved: "repeats_possible",
+  rekeyed: "records_sent_again",
+  overtaken: "out_of_order",
+};
+
 /** The warning keeps its first example. */
 export function countRecords(
   status: StepStatus,
@@ -21,5 +29,5 @@ export function countRecords(
   example?: string,
 ): void {
   const text = example === undefined ? TEXTS[key] : `${TEXTS[key]} ${example}`;
-  status.report({ kind: "count", key, count, unit: "record", text });
+  status.report({ kind: "count", code: CODES[key], key, count, unit: "record", text });
 }

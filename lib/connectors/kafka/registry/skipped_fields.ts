@@ -9,6 +9,8 @@ export class SkippedFields {
     this.#counts.set(topic, count);
     status.report({
       kind: "warning",
+      code: "values_missing",
+      isEvent: true,
       key: `unknown fields ${topic}`,
       text:
         `fields that their schema lacks were skipped in ${count} of the values and keys of ${topic}, last ` +

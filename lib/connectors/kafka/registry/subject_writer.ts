@@ -159,7 +159,14 @@ export class SubjectWriter {
       const text = `rounded in ${field} by the schema of ${name}, such as ` +
         `${shortValue(own[0]?.json ?? "")}; give it a wider type there`;
       const key = `rounded ${name} ${field}`;
-      this.context.status.report({ kind: "count", key, count: own.length, unit: "value", text });
+      this.context.status.report({
+        kind: "count",
+        code: "values_changed",
+        key,
+        count: own.length,
+        unit: "value",
+        text,
+      });
     }
     return encoded;
   }

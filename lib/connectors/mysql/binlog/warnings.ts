@@ -19,6 +19,7 @@ export function warnOfLostGtids(
   const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position, featureVersion?.()));
   status.report({
     kind: "warning",
+    code: "database_setup",
     key: "gtids",
     text: hasGtids && stored?.gtids === undefined
       ? "the offset has no GTIDs, since the server has some with a tag or of too many servers; the source " +
@@ -58,9 +59,15 @@ export function checkCatalog(
     );
   }
   if (hidesReplicated === "all") throw new Unlogged(REPLICA);
-  status.report({ kind: "warning", key: "replica", text: hidesReplicated && REPLICA });
   status.report({
     kind: "warning",
+    code: "changes_not_logged",
+    key: "replica",
+    text: hidesReplicated && REPLICA,
+  });
+  status.report({
+    kind: "warning",
+    code: "database_setup",
     key: "filter",
     text: isFiltered
       ? "the binary log lacks `truncate`, `alter table` and the like from a session whose current database it " +
@@ -70,7 +77,12 @@ export function checkCatalog(
   });
   const warn = (key: string, has: (table: Table) => boolean, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
-    status.report({ kind: "warning", key, text: names === "" ? undefined : text(names) });
+    status.report({
+      kind: "warning",
+      code: "changes_not_logged",
+      key,
+      text: names === "" ? undefined : text(names),
+    });
   };
   warn(
     "cascades",
@@ -79,7 +91,12 @@ export function checkCatalog(
       `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
       `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
   );
-  status.report({ kind: "warning", key: "unseen", text: explainHidden({ missingGrants }) });
+  status.report({
+    kind: "warning",
+    code: "input_left_out",
+    key: "unseen",
+    text: explainHidden({ missingGrants }),
+  });
   const virtual = tables.flatMap(({ sqlName, facts }) =>
     facts.columns.filter((it) => it.isVirtual).map(({ name }) => ({
       sqlName: `${sqlName}.${name}`,
@@ -88,12 +105,18 @@ export function checkCatalog(
   const absent = `records lack the virtual columns ${
     listNames(virtual)
   }; make them stored to copy them`;
-  status.report({ kind: "warning", key: "virtual", text: virtual.length > 0 ? absent : undefined });
+  status.report({
+    kind: "warning",
+    code: "input_left_out",
+    key: "virtual",
+    text: virtual.length > 0 ? absent : undefined,
+  });
   const unread = `the sequences ${
     listNames(sequences)
   } are not read; add them to exclude to hide this`;
   status.report({
     kind: "warning",
+    code: "input_left_out",
     key: "sequences",
     text: sequences.length > 0 ? unread : undefined,
   });

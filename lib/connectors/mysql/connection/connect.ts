@@ -142,7 +142,9 @@ function warnIfUnverified(connection: Connection, ca: string, { status }: Contex
   const text = error &&
     `MySQL: ssl-ca does not prove the identity of this server: ${error.message}; ` +
       "give it a certificate of X.509 version 3 from that CA";
-  if (text !== undefined) status.report({ kind: "warning", key: "ssl-ca", text });
+  if (text !== undefined) {
+    status.report({ kind: "warning", code: "connection_doubtful", key: "ssl-ca", text });
+  }
 }
 
 async function tlsOptions(

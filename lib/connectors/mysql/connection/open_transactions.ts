@@ -30,6 +30,7 @@ export async function waitForTransactions(client: Client, context: StepContext):
     if (!DENIED.includes(errorNumber(error))) throw error;
     status.report({
       kind: "warning",
+      code: "cursor_misses_rows",
       key: "process",
       text:
         "the user may not see open transactions, so rows that are committed out of order are not read; " +

@@ -49,6 +49,7 @@ export async function passOnWarnings(
   for (const [code, [first]] of Map.groupBy(warnings, ([, code]) => Number(code))) {
     status.report({
       kind: "warning",
+      code: "database_setup",
       key: `warning ${code} of ${subject}`,
       text: `MySQL warns of ${subject}: ${first?.[2]} [${code}]`,
     });

@@ -67,6 +67,8 @@ export async function avoidRepeatedHours(
 export function warnOfRepeatedHours(status: StepStatus, start: string, zone: string): void {
   status.report({
     kind: "warning",
+    code: "values_changed",
+    isEvent: true,
     key: `repeated hours ${start}`,
     text:
       `${start} a timestamp in an hour that repeats in ${zone}, which MySQL gives as the first of the two; ` +

@@ -197,7 +197,12 @@ class MysqlSession implements Session<MysqlColumn> {
       `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
       `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
     if (mayMute && table.hasTriggers) {
-      this.context.status.report({ kind: "warning", key: `triggers ${name}`, text: warning });
+      this.context.status.report({
+        kind: "warning",
+        code: "triggers_fire",
+        key: `triggers ${name}`,
+        text: warning,
+      });
     }
     const isInZone = this.options.serverSettings === true && this.client.server.zone !== undefined;
     if (table === known || !isInZone) return table;

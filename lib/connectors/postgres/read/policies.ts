@@ -25,6 +25,7 @@ export async function warnOfPolicies(
   await query(probe);
   status.report({
     kind: "warning",
+    code: "input_left_out",
     key: `policy ${subject}`,
     text:
       `row level security applies to ${subject}, so it gives only the rows that the role may see`,

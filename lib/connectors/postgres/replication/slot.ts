@@ -130,6 +130,7 @@ export function warnOfStandbyNames({ standbyNames }: Slot, { status }: StepConte
     "about a second each; list the standbys by their names";
   status.report({
     kind: "warning",
+    code: "database_setup",
     key: "standby",
     text: standbyNames.includes("*") ? warning : undefined,
   });

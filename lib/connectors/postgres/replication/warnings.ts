@@ -16,7 +16,12 @@ export function warnOfCatalog(
 ): void {
   const warn = (key: string, has: (table: Table) => unknown, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
-    status.report({ kind: "warning", key, text: names === "" ? undefined : text(names) });
+    status.report({
+      kind: "warning",
+      code: "input_left_out",
+      key,
+      text: names === "" ? undefined : text(names),
+    });
   };
   warn(
     "old values",
@@ -45,6 +50,7 @@ export function warnOfCatalog(
   }, which are not published`;
   status.report({
     kind: "warning",
+    code: "input_left_out",
     key: "generated",
     text: generated.length > 0 ? absent : undefined,
   });
@@ -54,20 +60,36 @@ export function warnOfCatalog(
     `\`alter publication ${publication} owner to ${tables[0]?.role ?? "ROLE"}\``;
   status.report({
     kind: "warning",
+    code: "database_setup",
     key: "owner",
     text: ownsPublication && isOwned === false ? foreign : undefined,
   });
   const isRefusing = ["update", "delete"].some((it) => !omitted.includes(it));
   const unnamed = tables.find((it) => it.membership !== "" && whyWritesFail(it));
   const refuses = unnamed && `${whyWritesFail(unnamed)}, or remove it from the publication`;
-  status.report({ kind: "warning", key: "identity", text: isRefusing ? refuses : undefined });
+  status.report({
+    kind: "warning",
+    code: "rows_refused",
+    key: "identity",
+    text: isRefusing ? refuses : undefined,
+  });
   const omits = `publication ${publication} leaves out ${omitted.join(", ")}`;
-  status.report({ kind: "warning", key: "omitted", text: omitted.length > 0 ? omits : undefined });
+  status.report({
+    kind: "warning",
+    code: "input_left_out",
+    key: "omitted",
+    text: omitted.length > 0 ? omits : undefined,
+  });
   const unmarked =
     `with ${tables.length} tables, a migration is missed if it runs while the source ` +
     `is stopped; then run \`verify ${pipelineId} --repair\`, or divide them among several pipelines`;
   const markBytes = markBytesOf([...oids], positionLimit(featureVersion?.()));
-  status.report({ kind: "warning", key: "marks", text: markBytes === 0 ? unmarked : undefined });
+  status.report({
+    kind: "warning",
+    code: "database_setup",
+    key: "marks",
+    text: markBytes === 0 ? unmarked : undefined,
+  });
 }
 
 export function checkTableCount({ tables }: Catalog, { featureVersion }: SourceContext): void {

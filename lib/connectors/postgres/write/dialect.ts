@@ -185,7 +185,14 @@ export class PostgresConnection implements Connection<PostgresColumn> {
           const cause = sqlState(error) === "23503" ? tables.whyCheckedAtOnce : undefined;
           const text = "foreign keys are not checked at the end, so a row cannot come before the " +
             `one that it refers to: ${cause}`;
-          if (cause) this.context.status.report({ kind: "warning", key: "foreign keys", text });
+          if (cause) {
+            this.context.status.report({
+              kind: "warning",
+              code: "database_setup",
+              key: "foreign keys",
+              text,
+            });
+          }
           throw error;
         }),
       inspect: async (names) =>

@@ -78,6 +78,7 @@ export class PostgresSession implements Session<PostgresColumn> {
     if (mayMute && !isMuted && table.hasTriggers) {
       this.parts.context.status.report({
         kind: "warning",
+        code: "triggers_fire",
         key: `triggers ${name}`,
         text:
           `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +

@@ -96,6 +96,7 @@ export class SourcePlan<T extends LoggedTable> {
     for (const key of new Set([...this.#shown[topic], ...texts])) {
       this.run.context.status.report({
         kind: "warning",
+        code: topic === "obstacles" ? "database_setup" : "option_doubtful",
         key,
         text: texts.includes(key) ? key : undefined,
       });

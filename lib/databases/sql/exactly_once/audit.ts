@@ -52,7 +52,12 @@ export class Audit<C extends Column> {
     }));
     for (const audited of all) this.#followUp(audited);
     const blockage = describeBlockage(all, pipelineId);
-    status.report({ kind: "warning", key: "restore", text: describeWarning(all, pipelineId) });
+    status.report({
+      kind: "warning",
+      code: "target_differs",
+      key: "restore",
+      text: describeWarning(all, pipelineId),
+    });
     status.report({ kind: "wait", key: "restore", text: blockage });
     if (blockage !== undefined) throw new PermanentError(blockage);
   }

@@ -163,6 +163,8 @@ export class Progress<C extends Column> {
     if (!isSame && before.generation === generationOf({ numbering, cluster: before.cluster })) {
       this.context.status.report({
         kind: "warning",
+        code: "records_sent_again",
+        isEvent: true,
         key: "restored cluster",
         text: CLUSTER_IS_RESTORED,
       });

@@ -259,8 +259,9 @@ export class JobTables<C extends Column> implements JobOutput {
         ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
         : `triggers of table ${name} fire, and can change the rows that are copied; ` +
           "if the source has the same triggers, disable them in the target and run the job again";
+      const code = areMuted ? "database_setup" : "triggers_fire";
       const options = areMuted ? [["triggers", "true"] as const] : [];
-      this.status.report({ kind: "warning", key: `triggers ${name}`, text, options });
+      this.status.report({ kind: "warning", code, key: `triggers ${name}`, text, options });
     }
   }
 
@@ -295,7 +296,7 @@ export class JobTables<C extends Column> implements JobOutput {
       const text = `${place} cannot get the type of its new values: ` +
         `${messageOf(error.cause ?? error)}; alter it`;
       if (target.reason === "misfit") throw new PermanentError(text);
-      this.status.report({ kind: "warning", key: `type of ${place}`, text });
+      this.status.report({ kind: "warning", code: "type_doubtful", key: `type of ${place}`, text });
     });
   }
 

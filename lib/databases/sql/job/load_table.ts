@@ -83,7 +83,12 @@ export class SqlLoadTable<C extends Column> implements LoadTable {
       );
     } catch (error) {
       const text = `rows that table ${name} loses would not be noticed: ${messageOf(error)}`;
-      this.target.context.status.report({ kind: "warning", key: `row count ${name}`, text });
+      this.target.context.status.report({
+        kind: "warning",
+        code: "check_unavailable",
+        key: `row count ${name}`,
+        text,
+      });
       return undefined;
     }
   }

@@ -68,12 +68,12 @@ export class ReplaceProof {
 
   /** A harm cannot be ruled out, but most tables that are like this one are safe to replace. */
   onDoubt(text: string): void {
-    this.status.report({ kind: "warning", key: text, text });
+    this.status.report({ kind: "warning", code: "check_unavailable", key: text, text });
   }
 
   #refuse(problem: string, remedy: string): void {
     if (this.options.trustTriggers) {
-      this.status.report({ kind: "warning", key: problem, text: problem });
+      this.status.report({ kind: "warning", code: "database_setup", key: problem, text: problem });
       return;
     }
     const message: Message = {
@@ -96,7 +96,7 @@ export function lacksParent(table: string, constraint: string, value: string): P
 /** Emptying `table` would break or delete rows that the job does not replace. */
 export function referredTo(table: string, referrer: string): PermanentError {
   return new PermanentError({
-    code: "target_is_referred",
+    cause: "target_is_referred",
     text:
       `table ${table} cannot be replaced, since table ${referrer} has rows and a foreign key to it; ` +
       "replace both in one job, or update its rows by key",

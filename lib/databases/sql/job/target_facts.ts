@@ -1,5 +1,5 @@
 /** Reads what the plan of a job needs to know of its tables. It writes nothing. */
-import type { Message } from "../../../base/mod.ts";
+import type { Message, Warning } from "../../../base/mod.ts";
 import type { FieldType } from "../../../model/record/mod.ts";
 import { inAnyCase } from "../../../steps/names.ts";
 import { targetHasData, targetsOfTables } from "../../../steps/options/job_target.ts";
@@ -93,10 +93,10 @@ export class TargetReader<C extends Column> {
   /** Call after `readTargets`. Finds the columns whose values would change their meaning. */
   checkConversions(
     tables: readonly TablePlan[],
-  ): { readonly refusals: Message[]; readonly warnings: Message[] } {
+  ): { readonly refusals: Message[]; readonly warnings: Warning[] } {
     const { conversions } = this.dialect;
     const refusals: Message[] = [];
-    const warnings: Message[] = [];
+    const warnings: Warning[] = [];
     const sources: SourceColumn[] = [];
     for (const plan of tables) {
       const shape = shapeOfPlan(plan);
@@ -111,7 +111,10 @@ export class TargetReader<C extends Column> {
     // A transform can add fields that the shape lacks.
     const isComplete = sources.length > 0 && tables.every((it) => !it.input?.isTransformed);
     for (const key of isComplete ? conversions?.findUnused(sources) ?? [] : []) {
-      warnings.push({ text: `convert has ${key}, but the input has no such table.column or type` });
+      warnings.push({
+        code: "option_doubtful",
+        text: `convert has ${key}, but the input has no such table.column or type`,
+      });
     }
     return { refusals, warnings };
   }

@@ -103,7 +103,13 @@ export class RefusalSearch implements Disposable {
     const notice = `searching a batch for the rows that the database refuses: ${message}`;
     this.#cancelNotice ??= timers.after(
       NOTICE_MS,
-      () => status.report({ kind: "warning", key: this.#noticeKey, text: notice }),
+      () =>
+        status.report({
+          kind: "warning",
+          code: "work_in_progress",
+          key: this.#noticeKey,
+          text: notice,
+        }),
     );
   }
 }

@@ -72,6 +72,8 @@ export function explainRefusal<C extends Column>(
   if (row.isChange) {
     status.report({
       kind: "warning",
+      code: "target_differs",
+      isEvent: true,
       key: `refused ${row.table}`,
       text:
         `table ${row.table} has refused changes, and can differ from its source; correct the cause ` +

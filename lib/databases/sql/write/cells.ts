@@ -3,7 +3,12 @@ import type { Message } from "../../../base/mod.ts";
 import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
 import { type Fit, fitOf, isBareCount, isCode, textOf, widen } from "../../../model/values/mod.ts";
 import { STEP_ADVICE } from "../../../steps/advice.ts";
-import { ChangedValues, lossOf, shortValue } from "../../../steps/changed_values.ts";
+import {
+  type ChangeCode,
+  ChangedValues,
+  lossOf,
+  shortValue,
+} from "../../../steps/changed_values.ts";
 import { routeOf, sourceColumnOf, type Treatment } from "../conversions.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "../dialect.ts";
 import { invalidValue, isSame, type Row } from "../rows.ts";
@@ -78,7 +83,13 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (json === "null") return json;
       const result = convert(json, name);
       if (givesJsonText && result !== json && !isJson(textOf(json) ?? "")) {
-        this.#note(place, json, "kept as JSON strings", "they are not valid JSON");
+        this.#note(
+          "values_adapted",
+          place,
+          json,
+          "kept as JSON strings",
+          "they are not valid JSON",
+        );
       }
       return result;
     };
@@ -110,7 +121,13 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (json === "null") return json;
       if (mayBeEmpty && json === '""') {
         if (values.hasEmptyString) {
-          this.#note(place, json, "empty", "it is in the key, so their records replace each other");
+          this.#note(
+            "values_changed",
+            place,
+            json,
+            "empty",
+            "it is in the key, so their records replace each other",
+          );
           return json;
         }
         if (isKey) throw invalidValue(name, json, "is empty, but its column is in the key");
@@ -134,7 +151,13 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (isGuessed) {
         throw invalidValue(name, json, `would lose its first character as a number; ${remedy}`);
       }
-      this.#note(place, json, "stored without a leading 0 or +", `if they are codes, ${remedy}`);
+      this.#note(
+        "values_changed",
+        place,
+        json,
+        "stored without a leading 0 or +",
+        `if they are codes, ${remedy}`,
+      );
     };
   }
 
@@ -158,7 +181,14 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
         Number(first) !== Number(second);
       if (mark === "." || !isAmbiguous) return;
-      this.#note(place, json, `read ${dateOrder}`, remedy(`%d${mark}%m${mark}%Y`), "advises_step");
+      this.#note(
+        "values_adapted",
+        place,
+        json,
+        `read ${dateOrder}`,
+        remedy(`%d${mark}%m${mark}%Y`),
+        "advises_step",
+      );
     };
   }
 
@@ -170,9 +200,10 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     return (json) => {
       if (!/^"\s*[[{]/.test(json)) return;
       if (isJson(textOf(json) ?? "")) {
-        this.#note(place, json, "stored as JSON strings", remedy, "advises_step");
+        this.#note("values_adapted", place, json, "stored as JSON strings", remedy, "advises_step");
       } else if (/^"\s*\[?\{\s*\\"/.test(json)) {
         this.#note(
+          "values_adapted",
           place,
           json,
           "kept as JSON strings",
@@ -187,7 +218,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (loss === undefined || (loss.kind === "null" ? type?.kind === "json" : hasBounds)) {
       return undefined;
     }
-    return (json) => this.#note(place, json, loss.change, loss.remedy);
+    return (json) => this.#note("values_changed", place, json, loss.change, loss.remedy);
   }
 
   #checkBytes(place: Place<C>, { type }: ColumnValues): Check | undefined {
@@ -198,7 +229,14 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     const remedy = `if they are base64, add \`set: { ${place.name}: '${expression}' }\``;
     return (json) => {
       if (!isLikeBase64(json)) return;
-      this.#note(place, json, "stored as the bytes of their text", remedy, "advises_step");
+      this.#note(
+        "values_adapted",
+        place,
+        json,
+        "stored as the bytes of their text",
+        remedy,
+        "advises_step",
+      );
     };
   }
 
@@ -210,7 +248,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (!isBareCount(json)) return;
       const remedy = "name the unit in the sink's convert";
       if (!this.isInherited) throw invalidValue(place.name, json, `has no unit; ${remedy}`);
-      this.#note(place, json, "read as seconds", remedy);
+      this.#note("values_adapted", place, json, "read as seconds", remedy);
     };
   }
 
@@ -219,6 +257,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     return (json) => {
       if (json[0] !== "-" || json[1] !== "0" || Number(json) !== 0) return;
       this.#note(
+        "values_adapted",
         place,
         json,
         "stored without the sign of zero",
@@ -234,7 +273,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       "they keep their digits, but compare and sort after all numbers; to round them, " +
       "make the column `real`";
     return (json) => {
-      if (storesAsText(json)) this.#note(place, json, "stored as text", remedy);
+      if (storesAsText(json)) this.#note("values_adapted", place, json, "stored as text", remedy);
     };
   }
 
@@ -253,6 +292,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       if (mayWiden) this.widening.demand(row.table, column, field, json);
       if (found === "tooLarge" || !values.rounds) return;
       this.#note(
+        "values_changed",
         place,
         json,
         change,
@@ -262,16 +302,17 @@ export class CheckedCells<C extends Column> implements Cells<C> {
   }
 
   #note(
+    code: ChangeCode,
     { row, column }: Place<C>,
     json: string,
     change: string,
     remedy: string,
-    code?: Message["code"],
+    cause?: Message["cause"],
   ): void {
     const place = `${change} in column "${column.name}" of table ${row.table}`;
-    this.changed.note(place, () => {
+    this.changed.note(code, place, () => {
       const subject = `${place}, such as ${shortValue(json)}`;
-      return { text: `${subject}; ${remedy}`, code, subject };
+      return { text: `${subject}; ${remedy}`, cause, subject };
     });
   }
 }

@@ -61,7 +61,7 @@ function filterExcluded(
     const text =
       `waiting rows of table ${table} were filtered out, since the source excludes it now; ` +
       "if you include it again, run `reread`";
-    status.report({ kind: "warning", key: `excluded ${table}`, text });
+    status.report({ kind: "warning", code: "input_left_out", key: `excluded ${table}`, text });
   }
   return tables.size > 0;
 }

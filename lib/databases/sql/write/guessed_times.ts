@@ -20,5 +20,5 @@ export function warnOfTimes<C extends Column>(
       "strings, which can differ from them; to keep the strings, run " +
       `\`${dialect.statementOf(table, shape.table, { kind: "retype", name, type: string })}\`, ` +
       `then \`verify ${pipelineId} --repair\``;
-  status.report({ kind: "warning", key: `times ${table}`, text: warning });
+  status.report({ kind: "warning", code: "values_changed", key: `times ${table}`, text: warning });
 }

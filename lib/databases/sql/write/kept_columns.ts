@@ -35,7 +35,14 @@ export function countKeptColumns<C extends Column>(
   const text =
     `written with null in "${example.field}" and no field "${example.column}", so a row with ` +
     "the same key keeps the old value of that column; to clear it, give the record that field with null";
-  status.report({ kind: "count", key: "kept columns", count, unit: "record", text });
+  status.report({
+    kind: "count",
+    code: "target_differs",
+    key: "kept columns",
+    count,
+    unit: "record",
+    text,
+  });
 }
 
 function findParents<C extends Column>(row: Row, table: TableShape<C> | undefined): Parent[] {

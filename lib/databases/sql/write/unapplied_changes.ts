@@ -14,7 +14,14 @@ export function countIgnoredDeletes({ rows, results }: Rows, status: StepStatus)
   }
   const text = "not applied, so the table has rows that the source has lost; set " +
     "`deletes: true` and run `reread`, or drop deletes with a `filter` to keep the rows";
-  status.report({ kind: "count", key: "deletes", count, unit: "delete", text });
+  status.report({
+    kind: "count",
+    code: "target_differs",
+    key: "deletes",
+    count,
+    unit: "delete",
+    text,
+  });
 }
 
 /** Counts the rows that the database has skipped without an error. Call it once the write is committed. */
@@ -23,6 +30,14 @@ export function countSkippedRows(byTable: ReadonlyMap<string, number>, status: S
     const text = "counted as delivered, although the database has skipped the write, last in " +
       `table ${table}; check its triggers, rules and conflict clauses, and let them raise an ` +
       "error to get dead letters";
-    status.report({ kind: "count", key: "skipped", count, unit: "record", text, isLatest: true });
+    status.report({
+      kind: "count",
+      code: "delivery_unconfirmed",
+      key: "skipped",
+      count,
+      unit: "record",
+      text,
+      isLatest: true,
+    });
   }
 }

@@ -191,7 +191,13 @@ export class Write<C extends Column> {
     await source.request(lost, () => true, this.signal).catch((error: unknown) => {
       if (!(error instanceof PermanentError)) throw error;
       const text = `table ${lost[0]?.table} was created again and lacks rows: ${error.message}`;
-      context.status.report({ kind: "warning", key: "created", text });
+      context.status.report({
+        kind: "warning",
+        code: "target_lost_rows",
+        isEvent: true,
+        key: "created",
+        text,
+      });
     });
   }
 

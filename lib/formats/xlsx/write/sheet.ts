@@ -147,7 +147,11 @@ export class Sheet {
     this.#checkLength(name, name, 1);
     const place = `column ${quote(name)} of sheet ${quote(this.name)}`;
     const onChange: OnChange = (change) =>
-      this.changed.note(`${change} ${place}`, () => describeChange(change, place));
+      this.changed.note(
+        change === "rounded" || change === "fraction" ? "values_changed" : "values_adapted",
+        `${change} ${place}`,
+        () => describeChange(change, place),
+      );
     const width = Math.max("FALSE".length, name.length);
     const column = { name, index, letters: lettersOf(index), onChange, width };
     this.#columns.set(name, column);

@@ -168,7 +168,7 @@ Deno.test("a user's value that reads like a remedy gets no flags", () => {
 
 Deno.test("the code of a refused target decides its remedy", () => {
   const hints = hintsFor({ createKey: true });
-  hints.add("sink", { text: "any words", code: "target_has_data", subject: "table $&" });
+  hints.add("sink", { text: "any words", cause: "target_has_data", subject: "table $&" });
   assert.equal(
     hints.apply("copy/to: any words\n"),
     "copy/to: table $& has data; add --append to keep it, --key COLUMNS to update it, or --replace\n",

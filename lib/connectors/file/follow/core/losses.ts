@@ -87,7 +87,8 @@ function reportLoss(file: LogFile, findings: Findings): Report | undefined {
     `anything that it had after line ${line} is missing`;
   // Removing files between two runs of a job is the normal way to clean up.
   const isCleanUp = change === "removed" && settings.lifetime !== "endless";
-  return { kind: isCleanUp ? "warning" : "notice", key, text };
+  if (isCleanUp) return { kind: "warning", code: "earlier_state", key, text };
+  return { kind: "notice", key, text };
 }
 
 /** Programs delete the oldest file first. So no file is missing while a known one is still in the folder. */
@@ -128,7 +129,7 @@ function* reportOtherFolder(
   if (source?.info.isDeleted !== false || place || !search.atPath || isRotatedName(search)) return;
   const text = `${name} was rotated into a folder that is not searched, so files of quick ` +
     "rotations can be missing; rotate it within its folder, or into a subfolder";
-  yield { kind: "warning", key: `other folder ${name}`, text };
+  yield { kind: "warning", code: "input_missed", key: `other folder ${name}`, text };
 }
 
 /** A position of 0.6.0, or of a source without `follow`, knows one file, and not its fingerprint. */
@@ -141,7 +142,7 @@ function* reportOlderPosition(findings: Findings): Generator<Report> {
   if (isRotatedName(search)) {
     if (!search.atPath || matches.get(file)?.place === search.atPath) return;
     const text = `${name} was rotated during an upgrade or edit; its lines can arrive again`;
-    return yield { kind: "warning", key: `older ${name}`, text };
+    return yield { kind: "warning", code: "input_read_again", key: `older ${name}`, text };
   }
   const handled = [...successors.certain, ...successors.doubtful, ...successors.late];
   for (const { path = "", info, isMatched } of unknown.filter((it) => !handled.includes(it))) {
@@ -150,7 +151,7 @@ function* reportOlderPosition(findings: Findings): Generator<Report> {
     if (!isRotated || isMatched || info.modifiedMs <= state.sinceMs) continue;
     const text =
       `${path} has changed around an upgrade or edit, and is not read; check it for missing lines`;
-    yield { kind: "warning", key: `older ${path}`, text };
+    yield { kind: "warning", code: "input_missed", key: `older ${path}`, text };
   }
 }
 
@@ -197,7 +198,7 @@ function* reportDoubts(findings: Findings): Generator<Report> {
     if (length === 0 || length >= HEAD_BYTES || info.modifiedMs <= state.sinceMs) continue;
     const text = `${path} equals the first ${length} bytes of ${name}, which are delivered once; ` +
       `if ${name} was truncated and these lines were written again, append the copy to it`;
-    yield { kind: "warning", key: `copy ${path}`, text };
+    yield { kind: "warning", code: "input_left_out", key: `copy ${path}`, text };
   }
 }
 
