@@ -7,6 +7,7 @@
 export * from "./admission.ts";
 export * from "./backoff.ts";
 export * from "./bytes.ts";
+export * from "./duration.ts";
 export * from "./endpoint.ts";
 export * from "./errors.ts";
 export * from "./message.ts";

@@ -90,6 +90,10 @@ export function identify(command: Command): string {
     case "pause_pipeline":
     case "resume_pipeline":
       return `${command.type} ${command.pipelineId} ${command.stageId}`;
+    case "update_alerts":
+      return command.type;
+    case "keep_losses":
+    case "dismiss_losses":
     case "add_notice":
     case "count_repeats":
     case "dismiss_notices":

@@ -12,6 +12,7 @@ export * from "./http.ts";
 export * from "./log.ts";
 export * from "./pipelines.ts";
 export * from "./ports.ts";
+export * from "./problems.ts";
 export * from "./records.ts";
 export * from "./requests.ts";
 export * from "./state.ts";

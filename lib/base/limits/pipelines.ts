@@ -3,6 +3,8 @@ import { KIB, MIB } from "./units.ts";
 
 /** Limits of pipeline definitions. Above them a request fails with INVALID_ARGUMENT. */
 export const PIPELINE_LIMITS = {
+  /** `alerts.silence` and `alerts.lag`. */
+  alertMs: 366 * 86_400_000,
   /** Pipelines in the cluster. Above it a request fails with RESOURCE_EXHAUSTED. */
   pipelines: 10_000,
   stages: 1_000,

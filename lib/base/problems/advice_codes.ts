@@ -17,6 +17,11 @@ export const ADVICE_CODES = {
     meaning: "A mirror reads a table again, on request or to keep its target equal.",
     remedy: "no action is needed",
   },
+  posts_refused_earlier: {
+    effect: "advice",
+    meaning: "A webhook source has refused requests within the last hour, and no longer does.",
+    remedy: "check that their sender has repeated them",
+  },
   input_empty: {
     effect: "advice",
     meaning: "A path, stream or database has nothing to read.",

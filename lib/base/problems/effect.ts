@@ -10,6 +10,8 @@ export type CodeDeclaration = {
   readonly meaning: string;
   /** What to do, unless the problem has its own remedy. It is written like an error message. */
   readonly remedy: string;
+  /** Lets an alert have the text of a step's problem. */
+  readonly quotesNoRecord?: true;
 };
 
 /** Negative if `a` is worse than `b`. */

@@ -9,11 +9,14 @@
 export { type CodeDeclaration, compareEffects, type Effect, EFFECTS } from "./effect.ts";
 export {
   createProblem,
+  findCode,
   groupProblems,
   type Problem,
   PROBLEM_CODES,
   type ProblemCode,
   type ProblemDetails,
   type ProblemJson,
+  textWithDetail,
   toProblemJson,
 } from "./problem.ts";
+export { formatPlace, formatProblem, withoutRecordData } from "./problem_text.ts";

@@ -26,6 +26,8 @@ export type Problem = {
   /** Wall-clock time of the latest occurrence. Only an event has it: a problem that is never withdrawn. */
   readonly lastAt?: Millis | undefined;
   readonly text: string;
+  /** Follows the text. It can quote a record, so alerts leave it out. */
+  readonly detail?: string | undefined;
   readonly remedy: string;
 };
 
@@ -59,7 +61,7 @@ export function groupProblems<T extends Pick<Problem, "code" | "effect">>(
 }
 
 export function toProblemJson(problem: Problem): ProblemJson {
-  const { code, effect, pipelineId, stageId, nodeId, since, text, remedy } = problem;
+  const { code, effect, pipelineId, stageId, nodeId, since, remedy } = problem;
   return {
     code,
     effect,
@@ -67,7 +69,15 @@ export function toProblemJson(problem: Problem): ProblemJson {
     stage: stageId ?? null,
     node: nodeId ?? null,
     since: since === undefined ? null : new Date(since).toISOString(),
-    text,
+    text: textWithDetail(problem),
     remedy,
   };
+}
+
+export function textWithDetail({ text, detail }: Problem): string {
+  return detail === undefined ? text : `${text}: ${detail}`;
+}
+
+export function findCode(code: string): CodeDeclaration | undefined {
+  return Object.hasOwn(PROBLEM_CODES, code) ? PROBLEM_CODES[code as ProblemCode] : undefined;
 }

@@ -7,6 +7,7 @@ export const STEP_CODES = {
     effect: "loss",
     meaning: "Input was deleted or overwritten before its source read it.",
     remedy: "supply the input again if you can, and keep it longer",
+    quotesNoRecord: true,
   },
   input_missed: {
     effect: "loss",
@@ -92,9 +93,14 @@ export const STEP_CODES = {
   },
   input_refused: {
     effect: "stalled",
-    meaning: "A source refuses requests or connections. Their records arrive only if they are " +
+    meaning: "A source refuses connections. Their records arrive only if they are " +
       "sent again.",
     remedy: "correct the sender, or the options of the source",
+  },
+  posts_refused: {
+    effect: "stalled",
+    meaning: "A webhook source refuses requests. Many senders do not repeat them.",
+    remedy: "correct the token, signature or body, then have the requests repeated",
   },
   rows_refused: {
     effect: "stalled",

@@ -11,6 +11,7 @@ import {
   CONTENT_KEYS_VERSION,
   OWNED_COMMITS_VERSION,
   PRESENCE_VERSION,
+  PROBLEMS_VERSION,
   RESETS_VERSION,
   RETENTION_VERSION,
   STAMPS_VERSION,
@@ -18,6 +19,7 @@ import {
 } from "./features/feature_version.ts";
 import { checkGroupFence, checkPartitionOwner } from "./groups/fences.ts";
 import * as groups from "./groups/rules.ts";
+import * as problems from "./problems/rules.ts";
 import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
 import * as pipelines from "./pipelines/rules.ts";
@@ -109,6 +111,7 @@ function sourceTables(parts: StateParts): sources.SourceTables {
     watermarks: parts.watermarks,
     removedNodes: parts.removedNodes,
     finishedCounts: parts.finishedCounts,
+    lastRecordTimes: parts.featureVersion >= PROBLEMS_VERSION ? parts.lastRecordTimes : undefined,
     tombstones: parts.tombstones,
     presences: parts.presences,
     pipelines: parts.pipelines,
@@ -170,6 +173,8 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       if (effect.outcome.ok) {
         parts.finishedCounts.remove(command.pipelineId);
         parts.notices.delete(command.pipelineId);
+        parts.losses.delete(command.pipelineId);
+        parts.lastRecordTimes.delete(command.pipelineId);
       }
       if (parts.featureVersion < PRESENCE_VERSION) return effect;
       const { stages = [] } = effect.pipelineChange?.previous?.spec ?? {};
@@ -202,6 +207,12 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: pipelines.pausePipeline(parts.pipelines, command, context) };
     case "resume_pipeline":
       return { outcome: pipelines.resumePipeline(parts.pipelines, command, context) };
+    case "keep_losses":
+      return { outcome: problems.keepLosses(parts, command) };
+    case "dismiss_losses":
+      return { outcome: problems.dismissLosses(parts, command) };
+    case "update_alerts":
+      return { outcome: problems.updateAlerts(parts.alerts, command) };
     case "add_notice":
       return { outcome: notices.addNotice(parts, command, context) };
     case "count_repeats":
@@ -211,7 +222,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "claim_partitions":
       return sources.claimPartitions(sourceTables(parts), command, context);
     case "commit_partition_offsets":
-      return { outcome: sources.commitPartitionOffsets(sourceTables(parts), command) };
+      return { outcome: sources.commitPartitionOffsets(sourceTables(parts), command, context) };
     case "settle_partitions":
       return sources.settlePartitions(sourceTables(parts), command);
     case "release_partitions":

@@ -1,7 +1,7 @@
 /** Generators of unusual but valid input for property tests. */
 import fc from "fast-check";
 import type { Condition, PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import { nodeId, type Timestamp } from "../../base/mod.ts";
+import { EFFECTS, nodeId, type Problem, type Timestamp } from "../../base/mod.ts";
 import type { CheckpointContent, OffsetsBySource } from "./checkpoints/commands.ts";
 import type { Command, Outcome } from "./command.ts";
 import type {
@@ -313,6 +313,19 @@ function noticeCommand(pipelineId: fc.Arbitrary<string>): fc.Arbitrary<Command> 
       pipelineId,
       createdRevision: fc.nat({ max: 9 }),
       count: fc.nat({ max: 2 }),
+    }),
+    plain({
+      type: fc.constant("keep_losses" as const),
+      pipelineId,
+      problems: fc.array(problem(), { maxLength: 2 }),
+    }),
+    plain({ type: fc.constant("dismiss_losses" as const), pipelineId }),
+    plain({
+      type: fc.constant("update_alerts" as const),
+      alerts: fc.array(plain({ id: pipelineId, problem: problem(), isSent: fc.boolean() }), {
+        maxLength: 2,
+      }),
+      endedIds: fc.array(pipelineId, { maxLength: 1 }),
     }),
     plain({ type: fc.constant("dismiss_notices" as const), pipelineId, upTo: fc.nat({ max: 2 }) }),
   );
@@ -670,3 +683,21 @@ export const outcome: fc.Arbitrary<Outcome> = fc.oneof(
     message: string,
   }),
 );
+
+function problem(): fc.Arbitrary<Problem> {
+  const maybe = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
+  const word = fc.constantFrom("a", "b");
+  return plain({
+    code: word,
+    effect: fc.constantFrom(...EFFECTS),
+    pipelineId: maybe(word),
+    stageId: maybe(word),
+    nodeId: maybe(fc.constant(nodeId(2))),
+    key: maybe(word),
+    since: maybe(fc.nat()),
+    lastAt: maybe(fc.nat()),
+    text: string,
+    detail: maybe(word),
+    remedy: word,
+  });
+}

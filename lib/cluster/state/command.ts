@@ -7,6 +7,7 @@ import type {
 } from "./checkpoints/commands.ts";
 import type { RaiseFeatureVersion } from "./features/commands.ts";
 import type { GroupCommand, GroupMembership } from "./groups/commands.ts";
+import type { ProblemCommand } from "./problems/commands.ts";
 import type { NoticeCommand } from "./notices/commands.ts";
 import type { PipelineCommand, PipelineVersion } from "./pipelines/commands.ts";
 import type { RetentionCommand } from "./retention/commands.ts";
@@ -20,6 +21,7 @@ export type Command =
   | CheckpointCommand
   | GroupCommand
   | NoticeCommand
+  | ProblemCommand
   | PipelineCommand
   | RaiseFeatureVersion
   | RestoreState
@@ -106,6 +108,9 @@ const RESULT_FIELDS = {
   add_notice: "changed",
   count_repeats: "changed",
   dismiss_notices: "changed",
+  keep_losses: "changed",
+  dismiss_losses: "changed",
+  update_alerts: "changed",
   restore_state: "changed",
   create_token: "changed",
   revoke_token: "changed",

@@ -8,6 +8,7 @@ import { CHECKPOINT_COMMANDS } from "./checkpoints/codec.ts";
 import type { Command, CommandType, StampedCommand } from "./command.ts";
 import { FEATURE_COMMANDS } from "./features/codec.ts";
 import { GROUP_COMMANDS } from "./groups/codec.ts";
+import { PROBLEM_COMMANDS } from "./problems/codec.ts";
 import { NOTICE_COMMANDS } from "./notices/codec.ts";
 import { PIPELINE_COMMANDS } from "./pipelines/codec.ts";
 import { RETENTION_COMMANDS } from "./retention/codec.ts";
@@ -85,6 +86,9 @@ const TYPE_NUMBERS: Readonly<Record<CommandType, number>> = {
   delete_group_offsets: 81,
   retire_partitions: 82,
   evict_member: 83,
+  keep_losses: 90,
+  dismiss_losses: 91,
+  update_alerts: 92,
 };
 
 const TYPES = new Map(
@@ -96,6 +100,7 @@ const FIELDS: CommandCodecs<Command> = {
   ...FEATURE_COMMANDS,
   ...GROUP_COMMANDS,
   ...NOTICE_COMMANDS,
+  ...PROBLEM_COMMANDS,
   ...PIPELINE_COMMANDS,
   ...RESTORE_COMMANDS,
   ...RETENTION_COMMANDS,

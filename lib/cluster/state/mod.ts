@@ -39,6 +39,7 @@ export {
   NOTICES_VERSION,
   PLACES_VERSION,
   PRESENCE_VERSION,
+  PROBLEMS_VERSION,
   RECEIPTS_VERSION,
   requireFeatureVersion,
   RETENTION_VERSION,
@@ -128,3 +129,5 @@ export {
   isReservedId,
   isWorker,
 } from "./sources/workers.ts";
+export { updateAlerts } from "./problems/rules.ts";
+export { type Alert, type KeptLoss, withLosses } from "./problems/stored_problems.ts";

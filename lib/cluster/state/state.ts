@@ -11,6 +11,7 @@ import { CORRECTED_TIME_VERSION } from "./features/feature_version.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";
+import type { Alert, PipelineLosses } from "./problems/stored_problems.ts";
 import type { PipelineNotices } from "./notices/notices.ts";
 import type { Pipeline } from "./pipelines/pipeline.ts";
 import type { ReadonlyPipelineTable } from "./pipelines/pipeline_table.ts";
@@ -32,6 +33,9 @@ export type FrozenState = {
   readonly services: readonly Service[];
   readonly pipelines: readonly Pipeline[];
   readonly notices: readonly PipelineNotices[];
+  readonly losses: readonly PipelineLosses[];
+  readonly alerts: readonly Alert[];
+  readonly lastRecordTimes: readonly (readonly [pipelineId: string, at: Millis])[];
   readonly offsets: readonly FrozenSource<SourceOffset>[];
   readonly watermarks: readonly FrozenSource<Watermark>[];
   readonly groupOffsets: readonly FrozenGroupOffsets[];
@@ -82,6 +86,20 @@ export class ReplicatedState {
   /** By pipeline. */
   get notices(): ReadonlyMap<string, PipelineNotices> {
     return this.#parts.notices;
+  }
+
+  /** By pipeline. */
+  get losses(): ReadonlyMap<string, PipelineLosses> {
+    return this.#parts.losses;
+  }
+
+  get alerts(): ReadonlyMap<string, Alert> {
+    return this.#parts.alerts;
+  }
+
+  /** When a node last committed a finished record, by pipeline. */
+  get lastRecordTimes(): ReadonlyMap<string, Millis> {
+    return this.#parts.lastRecordTimes;
   }
 
   get offsets(): ReadonlySourceOffsetTable {
@@ -171,6 +189,9 @@ export class ReplicatedState {
       time: parts.time,
       services: parts.services.toArray(),
       pipelines: parts.pipelines.toArray(),
+      losses: [...parts.losses.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
+      alerts: [...parts.alerts.values()].sort((a, b) => a.id < b.id ? -1 : 1),
+      lastRecordTimes: [...parts.lastRecordTimes].sort(([a], [b]) => a < b ? -1 : 1),
       notices: [...parts.notices.values()].sort((a, b) => a.pipelineId < b.pipelineId ? -1 : 1),
       offsets: parts.offsets.freeze(),
       watermarks: parts.watermarks.freeze(),

@@ -6,6 +6,7 @@ import { GroupOffsetTable } from "./groups/group_offset_table.ts";
 import { GroupTable } from "./groups/group_table.ts";
 import type { NoticeTable } from "./notices/notices.ts";
 import { PipelineTable } from "./pipelines/pipeline_table.ts";
+import type { Alert, PipelineLosses } from "./problems/stored_problems.ts";
 import { Retention } from "./retention/retention.ts";
 import { ServiceTable } from "./services/service_table.ts";
 import { SidecarTable } from "./sidecars/sidecar_table.ts";
@@ -23,6 +24,9 @@ export type StateParts = {
   readonly services: ServiceTable;
   readonly pipelines: PipelineTable;
   readonly notices: NoticeTable;
+  readonly losses: Map<string, PipelineLosses>;
+  readonly alerts: Map<string, Alert>;
+  readonly lastRecordTimes: Map<string, Millis>;
   readonly offsets: SourceOffsetTable;
   readonly watermarks: WatermarkTable;
   readonly groupOffsets: GroupOffsetTable;
@@ -47,6 +51,9 @@ export function emptyParts(): StateParts {
     services: new ServiceTable(),
     pipelines: new PipelineTable(),
     notices: new Map(),
+    losses: new Map(),
+    alerts: new Map(),
+    lastRecordTimes: new Map(),
     offsets: new SourceOffsetTable(),
     watermarks: new WatermarkTable(),
     groupOffsets: new GroupOffsetTable(),

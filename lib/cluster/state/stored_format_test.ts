@@ -14,6 +14,20 @@ import type { ReplicatedState } from "./state.ts";
 import { decodeCommand, encodeCommand } from "./command_codec.ts";
 import { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 
+const PROBLEM = {
+  code: "c",
+  effect: "loss",
+  pipelineId: "p",
+  stageId: "s",
+  nodeId: nodeId(2),
+  key: "k",
+  since: 1,
+  lastAt: 2,
+  text: "t",
+  detail: undefined,
+  remedy: "r",
+} as const;
+
 const TIMESTAMP = { seconds: -5n, nanos: 7 };
 const SERVICE = { serviceId: "s", registrationId: "r" };
 const SIDECAR = { sidecarId: "c", registrationId: "r" };
@@ -190,6 +204,13 @@ const COMMANDS: { readonly [Type in CommandType]: Extract<Command, { readonly ty
   pause_pipeline: { type: "pause_pipeline", pipelineId: "p", stageId: "s", reason: "r" },
   resume_pipeline: { type: "resume_pipeline", pipelineId: "p", stageId: "" },
   count_repeats: { type: "count_repeats", pipelineId: "p", createdRevision: 1, count: 2 },
+  keep_losses: { type: "keep_losses", pipelineId: "p", problems: [PROBLEM] },
+  dismiss_losses: { type: "dismiss_losses", pipelineId: "p" },
+  update_alerts: {
+    type: "update_alerts",
+    alerts: [{ id: "a", problem: PROBLEM, isSent: true }],
+    endedIds: ["b"],
+  },
   add_notice: { type: "add_notice", pipelineId: "p", stageId: "s", key: "k", message: "m" },
   dismiss_notices: { type: "dismiss_notices", pipelineId: "p", upTo: 2 },
   create_token: {
@@ -260,6 +281,9 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   pause_pipeline: "9425a170a173a172",
   resume_pipeline: "9326a170a0",
   count_repeats: "9432a1700102",
+  keep_losses: "935aa170919ba16300a170a17302a16b0102a174c0a172",
+  dismiss_losses: "925ba170",
+  update_alerts: "935c9193a1619ba16300a170a17302a16b0102a174c0a172c391a162",
   add_notice: "952aa170a173a16ba16d",
   dismiss_notices: "932ba17002",
   create_token: "963ca263690191a76f72646572732aa168cd03e8",

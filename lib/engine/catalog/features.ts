@@ -33,7 +33,7 @@ export function findNewerFeature(spec: PipelineSpec, featureVersion: number): st
   return newer && `${newer.name} needs this version on all nodes: upgrade them first`;
 }
 
-function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Feature[] {
+function featuresOf({ stages, edges, deadLetter, nodeId, alerts }: PipelineSpec): Feature[] {
   // The sources of a pipeline that names its node run on no other. That node refuses an option
   // that it lacks, but can misread a new value of an old one.
   const pinned = stages.filter(({ stageType, builtin }) =>
@@ -44,6 +44,7 @@ function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Featur
   if (deadLetter?.builtIn) steps.push({ stageType: "sink", ...deadLetter.builtIn });
   const links = [...edges, ...stages.flatMap(({ routingRules }) => routingRules)];
   return [
+    ...alerts === undefined ? [] : [{ name: "alerts", since: 8 }],
     ...steps.flatMap(featuresOfStep),
     ...[...pinned, ...steps].flatMap(featuresOfValues),
     ...stages.some(isExactlyOnce) ? stages.flatMap(featuresOfIds) : [],

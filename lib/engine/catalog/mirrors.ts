@@ -318,7 +318,8 @@ export class Mirrors implements MirrorAccess {
 
 /** A disabled mirror of the same tables. Any other pipeline has rows of its own in a target, also while it is disabled. */
 function isPredecessor(other: PipelineSpec, mirror: PipelineSpec): boolean {
-  const [theirs, own] = [sourceOfChanges(other), sourceOfChanges(mirror)];
+  const theirs = sourceOfChanges(other);
+  const own = sourceOfChanges(mirror);
   return !other.enabled && theirs !== undefined &&
     ["url", "tables", "exclude"].every((it) => theirs.config.get(it) === own?.config.get(it));
 }

@@ -1,5 +1,5 @@
 /** The ways in which two spellings of an option differ. */
-import { formatDuration, parseDuration } from "./duration.ts";
+import { formatDuration, parseDuration } from "../../base/mod.ts";
 
 export type Options = Readonly<Record<string, unknown>>;
 

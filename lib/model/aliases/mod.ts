@@ -5,7 +5,7 @@
  * Out: the current spelling, for the code and for users; the older one, in which a pipeline is stored.
  * Never: validates. A value that cannot be converted stays as it is, and its schema reports it.
  */
-export { formatDuration, parseDuration } from "./duration.ts";
+export { formatDuration, parseDuration } from "../../base/mod.ts";
 export { toKeyExpression, toMessageKey } from "./key_expression.ts";
 export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
 export { ALIASES, SPELLINGS_SINCE } from "./table.ts";

@@ -2,6 +2,7 @@
 import type { FieldError } from "../../base/mod.ts";
 import { closestMatch, didYouMean, formatPath } from "../../base/config/mod.ts";
 import {
+  alertsField,
   type DeadLetterConfig,
   type Edge,
   type PipelineSpec,
@@ -140,6 +141,7 @@ class PipelineCompiler {
       maxBufferedRecords: spec.maxBufferedRecords,
       whenFull: spec.whenFull,
       nodeId: spec.node,
+      ...alertsField(spec.alerts?.silence ?? 0, spec.alerts?.lag ?? 0),
     };
     if (this.errors.length > 0 || this.#hasInvalidReference) return undefined;
     this.errors.push(...this.#locate(validatePipeline(pipeline)));

@@ -91,6 +91,12 @@ const pipeline = z.strictObject({
   node: integer(Number.MAX_SAFE_INTEGER).default(PIPELINE_DEFAULTS.nodeId).describe(
     "Node that runs the whole pipeline; 0: any",
   ),
+  alerts: z.strictObject({
+    silence: duration(PIPELINE_LIMITS.alertMs).optional().describe("Time without a record"),
+    lag: duration(PIPELINE_LIMITS.alertMs).optional().describe(
+      "Age of the oldest unfinished record, also in the source",
+    ),
+  }).optional().describe("Limits beyond which the pipeline has a problem"),
   retry: withAliases("retry", retry).optional().describe("Retries of a record that fails"),
   dlq: withAliases("dlq", dlq).optional().describe(
     "Sends dead letters to a sink; without it, the node stores them",

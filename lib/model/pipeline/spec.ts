@@ -104,7 +104,22 @@ export type PipelineSpec = {
   readonly whenFull: WhenFull;
   /** The node that processes all records. 0 for any node. */
   readonly nodeId: number;
+  /** Omitted unless it sets a limit. */
+  readonly alerts?: PipelineAlerts | undefined;
 };
+
+/** The silence and the lag beyond which a pipeline has a problem. 0 sets no limit. */
+export type PipelineAlerts = { readonly silenceMs: number; readonly lagMs: number };
+
+/** Returns the field `alerts` of a spec, or no field. */
+export function alertsField(silenceMs: number, lagMs: number): Pick<PipelineSpec, "alerts"> {
+  return silenceMs === 0 && lagMs === 0 ? {} : { alerts: { silenceMs, lagMs } };
+}
+
+export function hasDeadLetterSink({ deadLetter }: Pick<PipelineSpec, "deadLetter">): boolean {
+  return deadLetter !== undefined &&
+    (deadLetter.serviceName !== "" || deadLetter.endpoint !== undefined);
+}
 
 /** Values of the fields that a definition may omit. */
 export const PIPELINE_DEFAULTS = {

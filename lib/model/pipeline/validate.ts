@@ -39,6 +39,9 @@ export function validatePipeline(spec: PipelineSpec): FieldError[] {
     PIPELINE_LIMITS.bufferedRecords,
   );
   errors.checkInteger(`${ROOT}.node_id`, spec.nodeId, 0, Number.MAX_SAFE_INTEGER);
+  const { silenceMs = 0, lagMs = 0 } = spec.alerts ?? {};
+  errors.checkInteger(`${ROOT}.alerts.silence_ms`, silenceMs, 0, PIPELINE_LIMITS.alertMs);
+  errors.checkInteger(`${ROOT}.alerts.lag_ms`, lagMs, 0, PIPELINE_LIMITS.alertMs);
   if (checkCounts(errors, spec)) {
     const links = new StageLinks(spec.stages);
     const context = { errors, conditions: new ConditionCompiler(errors), links };

@@ -5,6 +5,7 @@ export const BASE: Layers = {
     purpose: "Ids, clock and timer types, error codes, limits",
     folders: [],
     packages: ["node:timers"],
+    shared: ["ids.ts", "time.ts"],
     subfolders: {
       limits: {
         purpose: "Every limit and default, by name; those of settings are in `config/schema.ts`",

@@ -34,6 +34,10 @@ export const CLUSTER: Layers = {
         purpose: "Notices of input that has vanished",
         folders: ["encoding", "pipelines"],
       },
+      problems: {
+        purpose: "Losses until they are dismissed, and alerts until they end",
+        folders: ["encoding", "pipelines", "sources"],
+      },
       tokens: { purpose: "Tokens of clients", folders: ["collections", "encoding"] },
       retention: {
         purpose: "Removal of unused offsets and expired tokens",
@@ -54,6 +58,7 @@ export const CLUSTER: Layers = {
           "pipelines",
           "sidecars",
           "notices",
+          "problems",
           "tokens",
           "retention",
           "features",

@@ -22,7 +22,7 @@ import type { Command, CommandType } from "../command.ts";
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
  * 7: the plan of all partitions; workers; siblings of a registration; options with `since: 7`.
- * 8: a worker's records are on two voters; nodes report their load.
+ * 8: a worker's records are on two voters; nodes report their load; losses, alerts and the time of the last record.
  */
 export const FEATURE_VERSION = 8;
 
@@ -82,6 +82,9 @@ export const BALANCE_VERSION = 7;
 /** Nodes report their load and what they cannot run, and count their crashes. Workers hand over their history. */
 export const LOAD_VERSION = 8;
 
+/** The state has the losses of steps, open alerts, and the time of each pipeline's last record. */
+export const PROBLEMS_VERSION = 8;
+
 /** Commands can name a registration, and members of a group can have a revoke timeout. */
 export const FENCING_VERSION = 6;
 
@@ -111,6 +114,9 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
   delete_group_offsets: RETENTION_VERSION,
   retire_partitions: RETENTION_VERSION,
   evict_member: FENCING_VERSION,
+  keep_losses: PROBLEMS_VERSION,
+  dismiss_losses: PROBLEMS_VERSION,
+  update_alerts: PROBLEMS_VERSION,
 };
 
 /** Throws ConveyorError `failed_precondition` if some members may not know the command. */

@@ -18,6 +18,7 @@ const FIELD_NAMES = {
   maxBufferedRecords: "max_buffered_records",
   whenFull: "when_full",
   nodeId: "node_id",
+  alerts: "alerts",
 } as const satisfies Record<keyof PipelineSpec, string>;
 
 export type SpecField = (typeof FIELD_NAMES)[keyof PipelineSpec];
@@ -28,9 +29,15 @@ export function changedFields(before: PipelineSpec, after: PipelineSpec): SpecFi
     .map((field) => FIELD_NAMES[field]);
 }
 
-const WITHOUT_EFFECT: readonly SpecField[] = ["name", "description", "enabled", "metadata"];
+const WITHOUT_EFFECT: readonly SpecField[] = [
+  "name",
+  "description",
+  "enabled",
+  "metadata",
+  "alerts",
+];
 
-/** True if both process records in the same way, whatever their names, metadata and `enabled`. */
+/** True if both process records in the same way, whatever their names, metadata, alerts and `enabled`. */
 export function isSameDefinition(before: PipelineSpec, after: PipelineSpec): boolean {
   return changedFields(before, after).every((field) => WITHOUT_EFFECT.includes(field));
 }

@@ -13,6 +13,7 @@ import {
   type Edge,
   optionValue,
   PIPELINE_DEFAULTS,
+  type PipelineAlerts,
   type PipelineSpec,
   type RoutingRule,
   type Stage,
@@ -129,9 +130,10 @@ export const SPEC: c.Codec<PipelineSpec> = c.converted(
     maxBufferedRecords: c.tail(c.integer),
     whenFull: c.tail(c.oneOf(["pause", "dead_letter"])),
     nodeId: c.tail(c.integer),
+    alerts: c.tail(c.record<PipelineAlerts>({ silenceMs: c.integer, lagMs: c.integer })),
   }),
   (spec: PipelineSpec) => {
-    if (spec.nodeId !== PIPELINE_DEFAULTS.nodeId) return spec;
+    if (spec.nodeId !== PIPELINE_DEFAULTS.nodeId || spec.alerts !== undefined) return spec;
     const isDefault = spec.maxBufferedRecords === PIPELINE_DEFAULTS.maxBufferedRecords &&
       spec.whenFull === PIPELINE_DEFAULTS.whenFull;
     const buffering = isDefault && { maxBufferedRecords: undefined, whenFull: undefined };

@@ -5,6 +5,7 @@ import { CheckpointReader, STORED_OFFSET, STORED_WATERMARK } from "../checkpoint
 import { DecodeError, FieldReader } from "../encoding/record_codec.ts";
 import { describeNewerFeatures, FEATURE_VERSION } from "../features/feature_version.ts";
 import { GroupReader } from "../groups/codec.ts";
+import { LAST_RECORD, STORED_ALERT, STORED_LOSSES } from "../problems/codec.ts";
 import { STORED_NOTICES } from "../notices/codec.ts";
 import { STORED_PIPELINE } from "../pipelines/codec.ts";
 import { FORGOTTEN } from "../retention/codec.ts";
@@ -167,6 +168,18 @@ export class SnapshotDecoder {
         return services.put(STORED_SERVICE.read(fields));
       case KIND.PIPELINE:
         return pipelines.put(STORED_PIPELINE.read(fields));
+      case KIND.LOSSES: {
+        const losses = STORED_LOSSES.read(fields);
+        return void this.#parts.losses.set(losses.pipelineId, losses);
+      }
+      case KIND.ALERT: {
+        const alert = STORED_ALERT.read(fields);
+        return void this.#parts.alerts.set(alert.id, alert);
+      }
+      case KIND.LAST_RECORD: {
+        const { pipelineId, at } = LAST_RECORD.read(fields);
+        return void this.#parts.lastRecordTimes.set(pipelineId, at);
+      }
       case KIND.NOTICES: {
         const notices = STORED_NOTICES.read(fields);
         return void this.#parts.notices.set(notices.pipelineId, notices);

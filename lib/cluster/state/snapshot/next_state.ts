@@ -21,6 +21,7 @@ export function nextState(state: ReplicatedState, { backup }: ApplyResult): Repl
     removedNodes: frozen.removedNodes,
     presences: frozen.presences,
     diskStamps: frozen.diskStamps,
+    alerts: frozen.alerts,
     tombstones: frozen.tombstones,
     finishedCounts: frozen.finishedCounts.filter(({ pipelineId }) =>
       saved.pipelines.get(pipelineId)

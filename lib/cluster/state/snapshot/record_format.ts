@@ -57,6 +57,9 @@ export const KIND = {
   IDLE_GROUP: 51,
   EXPIRED_TOKEN: 52,
   FORGOTTEN: 53,
+  LOSSES: 60,
+  ALERT: 61,
+  LAST_RECORD: 62,
 } as const;
 
 /** The length of the first record with its prefix; Infinity if the prefix is incomplete. */

@@ -64,6 +64,7 @@ export function restoredState(
     tombstones: { offsets: [], replays: [] },
     presences: [],
     diskStamps: [],
+    alerts: [],
   };
 }
 

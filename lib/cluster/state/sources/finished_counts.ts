@@ -9,6 +9,10 @@ export type FinishedCounts = {
   readonly dead: number;
 };
 
+export function totalOf(counts: FinishedCounts | undefined): number {
+  return counts === undefined ? 0 : counts.delivered + counts.filtered + counts.dead;
+}
+
 export type PipelineCounts = {
   readonly pipelineId: string;
   readonly byNode: ReadonlyMap<NodeId, FinishedCounts>;

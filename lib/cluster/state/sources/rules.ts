@@ -1,5 +1,5 @@
 /** How commands change the owners and offsets of source partitions. */
-import { type NodeId, WORKER_LIMITS } from "../../../base/mod.ts";
+import { type Millis, type NodeId, WORKER_LIMITS } from "../../../base/mod.ts";
 import type { CommitOffset } from "../checkpoints/commands.ts";
 import { newCommittedOffset } from "../checkpoints/offset_table.ts";
 import * as checkpoints from "../checkpoints/rules.ts";
@@ -30,7 +30,7 @@ import type {
   SetCopies,
   SettlePartitions,
 } from "./commands.ts";
-import type { FinishedCountTable } from "./finished_counts.ts";
+import { type FinishedCountTable, totalOf } from "./finished_counts.ts";
 import {
   changeCopies,
   forgetOwner,
@@ -62,6 +62,8 @@ export type SourceTables = {
   readonly watermarks: WatermarkTable;
   readonly removedNodes: RemovedNodes;
   readonly finishedCounts: FinishedCountTable;
+  /** Undefined before `PROBLEMS_VERSION`. */
+  readonly lastRecordTimes: Map<string, Millis> | undefined;
   readonly tombstones: Tombstones;
   readonly presences: Presences;
   readonly pipelines: ReadonlyPipelineTable;
@@ -161,10 +163,12 @@ export function settlePartitions(
 }
 
 export function commitPartitionOffsets(
-  { offsets: table, finishedCounts, tombstones, pipelines, keepsResets, removedNodes }:
-    SourceTables,
+  tables: SourceTables,
   { nodeId, offsets, counts = [], replays = [], knownRevision = Infinity }: CommitPartitionOffsets,
+  { time }: ApplyContext,
 ): Outcome<CommitPartitionOffsets> {
+  const { offsets: table, finishedCounts, tombstones, pipelines, keepsResets, removedNodes } =
+    tables;
   const applied = offsets.map(({ sourceId, partition, epoch, offset, position }) => {
     const current = table.get(sourceId)?.get(partition);
     if (current?.ownership?.owner !== nodeId || current.ownership.epoch !== epoch) return false;
@@ -186,7 +190,10 @@ export function commitPartitionOffsets(
     for (const one of counts) {
       const pipeline = pipelines.get(one.pipelineId);
       const isKnown = pipeline !== undefined && (pipeline.createdRevision ?? 0) <= knownRevision;
-      if (isKnown) finishedCounts.put(nodeId, one);
+      if (!isKnown) continue;
+      const before = finishedCounts.get(one.pipelineId)?.get(nodeId);
+      if (totalOf(one) > totalOf(before)) tables.lastRecordTimes?.set(one.pipelineId, time);
+      finishedCounts.put(nodeId, one);
     }
     tombstones.addReplays(nodeId, replays);
   }

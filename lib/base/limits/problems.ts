@@ -1,0 +1,31 @@
+export const PROBLEM_LIMITS = {
+  /** Default of `alerts.after`. */
+  afterMs: 60_000,
+  /** A problem that consists of single events ends after this many times `alerts.after` without one. */
+  quietFactor: 2,
+  /** Stored losses per pipeline. Further ones are listed while their node runs. */
+  keptLosses: 100,
+  /** Advice with one code that a table shows. */
+  shownAdvice: 10,
+} as const;
+
+export const ALERT_LIMITS = {
+  /** Checks per `alerts.after`, within the following bounds. */
+  checksPerAfter: 12,
+  checkMs: { min: 100, max: 5_000 },
+  /** More pipelines are checked less often. */
+  checkMsPerPipeline: 10,
+  requestMs: 10_000,
+  /** The end of a problem that keeps returning waits at most this many times `alerts.after`. */
+  holdFactor: 60,
+  /** Problems that are announced and have not ended. */
+  open: 10_000,
+  perCommand: 200,
+  /** Problems in the JSON of one message. */
+  perMessage: 1_000,
+  /** Characters of the text of one problem. */
+  textLength: 500,
+  /** Problems per code, and characters, that a chat shows. */
+  chatLinesPerCode: 3,
+  chatLength: 3_500,
+} as const;

@@ -1,0 +1,21 @@
+import { CLUSTER_CODES } from "./cluster_codes.ts";
+import { findCode, type Problem, textWithDetail } from "./problem.ts";
+
+/** For example `pipeline orders, stage sink, node 2`. */
+export function formatPlace({ pipelineId, stageId, nodeId }: Problem): string {
+  const parts = [["pipeline", pipelineId], ["stage", stageId], ["node", nodeId]] as const;
+  return parts.flatMap(([noun, id]) => id === undefined ? [] : `${noun} ${id}`).join(", ");
+}
+
+/** The place and the text of a problem. */
+export function formatProblem(problem: Problem): string {
+  const place = formatPlace(problem);
+  return place === "" ? textWithDetail(problem) : `${place}: ${textWithDetail(problem)}`;
+}
+
+/** The warning of a step can give a value as its example, so the meaning of its code replaces its text. */
+export function withoutRecordData(problem: Problem): Problem {
+  const { code, text } = problem;
+  const isSafe = Object.hasOwn(CLUSTER_CODES, code) || findCode(code)?.quotesNoRecord;
+  return { ...problem, text: isSafe ? text : findCode(code)?.meaning ?? code, detail: undefined };
+}

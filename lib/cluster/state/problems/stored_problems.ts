@@ -1,0 +1,41 @@
+/** What must outlive the node that has found a problem. */
+import { type Problem, PROBLEM_LIMITS } from "../../../base/mod.ts";
+
+/** A dismissed loss stays stored, since its step can still report it. */
+export type KeptLoss = { readonly problem: Problem; readonly isDismissed: boolean };
+
+/** Immutable. */
+export type PipelineLosses = { readonly pipelineId: string; readonly kept: readonly KeptLoss[] };
+
+/** A problem that has lasted long enough to be announced, and whose end is not announced yet. */
+export type Alert = { readonly id: string; readonly problem: Problem; readonly isSent: boolean };
+
+/** Returns `kept` itself if the problems add nothing. */
+export function withLosses(
+  kept: readonly KeptLoss[],
+  problems: readonly Problem[],
+  limit: number = PROBLEM_LIMITS.keptLosses,
+): readonly KeptLoss[] {
+  let result = kept;
+  for (const problem of problems) {
+    if (result.some((it) => covers(it.problem, problem))) continue;
+    let index = result.findIndex((it) => isSameReport(it.problem, problem));
+    if (index < 0) {
+      index = result.length < limit ? result.length : result.findIndex((it) => it.isDismissed);
+    }
+    if (index >= 0) result = result.toSpliced(index, 1, { problem, isDismissed: false });
+  }
+  return result;
+}
+
+/** A step finds a standing cause again after a restart or a move. That is no new loss. */
+function covers(kept: Problem, found: Problem): boolean {
+  return kept.code === found.code && kept.stageId === found.stageId && kept.text === found.text &&
+    (kept.lastAt ?? 0) >= (found.lastAt ?? 0);
+}
+
+/** A count starts again with its step, so the count of an earlier run is another report. */
+function isSameReport(a: Problem, b: Problem): boolean {
+  return a.code === b.code && a.stageId === b.stageId && a.key === b.key &&
+    a.nodeId === b.nodeId && a.since === b.since;
+}

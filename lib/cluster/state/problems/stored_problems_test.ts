@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { createProblem, nodeId } from "../../../base/mod.ts";
+import { withLosses } from "./stored_problems.ts";
+
+const STANDING = createProblem("cursor_misses_rows", {
+  nodeId: nodeId(1),
+  since: 1,
+  text: "cache",
+});
+const COUNTED = createProblem("records_dropped", { since: 1, lastAt: 5, text: "2 dropped" });
+const DISMISSED = [STANDING, COUNTED].map((problem) => ({ problem, isDismissed: true }));
+
+Deno.test("a dismissed loss stays dismissed while its step reports it, also on another node", () => {
+  const moved = { ...STANDING, nodeId: nodeId(2), since: 9 };
+  assert.equal(withLosses(DISMISSED, [moved, COUNTED]), DISMISSED);
+});
+
+Deno.test("a further loss counts again, and that of a new run replaces no other", () => {
+  const more = { ...COUNTED, lastAt: 6, text: "3 dropped" };
+  const anew = { ...COUNTED, since: 9, lastAt: 9 };
+  const open = withLosses(DISMISSED, [more, anew]).filter((it) => !it.isDismissed);
+  assert.deepEqual(open.map((it) => it.problem), [more, anew]);
+});
+
+Deno.test("at the limit, a new loss displaces only a dismissed one", () => {
+  const found = ["a", "b", "c"].map((key) => ({ ...STANDING, key, text: key }));
+  const full = withLosses(DISMISSED, found, 2);
+  assert.deepEqual(full.map((it) => it.problem.text), ["a", "b"]);
+  assert.equal(withLosses(full, found, 2), full);
+});
