@@ -300,6 +300,23 @@ retention:
   # Allowed: an integer from 0 to 315360000
   expired_tokens_secs: 604800
 
+# Notifications of problems. Give all nodes the same values.
+alerts:
+  # URL that gets a POST when a problem has lasted alerts.after, and when it ends. An incoming
+  # webhook of Slack or Mattermost shows the message. A job posts if it fails.
+  # Allowed: empty, or a URL with http:// or https://
+  url: ""
+
+  # Time for which a problem must last before it is announced. It should be longer than the restart
+  # of a node.
+  # Allowed: a time with its unit, from 1s to 1d
+  after: 1m
+
+  # URL that the leader requests once per alerts.after. Its receiver should raise an alarm when the
+  # requests stop.
+  # Allowed: empty, or a URL with http:// or https://
+  heartbeat_url: ""
+
 # Logs on standard output.
 log:
   # Minimum level of log messages (--log-level).

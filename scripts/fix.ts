@@ -11,6 +11,7 @@ const GENERATORS: readonly (readonly string[])[] = [
   ["scripts/docs/stage_options.ts"],
   ["scripts/docs/types.ts"],
   ["scripts/docs/permissions.ts"],
+  ["scripts/docs/problems.ts"],
   ["scripts/docs/http_api.ts"],
   ["scripts/docs/commands.ts"],
   ["scripts/web.ts"],

@@ -1,11 +1,50 @@
-# Prometheus alert rules for conveyor-etl-router. Load this file with `rule_files`. The rules expect a
-# scrape job `conveyor` for the path /metrics on each node's http.listen_addr, so that
-# {{ $labels.instance }} is a node.
+# Prometheus alert rules for conveyor-etl-router. Load this file with `rule_files`. The rules expect
+# scrape jobs whose names start with `conveyor`, for the path /metrics on each voter's http.listen_addr.
+# Each voter reports the problems of its whole cluster, also those of workers.
 groups:
+  - name: conveyor-problems
+    rules:
+      - alert: ConveyorProblem
+        expr: >-
+          max by (cluster_id, code, effect, pipeline, stage, node_id)
+          (conveyor_problems{effect!~"loss|advice",code!="no_majority"})
+        for: 1m
+        labels: { severity: warning }
+        annotations: &problem
+          summary: >-
+            {{ $labels.code }} in cluster {{ $labels.cluster_id }}
+            {{- with $labels.pipeline }}, pipeline {{ . }}{{ end }}
+            {{- with $labels.stage }}, stage {{ . }}{{ end }}
+            {{- with $labels.node_id }}, node {{ . }}{{ end }}.
+          description: "`get problems {{ $labels.code }}` shows the cause and the remedy."
+
+      - alert: ConveyorRecordsLost
+        expr: max by (cluster_id, code, effect, pipeline, stage, node_id) (conveyor_problems{effect="loss"})
+        labels: { severity: critical }
+        annotations: *problem
+
+      - alert: ConveyorNoLeader
+        expr: max by (cluster_id, code, effect, node_id) (conveyor_problems{code="no_majority"})
+        for: 15s
+        labels: { severity: critical }
+        annotations: *problem
+
+      - alert: ConveyorClusterDown
+        # The first part also finds one cluster among several in a job, or whose targets are gone.
+        expr: >-
+          max by (job, cluster_id) (max_over_time(conveyor_cluster_info[1d]))
+          unless on (cluster_id) conveyor_cluster_info
+          or on (job) max by (job) (up{job=~"conveyor.*"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No voter of cluster {{ or $labels.cluster_id $labels.job }} responds.
+          description: Start the nodes. For a cluster that was deleted, this alert ends after a day.
+
   - name: conveyor-cluster
     rules:
       - alert: ConveyorNodeDown
-        expr: up{job="conveyor"} == 0
+        expr: up{job=~"conveyor.*"} == 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -13,52 +52,6 @@ groups:
           description: >-
             The process has stopped, hangs, or is unreachable. A cluster of three nodes tolerates the
             loss of one.
-
-      - alert: ConveyorNoLeader
-        expr: max(conveyor_raft_has_leader) == 0
-        for: 15s
-        labels: { severity: critical }
-        annotations:
-          summary: The cluster has no leader.
-          description: >-
-            Writes and linearizable reads fail. Usually, no majority of the nodes is running, or they
-            cannot reach each other on their Raft addresses.
-
-      - alert: ConveyorNodeWithoutLeader
-        expr: conveyor_raft_has_leader == 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: Node {{ $labels.instance }} knows no leader.
-          description: >-
-            The node serves only stale reads. Check its connections to the other nodes
-            (conveyor_transport_connected) and its log.
-
-      - alert: ConveyorQuorumAtRisk
-        expr: conveyor_raft_healthy_voters <= floor(conveyor_raft_voters / 2) + 1 and conveyor_raft_voters > 2
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: The loss of one more node stops the cluster.
-          description: >-
-            Only {{ $value }} voters are healthy, including the leader. That is exactly a majority.
-
-      - alert: ConveyorCertificateExpires
-        expr: min by (instance) (conveyor_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
-        labels: { severity: warning }
-        annotations:
-          summary: A certificate in the chain of {{ $labels.instance }} expires within a week, or has expired.
-          description: >-
-            `status` names it: the node's own certificate, an intermediate one or the CA. Renew it; the
-            node reloads the files within seconds.
-
-      - alert: ConveyorNodeKeepsCrashing
-        expr: max_over_time(conveyor_node_crashes[5m]) >= 2
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has crashed {{ $value }} times in a row."
-          description: >-
-            It waits ever longer for partitions. Check its log and its memory limit.
 
       - alert: ConveyorClocksDiffer
         expr: abs(conveyor_clock_offset_seconds) > 2
@@ -69,18 +62,10 @@ groups:
           description: >-
             Tokens expire too early or too late, and timestamps are wrong. Synchronize the clocks.
 
-      - alert: ConveyorStateNearlyFull
-        expr: conveyor_state_bytes / conveyor_state_limit_bytes > 0.8
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: The replicated state of {{ $labels.instance }} is near its limit.
-          description: >-
-            At limits.max_state_bytes, new services, pipelines, checkpoints and offsets are refused.
-            conveyor_state_part_bytes shows what takes the space. Delete what is unused, or raise the limit.
-
       - alert: ConveyorLeaderChangesOften
-        expr: max(increase(conveyor_raft_leader_changes_total[15m])) > 4
+        expr: >-
+          max by (cluster_id) (increase(conveyor_raft_leader_changes_total[15m])
+          * on (job, instance) group_left (cluster_id) conveyor_cluster_info) > 4
         labels: { severity: warning }
         annotations:
           summary: The leader has changed {{ $value | humanize }} times in 15 minutes.
@@ -126,7 +111,7 @@ groups:
           description: The node needs more than one CPU core, or other processes take its CPU time.
 
       - alert: ConveyorMemoryNearLimit
-        expr: process_resident_memory_bytes{job="conveyor"} / conveyor_memory_limit_bytes > 0.85
+        expr: process_resident_memory_bytes{job=~"conveyor.*"} / conveyor_memory_limit_bytes > 0.85
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -150,7 +135,7 @@ groups:
           summary: At the rate of the last hour, the disk of {{ $labels.instance }} is full within four hours.
 
       - alert: ConveyorDescriptorsNearLimit
-        expr: process_open_fds{job="conveyor"} / process_max_fds > 0.6
+        expr: process_open_fds{job=~"conveyor.*"} / process_max_fds > 0.6
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -177,7 +162,7 @@ groups:
 
       - alert: ConveyorRequestsRejected
         expr: >-
-          sum by (instance, method)
+          sum by (job, instance, method)
           (rate(conveyor_grpc_requests_total{code="RESOURCE_EXHAUSTED",method!~".*/Watch.*"}[5m])) > 0
         for: 5m
         labels: { severity: warning }
@@ -215,7 +200,7 @@ groups:
   - name: conveyor-services
     rules:
       - alert: ConveyorManyLeasesExpired
-        expr: sum(increase(conveyor_leases_expired_total{outcome="lapsed"}[5m])) > 20
+        expr: increase(conveyor_leases_expired_total{outcome="lapsed"}[5m]) > 20
         labels: { severity: critical }
         annotations:
           summary: "The leases of {{ $value | humanize }} services have expired within 5 minutes."
@@ -225,15 +210,18 @@ groups:
 
       - alert: ConveyorServicesUnhealthy
         expr: >-
-          max by (type) (conveyor_services{health="unhealthy"})
-          / on (type) max by (type) (sum by (instance, type) (conveyor_services)) > 0.2
+          max by (cluster_id, type) (conveyor_services{health="unhealthy"}
+          / ignoring (health) sum without (health) (conveyor_services)
+          * on (job, instance) group_left (cluster_id) conveyor_cluster_info) > 0.2
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the {{ $labels.type }} services are unhealthy."
 
       - alert: ConveyorGroupsUnsettled
-        expr: max(conveyor_groups_unsettled) > 0
+        expr: >-
+          max by (cluster_id) (conveyor_groups_unsettled
+          * on (job, instance) group_left (cluster_id) conveyor_cluster_info) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -276,27 +264,8 @@ groups:
             for {{ $value | humanizeDuration }}.
           description: No service hosts the stage, or its deliveries keep failing (conveyor_stage_retries_total).
 
-      - alert: ConveyorStageBlocked
-        expr: conveyor_stage_blocked > 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: Stage {{ $labels.stage }} of pipeline {{ $labels.pipeline }} gets no records.
-          description: >-
-            It is paused, or its service cannot be reached. `describe pipeline {{ $labels.pipeline }}` shows
-            the reason. Records wait on disk.
-
-      - alert: ConveyorRecordsSkipped
-        expr: conveyor_stage_skipped_records > 0
-        labels: { severity: warning }
-        annotations:
-          summary: Source {{ $labels.stage }} of pipeline {{ $labels.pipeline }} has skipped records.
-          description: >-
-            They were gone before they were read. `describe pipeline {{ $labels.pipeline }}` shows the
-            reason.
-
       - alert: ConveyorSlotRetainsWal
-        expr: max by (pipeline, stage) (conveyor_source_retained_bytes) > 1e9
+        expr: conveyor_source_retained_bytes > 1e9
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -308,8 +277,8 @@ groups:
       - alert: ConveyorLedgerMismatch
         expr: >-
           conveyor_ledger_records{state="accepted"}
-          - on (instance, pipeline)
-          sum by (instance, pipeline) (conveyor_ledger_records{state!="accepted"}) != 0
+          - on (job, instance, pipeline)
+          sum by (job, instance, pipeline) (conveyor_ledger_records{state!="accepted"}) != 0
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -319,58 +288,6 @@ groups:
           description: >-
             Every accepted record is delivered, filtered, dead or waiting. If the numbers differ, the node
             has a bug: keep its data directory and its log, and report it.
-
-      - alert: ConveyorRecordsHeld
-        expr: max by (pipeline) (conveyor_absent_record_nodes) > 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: Records of pipeline {{ $labels.pipeline }} may be on an absent node.
-          description: >-
-            Their partitions wait, so that no record is skipped. `describe pipeline {{ $labels.pipeline }}`
-            names the node: start it again, or remove it with `cluster remove`.
-
-      - alert: ConveyorRecordsOnOneDisk
-        expr: sum by (pipeline) (conveyor_records_on_one_disk) > 0
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            {{ $value }} waiting records of pipeline {{ $labels.pipeline }} are on one disk only.
-          description: >-
-            They are lost with that disk. Copies need `records.copies: 2`, a finished upgrade, and a second node
-            with free disk space. `describe pipeline {{ $labels.pipeline }}` says why a node refuses them.
-
-      - alert: ConveyorRecordsLost
-        expr: max by (pipeline) (conveyor_lost_partitions) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: >-
-            {{ $value }} source partitions of pipeline {{ $labels.pipeline }} lost records with a removed node.
-          description: >-
-            `describe pipeline {{ $labels.pipeline }}` lists them. A source that resumes at its committed
-            offset sends the records again; other senders, such as webhooks, have to repeat them. `offsets reset`
-            with `--partition` clears the entry; for a built-in source, use `dismiss {{ $labels.pipeline }}`.
-
-      - alert: ConveyorInputVanished
-        expr: max by (pipeline) (conveyor_vanished_inputs) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: >-
-            Input of pipeline {{ $labels.pipeline }} has vanished before it was read.
-          description: >-
-            `describe pipeline {{ $labels.pipeline }}` says what is missing. Supply it again if you can.
-            `dismiss {{ $labels.pipeline }}` clears the notices.
-
-      - alert: ConveyorDeadRecords
-        expr: conveyor_dead_records > 0
-        labels: { severity: warning }
-        annotations:
-          summary: >-
-            {{ $value }} records have failed for good in stage {{ $labels.stage }} of pipeline
-            {{ $labels.pipeline }}.
-          description: >-
-            `dead list {{ $labels.pipeline }}` shows the reason. Fix the cause, then replay them.
 
       - alert: ConveyorRecordsRejected
         expr: rate(conveyor_records_pushed_total{result="rejected"}[5m]) > 0

@@ -1,7 +1,7 @@
 # Scrape job for the voters and workers in kubernetes/, for a Prometheus in the same Kubernetes cluster
 # that may list and watch pods. `help kubernetes` creates the two files.
 scrape_configs:
-  # alerts.yaml expects this name.
+  # alerts.yaml expects a name that starts with `conveyor`.
   - job_name: conveyor
     scheme: https
     authorization: { credentials_file: /etc/prometheus/conveyor/token }

@@ -12,6 +12,7 @@ import type {
   Balancer,
   ClusterRecords,
   Dispatcher,
+  Notifier,
   RecordRouter,
   SourceManager,
 } from "../engine/mod.ts";
@@ -37,6 +38,7 @@ export type Components = {
   balancer?: Balancer;
   stopDeletingOffsets?: () => void;
   history?: HistoryRecorder;
+  notifier?: Notifier;
   clusterRecords?: ClusterRecords;
   pipelineFiles?: PipelineFiles;
   trials?: NodeTrials;

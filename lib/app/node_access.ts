@@ -2,7 +2,7 @@
 import { join } from "@std/path";
 import { AuditLog } from "../base/audit/mod.ts";
 import { Authenticator } from "../base/auth/mod.ts";
-import { FatalError, messageOf } from "../base/mod.ts";
+import { createProblem, FatalError, messageOf, type Problem } from "../base/mod.ts";
 import { randomHex, systemClock, systemTimers } from "../base/system.ts";
 import type { Config } from "../base/config/mod.ts";
 import {
@@ -27,6 +27,7 @@ const SECRET_BYTES = 32;
 const system = { clock: systemClock, timers: systemTimers };
 
 export type NodeAccess = {
+  readonly problems: () => readonly Problem[];
   readonly grpc: GrpcAccess;
   readonly http: HttpAccess;
   readonly httpTls: TlsServerOptions | undefined;
@@ -91,9 +92,13 @@ export function openNodeAccess(
   if (tls.raft !== undefined && tls.raft.ca === undefined && node.peers.length > 0) {
     openness.push("connections between nodes are not encrypted without a CA; set tls.raft_ca");
   }
-  const warnings = () => [...openness, ...credentials.warnings()];
-  for (const warning of warnings()) logger.warn(warning);
+  const problems = (): Problem[] => [
+    ...openness.map((text) => createProblem("open_access", { text })),
+    ...credentials.problems(),
+  ];
+  for (const { text } of problems()) logger.warn(text);
   return {
+    problems,
     grpc: {
       authenticator,
       audit,
@@ -102,7 +107,6 @@ export function openNodeAccess(
         protocols: ["h2"],
         requiresCertificate: true,
       }),
-      warnings,
       isInsecure: security.openAddresses.length > 0,
     },
     http: {

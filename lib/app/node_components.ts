@@ -1,6 +1,6 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, join, resolve } from "@std/path";
-import { type FatalError, MIB, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
+import { type FatalError, MIB, type Problem, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
 import { readThreadTimes } from "../base/thread/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
@@ -22,6 +22,7 @@ import {
   Dispatcher,
   findMissingRecords,
   handOverHistory,
+  Notifier,
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
@@ -153,8 +154,9 @@ export async function start(
     askClock: (peer) => plane.askClock(peer),
   });
   metrics.attach({ clocks });
-  const warnings = (): string[] => [
-    ...access.grpc.warnings(),
+  const findOwnProblems = (): Problem[] => [
+    ...access.problems(),
+    ...components.notifier?.problems ?? [],
     ...warnOfClocks(nodeId, clocks.offsets),
     ...warnOfFutureTokens(plane.localState, systemClock.wall()),
     ...warnOfStateSize(plane.localState, config.limits.maxStateBytes),
@@ -239,7 +241,12 @@ export async function start(
     plane,
     history: new History(nodeId, savedHistory),
     files: historyFiles,
-    takeReadings: () => takeReadings(stats),
+    takeReadings: () => {
+      // Both visit every pipeline, so they share one sample.
+      const pipelines = stats.all();
+      void components.clusterRecords?.localProblems.keepLosses(pipelines);
+      return takeReadings(pipelines);
+    },
   });
   const httpUrl = httpUrlOf(config, components);
   const clusterRecords = new ClusterRecords({
@@ -252,10 +259,29 @@ export async function start(
     stats,
     history,
     manifestFileOf: (id) => components.pipelineFiles?.fileOf(id),
-    readUsage: async () => ({ version, httpUrl, ...await readNodeUsage(node.dataDir) }),
-  });
+    findOldestUnfinished: () => components.sources?.findOldestUnfinished() ?? new Map(),
+    readUsage: async () => ({
+      version,
+      httpUrl,
+      problems: findOwnProblems(),
+      sendsAlerts: config.alerts.url !== undefined,
+      ...await readNodeUsage(node.dataDir),
+    }),
+  }, config.alerts.afterMs);
   components.clusterRecords = clusterRecords;
-  const { offsets } = clusterRecords;
+  const { offsets, problems } = clusterRecords;
+  const { clusterId = "", isWorker } = dir.identity.get();
+  const listProblems = async (): Promise<readonly Problem[]> => (await problems.survey()).problems;
+  if (!isWorker) metrics.attach({ problems: { clusterId, listProblems } });
+  components.notifier = new Notifier({
+    ...system,
+    ...config.alerts,
+    plane,
+    nodeId,
+    clusterId,
+    listProblems,
+    logger,
+  });
   components.stopDeletingOffsets = deleteAbandonedOffsets({
     ...system,
     nodeId,
@@ -277,6 +303,7 @@ export async function start(
     hasLeader: () => components.node?.hasLeader === true,
     intake: components.records.pushes,
     progress: clusterRecords.progress,
+    problems,
     deadRecords: clusterRecords.deadLetters,
     search: clusterRecords.search,
     taps: clusterRecords,
@@ -286,7 +313,7 @@ export async function start(
     cleanUpSource: (id, stage) => cleanUpSource({ ...system, stepAccess, logger }, id, stage),
     removeNode: (id, force, options) => clusterRecords.removal.remove(id, force, options),
     backups: dir.backups,
-    access: { ...access.grpc, warnings },
+    access: access.grpc,
     observer: metrics.grpc,
     metrics: () => metrics.values(),
     admission,
@@ -354,6 +381,7 @@ async function stopDelivery(components: Components): Promise<void> {
     components.grpc?.stop(STOP_GRACE_MS),
     components.posts?.stop(STOP_GRACE_MS, systemTimers),
   ]);
+  await components.clusterRecords?.keepLosses();
   await components.sources?.stop();
   await components.dispatcher?.stop(STOP_GRACE_MS);
   const { dir, node, history } = components;
@@ -366,6 +394,7 @@ async function stopDelivery(components: Components): Promise<void> {
 
 export async function stop(components: Components, logger: Logger): Promise<void> {
   const { dir, node, records } = components;
+  components.notifier?.stop();
   if (dir?.identity.get().isWorker && node && records) {
     const options = {
       ...system,

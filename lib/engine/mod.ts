@@ -34,7 +34,7 @@ export type {
   StageProblem,
   StageProgress,
 } from "./all_nodes/pipeline_progress.ts";
-export { findMissingRecords, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
+export { findMissingRecords, lagOf, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
 export { handOverHistory } from "./all_nodes/history_hand_over.ts";
 export { Balancer } from "./balance/balancer.ts";
 export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";
@@ -67,3 +67,8 @@ export { RecordRouter, type RecordRouterOptions } from "./record_router.ts";
 export { decodeBatch, type RecordBatch } from "./wire/record_batch.ts";
 export { decodeRecordId, encodeFullRecordId, encodeRecordId } from "../model/record/mod.ts";
 export { departWorker } from "./all_nodes/worker_departure.ts";
+export type { ClusterProblems } from "./all_nodes/cluster_problems.ts";
+export { findRepeats } from "./problems/pipeline_problems.ts";
+export { createAlertMessage } from "./alerts/alert_message.ts";
+export { callReceiver } from "./alerts/call_receiver.ts";
+export { Notifier } from "./alerts/notifier.ts";

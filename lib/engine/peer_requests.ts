@@ -82,9 +82,8 @@ const ROWS = {
   ...COPY_ROWS,
   push: row(PUSH, PUSH_RESULT),
   progress: row(c.fields<{ pipelineId: string }>(), c.json<PipelineProgress>()),
-  /** Without an id, of all pipelines. */
   summaries: row(
-    c.fields<{ pipelineId?: string | undefined }>(),
+    c.fields<all.SummaryRequest>(),
     c.json<readonly (readonly [pipelineId: string, PipelineSummary])[]>(),
   ),
   usage: row(c.fields(), c.json<all.NodeUsage>()),

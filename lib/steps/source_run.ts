@@ -48,4 +48,6 @@ export interface Progress {
   flush?(): void;
   /** Keeps the partition from moving for balance while `condition` holds: a new run would repeat records. */
   stayWhile?(condition: () => boolean): void;
+  /** Says since when the next records have been in the source, for the lag. By default, their event time counts. */
+  setWaitingSince?(wallMs: number): void;
 }

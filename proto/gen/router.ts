@@ -220,6 +220,14 @@ import type {
   ListPipelinesResponse__Output as _conveyor_etl_router_ListPipelinesResponse__Output,
 } from "./conveyor_etl/router/ListPipelinesResponse.ts";
 import type {
+  ListProblemsRequest as _conveyor_etl_router_ListProblemsRequest,
+  ListProblemsRequest__Output as _conveyor_etl_router_ListProblemsRequest__Output,
+} from "./conveyor_etl/router/ListProblemsRequest.ts";
+import type {
+  ListProblemsResponse as _conveyor_etl_router_ListProblemsResponse,
+  ListProblemsResponse__Output as _conveyor_etl_router_ListProblemsResponse__Output,
+} from "./conveyor_etl/router/ListProblemsResponse.ts";
+import type {
   ListWaitingRecordsRequest as _conveyor_etl_router_ListWaitingRecordsRequest,
   ListWaitingRecordsRequest__Output as _conveyor_etl_router_ListWaitingRecordsRequest__Output,
 } from "./conveyor_etl/router/ListWaitingRecordsRequest.ts";
@@ -260,6 +268,10 @@ import type {
   PausePipelineResponse__Output as _conveyor_etl_router_PausePipelineResponse__Output,
 } from "./conveyor_etl/router/PausePipelineResponse.ts";
 import type {
+  PipelineAlerts as _conveyor_etl_router_PipelineAlerts,
+  PipelineAlerts__Output as _conveyor_etl_router_PipelineAlerts__Output,
+} from "./conveyor_etl/router/PipelineAlerts.ts";
+import type {
   PipelineConfig as _conveyor_etl_router_PipelineConfig,
   PipelineConfig__Output as _conveyor_etl_router_PipelineConfig__Output,
 } from "./conveyor_etl/router/PipelineConfig.ts";
@@ -271,6 +283,10 @@ import type {
   PipelineSummary as _conveyor_etl_router_PipelineSummary,
   PipelineSummary__Output as _conveyor_etl_router_PipelineSummary__Output,
 } from "./conveyor_etl/router/PipelineSummary.ts";
+import type {
+  Problem as _conveyor_etl_router_Problem,
+  Problem__Output as _conveyor_etl_router_Problem__Output,
+} from "./conveyor_etl/router/Problem.ts";
 import type {
   Rejection as _conveyor_etl_router_Rejection,
   Rejection__Output as _conveyor_etl_router_Rejection__Output,
@@ -615,6 +631,14 @@ export interface ProtoGrpcType {
         _conveyor_etl_router_ListPipelinesResponse,
         _conveyor_etl_router_ListPipelinesResponse__Output
       >;
+      ListProblemsRequest: MessageTypeDefinition<
+        _conveyor_etl_router_ListProblemsRequest,
+        _conveyor_etl_router_ListProblemsRequest__Output
+      >;
+      ListProblemsResponse: MessageTypeDefinition<
+        _conveyor_etl_router_ListProblemsResponse,
+        _conveyor_etl_router_ListProblemsResponse__Output
+      >;
       ListWaitingRecordsRequest: MessageTypeDefinition<
         _conveyor_etl_router_ListWaitingRecordsRequest,
         _conveyor_etl_router_ListWaitingRecordsRequest__Output
@@ -658,6 +682,10 @@ export interface ProtoGrpcType {
         _conveyor_etl_router_PausePipelineResponse,
         _conveyor_etl_router_PausePipelineResponse__Output
       >;
+      PipelineAlerts: MessageTypeDefinition<
+        _conveyor_etl_router_PipelineAlerts,
+        _conveyor_etl_router_PipelineAlerts__Output
+      >;
       PipelineConfig: MessageTypeDefinition<
         _conveyor_etl_router_PipelineConfig,
         _conveyor_etl_router_PipelineConfig__Output
@@ -669,6 +697,10 @@ export interface ProtoGrpcType {
       PipelineSummary: MessageTypeDefinition<
         _conveyor_etl_router_PipelineSummary,
         _conveyor_etl_router_PipelineSummary__Output
+      >;
+      Problem: MessageTypeDefinition<
+        _conveyor_etl_router_Problem,
+        _conveyor_etl_router_Problem__Output
       >;
       Rejection: MessageTypeDefinition<
         _conveyor_etl_router_Rejection,

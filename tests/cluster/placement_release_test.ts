@@ -27,7 +27,7 @@ function expectShares(cluster: TestCluster, shares: readonly number[]): Promise<
 
 function expectWarning(cluster: TestCluster, pattern: RegExp): Promise<void> {
   return retry(`status says ${pattern}`, async () => {
-    assert.match((await cluster.node(1).status())?.warnings.join("\n") ?? "", pattern);
+    assert.match((await cli(cluster.node(1), "status")).stdout, pattern);
   });
 }
 
@@ -71,9 +71,9 @@ Deno.test("workers with an old or a missing secret keep no pipeline, and are nam
     const old = await cluster.createWorker().start({ env: { AUTH: "old" } });
     await expectShares(cluster, [0, 3]);
     for (const n of range(2, 5)) await post(voter, n, { name: "hook" });
-    await expectWarning(cluster, /is blocked: .*401.* \(on node 1000001\)/);
+    await expectWarning(cluster, /node 1000001: .*401.*stage_blocked/);
     await expectShares(cluster, [3, 0]);
-    await expectWarning(cluster, /node 1000001 cannot run pipeline \w+ \(and 2 more\): .*401/);
+    await expectWarning(cluster, /(node 1000001: .*401.*node_unfit\)\n.*){3}/);
     await receiver.expect("hook", 5);
     assert.deepEqual(receiver.numbers("hook"), range(1, 5));
     await old.stop();
@@ -83,7 +83,7 @@ Deno.test("workers with an old or a missing secret keep no pipeline, and are nam
     await post(without, 1, { name: "hook-2" });
     await receiver.expect("hook-2", 1);
     for (const name of ["a", "b", "c", "d"]) await expectFlow(receiver, name);
-    await expectWarning(cluster, /node 1000002 cannot run pipeline \w+ \(and 5 more\): .*AUTH/);
+    await expectWarning(cluster, /(node 1000002: .*AUTH.*node_unfit\)\n.*){6}/);
 
     await cluster.createWorker().start({ env: { AUTH: "new" } });
     await expectShares(cluster, [0, 0, 6]);
@@ -106,7 +106,7 @@ Deno.test("a worker that keeps crashing waits for work, also with a new id, unti
       await expectWorkers(cluster, []);
       await worker.start();
     }
-    await expectWarning(cluster, /node 1000003 has crashed 2 times in a row/);
+    await expectWarning(cluster, /node 1000003: has crashed 2 times in a row/);
     await applyPipelines(cluster, receiver, { c: counter(1) });
     await expectShares(cluster, [3, 0]);
     await worker.stop();

@@ -114,5 +114,6 @@ export function pipelineConfig(id: string): PipelineConfig {
     max_buffered_records: "1000000000",
     node_id: "1",
     when_full: "WHEN_FULL_PAUSE",
+    alerts: null,
   };
 }

@@ -9,6 +9,7 @@ import { Snapshots } from "./backups/snapshots.ts";
 import { addCheckpointService, type OffsetChanges } from "./checkpoints/checkpoint_service.ts";
 import { addMembers, type RemoveNode } from "./cluster/members.ts";
 import { addClusterStatus } from "./cluster/cluster_status.ts";
+import { addListProblems } from "./cluster/problems.ts";
 import { addGetMetrics } from "./cluster/metrics.ts";
 import { addHistory, type HistoryAccess } from "./pipelines/history.ts";
 import { addCutover } from "./cutover.ts";
@@ -64,6 +65,7 @@ export function registerServices(
   addServiceRegistry(methods, protos.registry, context, intake);
   addCheckpointService(methods, protos.checkpoint, context, dependencies);
   addClusterStatus(methods, protos.admin, context, dependencies.version, access);
+  addListProblems(methods, protos.admin, context);
   addMembers(methods, protos.admin, context, dependencies.removeNode);
   addPipelineAdmin(methods, protos.admin, context, dependencies.offsets);
   addPipelineSummaries(methods, protos.admin, context);

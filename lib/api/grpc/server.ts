@@ -82,6 +82,7 @@ export type GrpcServerOptions = {
   /** For GetMetrics. */
   readonly metrics?: MetricValues;
   readonly progress?: PipelineProgress;
+  readonly problems?: HandlerContext["problems"];
   readonly mirrors?: HandlerContext["mirrors"];
   readonly cleanUpSource?: HandlerContext["cleanUpSource"];
   /** Without it, every client has full access. */
@@ -228,6 +229,7 @@ function handlerContext(options: GrpcServerOptions): HandlerContext {
   const { cleanUpSource, mirrors } = options;
   return {
     ...node,
+    problems: options.problems,
     admission,
     guard,
     audit,

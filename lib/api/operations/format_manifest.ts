@@ -88,6 +88,7 @@ function documentsOf(config: PipelineConfig__Output): Value[] {
     maxBufferedRecords: Number(config.max_buffered_records) || undefined,
     node: Number(config.node_id) || undefined,
     whenFull: config.when_full === "WHEN_FULL_DEAD_LETTER" ? "dead_letter" : undefined,
+    alerts: alertsOf(config),
     ...(deadLetter !== null && deadLetterOptions(deadLetter)),
   }, {
     labels: Object.keys(metadata).length === 0 ? undefined : metadata,
@@ -224,4 +225,14 @@ function valueOf(text: string): unknown {
 
 function withoutUndefined(value: Value): Value {
   return JSON.parse(JSON.stringify(value));
+}
+
+function alertsOf({ alerts }: PipelineConfig__Output): Record<string, string> | undefined {
+  if (!alerts) return undefined;
+  const silenceMs = Number(alerts.silence_ms);
+  const lagMs = Number(alerts.lag_ms);
+  return {
+    ...silenceMs > 0 && { silence: formatDuration(silenceMs) },
+    ...lagMs > 0 && { lag: formatDuration(lagMs) },
+  };
 }

@@ -111,6 +111,7 @@ const ADMIN: Permissions<"admin"> = {
   // A limited token sees only its pipelines.
   ListPipelines: allow([...READERS, "sidecar"]),
   ListPipelineSummaries: allow(READERS),
+  ListProblems: allow(READERS),
   GetPipelineHistory: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
   GetClusterStatus: allow(EVERYONE),
   GetMetrics: allow(READERS),

@@ -329,3 +329,10 @@ function noNodeAvailable(failures: readonly string[]): string {
   if (failures.length === 1) return `no node available: ${first}; ${hint}`;
   return [`no node available; ${hint}:`, ...failures.map((failure) => `  ${failure}`)].join("\n");
 }
+
+/** For a call that only adds to an output: an older node lacks it, and some roles may not make it. */
+export function ignoreMissingCall(error: unknown): undefined {
+  const isMissing = error instanceof CallError &&
+    (error.code === Code.UNIMPLEMENTED || error.code === Code.PERMISSION_DENIED);
+  if (!isMissing) throw error;
+}

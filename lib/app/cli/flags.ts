@@ -42,6 +42,7 @@ export type FlagName =
   | "repair"
   | "reason"
   | "where"
+  | "check"
   | "rejects"
   | "replay"
   | "role"
@@ -154,6 +155,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     name: "from-start",
     help: "Forget what --data-dir has of these pipelines, and read everything again",
   },
+  check: { name: "check", help: "Exit with 1 if there is a problem other than advice" },
   where: {
     name: "where",
     value: "EXPRESSION",

@@ -1,3 +1,4 @@
+import { parseDuration } from "../mod.ts";
 import { type NodeId, nodeId } from "../mod.ts";
 import { type Address, publicHostOf } from "./address.ts";
 import type { Network } from "./network.ts";
@@ -105,6 +106,11 @@ export type Config = {
     readonly groupOffsetsMs: number;
     readonly expiredTokensMs: number;
   };
+  readonly alerts: {
+    readonly url: string | undefined;
+    readonly afterMs: number;
+    readonly heartbeatUrl: string | undefined;
+  };
   readonly log: { readonly level: LogLevel; readonly format: LogFormat };
 };
 
@@ -123,6 +129,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     steps,
     limits,
     retention,
+    alerts,
     log,
   } = settings;
   const ownAddr = node.raft_advertise_addr ?? node.raft_addr;
@@ -193,6 +200,11 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     limits: {
       maxStateBytes: limits.max_state_bytes,
       memoryThreshold: limits.memory_threshold,
+    },
+    alerts: {
+      url: alerts.url || undefined,
+      afterMs: parseDuration(alerts.after),
+      heartbeatUrl: alerts.heartbeat_url || undefined,
     },
     retention: {
       filesMs: retention.files_secs * 1_000,

@@ -20,6 +20,7 @@ export const CONFIG_LIMITS = {
   maxUnreadBytes: { min: 1_048_576, max: 17_179_869_184 },
   maxStateBytes: { min: 1_048_576, max: 1_099_511_627_776 },
   /** Up to ten years. */
+  alertsAfterMs: { min: 1_000, max: 86_400_000 },
   retentionSecs: { min: 0, max: 315_360_000 },
   memoryThreshold: { above: 0, max: 1 },
   sidecarHeartbeatIntervalSecs: { min: 1, max: 600 },

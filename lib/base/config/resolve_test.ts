@@ -68,6 +68,7 @@ Deno.test("only the node id is required", () => {
     sidecars: { heartbeatIntervalSecs: 10 },
     limits: { maxStateBytes: 1_073_741_824, memoryThreshold: 0.85 },
     retention: { filesMs: 604_800_000, groupOffsetsMs: 0, expiredTokensMs: 604_800_000 },
+    alerts: { url: undefined, afterMs: 60_000, heartbeatUrl: undefined },
     log: { level: "info", format: "text" },
   });
 });

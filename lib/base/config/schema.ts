@@ -3,6 +3,7 @@
  * config/router.yaml and docs/configuration.md are generated from it.
  */
 import * as z from "zod";
+import { formatDuration, parseDuration, PROBLEM_LIMITS } from "../mod.ts";
 import { type Address, isUnspecified, parseAddress } from "./address.ts";
 import { CONFIG_LIMITS } from "./limits.ts";
 import { type Network, parseNetwork } from "./network.ts";
@@ -427,6 +428,38 @@ const retention = z.strictObject({
   }),
 }).describe("Removal of unused state. 0 keeps it.");
 
+const webhookUrl = (): z.ZodString =>
+  allows(
+    z.string().refine((it) => it === "" || /^https?:$/.test(URL.parse(it)?.protocol ?? "")),
+    "empty, or a URL with http:// or https://",
+  );
+
+const duration = ({ min, max }: Range): z.ZodString =>
+  allows(
+    z.string().refine((it) => parseDuration(it) >= min && parseDuration(it) <= max),
+    `a time with its unit, from ${formatDuration(min)} to ${formatDuration(max)}`,
+  );
+
+const alerts = z.strictObject({
+  url: webhookUrl().default("").meta({
+    description: "URL that gets a POST when a problem has lasted alerts.after, and when it ends",
+    details:
+      "An incoming webhook of Slack or Mattermost shows the message. A job posts if it fails.",
+    isSecret: true,
+  }),
+  after: duration(CONFIG_LIMITS.alertsAfterMs).default(formatDuration(PROBLEM_LIMITS.afterMs)).meta(
+    {
+      description: "Time for which a problem must last before it is announced",
+      details: "It should be longer than the restart of a node.",
+    },
+  ),
+  heartbeat_url: webhookUrl().default("").meta({
+    description: "URL that the leader requests once per alerts.after",
+    details: "Its receiver should raise an alarm when the requests stop.",
+    isSecret: true,
+  }),
+}).describe("Notifications of problems. Give all nodes the same values.");
+
 const log = z.strictObject({
   level: oneOf(["debug", "info", "warn", "error"]).default("info").meta({
     description: "Minimum level of log messages",
@@ -448,6 +481,7 @@ export const configSchema = z.strictObject({
   steps,
   limits,
   retention,
+  alerts,
   log,
 }).superRefine((settings, { issues }) => {
   const report = (path: string, message: string) =>

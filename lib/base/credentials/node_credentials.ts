@@ -1,4 +1,4 @@
-import type { Clock, Millis } from "../mod.ts";
+import { type Clock, createProblem, type Millis, type Problem } from "../mod.ts";
 import { openAdminToken } from "./admin_token.ts";
 import {
   type CertificateFiles,
@@ -24,10 +24,8 @@ export type NodeCredentials = {
     readonly [Port in keyof NodeCredentialFiles["tls"]]: Reloaded<Certificates> | undefined;
   };
   readonly adminTokenHash: Reloaded<string> | undefined;
-  /** Why clients or other nodes refuse the certificates. */
-  problems(): string[];
-  /** The problems, and messages about certificates that expire. */
-  warnings(): string[];
+  /** Certificates that clients or other nodes refuse, and those that expire. */
+  problems(): Problem[];
   /** The earliest expiry in the chain of each port with TLS. */
   expiries(): (readonly [port: string, expiresAt: Millis])[];
   stop(): void;
@@ -53,22 +51,24 @@ export function openNodeCredentials(
     ...new Set(ports.flatMap(({ port, one }) => problemsOf(one.current, port, hasPeers))),
   ];
   let problems = findProblems();
-  const warnings = () => {
+  const listProblems = (): Problem[] => {
     const now = options.clock.wall();
     const expiring = ports.flatMap(({ one }) => expiryWarning(one.current, now) ?? []);
-    return [...problems, ...new Set(expiring)];
+    return [
+      ...problems.map((text) => createProblem("certificate_invalid", { text })),
+      ...Array.from(new Set(expiring), (text) => createProblem("certificate_expiring", { text })),
+    ];
   };
   for (const one of opened.values()) {
     one.onChange(() => {
       problems = findProblems();
-      for (const warning of warnings()) options.logger.warn(warning);
+      for (const { text } of listProblems()) options.logger.warn(text);
     });
   }
   return {
     tls: certificates,
     adminTokenHash,
-    problems: () => problems,
-    warnings,
+    problems: listProblems,
     expiries: () => ports.map(({ port, one }) => [port, one.current.expiresAt]),
     stop() {
       for (const one of opened.values()) one.stop();

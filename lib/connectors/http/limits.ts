@@ -27,6 +27,8 @@ export const HTTP_STEP_LIMITS = {
   signatureAgeMs: 300_000,
   /** Time without a refused request, after which the warning about them ends. */
   refusalShownMs: 3_600_000,
+  /** A refusal is a problem for at least this time, although other requests are accepted. */
+  refusalRecentMs: 10_000,
   /** Time before its expiry at which an access token is renewed. */
   tokenMarginMs: 60_000,
   /** Time between requests for a token that fail. */

@@ -115,7 +115,7 @@ Files in a form are refused.
 
 Without \`token\` and \`signature\`, a node with authentication requires a token of the role \`source\` for the pipeline's id.
 
-Refused requests are a warning of the source, with their count and the last reason, until an hour passes without one.
+Refused requests are a [problem](../alerts.md), with their count and the last reason. It becomes advice once requests succeed again.
 
 The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two. A request that cannot be
 stored within ${
@@ -206,7 +206,9 @@ class Receiver {
   async receive(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     try {
       this.#authenticate(request);
-      return { status: 200, body: `${JSON.stringify(await this.#accept(request, signal))}\n` };
+      const ack = await this.#accept(request, signal);
+      this.refusals.onAccepted();
+      return { status: 200, body: `${JSON.stringify(ack)}\n` };
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       const { status, message, headers } = error;

@@ -77,6 +77,7 @@ export class Reader {
     const { name, oid, files } = facts;
     const encode = positionEncoder(this.polled.relation.columns, { name, oid, files });
     const metadata = metadataOf(facts);
+    const foundAt = this.context.clock.wall();
     for (let isAtEnd = false; !isAtEnd;) {
       const limit = this.#batchRows;
       // One row more shows whether the next batch starts with the same cursor, which it would skip.
@@ -87,6 +88,7 @@ export class Reader {
       const last = batch.at(-1);
       if (last === undefined) return;
       const shape = await this.polled.readShape();
+      this.run.progress?.setWaitingSince?.(timeOf(this.polled.relation, batch[0]) ?? foundAt);
       await this.run.push(batch.map(({ json, cursor, literals, shape: own = shape }) => ({
         shape: literals === undefined ? own : withLiterals(own, literals),
         sequence: ++this.#sequence,
@@ -131,6 +133,13 @@ export class Reader {
         "add a column to cursor that tells them apart",
     );
   }
+}
+
+/** Undefined unless the cursor is a time with a zone. */
+function timeOf({ clock }: Relation, row: PolledRow | undefined): number | undefined {
+  if (clock !== "instant" || row === undefined) return undefined;
+  const [first = ""]: Cursor = JSON.parse(row.cursor);
+  return /:\d\d(\.\d+)?(Z|[+-][\d:]+)$/.test(first) && Date.parse(first) || undefined;
 }
 
 function metadataOf({ table }: Facts): ReadonlyMap<string, string> | undefined {

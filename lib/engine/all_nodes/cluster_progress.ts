@@ -1,14 +1,15 @@
 import { DELIVERY_LIMITS, type NodeId } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
+import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
 import { countsDiskOf, findHeldPartitions, type ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Holder } from "../replication/core/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
+import { describeDeadLetters } from "../problems/local_problems.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { RequestOf, ResponseOf } from "../peer_requests.ts";
 import { countCopiedLetters } from "./copied_letters.ts";
 import type { Answers, MemberCalls } from "./member_calls.ts";
-import type { NodeUsage } from "./messages.ts";
+import type { NodeUsage, SummaryRequest } from "./messages.ts";
 import { findPipelineNodes, nameNodeInProgress, nameNodeInSummary } from "./pipeline_nodes.ts";
 import {
   type NodeCopies,
@@ -28,6 +29,7 @@ import {
   type MissingRecords,
   unlessReadAgain,
   withAwaitedNodes,
+  withNode,
 } from "./pipeline_summary.ts";
 import { findStrandedPartitions, type HeldPartition } from "./stranded_partitions.ts";
 
@@ -73,6 +75,11 @@ export type ClusterProgressOptions = {
   readonly nodeId: NodeId;
   readonly records: RecordRouter;
 };
+
+/** Includes the node that has returned the status. */
+export function findHealthyNodes({ nodeId, members }: ClusterStatus): ReadonlySet<NodeId> {
+  return new Set([nodeId, ...members.filter((it) => it.healthy).map((it) => it.nodeId)]);
+}
 
 function saysStarting(response: ResponseOf<"progress" | "summaries">): boolean {
   const reports = "stages" in response ? [response] : response.map(([, summary]) => summary);
@@ -254,33 +261,32 @@ export class ClusterProgress {
     return localMembers.filter(({ voter, worker }) => voter || worker).map(({ id }) => id);
   }
 
-  /** Versions and resources of the healthy nodes. */
-  async usage(): Promise<readonly NodeUsage[]> {
-    const { plane, nodeId } = this.options;
-    const { members } = await plane.status();
-    const healthy = members.filter((member) => member.healthy).map((member) => member.nodeId);
-    const { responses } = await this.calls.callAll("usage", {}, new Set([nodeId, ...healthy]));
-    return responses;
+  /** Versions and resources of these nodes; by default, of the healthy ones. */
+  async usage(nodeIds?: Iterable<NodeId>): Promise<readonly NodeUsage[]> {
+    const asked = nodeIds ?? findHealthyNodes(await this.options.plane.status());
+    return (await this.calls.callAll("usage", {}, asked)).responses;
   }
 
   /**
    * State of one or all pipelines that have, or had, records, without nodes that do not respond in time.
    */
-  async summaries(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport> {
+  async summaries(request?: SummaryRequest, nodeIds?: Iterable<NodeId>): Promise<SummaryReport> {
     const { plane, records } = this.options;
     const [answers, missing] = await this.#survey(
       "summaries",
-      { pipelineId },
+      request ?? {},
       nodeIds,
       (state, stranded) => findMissingRecords(state, records, stranded),
     );
     const summaries = new Map<string, PipelineSummary>();
     const { responses, responders, unreachable } = answers;
-    const all = this.#isAlone
-      ? responses.flat()
-      : responses.flatMap((own, i) =>
-        own.map(([id, it]) => [id, nameNodeInSummary(it, responders[i] as NodeId)] as const)
-      );
+    const all = responses.flatMap((own, i) =>
+      own.map(([id, sent]) => {
+        const sender = responders[i] as NodeId;
+        const summary = withNode(sent, sender);
+        return [id, this.#isAlone ? summary : nameNodeInSummary(summary, sender)] as const;
+      })
+    );
     const runs = await this.#findRunningHolders(all.map(([, summary]) => summary), answers);
     for (const [id, reported] of all) {
       const { reliances: _, isStarting: __, ...rest } = reported;
@@ -297,14 +303,18 @@ export class ClusterProgress {
     const { pipelines, finishedCounts } = plane.localState;
     for (const { spec: { id } } of absent.length === 0 ? [] : pipelines.values()) {
       const isKnown = copied.has(id) || finishedCounts.get(id) !== undefined;
-      if (isKnown && !summaries.has(id) && (pipelineId ?? id) === id) {
+      if (isKnown && !summaries.has(id) && (request?.pipelineId ?? id) === id) {
         summaries.set(id, EMPTY_SUMMARY);
       }
     }
     for (const [id, summary] of summaries) {
       const ledger = withAbsentNodes(summary.ledger, plane.localState, id, responders);
-      const dead = (copied.get(id) ?? []).reduce((sum, { count }) => sum + count, summary.dead);
-      summaries.set(id, { ...summary, ledger, dead });
+      const letters = copied.get(id) ?? [];
+      const dead = letters.reduce((sum, { count }) => sum + count, summary.dead);
+      const problems = (summary.problems ?? []).concat(
+        letters.map(({ stageId, count }) => describeDeadLetters(stageId, count)),
+      );
+      summaries.set(id, { ...summary, ledger, dead, problems });
     }
     return {
       summaries,

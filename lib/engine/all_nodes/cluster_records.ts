@@ -1,9 +1,11 @@
-import type { NodeId } from "../../base/mod.ts";
+import { type Millis, type NodeId, PROBLEM_LIMITS } from "../../base/mod.ts";
 import { mergeHistories, type PipelineHistory } from "../history/mod.ts";
 import { answerPeer } from "../peer_requests.ts";
 import type { TapFilter } from "../taps/tap.ts";
 import { ClusterDeadLetters } from "./cluster_dead_letters.ts";
 import { ClusterOffsets } from "./cluster_offsets.ts";
+import { LocalProblems } from "../problems/local_problems.ts";
+import { ClusterProblems } from "./cluster_problems.ts";
 import { ClusterProgress } from "./cluster_progress.ts";
 import { ClusterSearch } from "./cluster_search.ts";
 import { RestartReadiness } from "./restart_readiness.ts";
@@ -16,6 +18,8 @@ import { tapNodes } from "./tap_nodes.ts";
 /** Composes what concerns the records of all nodes, and answers the requests of other nodes. */
 export class ClusterRecords {
   readonly progress: ClusterProgress;
+  readonly problems: ClusterProblems;
+  readonly localProblems: LocalProblems;
   readonly copyRecovery: RestartReadiness;
   readonly deadLetters: ClusterDeadLetters;
   readonly search: ClusterSearch;
@@ -24,11 +28,17 @@ export class ClusterRecords {
   readonly #calls: MemberCalls;
   #tapCount = 0;
 
-  constructor(private readonly options: MemberRequestOptions) {
+  constructor(
+    private readonly options: MemberRequestOptions,
+    alertsAfterMs: Millis = PROBLEM_LIMITS.afterMs,
+  ) {
     const { plane, records } = options;
-    const handlers = new MemberRequestHandler(options).createHandlers();
+    const quietMs = PROBLEM_LIMITS.quietFactor * alertsAfterMs;
+    this.localProblems = new LocalProblems({ ...options, quietMs });
+    const handlers = new MemberRequestHandler(options, this.localProblems).createHandlers();
     const calls = this.#calls = new MemberCalls({ ...options, handlers });
     this.progress = new ClusterProgress(calls, options);
+    this.problems = new ClusterProblems(this.progress, { ...options, quietMs });
     this.copyRecovery = new RestartReadiness(this.progress, records);
     this.deadLetters = new ClusterDeadLetters(calls, records);
     this.search = new ClusterSearch(calls, options);
@@ -39,6 +49,11 @@ export class ClusterRecords {
       retire: (id, successors, options) => calls.call(id, "retire", { successors }, options),
     });
     plane.handleMemberCalls((request) => answerPeer(handlers, request));
+  }
+
+  /** Call it before a stop, which ends the reports of the steps. */
+  keepLosses(): Promise<void> {
+    return this.localProblems.keepLosses(this.options.stats.all());
   }
 
   /** The history of a pipeline on the nodes that respond, from a wall-clock time on. */

@@ -1,11 +1,11 @@
 import type { Reading } from "../history/mod.ts";
-import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
+import type { PipelineStats } from "../dispatch/pipeline_stats.ts";
 import { summarize } from "./pipeline_summary.ts";
 
 /** What the history samples of the pipelines on this node. */
-export function takeReadings(stats: PipelineStatsReader): ReadonlyMap<string, Reading> {
+export function takeReadings(pipelines: readonly PipelineStats[]): ReadonlyMap<string, Reading> {
   return new Map(
-    stats.all().map((pipeline) => {
+    pipelines.map((pipeline) => {
       const { ledger, oldestWaiting: lagMs, dead: deadLetters, blocked } = summarize(pipeline);
       return [pipeline.pipelineId, {
         ...ledger,

@@ -1,4 +1,10 @@
-import { type Clock, ConveyorError, type NodeId, type Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  ConveyorError,
+  type Millis,
+  type NodeId,
+  type Timers,
+} from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { LOAD_VERSION } from "../../cluster/state/mod.ts";
@@ -6,11 +12,12 @@ import type { Balancer } from "../balance/balancer.ts";
 import { readStage } from "../replication/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
 import type { PipelineStatsReader } from "../dispatch/pipeline_stats.ts";
+import type { LocalProblems } from "../problems/local_problems.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { DeadLetterSearch } from "../dead_letters/dead_letter_search.ts";
-import type { PeerHandlers } from "../peer_requests.ts";
+import type { PeerHandlers, ResponseOf } from "../peer_requests.ts";
 import { findWaitingRecords } from "./waiting_records.ts";
-import { decodeSelection, type NodeUsage } from "./messages.ts";
+import { decodeSelection, type NodeUsage, type SummaryRequest } from "./messages.ts";
 import type { RetireResponse } from "./node_removal.ts";
 import { waitForAdoptions } from "./pending_adoptions.ts";
 import type { NodeCopies, PipelineProgress } from "./pipeline_progress.ts";
@@ -25,6 +32,8 @@ export type MemberRequestOptions = {
   readonly balancer: Pick<Balancer, "handlers" | "countShare" | "load" | "problems">;
   readonly stats: PipelineStatsReader;
   readonly readUsage: () => Promise<Omit<NodeUsage, "nodeId" | "deadLetters">>;
+  /** The time that the oldest unfinished record of a built-in source has there, by pipeline. */
+  readonly findOldestUnfinished?: () => ReadonlyMap<string, Millis>;
   readonly history?: Pick<HistoryRecorder, "read" | "adopt">;
   readonly manifestFileOf?: (pipelineId: string) => string | undefined;
   readonly clock: Clock;
@@ -33,28 +42,27 @@ export type MemberRequestOptions = {
 
 /** Answers requests about the records of this node. */
 export class MemberRequestHandler {
-  constructor(private readonly options: MemberRequestOptions) {}
+  constructor(
+    private readonly options: MemberRequestOptions,
+    private readonly problems: LocalProblems,
+  ) {}
 
   createHandlers(): PeerHandlers {
-    const { records, dispatcher, nodeId, plane, stats, readUsage, clock, timers } = this.options;
+    const { records, dispatcher, nodeId, plane, readUsage, clock, timers } = this.options;
     const { deadLetters, partitions, copies } = records;
     return {
       ...copies.createHandlers(),
       ...this.options.balancer.handlers,
       push: (push) => records.pushes.acceptForwarded(push),
       progress: ({ pipelineId }) => this.#progress(pipelineId),
-      summaries: ({ pipelineId }) => {
-        const all = pipelineId === undefined ? stats.all() : [stats.of(pipelineId)];
-        const copiesOf = this.#readCopies(pipelineId);
-        return all.map((it) => [it.pipelineId, { ...summarize(it), ...copiesOf(it.pipelineId) }]);
-      },
+      summaries: (request) => this.#summaries(request),
       usage: async () => ({
         ...await readUsage(),
         nodeId,
         deadLetters: this.#deadLetterCount(),
         partitions: this.options.balancer.countShare(),
         ...plane.localState.featureVersion >= LOAD_VERSION &&
-          { load: this.options.balancer.load, problems: this.options.balancer.problems },
+          { load: this.options.balancer.load, placement: this.options.balancer.problems },
       }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),
@@ -144,6 +152,23 @@ export class MemberRequestHandler {
     const reliances = isEmpty ? undefined : this.options.records.copies.status.reliances();
     const isStarting = this.options.records.nodeStart.isStarting || undefined;
     return (pipelineId) => ({ reliances: reliances?.get(pipelineId), isStarting });
+  }
+
+  #summaries({ pipelineId: only, omitsIdle }: SummaryRequest): ResponseOf<"summaries"> {
+    const { stats, clock, findOldestUnfinished } = this.options;
+    const copiesOf = this.#readCopies(only);
+    const oldest = findOldestUnfinished?.();
+    const now = clock.wall();
+    return (only === undefined ? stats.all() : [stats.of(only)]).flatMap((pipeline) => {
+      const { pipelineId, ledger, onOneDisk, stages } = pipeline;
+      const problems = this.problems.find(pipeline);
+      const copies = copiesOf(pipelineId);
+      const logLags = stages.map(({ logLag }) => logLag?.ms ?? 0);
+      const sourceLag = Math.max(0, now - (oldest?.get(pipelineId) ?? now), ...logLags);
+      const isIdle = problems.length + ledger.waiting + onOneDisk + sourceLag === 0;
+      if (omitsIdle && isIdle && !copies.isStarting) return [];
+      return [[pipelineId, { ...summarize(pipeline), ...copies, problems, sourceLag }] as const];
+    });
   }
 
   #progress(pipelineId: string): PipelineProgress {

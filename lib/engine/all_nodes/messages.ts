@@ -3,14 +3,13 @@ import { Buffer } from "node:buffer";
 import type { Millis, NodeId } from "../../base/mod.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../../cluster/storage/mod.ts";
 import { decodeRecordId } from "../../model/record/mod.ts";
-import type { NodeProblems } from "../balance/messages.ts";
+import type { NodeReport } from "../problems/node_problems.ts";
 import type { DeadLetterFilter, DeadLetterRange } from "../dead_letters/dead_letter_manager.ts";
 import { RecordSelection, type SelectedRecord } from "../dead_letters/record_selection.ts";
 import type { SearchCounts } from "../search/record_search.ts";
 
 /** Version and resources of a node. */
-export type NodeUsage = {
-  readonly nodeId: NodeId;
+export type NodeUsage = NodeReport & {
   readonly version: string;
   /** Memory of the process. */
   readonly memoryBytes: number;
@@ -21,9 +20,8 @@ export type NodeUsage = {
   readonly deadLetters?: number | undefined;
   /** The node's share of the partitions that count for balance. Undefined from nodes that don't know the field. */
   readonly partitions?: number | undefined;
-  /** These two are undefined before `LOAD_VERSION`. A load of 1 is a whole core. */
+  /** Undefined before `LOAD_VERSION`. A load of 1 is a whole core. */
   readonly load?: number | undefined;
-  readonly problems?: NodeProblems | undefined;
   /** Undefined if it has none that other hosts can use, and from nodes that don't know the field. */
   readonly httpUrl?: string | undefined;
 };
@@ -93,3 +91,10 @@ export function decodeSelection(records: readonly EncodedRecord[] | null): Recor
     })),
   );
 }
+
+/** Without an id, it asks for all pipelines. Nodes before `PROBLEMS_VERSION` ignore `omitsIdle`. */
+export type SummaryRequest = {
+  readonly pipelineId?: string | undefined;
+  /** Leaves out the pipelines that have no records and no problems on the node. */
+  readonly omitsIdle?: true;
+};

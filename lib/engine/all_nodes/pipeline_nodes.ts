@@ -1,6 +1,11 @@
 /** Says where a pipeline runs, and on which node each of its problems is. */
 import type { NodeId } from "../../base/mod.ts";
-import { publicSourceOf } from "../../cluster/state/mod.ts";
+import {
+  internalSourceOf,
+  type Pipeline,
+  publicSourceOf,
+  type ReplicatedState,
+} from "../../cluster/state/mod.ts";
 import { findUsedPartitions } from "../balance/mobility.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type {
@@ -26,6 +31,18 @@ export function findPipelineNodes(
     }
   }
   return [...owners].sort((a, b) => a - b);
+}
+
+/** The owner of the first partition that has one. */
+export function findSourceOwner(state: ReplicatedState, { spec }: Pipeline): NodeId | undefined {
+  const sourceIds = spec.stages.filter(({ stageType }) => stageType === "source")
+    .flatMap(({ selector: { serviceName } }) => [internalSourceOf(serviceName), serviceName]);
+  for (const sourceId of sourceIds) {
+    for (const { ownership } of state.offsets.get(sourceId)?.values() ?? []) {
+      if (ownership?.owner !== undefined) return ownership.owner;
+    }
+  }
+  return undefined;
 }
 
 export function nameNodeInProgress(progress: PipelineProgress, id: NodeId): PipelineProgress {

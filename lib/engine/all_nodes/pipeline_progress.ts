@@ -1,4 +1,4 @@
-import type { Millis, NodeId } from "../../base/mod.ts";
+import type { Millis, NodeId, Problem } from "../../base/mod.ts";
 import type { LedgerCounts, ReplayCounts } from "../buffer/mod.ts";
 import type { ReplicatedState } from "../../cluster/state/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
@@ -50,6 +50,12 @@ export type PipelineSummary = NodeCopies & {
   readonly lastError?: StageProblem | undefined;
   /** Source stages that have read their input to the end. */
   readonly finishedSources?: readonly string[] | undefined;
+  /** Nodes before `PROBLEMS_VERSION` omit it. */
+  readonly problems?: readonly Problem[] | undefined;
+  /** The age that the oldest unfinished record has by the time of its source. */
+  readonly sourceLag?: Millis | undefined;
+  /** The node with the highest lag, if any has one. */
+  readonly slowestNode?: NodeId | undefined;
 };
 
 export const EMPTY_LEDGER: LedgerCounts = {

@@ -1,4 +1,4 @@
-import { type NodeId, nodeId } from "../../base/mod.ts";
+import { createProblem, type Millis, type NodeId, nodeId } from "../../base/mod.ts";
 import {
   findAwaitedNodes,
   findLostRecords,
@@ -8,6 +8,7 @@ import {
 } from "../../cluster/state/mod.ts";
 import { findStep } from "../catalog/mod.ts";
 import type { PipelineStats } from "../dispatch/pipeline_stats.ts";
+import { describeDeadLetters } from "../problems/local_problems.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { HeldPartition } from "./stranded_partitions.ts";
 import {
@@ -48,7 +49,31 @@ export function addSummaries(a: PipelineSummary, b: PipelineSummary): PipelineSu
     blocked: b.blocked === undefined ? a.blocked : earlier(a.blocked, b.blocked),
     lastError: b.lastError === undefined ? a.lastError : later(a.lastError, b.lastError),
     finishedSources: [...a.finishedSources ?? [], ...b.finishedSources ?? []],
+    problems: [...a.problems ?? [], ...b.problems ?? []],
+    sourceLag: Math.max(a.sourceLag ?? 0, b.sourceLag ?? 0),
+    slowestNode: (lagOf(b) > lagOf(a) ? b : a).slowestNode,
   };
+}
+
+/** The age of the oldest unfinished record, in the buffer or in the source. */
+export function lagOf(summary: PipelineSummary | undefined): Millis {
+  return Math.max(summary?.oldestWaiting ?? 0, summary?.sourceLag ?? 0);
+}
+
+/** Names the node that has sent the summary. An older node reports only a blocked stage and dead letters. */
+export function withNode(summary: PipelineSummary, nodeId: NodeId): PipelineSummary {
+  const slowestNode = lagOf(summary) > 0 ? nodeId : undefined;
+  if (summary.problems !== undefined) return { ...summary, slowestNode };
+  const { blocked, dead } = summary;
+  const problems = dead > 0 ? [{ ...describeDeadLetters(undefined, dead), nodeId }] : [];
+  if (blocked !== undefined) {
+    const { stageId, message: text, at } = blocked;
+    problems.push({
+      ...createProblem("stage_blocked", { stageId, text, since: at || undefined }),
+      nodeId,
+    });
+  }
+  return { ...summary, problems, slowestNode };
 }
 
 function earlier(a: StageProblem | undefined, b: StageProblem): StageProblem {

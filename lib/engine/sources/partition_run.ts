@@ -5,6 +5,7 @@ import {
   type Clock,
   ConveyorError,
   messageOf,
+  type Millis,
   type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
@@ -22,6 +23,7 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { toBatchYielding } from "./encode_read.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
+import { UnfinishedPushes } from "./unfinished_pushes.ts";
 import { openPosition } from "../catalog/mod.ts";
 
 export type PartitionRunOptions = {
@@ -64,6 +66,7 @@ export class PartitionRun {
   failure: string | undefined;
   readonly #abort = new AbortController();
   #skippedCount = 0;
+  #unfinished: UnfinishedPushes | undefined;
   #mustStay: (() => boolean) | undefined;
 
   /** `partition` is undefined for a source that runs on all nodes and has no position. */
@@ -85,6 +88,11 @@ export class PartitionRun {
   /** See `Progress.stayWhile`. */
   get mustStay(): boolean {
     return !this.hasEnded && this.#mustStay?.() === true;
+  }
+
+  /** Since when the oldest unfinished record has been in the source, if that is known. */
+  get oldestUnfinishedAt(): Millis | undefined {
+    return this.isOutdated ? undefined : this.#unfinished?.oldestAt;
   }
 
   /** Whether it was stopped, as by the end of its epoch. */
@@ -154,14 +162,19 @@ export class PartitionRun {
     const latest = router.positions.latest(partition);
     let sequence = latest?.sequence ?? 0n;
     let isRebased = false;
+    let waitingSince: Millis | undefined;
+    const unfinished = this.#unfinished = new UnfinishedPushes(() => partition.committedOffset);
     const push: Push = async (records) => {
       signal.throwIfAborted();
       if (records.length === 0) return { duplicateCount: 0 };
       this.hasRead = true;
+      const last = records.at(-1)?.sequence ?? sequence;
+      const since = waitingSince ?? records.at(0)?.eventTimeMs;
+      if (since !== undefined && since > 0) unfinished.add(last, since);
       const reading = { signal, seal, storesFirst: storesFirst(isRebased) };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);
-      sequence = records.at(-1)?.sequence ?? sequence;
+      sequence = last;
       if (duplicateCount > 0) router.onProgress(partition);
       onProgress();
       return { duplicateCount };
@@ -170,6 +183,7 @@ export class PartitionRun {
       usedUpTo: partition.nextNumber - 1n,
       rebase: () => void (isRebased = true),
       flush: this.options.flush,
+      setWaitingSince: (at) => waitingSince = at,
       stayWhile: (condition) => this.#mustStay = condition,
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(this.number);

@@ -27,6 +27,15 @@ export class PartitionRuns {
     return this.#runs.values().every(isOver);
   }
 
+  /** Infinity if no partition has an unfinished record with a time. */
+  get oldestUnfinishedAt(): number {
+    let oldest = Infinity;
+    for (const run of this.#runs.values()) {
+      oldest = Math.min(oldest, run.oldestUnfinishedAt ?? oldest);
+    }
+    return oldest;
+  }
+
   get failures(): string[] {
     return [...this.#runs.values()].flatMap(({ failure }) => failure ?? []);
   }

@@ -60,6 +60,17 @@ export class SourceManager {
     await Promise.all(this.#stopping.values());
   }
 
+  /** Since when the oldest unfinished record has been in its source, by pipeline. */
+  findOldestUnfinished(): ReadonlyMap<string, Millis> {
+    const oldest = new Map<string, Millis>();
+    for (
+      const { found: { pipelineId }, runs: { oldestUnfinishedAt: at } } of this.#sources.values()
+    ) {
+      if (at < (oldest.get(pipelineId) ?? Infinity)) oldest.set(pipelineId, at);
+    }
+    return oldest;
+  }
+
   /** The sources that run, by source id. */
   get running(): ReadonlyMap<string, Pick<RunningSource, "found" | "hasEnded" | "failures">> {
     return this.#sources;

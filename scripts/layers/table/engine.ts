@@ -93,14 +93,23 @@ export const ENGINE: Layers = {
         purpose: "Transforms of a pipeline on sample records, without a node",
         folders: ["wire", "routing", "services", "taps", "dispatch", "sources"],
       },
+      problems: {
+        purpose: "Decides what is a problem of a pipeline or node",
+        folders: ["balance", "dispatch"],
+      },
+      alerts: {
+        purpose: "Announces problems to `alerts.url`, and sends the heartbeat",
+        folders: ["problems"],
+      },
       all_nodes: {
-        purpose: "Statistics and dead letters of all nodes",
+        purpose: "Statistics, problems and dead letters of all nodes",
         folders: [
           "wire",
           "routing",
           "balance",
           "dead_letters",
           "dispatch",
+          "problems",
           "ownership",
           "replication/nodes",
           "replication/letters",

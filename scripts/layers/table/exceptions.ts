@@ -16,6 +16,7 @@ export const ENTRIES: readonly string[] = [
   "cluster/node/api.ts",
   // The gRPC method definitions without the server, for clients.
   "api/grpc/rpc/protos.ts",
+  "api/grpc/rpc/encoding/problem.ts",
   "api/grpc/standard/descriptor_set.ts",
   "api/grpc/standard/health_proto.ts",
   "api/grpc/pipelines/requests.ts",

@@ -10,8 +10,6 @@ export type GrpcAccess = {
   readonly createSecret: () => string;
   /** Without it, connections are not encrypted. */
   readonly tls: TlsServerOptions | undefined;
-  /** What GetClusterStatus warns about. */
-  readonly warnings: () => readonly string[];
   /** A port is open to other machines without authentication. */
   readonly isInsecure?: boolean;
 };

@@ -10,8 +10,8 @@ import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { findHeldPartitions } from "../../../cluster/state/mod.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
-import { findNodeWarnings } from "./node_warnings.ts";
-import { findPipelineWarnings, maySeeProblems } from "./pipeline_warnings.ts";
+import { selectVisible } from "./problems.ts";
+import { toStatusWarnings } from "./status_warnings.ts";
 
 const NODE_ROLES = {
   leader: "NODE_ROLE_LEADER",
@@ -30,16 +30,13 @@ export function addClusterStatus(
   { GetClusterStatus }: RouterAdminDefinition,
   context: HandlerContext,
   version: string,
-  node: { warnings(): readonly string[]; readonly isInsecure?: boolean } | undefined,
+  node: { readonly isInsecure?: boolean } | undefined,
 ): void {
-  const { plane, progress } = context;
+  const { plane } = context;
   methods.unary(GetClusterStatus, async (_, { access }): Promise<GetClusterStatusResponse> => {
-    const status = await plane.status();
+    const { status, usage, problems } = await context.problems?.survey() ??
+      { status: await plane.status(), usage: [], problems: [] };
     const healthy = new Set(status.members.filter((it) => it.healthy).map((it) => it.nodeId));
-    const [usage = [], problems] = await Promise.all([
-      progress.usage?.(),
-      findPipelineWarnings(context, access, new Set([status.nodeId, ...healthy])),
-    ]);
     const { ownedCounts, held, removedIds } = await plane.read((state) => ({
       removedIds: [...state.removedNodes.ids],
       ownedCounts: new Map(usage.map(({ nodeId }) => [nodeId, state.offsets.ownedCount(nodeId)])),
@@ -61,11 +58,11 @@ export function addClusterStatus(
       version,
       cluster_id: status.clusterId ?? "",
       feature_version: plane.localState.featureVersion,
-      warnings: [
-        ...node?.warnings() ?? [],
-        ...findNodeWarnings(usage, (id) => maySeeProblems(access) && access.mayUse(id)),
-        ...problems,
-      ],
+      warnings: toStatusWarnings(
+        selectVisible(problems, access),
+        status.nodeId,
+        status.members.length <= 1,
+      ),
       is_insecure: node?.isInsecure ?? false,
       held: held.slice(0, LISTED_HELD_PARTITIONS).map(toHeldPartition),
       next_node_id: Math.max(

@@ -6,8 +6,11 @@ import {
   internalSourceOf,
   type PartitionLoss,
   type Pipeline,
+  PROBLEMS_VERSION,
   type ReplicatedState,
+  withLosses,
 } from "../../../cluster/state/mod.ts";
+import type { CallOptions } from "../../../cluster/node/api.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
@@ -17,8 +20,9 @@ import { requireId } from "../rpc/validation.ts";
 export function addDismissNotices(
   methods: MethodRegistrar,
   { DismissNotices }: RouterAdminDefinition,
-  { plane }: HandlerContext,
+  context: HandlerContext,
 ): void {
+  const { plane } = context;
   methods.unary(DismissNotices, async (request, call) => {
     const pipelineId = requireId("pipeline_id", request.pipeline_id);
     const found = await plane.read((state) => {
@@ -43,8 +47,26 @@ export function addDismissNotices(
       await plane.propose({ type: "clear_lost", losses }, call);
     }
     const partitions = new Set(lost.map(({ sourceId, partition }) => `${partition} ${sourceId}`));
-    return { notices: dismissedCount, lost_partitions: partitions.size };
+    const ofSteps = await dismissLosses(context, pipelineId, call);
+    return { notices: dismissedCount + ofSteps, lost_partitions: partitions.size };
   });
+}
+
+/** Returns their number. A node stores a loss some seconds after it is listed, so the listed ones are stored first. */
+async function dismissLosses(
+  { plane, progress }: HandlerContext,
+  pipelineId: string,
+  options: CallOptions,
+): Promise<number> {
+  if (plane.localState.featureVersion < PROBLEMS_VERSION) return 0;
+  const summary = (await progress.summaries?.({ pipelineId }))?.summaries.get(pipelineId);
+  const problems = summary?.problems?.filter(({ effect }) => effect === "loss") ?? [];
+  const kept = withLosses(plane.localState.losses.get(pipelineId)?.kept ?? [], problems);
+  const count = kept.filter(({ isDismissed }) => !isDismissed).length;
+  if (count === 0) return 0;
+  await plane.propose({ type: "keep_losses", pipelineId, problems }, options);
+  await plane.propose({ type: "dismiss_losses", pipelineId }, options);
+  return count;
 }
 
 /** Only of built-in sources: other pipelines can share a service, which can also push its records again. */

@@ -1,5 +1,5 @@
 import type { Millis } from "../../../base/mod.ts";
-import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import { hasDeadLetterSink, type PipelineSpec } from "../../../model/pipeline/mod.ts";
 
 /** What is known of a stage or pipeline that had an error. Times are on the wall clock. */
 export type ErrorEffects = {
@@ -14,13 +14,11 @@ export type ErrorEffects = {
 
 /** An error is past when no record can still wait because of it, and none that it made is dead. */
 export function isErrorPast(
-  { deadLetter }: Pick<PipelineSpec, "deadLetter">,
+  spec: Pick<PipelineSpec, "deadLetter">,
   effects: ErrorEffects,
 ): boolean {
   const { errorAt, isBlocked, storedDeadLetters, deadRecords, waitingSince = Infinity } = effects;
   // Dead letters that went to a sink are in no store, although the error may go on.
-  const hasSink = deadLetter !== undefined &&
-    (deadLetter.serviceName !== "" || deadLetter.endpoint !== undefined);
-  const hasDeadLetters = storedDeadLetters > 0 || (hasSink && deadRecords > 0);
+  const hasDeadLetters = storedDeadLetters > 0 || (hasDeadLetterSink(spec) && deadRecords > 0);
   return !isBlocked && !hasDeadLetters && waitingSince > errorAt;
 }

@@ -61,6 +61,7 @@ export function toPipelineConfig(spec: PipelineSpec): PipelineConfig {
     max_buffered_records: spec.maxBufferedRecords,
     when_full: WHEN_FULL_TO_WIRE[spec.whenFull],
     node_id: spec.nodeId,
+    alerts: spec.alerts ? { silence_ms: spec.alerts.silenceMs, lag_ms: spec.alerts.lagMs } : null,
   };
 }
 

@@ -1,5 +1,10 @@
 import type { Millis } from "../../../base/mod.ts";
-import type { MissingRecords, PipelineSummary, StageProblem } from "../../../engine/mod.ts";
+import {
+  lagOf,
+  type MissingRecords,
+  type PipelineSummary,
+  type StageProblem,
+} from "../../../engine/mod.ts";
 import { getNotices, type Pipeline } from "../../../cluster/state/mod.ts";
 import type { ListPipelineSummariesResponse } from "../../../../proto/gen/conveyor_etl/router/ListPipelineSummariesResponse.ts";
 import type { PipelineSummary as WireSummary } from "../../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
@@ -7,6 +12,7 @@ import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/r
 import type { StageProblem as WireProblem } from "../../../../proto/gen/conveyor_etl/router/StageProblem.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
+import { toWireProblem } from "../rpc/encoding/problem.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
 import { isErrorPast } from "./past_errors.ts";
 
@@ -14,7 +20,7 @@ import { isErrorPast } from "./past_errors.ts";
 export function addPipelineSummaries(
   methods: MethodRegistrar,
   { ListPipelineSummaries }: RouterAdminDefinition,
-  { plane, clock, progress }: HandlerContext,
+  { plane, clock, progress, problems }: HandlerContext,
 ): void {
   methods.unary(
     ListPipelineSummaries,
@@ -22,7 +28,7 @@ export function addPipelineSummaries(
       const wallMs = clock.wall();
       const [pipelines, report] = await Promise.all([
         plane.read((state) => [...state.pipelines.values()], call.readOptions()),
-        progress.summaries?.(pipeline_id || undefined),
+        progress.summaries?.({ pipelineId: pipeline_id || undefined }),
       ]);
       return {
         pipelines: pipelines.filter(({ spec: { id } }) =>
@@ -31,9 +37,13 @@ export function addPipelineSummaries(
           .sort((a, b) => a.spec.id < b.spec.id ? -1 : 1)
           .map((pipeline) => {
             const { id } = pipeline.spec;
+            const lastRecordAt = plane.localState.lastRecordTimes.get(id);
             return {
               ...toSummary(pipeline, report?.summaries.get(id), report?.missing.get(id), wallMs),
               vanished_inputs: getNotices(plane.localState, id).count,
+              problems: (report && problems?.ofPipeline(pipeline, report))?.map(toWireProblem) ??
+                [],
+              last_record_at: lastRecordAt === undefined ? null : toTimestamp(lastRecordAt),
             };
           }),
         unreachable_nodes: [...report?.unreachable ?? []],
@@ -65,6 +75,7 @@ function toSummary(
       awaited_node: missing?.awaitedNode ?? 0,
     },
     oldest_waiting_ms: Math.round(summary?.oldestWaiting ?? 0),
+    lag_ms: Math.round(lagOf(summary)),
     records_dead: summary?.dead ?? 0,
     blocked: toProblem(summary?.blocked),
     last_error: toProblem(summary?.lastError),

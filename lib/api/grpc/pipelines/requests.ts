@@ -1,6 +1,7 @@
 /** Converts pipeline requests; throws `invalid_argument` that lists all errors. */
 import { type Endpoint, invalidArgument, PIPELINE_LIMITS } from "../../../base/mod.ts";
 import {
+  alertsField,
   type DeadLetterConfig,
   type Edge,
   type LoadBalance,
@@ -158,6 +159,7 @@ function parseSpec(errors: RequestErrors, config: PipelineConfig__Output): Pipel
     maxBufferedRecords: Number(config.max_buffered_records),
     whenFull: whenFull ?? PIPELINE_DEFAULTS.whenFull,
     nodeId: Number(config.node_id),
+    ...alertsField(Number(config.alerts?.silence_ms ?? 0), Number(config.alerts?.lag_ms ?? 0)),
   };
 }
 

@@ -1,5 +1,5 @@
 import { mapFigures, type Millis } from "../../../base/mod.ts";
-import type { StageProgress } from "../../../engine/mod.ts";
+import { findRepeats, type StageProgress } from "../../../engine/mod.ts";
 import { getPause, type Pipeline, type PipelineNotices } from "../../../cluster/state/mod.ts";
 import { stageWarnings } from "../../../engine/catalog/mod.ts";
 import type { Ledger } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts";
@@ -28,7 +28,7 @@ export function toPipelineStatus(
     const vanished = notices.listed.filter((it) => it.stageId === id).map((it) => it.message);
     const warnings = [
       ...vanished,
-      ...stage === firstSource ? describeRepeats(notices) : [],
+      ...stage === firstSource ? findRepeats(notices).map(({ text }) => text) : [],
       ...stageWarnings(spec, stage),
       ...progress.get(id)?.warnings ?? [],
     ];
@@ -61,16 +61,6 @@ export function toPipelineStatus(
     ledger: ledger === undefined ? null : toLedger(ledger),
     vanished_input: notices.count === 0 ? null : toVanishedInput(notices),
   };
-}
-
-function describeRepeats({ repeats }: PipelineNotices): string[] {
-  if (repeats === undefined || repeats.total === repeats.dismissed) return [];
-  const count = repeats.total - repeats.dismissed;
-  return [
-    `up to ${count} ${count === 1 ? "record is" : "records are"} delivered a second time: ` +
-    "a partition has moved, or its worker has stopped, before all its records were finished, last at " +
-    `${new Date(repeats.at).toISOString()}; "dismiss" clears this warning`,
-  ];
 }
 
 function toVanishedInput({ listed, count, lastNumber }: PipelineNotices): VanishedInput {

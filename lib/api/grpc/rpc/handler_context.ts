@@ -1,7 +1,7 @@
 import type { AuditRecorder } from "../../../base/audit/mod.ts";
 import type { Clock, Millis, NodeId, Timers } from "../../../base/mod.ts";
 import type {
-  NodeUsage,
+  ClusterProblems,
   PendingRecords,
   StageProgress,
   SummaryReport,
@@ -94,10 +94,8 @@ export interface PipelineProgress {
     readonly manifestFiles?: readonly string[];
     readonly nodeIds?: readonly number[];
   }>;
-  /** Versions and resources of the healthy nodes. */
-  usage?(): Promise<readonly NodeUsage[]>;
   /** State of pipelines with records: of all, or of one. */
-  summaries?(pipelineId?: string, nodeIds?: Iterable<NodeId>): Promise<SummaryReport>;
+  summaries?(request: { readonly pipelineId: string | undefined }): Promise<SummaryReport>;
   /** Records queued or in flight in a pipeline; 0 for an unknown pipeline. */
   pending(pipelineId: string): Promise<PendingRecords>;
   /** Records in flight at a registered service. */
@@ -128,6 +126,8 @@ export type HandlerContext = {
   /** Undefined if tracing is off. */
   readonly tracing?: Tracing | undefined;
   readonly progress: PipelineProgress;
+  /** Undefined for a server without record delivery. */
+  readonly problems?: Pick<ClusterProblems, "survey" | "ofPipeline"> | undefined;
   readonly mirrors?: Mirrors | undefined;
   /** For the built-in source of a deleted pipeline. Returns a warning if something stays. */
   readonly cleanUpSource?:

@@ -20,6 +20,7 @@ type DeadLetters = {
 };
 
 export const COMMANDS = {
+  listProblems: () => command("get", "problems"),
   listPipelines: () => command("get", "pipelines"),
   getPipeline: ({ id }: Pipeline) => command("describe", "pipeline", id),
   enablePipeline: ({ id }: Pipeline) => command("enable", "pipeline", id),

@@ -50,3 +50,4 @@ export type Group = z.output<typeof services.group>;
 export type PartitionOffset = z.output<typeof services.partitionOffset>;
 export type Checkpoint = Output<"GET /api/checkpoints">["checkpoints"][number];
 export type Watermark = Output<"GET /api/watermarks">["watermarks"][number];
+export type Problem = PipelineSummary["problems"][number];

@@ -13,6 +13,7 @@ import * as letters from "./schemas/dead_letters.ts";
 import { history } from "./schemas/history.ts";
 import * as manifests from "./schemas/manifests.ts";
 import { cutover, verification } from "./schemas/mirrors.ts";
+import { problem } from "./schemas/problems.ts";
 import * as pipelines from "./schemas/pipelines.ts";
 import * as services from "./schemas/services.ts";
 import { PERMISSIONS } from "../../table/mod.ts";
@@ -73,6 +74,14 @@ export const ROUTES = {
       body: z.unknown().describe("Body of the response"),
     }),
     isStream: true,
+  },
+  "GET /api/problems": {
+    summary: "List the problems of all nodes and pipelines",
+    roles: admin.ListProblems.roles,
+    input: none,
+    output: z.object({ problems: z.array(problem).describe("Grouped by code, the worst first") }),
+    command: COMMANDS.listProblems,
+    isWatchable: true,
   },
   "GET /api/pipelines": {
     summary: "List pipelines with their state",

@@ -79,3 +79,8 @@ export function formatUnreachable(nodes: readonly number[]): string {
     ? `Node ${nodes.join()} doesn't respond`
     : `Nodes ${nodes.join(", ")} don't respond`;
 }
+
+/** `posts_refused` becomes `Posts refused`. */
+export function formatCode(code: string): string {
+  return code.charAt(0).toUpperCase() + code.slice(1).replaceAll("_", " ");
+}

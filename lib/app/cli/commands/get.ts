@@ -8,6 +8,7 @@ import { getCluster } from "../resources/cluster.ts";
 import { getGroups } from "../resources/groups.ts";
 import { getOffsets } from "../resources/offsets.ts";
 import { getPipelines } from "../resources/pipelines.ts";
+import { getProblems } from "../resources/problems.ts";
 import type { ResourceLister } from "../resources/resource.ts";
 import { getServices } from "../resources/services.ts";
 import { getSidecars } from "../resources/sidecars.ts";
@@ -17,6 +18,7 @@ import { watchServices, watchSidecars } from "../resources/watches.ts";
 
 /** The resources without a row in the table of operations. */
 const LISTERS: Readonly<Record<string, ResourceLister>> = {
+  problems: getProblems,
   pipelines: getPipelines,
   services: getServices,
   sidecars: getSidecars,
@@ -56,7 +58,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const list = await withClient(
     invocation.servers,
     io,
-    (client) => listResources(client, names),
+    (client) => listResources(client, names, invocation.output === "table"),
   );
   printResult(io, invocation, invocation.output === "table" ? undefined : list.data, list.text);
   return EXIT.ok;

@@ -7,6 +7,7 @@ import {
   readPage,
   selectSection,
 } from "../../../api/manual/mod.ts";
+import { findCode } from "../../../base/mod.ts";
 import type { CliCommand, CommandHandler, Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import { DEFAULT_SEARCH_LIMIT } from "../flags.ts";
@@ -54,7 +55,8 @@ async function showTopic(
   style: TextStyle,
   commandNames: readonly string[],
 ): Promise<string[]> {
-  const words = args.flatMap((arg) => arg.split("#"));
+  const given = args.flatMap((arg) => arg.split("#"));
+  const words = findCode(given[0] ?? "") === undefined ? given : ["problems", ...given];
   const [name = CONTENTS, ...rest] = words;
   const topics = listTopics();
   const topic = findTopic(topics, name === "topics" ? CONTENTS : name);

@@ -4,7 +4,8 @@ import type { CliCommand } from "../command.ts";
 import { subcommandsOf } from "../operation_commands.ts";
 
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
-  pipelines: "stages and dead-letter service of each pipeline",
+  pipelines: "stages, records, lag and worst problem of each pipeline",
+  problems: "problems of all nodes and pipelines, with their remedies",
   services: "registered services with endpoint, health and partitions",
   sidecars: "sidecars with their services and assigned pipelines",
   groups: "consumer groups with the partitions of each member",
@@ -26,6 +27,7 @@ ${formatColumns(Object.entries(DESCRIPTIONS))}
 
 What NAME matches:
   pipelines, sidecars, groups  the id
+  problems                     the id of a pipeline, or a code
   services                     the id or the name
   offsets                      the id of a source, a pipeline or a consumer group
   checkpoints                  the id of a service or a pipeline
@@ -41,6 +43,7 @@ groups and offsets also list the offsets of consumer groups.`,
   flagHelp: { watch: "Print each change of services or sidecars; resumes on the next --server" },
   examples: [
     ["List all pipelines", "get pipelines"],
+    ["Show what is wrong", "get problems"],
     ["List the instances of a service", "get services mask"],
     ["Follow them, on any of three nodes", "get services mask --watch -s a:50051,b:50051,c:50051"],
     ["Show the committed offsets of a source, or of a pipeline", "get offsets orders"],

@@ -6,9 +6,10 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
     name: "status",
     summary: "Show the status of the cluster",
     arguments: [],
-    flags: ["watch", "interval", "output", "server"],
+    flags: ["check", "watch", "interval", "output", "server"],
     examples: [
       ["Show leader, health and nodes", "status"],
+      ["Fail if there is a problem", "status --check"],
       ["Refresh every second", "status --watch --interval 1"],
       ["Print the id of the leader", "status -o json | jq .leader_id"],
     ],

@@ -1,4 +1,4 @@
-/** Formats what `describe pipeline` and `get pipelines` show about records and stages. */
+/** Formats what `describe pipeline` shows about records and stages. */
 import type { HeldPartition__Output } from "../../../../proto/gen/conveyor_etl/router/HeldPartition.ts";
 import type { Ledger__Output } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts";
 import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
@@ -7,9 +7,6 @@ import type { StageStatus__Output } from "../../../../proto/gen/conveyor_etl/rou
 import { CLI_LIMITS, HELD_PARTITIONS_PER_SOURCE } from "../../../base/mod.ts";
 import { formatCount, formatTime } from "../output/format.ts";
 import { formatTable } from "../output/table.ts";
-
-/** UTF-16 units of an error message in a list of pipelines. */
-const MAX_LISTED_ERROR = 100;
 
 type StageEntry = readonly [stageId: string, status: StageStatus__Output];
 
@@ -135,40 +132,6 @@ function formatHeldPartition(
   return [source_id, String(partition), after_offset, records];
 }
 
-/** Missing records and the most urgent problem of a stage, in one line; "" if there is none. */
-export function summarizeProblems(status: PipelineStatus__Output): string {
-  const { ledger } = status;
-  const onOneDisk = Number(ledger?.on_one_disk ?? 0);
-  return [
-    ledger ? describeHold(ledger) : "",
-    ledger ? describeGaps(ledger) : "",
-    status.vanished_input ? "input has vanished" : "",
-    summarizeStages(status),
-    onOneDisk > 0 ? `${formatCount(onOneDisk, "record")} on one disk only` : "",
-  ].filter((problem) => problem !== "").join("; ");
-}
-
-function summarizeStages(status: PipelineStatus__Output): string {
-  const blocked = blockedStages(status);
-  const [first] = blocked;
-  if (first !== undefined) {
-    const [id, { blocked_by, blocked_since }] = first;
-    const others = blocked.length > 1 ? ` (and ${blocked.length - 1} more)` : "";
-    const since = blocked_since === null ? "" : ` since ${formatTime(blocked_since)}`;
-    return `${id} blocked${since}${others}: ${truncate(blocked_by)}`;
-  }
-  const failed = failedStages(status);
-  const current = failed.find(([, { last_error_is_past }]) => !last_error_is_past);
-  if (current !== undefined) return formatFailure(current);
-  const [id, warning] = warningsOf(status)[0] ?? [];
-  if (warning !== undefined) return `${id}: ${truncate(warning)}`;
-  return failed[0] === undefined ? "" : `past: ${formatFailure(failed[0])}`;
-}
-
-function formatFailure([id, { last_error, last_error_at }]: StageEntry): string {
-  return `${id} failed at ${formatTime(last_error_at)}: ${truncate(last_error)}`;
-}
-
 /** Whether all sources have read their input to its end, and no record waits. */
 export function isFinished(
   { stages }: PipelineConfig__Output,
@@ -214,11 +177,4 @@ type Time = StageStatus__Output["last_error_at"];
 
 function compareTimes(a: Time, b: Time): number {
   return Number(a?.seconds ?? 0) - Number(b?.seconds ?? 0) || (a?.nanos ?? 0) - (b?.nanos ?? 0);
-}
-
-/** Keeps the node at the end of a problem. */
-function truncate(text: string): string {
-  const [node = ""] = / \(on node \d+\)$/.exec(text) ?? [];
-  if (text.length - node.length <= MAX_LISTED_ERROR) return text;
-  return `${text.slice(0, MAX_LISTED_ERROR)}…${node}`;
 }

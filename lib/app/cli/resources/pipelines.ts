@@ -1,11 +1,16 @@
 import { mapConcurrently } from "../../../base/concurrency.ts";
 import type { PipelineConfig__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
-import type { PipelineStatus__Output } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import { CLI_LIMITS } from "../../../base/mod.ts";
 import type { ClusterClient } from "../client.ts";
-import { toPlainData } from "../output/format.ts";
+import { formatTime, toPlainData } from "../output/format.ts";
 import { formatTable } from "../output/table.ts";
-import { isFinished, summarizeProblems } from "../pipelines/pipeline_status.ts";
+import {
+  formatSummaryLag,
+  formatWorstProblem,
+  listSummaries,
+  type Summary,
+  toSummaryData,
+} from "../pipelines/pipeline_summaries.ts";
 import { findPipeline, listPipelines, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { isSelected, type ResourceList } from "./resource.ts";
 
@@ -14,74 +19,51 @@ const MAX_SHOWN_STAGES = 6;
 export async function getPipelines(
   client: ClusterClient,
   names: readonly string[],
+  isTable: boolean,
 ): Promise<ResourceList> {
   const pipelines = (await listPipelines(client)).filter(({ id }) => isSelected(names, id));
   const missing = names.find((name) => pipelines.every(({ id }) => id !== name));
   if (missing !== undefined) throw pipelineNotFound(missing);
-  if (pipelines.length > CLI_LIMITS.pipelineStatuses) {
-    const hint =
-      `${pipelines.length} pipelines; name up to ${CLI_LIMITS.pipelineStatuses} to see ` +
-      "their records and problems";
-    const text = () => `${formatPipelines(pipelines, [])}\n\n${hint}`;
-    return {
-      // A table does not need this conversion, which is slow for thousands of pipelines.
-      get data(): unknown {
-        return { pipelines: toPlainData(pipelines) };
-      },
-      text,
-    };
-  }
-  const statuses = await mapConcurrently(
-    CLI_LIMITS.concurrentCalls,
-    pipelines,
-    async ({ id }) => (await findPipeline(client, id))?.status ?? null,
-  );
-  const data = pipelines.map((pipeline, i) => ({ ...pipeline, status: statuses[i] ?? null }));
-  return {
-    data: { pipelines: toPlainData(data) },
-    text: () => formatPipelines(pipelines, statuses),
-  };
+  const summaries = await listSummaries(client, names.length === 1 ? names[0] : "");
+  const text = (): string => formatPipelines(pipelines, summaries);
+  if (isTable) return { data: undefined, text };
+  const data = await mapConcurrently(CLI_LIMITS.concurrentCalls, pipelines, async (pipeline) => {
+    // The status of the stages takes a call per pipeline.
+    const details = pipelines.length <= CLI_LIMITS.pipelineStatuses &&
+      { status: (await findPipeline(client, pipeline.id))?.status ?? null };
+    return { ...pipeline, ...details, ...toSummaryData(summaries.get(pipeline.id)) };
+  });
+  return { data: { pipelines: toPlainData(data) }, text };
 }
 
 function formatPipelines(
   pipelines: readonly PipelineConfig__Output[],
-  statuses: readonly (PipelineStatus__Output | null)[],
+  summaries: ReadonlyMap<string, Summary>,
 ): string {
-  const hasStatuses = statuses.length > 0;
   return formatTable(
-    [
-      ...["PIPELINE", "ENABLED", "STAGES", "DEAD LETTERS"],
-      ...(hasStatuses ? ["RECORDS", "PROBLEM"] : []),
-    ],
-    pipelines.map((pipeline, i) => {
-      const status = statuses[i] ?? null;
-      return [
-        pipeline.id,
-        pipeline.enabled ? "yes" : "no",
-        formatStages(pipeline),
-        pipeline.dead_letter?.service_name || "stored",
-        ...(hasStatuses
-          ? [formatRecords(pipeline, status), status ? summarizeProblems(status) : ""]
-          : []),
-      ];
-    }),
+    ["PIPELINE", "ENABLED", "STAGES", "DEAD LETTERS", "RECORDS", "LAST RECORD", "LAG", "PROBLEM"],
+    pipelines.map((pipeline) => [
+      pipeline.id,
+      pipeline.enabled ? "yes" : "no",
+      formatStages(pipeline),
+      pipeline.dead_letter?.service_name || "stored",
+      ...formatState(summaries.get(pipeline.id)),
+    ]),
     "no pipelines",
   );
 }
 
-/** For example `2 waiting, 3 dead`. */
-function formatRecords(
-  config: PipelineConfig__Output,
-  status: PipelineStatus__Output | null,
-): string {
-  const stages = Object.values(status?.stage_statuses ?? {});
-  const sum = (counts: readonly string[]) => counts.reduce((sum, count) => sum + Number(count), 0);
-  const { waiting, dead } = status?.ledger ?? {
-    waiting: sum(stages.map((stage) => stage.records_buffered)),
-    dead: sum(stages.map((stage) => stage.records_dead)),
-  };
-  const backlog = isFinished(config, status) ? "finished" : `${waiting} waiting`;
-  return Number(dead) === 0 ? backlog : `${backlog}, ${dead} dead`;
+function formatState(summary: Summary | undefined): string[] {
+  if (summary === undefined) return ["unknown"];
+  const { ledger, finished, last_record_at: lastRecordAt } = summary;
+  const { waiting = "0", dead = "0" } = ledger ?? {};
+  const backlog = finished ? "finished" : `${waiting} waiting`;
+  return [
+    dead === "0" ? backlog : `${backlog}, ${dead} dead`,
+    lastRecordAt === null ? "" : formatTime(lastRecordAt),
+    formatSummaryLag(summary),
+    formatWorstProblem(summary),
+  ];
 }
 
 /** Lists the stages of a short chain, and counts those of other pipelines. */

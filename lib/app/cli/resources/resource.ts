@@ -6,10 +6,11 @@ export type ResourceList = {
   readonly text: () => string;
 };
 
-/** Lists the resources of one kind. Without `names`, it lists all. */
+/** Lists the resources of one kind. Without `names`, it lists all. A table needs no `data`. */
 export type ResourceLister = (
   client: ClusterClient,
   names: readonly string[],
+  isTable: boolean,
 ) => Promise<ResourceList>;
 
 /** Whether a resource is selected by one of its names. */

@@ -39,7 +39,7 @@ export interface GetClusterStatusResponse {
    */
   "feature_version"?: number;
   /**
-   * What an operator should know about the called node, such as open access.
+   * What an operator should know about the called node, such as open access. ListProblems has more.
    */
   "warnings"?: (string)[];
   /**
@@ -81,7 +81,7 @@ export interface GetClusterStatusResponse__Output {
    */
   "feature_version": number;
   /**
-   * What an operator should know about the called node, such as open access.
+   * What an operator should know about the called node, such as open access. ListProblems has more.
    */
   "warnings": (string)[];
   /**

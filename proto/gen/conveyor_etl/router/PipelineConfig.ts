@@ -16,6 +16,10 @@ import type {
   WhenFull as _conveyor_etl_router_WhenFull,
   WhenFull__Output as _conveyor_etl_router_WhenFull__Output,
 } from "../../conveyor_etl/router/WhenFull.ts";
+import type {
+  PipelineAlerts as _conveyor_etl_router_PipelineAlerts,
+  PipelineAlerts__Output as _conveyor_etl_router_PipelineAlerts__Output,
+} from "../../conveyor_etl/router/PipelineAlerts.ts";
 import type { Long } from "@grpc/proto-loader";
 
 /**
@@ -47,6 +51,7 @@ export interface PipelineConfig {
    * 0: any node.
    */
   "node_id"?: number | string | Long;
+  "alerts"?: _conveyor_etl_router_PipelineAlerts | null;
 }
 
 /**
@@ -78,4 +83,5 @@ export interface PipelineConfig__Output {
    * 0: any node.
    */
   "node_id": string;
+  "alerts": _conveyor_etl_router_PipelineAlerts__Output | null;
 }

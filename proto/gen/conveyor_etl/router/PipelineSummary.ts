@@ -8,6 +8,14 @@ import type {
   StageProblem as _conveyor_etl_router_StageProblem,
   StageProblem__Output as _conveyor_etl_router_StageProblem__Output,
 } from "../../conveyor_etl/router/StageProblem.ts";
+import type {
+  Problem as _conveyor_etl_router_Problem,
+  Problem__Output as _conveyor_etl_router_Problem__Output,
+} from "../../conveyor_etl/router/Problem.ts";
+import type {
+  Timestamp as _google_protobuf_Timestamp,
+  Timestamp__Output as _google_protobuf_Timestamp__Output,
+} from "../../google/protobuf/Timestamp.ts";
 import type { Long } from "@grpc/proto-loader";
 
 export interface PipelineSummary {
@@ -60,6 +68,18 @@ export interface PipelineSummary {
    * Notices of input that vanished before it was read.
    */
   "vanished_inputs"?: number | string | Long;
+  /**
+   * Its part of ListProblems.
+   */
+  "problems"?: (_conveyor_etl_router_Problem)[];
+  /**
+   * When its last record was finished. Not set if that is unknown.
+   */
+  "last_record_at"?: _google_protobuf_Timestamp | null;
+  /**
+   * Age of the oldest unfinished record, in the buffer or in the source.
+   */
+  "lag_ms"?: number | string | Long;
 }
 
 export interface PipelineSummary__Output {
@@ -112,4 +132,16 @@ export interface PipelineSummary__Output {
    * Notices of input that vanished before it was read.
    */
   "vanished_inputs": string;
+  /**
+   * Its part of ListProblems.
+   */
+  "problems": (_conveyor_etl_router_Problem__Output)[];
+  /**
+   * When its last record was finished. Not set if that is unknown.
+   */
+  "last_record_at": _google_protobuf_Timestamp__Output | null;
+  /**
+   * Age of the oldest unfinished record, in the buffer or in the source.
+   */
+  "lag_ms": string;
 }

@@ -133,6 +133,14 @@ import type {
   ListPipelinesResponse__Output as _conveyor_etl_router_ListPipelinesResponse__Output,
 } from "../../conveyor_etl/router/ListPipelinesResponse.ts";
 import type {
+  ListProblemsRequest as _conveyor_etl_router_ListProblemsRequest,
+  ListProblemsRequest__Output as _conveyor_etl_router_ListProblemsRequest__Output,
+} from "../../conveyor_etl/router/ListProblemsRequest.ts";
+import type {
+  ListProblemsResponse as _conveyor_etl_router_ListProblemsResponse,
+  ListProblemsResponse__Output as _conveyor_etl_router_ListProblemsResponse__Output,
+} from "../../conveyor_etl/router/ListProblemsResponse.ts";
+import type {
   ListWaitingRecordsRequest as _conveyor_etl_router_ListWaitingRecordsRequest,
   ListWaitingRecordsRequest__Output as _conveyor_etl_router_ListWaitingRecordsRequest__Output,
 } from "../../conveyor_etl/router/ListWaitingRecordsRequest.ts";
@@ -499,7 +507,7 @@ export interface RouterAdminClient extends grpc.Client {
   ): grpc.ClientUnaryCall;
 
   /**
-   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * Accepts the losses of a pipeline: those of its steps, its vanished input, and the lost partitions
    * of its built-in sources. No offset changes.
    */
   DismissNotices(
@@ -523,7 +531,7 @@ export interface RouterAdminClient extends grpc.Client {
     callback: grpc.requestCallback<_conveyor_etl_router_DismissNoticesResponse__Output>,
   ): grpc.ClientUnaryCall;
   /**
-   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * Accepts the losses of a pipeline: those of its steps, its vanished input, and the lost partitions
    * of its built-in sources. No offset changes.
    */
   dismissNotices(
@@ -989,6 +997,53 @@ export interface RouterAdminClient extends grpc.Client {
   listPipelines(
     argument: _conveyor_etl_router_ListPipelinesRequest,
     callback: grpc.requestCallback<_conveyor_etl_router_ListPipelinesResponse__Output>,
+  ): grpc.ClientUnaryCall;
+
+  /**
+   * Lists the problems of all nodes and pipelines. It also answers without a leader.
+   */
+  ListProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  ListProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  /**
+   * Lists the problems of all nodes and pipelines. It also answers without a leader.
+   */
+  listProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    metadata: grpc.Metadata,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    metadata: grpc.Metadata,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    options: grpc.CallOptions,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
+  ): grpc.ClientUnaryCall;
+  listProblems(
+    argument: _conveyor_etl_router_ListProblemsRequest,
+    callback: grpc.requestCallback<_conveyor_etl_router_ListProblemsResponse__Output>,
   ): grpc.ClientUnaryCall;
 
   /**
@@ -1631,7 +1686,7 @@ export interface RouterAdminHandlers extends grpc.UntypedServiceImplementation {
   >;
 
   /**
-   * Accepts the losses of a pipeline: removes its notices of vanished input, and the lost partitions
+   * Accepts the losses of a pipeline: those of its steps, its vanished input, and the lost partitions
    * of its built-in sources. No offset changes.
    */
   DismissNotices: grpc.handleUnaryCall<
@@ -1715,6 +1770,14 @@ export interface RouterAdminHandlers extends grpc.UntypedServiceImplementation {
   ListPipelines: grpc.handleUnaryCall<
     _conveyor_etl_router_ListPipelinesRequest__Output,
     _conveyor_etl_router_ListPipelinesResponse
+  >;
+
+  /**
+   * Lists the problems of all nodes and pipelines. It also answers without a leader.
+   */
+  ListProblems: grpc.handleUnaryCall<
+    _conveyor_etl_router_ListProblemsRequest__Output,
+    _conveyor_etl_router_ListProblemsResponse
   >;
 
   /**
@@ -1932,6 +1995,12 @@ export interface RouterAdminDefinition extends grpc.ServiceDefinition {
     _conveyor_etl_router_ListPipelinesResponse,
     _conveyor_etl_router_ListPipelinesRequest__Output,
     _conveyor_etl_router_ListPipelinesResponse__Output
+  >;
+  ListProblems: MethodDefinition<
+    _conveyor_etl_router_ListProblemsRequest,
+    _conveyor_etl_router_ListProblemsResponse,
+    _conveyor_etl_router_ListProblemsRequest__Output,
+    _conveyor_etl_router_ListProblemsResponse__Output
   >;
   ListWaitingRecords: MethodDefinition<
     _conveyor_etl_router_ListWaitingRecordsRequest,

@@ -1,21 +1,28 @@
 import type { PipelineSummary__Output } from "../../../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
-import { API_LIMITS, ConveyorError } from "../../../../base/mod.ts";
+import { API_LIMITS, ConveyorError, toProblemJson } from "../../../../base/mod.ts";
+import { fromWireProblem } from "../../../grpc/rpc/encoding/problem.ts";
 import { loadProtos } from "../../../grpc/rpc/protos.ts";
 import { formatManifest } from "../../../operations/format_manifest.ts";
-import type { PipelineState, PipelineSummary } from "../contract.ts";
+import type { PipelineSummary } from "../contract.ts";
 import { toRecord, toSearchCounts, toTime } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
 import type { RateMeter } from "../rate_meter.ts";
+import { pipelineStateOf } from "./pipeline_state.ts";
 import { toPipeline } from "./pipeline_details.ts";
 import { toVerification } from "../verification.ts";
 
 type PipelineRoute =
+  | "GET /api/problems"
   | "GET /api/pipelines"
   | `${"GET" | "DELETE"} /api/pipelines/{id}`
   | `GET /api/pipelines/{id}/${"manifest" | "waiting"}`
   | `POST /api/pipelines/{id}/${"disable" | "verify"}`;
 
 export const PIPELINE_HANDLERS: Handlers<PipelineRoute> = {
+  "GET /api/problems": async (_parameters, { grpc }) => {
+    const { problems } = await grpc.call(loadProtos().admin.ListProblems, {});
+    return { problems: problems.map(fromWireProblem).map(toProblemJson) };
+  },
   "GET /api/pipelines": async (_parameters, { grpc, rates }) => {
     const { pipelines } = await grpc.call(loadProtos().admin.ListPipelineSummaries, {});
     return { pipelines: pipelines.map((pipeline) => toSummary(pipeline, rates)) };
@@ -98,7 +105,10 @@ function toSummary(summary: PipelineSummary__Output, rates: RateMeter): Pipeline
     ),
     backlog: Number(ledger?.waiting ?? 0),
     on_one_disk: Number(ledger?.on_one_disk ?? 0),
-    lag_ms: Number(summary.oldest_waiting_ms),
+    lag_ms: Number(summary.lag_ms),
+    oldest_waiting_ms: Number(summary.oldest_waiting_ms),
+    last_record_at: toTime(summary.last_record_at),
+    problems: summary.problems.map(fromWireProblem).map(toProblemJson),
     dead_letters: Number(summary.records_dead),
     lost_partitions: summary.lost_partitions,
     vanished_inputs: Number(summary.vanished_inputs),
@@ -110,19 +120,6 @@ function toSummary(summary: PipelineSummary__Output, rates: RateMeter): Pipeline
     },
     last_error: toError(summary),
   };
-}
-
-function pipelineStateOf(
-  summary: PipelineSummary__Output,
-): PipelineState {
-  const { enabled, blocked, held_by, paused, lost_partitions, records_dead, finished } = summary;
-  if (!enabled) return "off";
-  if (blocked !== null) return "blocked";
-  if (held_by.length > 0) return "held";
-  if (paused) return "paused";
-  if (lost_partitions > 0 || summary.vanished_inputs !== "0") return "lost";
-  if (records_dead !== "0") return "dead";
-  return finished ? "finished" : "flowing";
 }
 
 function toError(

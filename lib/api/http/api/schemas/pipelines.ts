@@ -1,8 +1,9 @@
 import * as z from "zod";
 import { mapFigures } from "../../../../base/mod.ts";
 import { count, offset, record, searchCounts, time } from "./common.ts";
+import { problem } from "./problems.ts";
 
-/** The worst state wins: blocked, held, paused, lost, dead, flowing, finished. `off` is disabled. */
+/** The worst state wins: blocked, held, paused, lost, dead, degraded, flowing, finished. `off` is disabled. */
 export const state = z.enum([
   "flowing",
   "blocked",
@@ -12,12 +13,13 @@ export const state = z.enum([
   "off",
   "finished",
   "lost",
+  "degraded",
 ])
   .describe(
     "blocked: a service cannot be reached; held: records wait for an absent node; paused: until it " +
-      "is resumed; dead: has dead letters; off: disabled; finished: files that are not followed " +
-      "are read to their end, and no record waits; lost: records may have been lost with a removed node, " +
-      "or input has vanished",
+      "is resumed; dead: has or makes dead letters; off: disabled; finished: files that are not followed " +
+      "are read to their end, and no record waits; lost: has a loss that is not dismissed; " +
+      "degraded: has another problem than advice",
   );
 
 const rate = z.number().nonnegative().nullable().describe(
@@ -40,7 +42,10 @@ export const pipelineSummary = z.object({
   accepted_per_second: rate,
   backlog: count.describe("Accepted records that are not finished"),
   on_one_disk: count.describe("Pushed records in the backlog that no second node of a cluster has"),
-  lag_ms: count.describe("Age of the oldest record in the backlog"),
+  lag_ms: count.describe("Age of the oldest unfinished record, in the backlog or in the source"),
+  oldest_waiting_ms: count.describe("Age of the oldest record in the backlog"),
+  last_record_at: time.nullable().describe("When the last record was finished"),
+  problems: z.array(problem).describe("The worst first"),
   dead_letters: count.describe("Dead letters that can be replayed"),
   lost_partitions: count.describe("Partitions with records that only a removed node had"),
   vanished_inputs: count.describe("Notices of input that vanished before it was read"),

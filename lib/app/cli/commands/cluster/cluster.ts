@@ -2,13 +2,14 @@ import type { NodeStatus__Output } from "../../../../../proto/gen/conveyor_etl/r
 import { CLI_LIMITS } from "../../../../base/mod.ts";
 import { sleep } from "../../../../base/wait.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type ClusterClient, withClient } from "../../client.ts";
+import { type ClusterClient, ignoreMissingCall, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { commandLine } from "../../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { formatCount } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
+import { listProblems } from "../../resources/problems.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [action, id, address] = invocation.args;
@@ -57,10 +58,12 @@ async function remove(
   io: Io,
 ): Promise<void> {
   await waitUntilRemoved(client, node_id, invocation.force, io);
-  const { nodes, warnings } = await client.call(loadProtos().admin.GetClusterStatus, {});
+  const { nodes } = await client.call(loadProtos().admin.GetClusterStatus, {});
   const voters = nodes.filter(({ role }) => !NO_VOTERS.has(role)).length;
-  for (const warning of warnings.filter((it) => it.includes(`belongs to node ${node_id},`))) {
-    io.err(`warning: ${warning}\n`);
+  const problems = await listProblems(client).catch(ignoreMissingCall) ?? [];
+  for (const { code, nodeId, pipelineId, text } of problems) {
+    if (code !== "pipeline_without_node" || nodeId !== node_id) continue;
+    io.err(`warning: pipeline ${pipelineId}: ${text}\n`);
   }
   const noun = nodes.some(({ is_worker }) => is_worker) ? "voter" : "node";
   printResult(

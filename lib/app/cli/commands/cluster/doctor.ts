@@ -75,11 +75,14 @@ function checkCredentials(
   try {
     const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
     credentials.stop();
-    // A node that stays alone can work in spite of them.
-    const problems = files.hasPeers ? credentials.problems() : [];
+    // A node that stays alone can work with an invalid certificate.
+    const { errors = [], warnings = [] } = Object.groupBy(
+      credentials.problems(),
+      ({ code }) => files.hasPeers && code === "certificate_invalid" ? "errors" : "warnings",
+    );
     return {
-      errors: problems.map((message) => ({ path: "tls", message })),
-      warnings: credentials.warnings().filter((warning) => !problems.includes(warning)),
+      errors: errors.map(({ text }) => ({ path: "tls", message: text })),
+      warnings: warnings.map(({ text }) => text),
     };
   } catch (error) {
     if (!(error instanceof ConveyorError)) throw error;

@@ -1,13 +1,21 @@
 import type { GetClusterStatusResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
+import {
+  formatProblem,
+  groupProblems,
+  type Problem,
+  type ProblemJson,
+  toProblemJson,
+} from "../../../../base/mod.ts";
 import { sleep } from "../../../../base/wait.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type ClusterClient, NoNodeError, withClient } from "../../client.ts";
+import { type ClusterClient, ignoreMissingCall, NoNodeError, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
-import { CommandError, EXIT } from "../../errors.ts";
-import { escapeControlCharacters, formatEnum } from "../../output/format.ts";
+import { CommandError, EXIT, UsageError } from "../../errors.ts";
+import { escapeControlCharacters, formatCount, formatEnum } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printItem, printResult } from "../../output/output.ts";
 import { formatNodes } from "../../resources/cluster.ts";
+import { cutAdvice, listProblems } from "../../resources/problems.ts";
 import { findWaitingNodes } from "../../waiting_nodes.ts";
 
 type ClusterStatus = GetClusterStatusResponse__Output;
@@ -21,6 +29,8 @@ type StatusData = {
   readonly revision: number;
   readonly health: string;
   readonly warnings: readonly string[];
+  /** Null if the node does not list them for this client. */
+  readonly problems: readonly ProblemJson[] | null;
   readonly nodes: readonly {
     readonly id: number;
     readonly address: string;
@@ -38,10 +48,12 @@ type StatusData = {
 const CLEAR_SCREEN = "\x1b[H\x1b[2J";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
+  const isCheck = invocation.flagValues.has("check");
+  if (isCheck && invocation.watch) throw new UsageError("--check: cannot be combined with --watch");
   return await withClient(invocation.servers, io, async (client) => {
     if (!invocation.watch) {
-      await printStatus(invocation, io, client);
-      return EXIT.ok;
+      const problems = await printStatus(invocation, io, client);
+      return isCheck && countSerious(problems) > 0 ? EXIT.failure : EXIT.ok;
     }
     for (;;) {
       await refreshStatus(invocation, io, client);
@@ -54,8 +66,8 @@ async function printStatus(
   invocation: Invocation,
   io: Io,
   client: ClusterClient,
-): Promise<void> {
-  const { watch, output } = invocation;
+): Promise<readonly Problem[] | undefined> {
+  const { watch, output, flagValues } = invocation;
   const status = await client.call(loadProtos().admin.GetClusterStatus, {}).catch(
     async (error: unknown) => {
       const waiting = error instanceof NoNodeError
@@ -64,9 +76,16 @@ async function printStatus(
       throw waiting.length === 0 ? error : new NoNodeError(waiting.join("\n"));
     },
   );
+  const listing = listProblems(client);
+  const problems = await (flagValues.has("check") ? listing : listing.catch(ignoreMissingCall));
   if (watch && output === "table" && io.isTerminal) io.out(CLEAR_SCREEN);
   const print = watch ? printItem : printResult;
-  print(io, invocation, statusData(status), () => formatStatus(status));
+  print(io, invocation, statusData(status, problems), () => formatStatus(status, problems));
+  return problems;
+}
+
+function countSerious(problems: readonly Problem[] = []): number {
+  return problems.filter(({ effect }) => effect !== "advice").length;
 }
 
 /** Prints errors instead of throwing them: `--watch` continues while the cluster is unavailable. */
@@ -83,7 +102,7 @@ async function refreshStatus(
   }
 }
 
-function statusData(status: ClusterStatus): StatusData {
+function statusData(status: ClusterStatus, problems: readonly Problem[] | undefined): StatusData {
   return {
     cluster_id: status.cluster_id,
     leader_id: Number(status.leader_id),
@@ -91,6 +110,7 @@ function statusData(status: ClusterStatus): StatusData {
     revision: Number(status.revision),
     health: formatEnum(status.health, "CLUSTER_HEALTH_"),
     warnings: status.warnings,
+    problems: problems?.map(toProblemJson) ?? null,
     nodes: status.nodes.map((node) => ({
       id: Number(node.node_id),
       address: node.address,
@@ -103,16 +123,25 @@ function statusData(status: ClusterStatus): StatusData {
   };
 }
 
-function formatStatus(status: ClusterStatus): string {
-  const warnings = status.warnings.map((warning) => {
+function formatStatus(status: ClusterStatus, problems: readonly Problem[] | undefined): string {
+  const count = countSerious(problems);
+  const verdict = count === 0 ? "" : `, with ${formatCount(count, "problem")}; see "get problems"`;
+  const warnings = (problems === undefined ? status.warnings : toLines(problems)).map((warning) => {
     return `\nWarning:   ${escapeControlCharacters(warning)}`;
   });
   const leader = status.leader_id === "0" ? "none" : `node ${status.leader_id}`;
   return `Cluster:   ${status.cluster_id}
-Health:    ${formatEnum(status.health, "CLUSTER_HEALTH_")}
+Health:    ${formatEnum(status.health, "CLUSTER_HEALTH_")}${verdict}
 Leader:    ${leader} (term ${status.term})
 Revision:  ${status.revision}
 Source:    node ${status.node_id}, version ${status.version}${warnings.join("")}
 
 ${formatNodes(status)}`;
+}
+
+function toLines(problems: readonly Problem[]): string[] {
+  return groupProblems(problems).map(cutAdvice).flatMap(([shown, rest]) => [
+    ...shown.map((it) => `${formatProblem(it)} (${it.effect}: ${it.code})`),
+    ...rest,
+  ]);
 }

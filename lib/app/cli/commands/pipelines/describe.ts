@@ -25,22 +25,37 @@ import {
   formatSkipped,
   isFinished,
 } from "../../pipelines/pipeline_status.ts";
+import {
+  formatSummaryLag,
+  listSummaries,
+  type Summary,
+  toSummaryData,
+} from "../../pipelines/pipeline_summaries.ts";
 import { findPipeline, pipelineNotFound } from "../../pipelines/pipelines.ts";
 import { aliasScopeOf, toCurrent } from "../../../../model/aliases/mod.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [, id = ""], servers } = invocation;
-  const pipeline = await withClient(servers, io, (client) => findPipeline(client, id));
+  const [pipeline, summaries] = await withClient(
+    servers,
+    io,
+    (client) => Promise.all([findPipeline(client, id), listSummaries(client, id)]),
+  );
   if (pipeline === undefined) throw pipelineNotFound(id);
   const { config, status } = pipeline;
-  printResult(io, invocation, toPlainData({ config, status }), () => formatPipeline(pipeline));
+  const summary = summaries.get(id);
+  const data = toPlainData({ config, status, ...toSummaryData(summary) });
+  printResult(io, invocation, data, () => formatPipeline(pipeline, summary));
   return EXIT.ok;
 }
 
-function formatPipeline({ config, status }: GetPipelineResponse__Output): string {
+function formatPipeline(
+  { config, status }: GetPipelineResponse__Output,
+  summary: Summary | undefined,
+): string {
   if (config === null) return "";
   const sections = [
-    formatFields(config, status),
+    formatFields(config, status, summary),
     ...formatProblems(status),
     drawGraph([config], "text").trimEnd(),
     formatStages(config, status),
@@ -57,7 +72,9 @@ function formatPipeline({ config, status }: GetPipelineResponse__Output): string
 function formatFields(
   config: PipelineConfig__Output,
   status: PipelineStatus__Output | null,
+  summary: Summary | undefined,
 ): string {
+  const codes = [...new Set(summary?.problems.map(({ code }) => code))].join(", ");
   const metadata = Object.entries(config.metadata).map(([key, value]) => `${key}=${value}`).sort();
   const fields: readonly (readonly [string, string])[] = [
     ["Pipeline", config.id],
@@ -77,6 +94,9 @@ function formatFields(
     ["Records", status?.ledger ? formatLedger(status.ledger) : ""],
     ["State", isFinished(config, status) ? "finished" : ""],
     ["Skipped", formatSkipped(status)],
+    ["Last record", summary?.last_record_at ? formatTime(summary.last_record_at) : ""],
+    ["Lag", summary === undefined ? "" : formatSummaryLag(summary)],
+    ["Problems", codes && `${codes}; see "get problems ${config.id}"`],
   ];
   return fields.filter(([, value]) => value !== "")
     .map(([name, value]) => `${`${name}:`.padEnd(14)}${escapeControlCharacters(value)}`)

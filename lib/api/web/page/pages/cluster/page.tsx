@@ -3,6 +3,7 @@ import type { Cluster } from "../../../../http/api/contract.ts";
 import { useLive } from "../../api/live.ts";
 import { Command, Notice, Stat, Time } from "../../components/basics.tsx";
 import { Bones, List } from "../../components/list.tsx";
+import { ClusterProblems } from "../../components/problems.tsx";
 import { formatCount, plural } from "../../format.ts";
 import { HeldPanel } from "./held.tsx";
 import { NODE_COLUMNS } from "./nodes.tsx";
@@ -39,7 +40,7 @@ function isMissed({ role, is_healthy }: Cluster["nodes"][number]): boolean {
 }
 
 function Panels({ cluster }: Props): JSX.Element {
-  const { nodes, leader_id: leader, term, revision, version, warnings, held } = cluster;
+  const { nodes, leader_id: leader, term, revision, version, held } = cluster;
   const voters = nodes.filter(isVoter);
   const absent = nodes.filter(isMissed);
   const [first] = absent;
@@ -66,16 +67,7 @@ function Panels({ cluster }: Props): JSX.Element {
           keyOf={({ id }) => String(id)}
         />
       </section>
-      {warnings.length > 0 && (
-        <section class="panel" aria-labelledby="warnings">
-          <header>
-            <h2 id="warnings">Warnings</h2>
-          </header>
-          <ul class="body">
-            {warnings.map((warning) => <li key={warning}>{warning}</li>)}
-          </ul>
-        </section>
-      )}
+      <ClusterProblems />
       <div class="split">
         {held.length > 0 && <HeldPanel />}
         {first !== undefined && voters.length > 1 && <RemovePanel id={first.id} />}

@@ -19,7 +19,7 @@ export class LiveRates {
       accepted: pipeline.accepted_per_second,
       finished: this.finishedPerSecond,
       backlog: pipeline.backlog,
-      lag: pipeline.backlog === 0 ? 0 : pipeline.lag_ms,
+      lag: pipeline.backlog === 0 ? 0 : pipeline.oldest_waiting_ms,
     });
   }
 

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import type { Pipeline } from "../../../../http/api/contract.ts";
 import { Notice, Time } from "../../components/basics.tsx";
+import { ProblemNotices } from "../../components/problems.tsx";
 import { plural } from "../../format.ts";
 import { dismiss } from "../../state/pipeline_actions.ts";
 import { canChange } from "../../state/session.ts";
@@ -14,6 +15,7 @@ export function Losses({ pipeline }: Props): JSX.Element {
     <>
       <LostRecords pipeline={pipeline} />
       <VanishedInput pipeline={pipeline} />
+      <StepLosses pipeline={pipeline} />
     </>
   );
 }
@@ -48,6 +50,19 @@ function VanishedInput({ pipeline }: Props): JSX.Element | null {
       {omitted > 0 && <div>And {plural(omitted, "earlier notice")}.</div>}
       <DismissButton pipeline={pipeline} />
     </Notice>
+  );
+}
+
+function StepLosses({ pipeline }: Props): JSX.Element | null {
+  const losses = pipeline.problems.filter(({ code, effect }) =>
+    effect === "loss" && code !== "records_lost" && code !== "input_vanished"
+  );
+  if (losses.length === 0) return null;
+  return (
+    <>
+      <ProblemNotices problems={losses} />
+      {pipeline.vanished_input === null && <DismissButton pipeline={pipeline} />}
+    </>
   );
 }
 

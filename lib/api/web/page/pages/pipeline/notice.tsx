@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
-import type { Pipeline } from "../../../../http/api/contract.ts";
+import type { Pipeline, Problem } from "../../../../http/api/contract.ts";
 import { Notice, Time } from "../../components/basics.tsx";
+import { ProblemNotices } from "../../components/problems.tsx";
 import { formatCount, formatReason, plural } from "../../format.ts";
 import { now } from "../../state/clock.ts";
 
@@ -59,14 +60,27 @@ export function PipelineNotice({ pipeline, finishedPerSecond }: Props): JSX.Elem
   return null;
 }
 
-/** What the built-in steps warn of, also while records flow. */
+/** The page has a notice or a panel of its own for these codes, and for losses. */
+const SHOWN_ELSEWHERE: readonly string[] = [
+  "stage_blocked",
+  "records_held",
+  "dead_letters",
+];
+
+function isRemaining({ code, effect }: Problem): boolean {
+  return effect !== "loss" && !SHOWN_ELSEWHERE.includes(code);
+}
+
+/** The remaining problems, then what the built-in steps warn of. */
 export function StageWarnings({ pipeline }: Pick<Props, "pipeline">): JSX.Element {
-  const notices = new Set(pipeline.vanished_input?.notices.map(({ message }) => message));
+  const problems = pipeline.problems.filter(({ effect }) => effect !== "advice");
+  const notices = new Set(problems.map(({ text }) => text));
   const stages = pipeline.stages
     .map((stage) => ({ ...stage, warnings: stage.warnings.filter((it) => !notices.has(it)) }))
     .filter(({ warnings }) => warnings.length > 0);
   return (
     <>
+      <ProblemNotices problems={problems.filter(isRemaining)} />
       {stages.map(({ id, warnings, skipped }) => (
         <Notice
           key={id}

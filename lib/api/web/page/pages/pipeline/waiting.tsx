@@ -17,7 +17,7 @@ const MIN_LAG_MS = 3_000;
 
 /** The oldest waiting records. They are read on request, since the audit log records each look. */
 export function WaitingPanel({ pipeline }: { readonly pipeline: Pipeline }): JSX.Element | null {
-  const { id, backlog, lag_ms: lagMs } = pipeline;
+  const { id, backlog, oldest_waiting_ms: lagMs } = pipeline;
   const [waiting, setWaiting] = useState<Output<typeof ROUTE>>();
   const [opened, setOpened] = useState<WaitingRecord>();
   const [error, setError] = useState("");

@@ -1,5 +1,6 @@
 /** What needs attention comes first. */
 import type { PipelineState, PipelineSummary } from "../../../../http/api/contract.ts";
+import { formatCode } from "../../format.ts";
 
 const URGENCY: readonly PipelineState[] = [
   "blocked",
@@ -7,6 +8,7 @@ const URGENCY: readonly PipelineState[] = [
   "paused",
   "lost",
   "dead",
+  "degraded",
   "flowing",
   "finished",
   "off",
@@ -16,7 +18,7 @@ export function byUrgency(a: PipelineSummary, b: PipelineSummary): number {
   return URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state) || (a.id < b.id ? -1 : 1);
 }
 
-export function stateText({ state, held_by: nodes }: PipelineSummary): string {
+export function stateText({ state, held_by: nodes, problems }: PipelineSummary): string {
   switch (state) {
     case "flowing":
       return "Flowing";
@@ -32,6 +34,8 @@ export function stateText({ state, held_by: nodes }: PipelineSummary): string {
       return `Held by node ${nodes.join(", ")}`;
     case "lost":
       return "Records lost";
+    case "degraded":
+      return formatCode(problems[0]?.code ?? state);
     case "off":
       return "Disabled";
     default: {

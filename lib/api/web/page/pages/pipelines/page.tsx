@@ -5,6 +5,7 @@ import { useLive } from "../../api/live.ts";
 import { Badge, Notice, Stat, Time } from "../../components/basics.tsx";
 import { Filter } from "../../components/filter.tsx";
 import { Bones, type Column, List } from "../../components/list.tsx";
+import { ClusterProblems } from "../../components/problems.tsx";
 import { Spark } from "../../components/spark.tsx";
 import { formatCount, formatDuration, formatRate, formatReason } from "../../format.ts";
 import { addressOf, query } from "../../state/address.ts";
@@ -12,7 +13,6 @@ import { now } from "../../state/clock.ts";
 import { ratesOf, recordRates } from "../../state/rates.ts";
 import { canChange } from "../../state/session.ts";
 import { FirstPipeline } from "./first.tsx";
-import { PipelinesNotice } from "./notice.tsx";
 import { byUrgency, matches, stateText } from "./order.ts";
 
 const COLUMNS: readonly Column<PipelineSummary>[] = [
@@ -45,8 +45,15 @@ const COLUMNS: readonly Column<PipelineSummary>[] = [
     title: "Lag",
     label: "Lag",
     isNumber: true,
-    isNil: ({ backlog }) => backlog === 0,
-    cell: ({ backlog, lag_ms: lag }) => backlog > 0 && formatDuration(lag),
+    isNil: ({ lag_ms: lag }) => lag === 0,
+    cell: ({ lag_ms: lag }) => lag > 0 && formatDuration(lag),
+  },
+  {
+    title: "Last record",
+    label: "Last record",
+    isNumber: true,
+    isNil: ({ last_record_at: at }) => at === null,
+    cell: ({ last_record_at: at }) => at !== null && <Time at={at} />,
   },
   {
     title: "Dead letters",
@@ -87,7 +94,7 @@ export function PipelinesPage(): JSX.Element {
       {pipelines === undefined && error !== undefined && (
         <Notice state="blocked" title="Pipelines can't be listed">{error}</Notice>
       )}
-      {pipelines !== undefined && <PipelinesNotice pipelines={[...pipelines].sort(byUrgency)} />}
+      <ClusterProblems />
       <section class="panel" aria-labelledby="all">
         <header>
           <h2 id="all" class="hidden">All pipelines</h2>
@@ -112,8 +119,8 @@ function Totals({ pipelines }: Props): JSX.Element {
       </Stat>
       <Stat name="Backlog">{formatCount(sum((one) => one.backlog))}</Stat>
       <Stat name="Dead letters">{formatCount(sum((one) => one.dead_letters))}</Stat>
-      <Stat name="Lost">
-        {formatCount(sum((one) => one.lost_partitions + one.vanished_inputs))}
+      <Stat name="Losses">
+        {formatCount(sum((one) => one.problems.filter(({ effect }) => effect === "loss").length))}
       </Stat>
     </dl>
   );

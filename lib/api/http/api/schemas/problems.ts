@@ -1,0 +1,14 @@
+import * as z from "zod";
+import { EFFECTS, type ProblemJson } from "../../../../base/mod.ts";
+import { count, time } from "./common.ts";
+
+export const problem: z.ZodType<ProblemJson, ProblemJson> = z.object({
+  code: z.string().describe("Stable; `help CODE` explains it"),
+  effect: z.enum(EFFECTS),
+  pipeline: z.string().nullable(),
+  stage: z.string().nullable(),
+  node: count.nullable(),
+  since: time.nullable(),
+  text: z.string(),
+  remedy: z.string(),
+});

@@ -1,0 +1,86 @@
+import type { JSX } from "preact";
+import type { PipelineState, Problem } from "../../../http/api/contract.ts";
+import { useLive } from "../api/live.ts";
+import { formatCode, formatReason, plural } from "../format.ts";
+import { addressOf } from "../state/address.ts";
+import { Notice, Time } from "./basics.tsx";
+
+const STATES: Readonly<Record<Problem["effect"], PipelineState>> = {
+  loss: "lost",
+  repeat: "degraded",
+  changed: "degraded",
+  stalled: "blocked",
+  advice: "off",
+};
+
+/** Further problems of one code are folded. */
+const OPEN_COUNT = 3;
+
+type Props = { readonly problems: readonly Problem[] };
+
+/** The list of the cluster. */
+export function ClusterProblems(): JSX.Element | null {
+  const { problems = [] } = useLive("GET /api/problems", {}).data ?? {};
+  if (problems.length === 0) return null;
+  const advice = problems.filter(({ effect }) => effect === "advice");
+  return (
+    <section class="problems" aria-label="Problems">
+      <ProblemNotices problems={problems.filter(({ effect }) => effect !== "advice")} />
+      {advice.length > 0 && (
+        <details>
+          <summary>Advice ({advice.length})</summary>
+          <ProblemNotices problems={advice} />
+        </details>
+      )}
+    </section>
+  );
+}
+
+/** One notice per code. */
+export function ProblemNotices({ problems }: Props): JSX.Element {
+  const codes = [...new Set(problems.map(({ code }) => code))];
+  return (
+    <>
+      {codes.map((code) => (
+        <Group
+          key={code}
+          problems={problems.filter((it) => it.code === code)}
+        />
+      ))}
+    </>
+  );
+}
+
+function Group({ problems }: Props): JSX.Element {
+  const { code, effect, remedy } = problems[0] as Problem;
+  const lines = problems.map((problem, i) => <Line key={i} problem={problem} />);
+  const folded = lines.splice(OPEN_COUNT);
+  return (
+    <Notice state={STATES[effect]} title={`${formatCode(code)} (${effect})`}>
+      {lines}
+      {folded.length > 0 && (
+        <details>
+          <summary>{plural(folded.length, "more problem")}</summary>
+          {folded}
+        </details>
+      )}
+      <div>Remedy: {remedy}.</div>
+    </Notice>
+  );
+}
+
+function Line({ problem }: { readonly problem: Problem }): JSX.Element {
+  const { pipeline, stage, node, since, text } = problem;
+  return (
+    <div>
+      {pipeline !== null && <a href={addressOf(["pipelines", pipeline])}>{pipeline}</a>}
+      {stage !== null && ` at ${stage}`}
+      {node !== null && (pipeline === null ? `Node ${node}` : ` on node ${node}`)}
+      {since !== null && (
+        <>
+          {" "}since <Time at={since} />
+        </>
+      )}: {formatReason(text)}
+    </div>
+  );
+}

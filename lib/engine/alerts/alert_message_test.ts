@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { createProblem } from "../../base/mod.ts";
+import { createAlertMessage } from "./alert_message.ts";
+
+const SENDER = { cluster: "c", node: 1 };
+
+Deno.test("a user's text cannot mention, link or leave the code block", () => {
+  const text = "<!channel> @here ```\n[a](https://a.example) www.b.example &lt; \u202e";
+  const problem = createProblem("stage_blocked", { pipelineId: "@all", text, remedy: text });
+  const message = createAlertMessage(SENDER, [problem], [problem]);
+  assert.equal(message.text.match(/`/g)?.length, 6);
+  assert.doesNotMatch(message.text, /[<>&\u202e]|@\w|:\/\/|\]\(|\.example/);
+  assert.equal(message.problems[0]?.text, text);
+});
+
+Deno.test("a message has no value of a record", () => {
+  const message = createAlertMessage(SENDER, [
+    createProblem("dead_letters", { text: "2 dead letters", detail: "invalid: 4111" }),
+    createProblem("values_changed", { key: "4111", text: "rounded, such as 4111" }),
+    createProblem("posts_refused", { text: "invalid JSON near 4111" }),
+  ], []);
+  assert.doesNotMatch(JSON.stringify(message), /4111/);
+  assert.match(message.text, /2 dead letters/);
+});
+
+Deno.test("thousands of problems fit a chat, and do not hide a loss", () => {
+  const blocked = Array.from(
+    { length: 2_000 },
+    (_, i) => createProblem("stage_blocked", { pipelineId: `p${i}`, text: "x".repeat(9_000) }),
+  );
+  const loss = createProblem("input_vanished", { pipelineId: "logs", text: "a.log is gone" });
+  const { text, problems, omitted } = createAlertMessage(SENDER, [...blocked, loss], []);
+  assert.match(text, /2001 problems started\n```\nloss: input_vanished\n[^]*and 1997 more/);
+  assert.ok(text.length < 4_000);
+  assert.deepEqual([problems[0]?.text, problems.length, omitted], ["a.log is gone", 1_000, 1_001]);
+});

@@ -1,0 +1,71 @@
+import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "../../base/mod.ts";
+import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
+import type { Pipeline } from "../../cluster/state/mod.ts";
+import { findNodeProblems } from "../problems/node_problems.ts";
+import { findPipelineProblems } from "../problems/pipeline_problems.ts";
+import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
+import type { NodeUsage } from "./messages.ts";
+import { findSourceOwner } from "./pipeline_nodes.ts";
+import { lagOf } from "./pipeline_summary.ts";
+
+export type ClusterProblemsOptions = {
+  readonly plane: ControlPlane;
+  readonly clock: Clock;
+  readonly quietMs: Millis;
+};
+
+/** The problems, and the answers from which they follow. */
+export type ProblemSurvey = {
+  readonly status: ClusterStatus;
+  readonly usage: readonly NodeUsage[];
+  /** Grouped by code, the worst first. */
+  readonly problems: readonly Problem[];
+};
+
+/** The one list of problems. It is collected from all nodes for each request. */
+export class ClusterProblems {
+  constructor(
+    private readonly progress: ClusterProgress,
+    private readonly options: ClusterProblemsOptions,
+  ) {}
+
+  async survey(): Promise<ProblemSurvey> {
+    const { plane } = this.options;
+    const status = await plane.status();
+    const nodeIds = findHealthyNodes(status);
+    const [usage, report] = await Promise.all([
+      this.progress.usage(nodeIds),
+      this.progress.summaries({ omitsIdle: true }, nodeIds),
+    ]);
+    const answers = usage.filter((it) => !report.unreachable.includes(it.nodeId));
+    const problems = findNodeProblems(status, answers);
+    const pipelines = [...plane.localState.pipelines.values()];
+    const ofPipelines = pipelines.flatMap((pipeline) => this.ofPipeline(pipeline, report));
+    return { status, usage, problems: groupProblems(problems.concat(ofPipelines)).flat() };
+  }
+
+  /** The worst first. */
+  ofPipeline(pipeline: Pipeline, report: SummaryReport): Problem[] {
+    const { plane: { localState: state }, clock, quietMs } = this.options;
+    const { id, nodeId: pinned } = pipeline.spec;
+    const summary = report.summaries.get(id);
+    const missing = report.missing.get(id);
+    const facts = {
+      pipeline,
+      notices: state.notices.get(id),
+      losses: state.losses.get(id)?.kept ?? [],
+      reported: summary?.problems ?? [],
+      lastRecordAt: state.lastRecordTimes.get(id),
+      waitingCount: summary?.ledger.waiting ?? 0,
+      lagMs: lagOf(summary),
+      findNode: () => summary?.slowestNode ?? findSourceOwner(state, pipeline),
+      onOneDisk: summary?.onOneDisk ?? 0,
+      heldBy: missing?.heldBy ?? [],
+      awaitedNode: missing?.awaitedNode,
+      isNodeRemoved: pinned > 0 && state.removedNodes.has(nodeId(pinned)),
+      lostPartitions: missing?.lostPartitions ?? 0,
+    };
+    const problems = findPipelineProblems(facts, clock.wall(), quietMs);
+    return problems.length < 2 ? problems : groupProblems(problems).flat();
+  }
+}

@@ -1,0 +1,118 @@
+import {
+  type Clock,
+  ConveyorError,
+  createProblem,
+  type Millis,
+  type NodeId,
+  type Problem,
+} from "../../base/mod.ts";
+import type { ControlPlane } from "../../cluster/node/api.ts";
+import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
+import { hasDeadLetterSink } from "../../model/pipeline/mod.ts";
+import type { PipelineStats, StageStats } from "../dispatch/pipeline_stats.ts";
+
+export type LocalProblemsOptions = {
+  readonly plane: Pick<ControlPlane, "localState" | "propose">;
+  readonly nodeId: NodeId;
+  readonly clock: Clock;
+  /** A problem that consists of single events ends after this time without one. */
+  readonly quietMs: Millis;
+};
+
+/** The latest series of failed records in a stage. `before` and `total` are counts of the stage. */
+type Failures = {
+  /** Since when the stage has stored dead letters; undefined for those of an earlier run. */
+  readonly firstAt: Millis | undefined;
+  readonly before: number;
+  readonly total: number;
+  readonly since: Millis;
+  readonly lastAt: Millis;
+};
+
+export function describeDeadLetters(stageId: string | undefined, count: number): Problem {
+  const text = count === 1 ? "1 dead letter" : `${count} dead letters`;
+  return createProblem("dead_letters", { stageId, text });
+}
+
+/** Finds the problems of pipelines on this node, and stores their losses in the replicated state. */
+export class LocalProblems {
+  /** By pipeline and stage. */
+  readonly #failures = new Map<string, Map<string, Failures>>();
+
+  constructor(private readonly options: LocalProblemsOptions) {}
+
+  find({ pipelineId, stages }: PipelineStats): Problem[] {
+    const { nodeId } = this.options;
+    const found: Problem[] = [];
+    for (const stage of stages) {
+      const { stageId, blockedBy, blockedSince: since, isPaused, dead, lastError: detail } = stage;
+      const place = { pipelineId, stageId, nodeId };
+      // The replicated state has the pauses.
+      if (blockedBy !== undefined && !isPaused) {
+        found.push(createProblem("stage_blocked", { ...place, since, text: blockedBy }));
+      }
+      const failures = this.#countFailures(pipelineId, stage);
+      if (dead > 0) {
+        found.push({
+          ...describeDeadLetters(stageId, dead),
+          ...place,
+          since: failures?.firstAt,
+          detail,
+        });
+      }
+      if (failures !== undefined && this.#hasDlq(pipelineId)) {
+        const { before, total, since, lastAt } = failures;
+        const text = total - before === 1 ? "1 record failed" : `${total - before} records failed`;
+        found.push(createProblem("records_failing", { ...place, since, lastAt, text, detail }));
+      }
+      for (const problem of stage.problems) found.push({ ...problem, ...place });
+    }
+    return found;
+  }
+
+  /** Call it regularly with all pipelines. Without a leader, a later call stores the losses. */
+  async keepLosses(pipelines: readonly PipelineStats[]): Promise<void> {
+    const { plane } = this.options;
+    for (const id of this.#failures.keys()) {
+      if (plane.localState.pipelines.get(id) === undefined) this.#failures.delete(id);
+    }
+    const writes: Promise<unknown>[] = [];
+    for (const stats of pipelines) {
+      const { pipelineId } = stats;
+      const problems = this.find(stats).filter(({ effect }) => effect === "loss");
+      if (problems.length === 0 || plane.localState.featureVersion < PROBLEMS_VERSION) continue;
+      const kept = plane.localState.losses.get(pipelineId)?.kept ?? [];
+      if (withLosses(kept, problems) === kept) continue;
+      writes.push(plane.propose({ type: "keep_losses", pipelineId, problems }));
+    }
+    await Promise.all(writes).catch((error: unknown) => {
+      if (!(error instanceof ConveyorError)) throw error;
+    });
+  }
+
+  #hasDlq(pipelineId: string): boolean {
+    const pipeline = this.options.plane.localState.pipelines.get(pipelineId);
+    return pipeline !== undefined && hasDeadLetterSink(pipeline.spec);
+  }
+
+  #countFailures(pipelineId: string, stage: StageStats): Failures | undefined {
+    const { stageId, deadLettered: total } = stage;
+    const known = this.#failures.get(pipelineId)?.get(stageId);
+    if (total === (known?.total ?? 0)) return known;
+    // The count starts again with the pipeline's runner.
+    if (known !== undefined && total < known.total) {
+      this.#failures.get(pipelineId)?.delete(stageId);
+      return this.#countFailures(pipelineId, stage);
+    }
+    const lastAt = this.options.clock.wall();
+    const since = stage.lastErrorAt ?? lastAt;
+    const hadLetters = stage.dead > total - (known?.total ?? 0);
+    const firstAt = hadLetters ? known?.firstAt : since;
+    const failures = known !== undefined && lastAt - known.lastAt < this.options.quietMs
+      ? { ...known, firstAt, total, lastAt }
+      : { firstAt, before: known?.total ?? 0, total, since, lastAt };
+    const ofPipeline = this.#failures.get(pipelineId) ?? new Map<string, Failures>();
+    this.#failures.set(pipelineId, ofPipeline.set(stageId, failures));
+    return failures;
+  }
+}

@@ -1,0 +1,55 @@
+/** Decides which problems the nodes of a cluster have. */
+import { createProblem, type NodeId, type Problem } from "../../base/mod.ts";
+import type { ClusterStatus } from "../../cluster/node/api.ts";
+import type { NodeProblems } from "../balance/messages.ts";
+
+/** What a node says about itself. Nodes before `PROBLEMS_VERSION` omit the optional fields. */
+export type NodeReport = {
+  readonly nodeId: NodeId;
+  /** Of its settings, certificates and clock. */
+  readonly problems?: readonly Problem[] | undefined;
+  readonly placement?: NodeProblems | undefined;
+  readonly sendsAlerts?: boolean | undefined;
+};
+
+export function describeNoMajority(nodeId: NodeId): Problem {
+  return createProblem("no_majority", { nodeId, text: "knows no leader, and accepts no records" });
+}
+
+/** `reports` are those of the nodes that have answered all requests. */
+export function findNodeProblems(
+  { nodeId: ownId, leaderId, members }: Pick<ClusterStatus, "nodeId" | "leaderId" | "members">,
+  reports: readonly NodeReport[],
+): Problem[] {
+  const found = leaderId === undefined ? [describeNoMajority(ownId)] : [];
+  const hasAlerts = reports.some(({ sendsAlerts }) => sendsAlerts);
+  for (const { nodeId, role, healthy, lastContact } of members) {
+    const report = reports.find((it) => it.nodeId === nodeId);
+    if (report === undefined && role !== "awaited") {
+      const text = healthy ? "has not answered in time" : "does not respond";
+      found.push(createProblem("node_absent", { nodeId, since: lastContact, text }));
+    }
+    if (hasAlerts && report?.sendsAlerts === false && role !== "worker") {
+      found.push(createProblem("alerts_not_set", { nodeId, text: "has no alerts.url" }));
+    }
+  }
+  for (const { nodeId, problems = [], placement } of reports.toSorted(byNode)) {
+    const own = placement === undefined ? problems : problems.concat(ofPlacement(placement));
+    for (const problem of own) found.push({ ...problem, nodeId });
+  }
+  return found;
+}
+
+function byNode(a: NodeReport, b: NodeReport): number {
+  return a.nodeId - b.nodeId;
+}
+
+function ofPlacement({ crashCount, waitMs, unfit }: NodeProblems): Problem[] {
+  const found = unfit.map(([pipelineId, text]) =>
+    createProblem("node_unfit", { pipelineId, text })
+  );
+  if (waitMs === 0) return found;
+  const wait = `other nodes get its partitions for another ${Math.ceil(waitMs / 1_000)} s`;
+  const text = `has crashed ${crashCount} times in a row; ${wait}`;
+  return [createProblem("node_crashing", { text }), ...found];
+}

@@ -1,0 +1,24 @@
+import assert from "node:assert/strict";
+import { formatProblem, nodeId } from "../../base/mod.ts";
+import { findNodeProblems } from "./node_problems.ts";
+
+Deno.test("nodes that are silent, crash, lack a secret or would send no alert are named", () => {
+  const members = (["leader", "follower", "follower", "worker", "awaited"] as const).map((
+    role,
+    i,
+  ) => (
+    { nodeId: nodeId(i + 1), role, healthy: i !== 2, address: "", matchIndex: 0, lastContact: 0 }
+  ));
+  const placement = { crashCount: 3, waitMs: 99_500, unfit: [["a", "lacks AUTH"] as const] };
+  const problems = findNodeProblems({ nodeId: nodeId(1), leaderId: nodeId(1), members }, [
+    { nodeId: nodeId(1), sendsAlerts: false },
+    { nodeId: nodeId(2), sendsAlerts: true },
+    { nodeId: nodeId(4), sendsAlerts: false, placement },
+  ]);
+  assert.deepEqual(problems.map(formatProblem), [
+    "node 1: has no alerts.url",
+    "node 3: does not respond",
+    "node 4: has crashed 3 times in a row; other nodes get its partitions for another 100 s",
+    "pipeline a, node 4: lacks AUTH",
+  ]);
+});

@@ -1,0 +1,7 @@
+// Original file: router.proto
+
+export interface ListProblemsRequest {
+}
+
+export interface ListProblemsRequest__Output {
+}

@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { withCluster } from "../../support/cluster.ts";
+import { until } from "../../support/until.ts";
+import { applyPipelines, cli, post, Receiver } from "../webhooks.ts";
+import { applySpecs, stageIncidents } from "./incidents.ts";
+import { AlertReceiver, commandView, expectProblems, metricsView } from "./views.ts";
+
+Deno.test("each incident is named with its pipeline and node, and ends after its repair", () =>
+  stageIncidents(() => Promise.resolve({})));
+
+Deno.test("alerts outlast a failing receiver and their leader, and a lone node reports itself", async () => {
+  await using alerts = new AlertReceiver();
+  await using sink = new Receiver();
+  await withCluster({ size: 3, env: alerts.settings("1s") }, async (cluster) => {
+    await until("a heartbeat", () => alerts.heartbeatCount > 0 || undefined);
+    alerts.status = 500;
+    await applyPipelines(cluster, sink, { hooks: "{ http: {} }" });
+    await post(cluster.node(1), 1);
+    await until("the receiver's failure is a problem", async () => {
+      const codes = (await metricsView(cluster.node(1))()).map(({ code }) => code);
+      return codes.includes("alerts_failing") && alerts.refused.includes("stage_blocked") ||
+        undefined;
+    });
+    assert.doesNotMatch(
+      (await cli(cluster.node(1), "status")).stdout + cluster.describe(),
+      /hidden-path/,
+    );
+    sink.status = 200;
+    await sink.expect("hooks", 1);
+
+    const leader = await cluster.leader();
+    await leader.stop();
+    alerts.status = 200;
+    await expectProblems({ receiver: alerts.view }, [`node ${leader.id}: node_absent`]);
+    const states = alerts.messages.flatMap((it) => it.problems)
+      .filter((it) => it.code === "stage_blocked" && it.stage === "sink").map((it) => it.state);
+    assert.deepEqual([...new Set(states)], ["started", "ended"]);
+
+    const [lone, other] = cluster.others(leader);
+    await other!.kill();
+    await until(
+      "the last node reports itself",
+      async () =>
+        (await alerts.view()).find((it) => it.code === "no_majority" && it.node === lone!.id),
+    );
+    assert.equal((await cli(lone!, "status", "--check")).code, 1);
+    await Promise.all([leader.start(), other!.start()]);
+    await until("all has ended", async () =>
+      // A node that was restarted announces no end of its own report.
+      (await alerts.view()).every((it) => it.code === "no_majority" && it.node !== lone!.id) ||
+      undefined);
+  });
+});
+
+Deno.test("the loss that a step has counted stays over a restart, until it is dismissed", async () => {
+  await using sink = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => Response.json({ errors: true, ok: false }),
+  );
+  await withCluster({ size: 1 }, async (cluster) => {
+    const node = cluster.node(1);
+    const views = { command: commandView(node) };
+    const url = `http://127.0.0.1:${sink.addr.port}`;
+    await applySpecs(cluster, { hooks: { source: { http: {} }, sink: { http: { url } } } });
+    await post(node, 1);
+    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
+    await node.stop();
+    await node.start();
+    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
+    assert.equal((await cli(node, "dismiss", "hooks")).stdout, "1 notice dismissed\n");
+    assert.deepEqual(await views.command(), []);
+    await post(node, 2);
+    await expectProblems(views, ["hooks: delivery_unconfirmed"]);
+  });
+});
