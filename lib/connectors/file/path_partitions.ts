@@ -16,12 +16,13 @@ export function toPartitions(
   matched: readonly string[],
   kept: Iterable<readonly [number, string]>,
   status: StepStatus,
+  choose: (path: string) => number = partitionOf,
 ): Map<number, string> {
   const paths = new Map(kept);
   const known = new Set(paths.values());
   let problem: string | undefined;
   for (const path of matched.filter((it) => !known.has(it))) {
-    const partition = partitionOf(path);
+    const partition = choose(path);
     const other = paths.get(partition);
     if (other !== undefined) problem = `${path} gets the same partition as ${other}; rename it`;
     else if (paths.size < FILE_LIMITS.files) paths.set(partition, path);

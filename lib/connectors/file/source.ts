@@ -74,11 +74,12 @@ export const FILE_SOURCE = source({
 });
 
 function describeEdit(
-  { changed, config, hasDeadLetters, hasExactlyOnce }: SourceEdit,
+  { changed, previous, config, hasDeadLetters, hasExactlyOnce }: SourceEdit,
 ): string | undefined {
+  const keepsPaths = pathsIn(previous).every((path) => pathsIn(config).includes(path));
   // A follower finds its files in the positions of the old path.
-  if (changed.includes("path") && config.get("follow") !== "true") {
-    return "has another path; a file that it has read is delivered again if a pattern or list replaces its " +
+  if (!keepsPaths && config.get("follow") !== "true") {
+    return "has another path; a file that it has read can be delivered again if a pattern or list replaces its " +
       "path or the reverse, or if its path is written differently; move such files away first";
   }
   if (!hasDeadLetters || changed.every((name) => CHOICE_OPTIONS.includes(name))) return undefined;

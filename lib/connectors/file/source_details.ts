@@ -31,7 +31,7 @@ Every file that matches a pattern is a partition of its own, so the order betwee
 A node waits for the first match in an existing folder.
 
 A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match by the same path is read once. An item
-without a match gets a warning, and fails a job without \`--data-dir\`.
+without a match gets a warning, and fails a job without \`--data-dir\`. If you add items, also to a single path, each file continues at its offset.
 
 An \`exclude\` pattern without a slash matches the name of a file. With a slash, it matches its path or a folder above it.
 

@@ -74,6 +74,7 @@ function effectOnOffsets(
       changed: [...own.config.keys(), ...source.config.keys()].filter((name) =>
         own.config.get(name) !== source.config.get(name)
       ),
+      previous: own.config,
       config: source.config,
       hasDeadLetters: (backlog?.deadCounts.get(id) ?? 0) > 0,
       hasExactlyOnce: after.stages.some(isExactlyOnce),

@@ -29,7 +29,7 @@ function warningsOf(before: object, after: object, deadCounts = new Map<string, 
 Deno.test("edits that repeat rows get a warning", () => {
   assert.match(
     warningsOf({}, { source: { file: "in/*.jsonl" } }),
-    /the old path.*is delivered again/,
+    /the old path.*can be delivered again/,
   );
   assert.match(warningsOf({}, { steps: [] }), /a second time.*removes a split/);
   assert.match(warningsOf({}, sinkOf({ exactlyOnce: true, table: "T" })), /the same table/);

@@ -15,6 +15,8 @@ export type Edits = {
 export type SourceEdit = {
   /** The names of the options that differ. */
   readonly changed: readonly string[];
+  /** The options before the edit. */
+  readonly previous: Config;
   /** The options after the edit. */
   readonly config: Config;
   readonly hasDeadLetters: boolean;

@@ -12,7 +12,7 @@ import { FileWatcher } from "../file_watcher.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FileLoader } from "./file_loader.ts";
-import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";
+import { toPartitions, warnIfForgotten } from "../path_partitions.ts";
 import { checksumOfOptions } from "../repair.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { InputTables } from "../../../formats/typing/input_tables.ts";
@@ -34,6 +34,7 @@ import { UnreadInput } from "./unread_input.ts";
 import { readState } from "../../../formats/files/open_file.ts";
 import { keepsNotices } from "../../../steps/stage_notices.ts";
 import type { LoadOptions } from "../source_options.ts";
+import { keepPartitions, type PartitionOf } from "./kept_partitions.ts";
 
 /** How often the run of a removed file checks whether that matches again. */
 const REMOVED_POLL_MS = 1_000;
@@ -98,13 +99,14 @@ export class FileSource implements SourceStep {
   }
 
   async partitions(signal: AbortSignal): Promise<readonly number[]> {
+    const partitionOf = await this.#keepPartitions();
     const skipsExisting = this.options.since === "latest";
     if (this.#pattern === undefined) {
       if (this.#partitions === undefined) await this.#tables.check([this.#path]);
       const isFile = this.#partitions === undefined && !isStandardInput(this.#path);
       if (isFile && skipsExisting) await this.#firstRun.onListed([this.#path]);
       if (isFile) await this.#survey([this.#path], signal);
-      return this.#partitions ??= ONLY_PARTITION;
+      return this.#partitions ??= [partitionOf(this.#path)];
     }
     if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
     // A file that arrives later has had no part in the types, and waits for the next run.
@@ -138,7 +140,7 @@ export class FileSource implements SourceStep {
     if (matched !== this.#matched || this.#partitions === undefined || shared.hasFewerRuns) {
       shared.hasFewerRuns = false;
       this.#matched = matched;
-      this.#paths = toPartitions(this.#path, matched, shared.running, status);
+      this.#paths = toPartitions(this.#path, matched, shared.running, status, partitionOf);
       const marker = skipsExisting ? [MARKER_PARTITION] : [];
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished, ...marker])];
       shared.turns?.add(this.#paths.values());
@@ -149,6 +151,7 @@ export class FileSource implements SourceStep {
   async findGone(positions: ReadonlyMap<number, Uint8Array>): Promise<ReadonlySet<number>> {
     const gone = new Set<number>();
     if (this.#pattern === undefined) return gone;
+    const partitionOf = await this.#keepPartitions();
     const matched = new Set((await this.#pattern.match()).map(partitionOf));
     const { changedMs } = this.#pattern;
     if (changedMs === undefined) return gone;
@@ -206,8 +209,12 @@ export class FileSource implements SourceStep {
     return state !== undefined && isReadToEnd(position, state, checksumOfOptions(this.options));
   }
 
-  #partitionOf(name: string): number {
-    return this.#pattern === undefined ? 0 : partitionOf(name);
+  #keepPartitions(): Promise<PartitionOf> {
+    const { context, options: { path } } = this;
+    return context.keep(
+      `partitions ${this.#path}`,
+      () => keepPartitions(path, context.positions?.() ?? new Map()),
+    );
   }
 
   get #firstRun(): FirstRun {
@@ -285,9 +292,10 @@ export class FileSource implements SourceStep {
   }
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const partitionOf = await this.#keepPartitions();
     const positions = this.#inputs?.hasKeptTypes ? this.context.positions?.() : undefined;
     for (const name of positions === undefined ? [] : names) {
-      const position = positions?.get(this.#partitionOf(name));
+      const position = positions?.get(partitionOf(name));
       if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
     }
     const unread = names.filter((name) => !this.#finished.has(name));
