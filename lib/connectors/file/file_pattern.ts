@@ -6,11 +6,13 @@ import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.t
 import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { FolderListings } from "./folder_listings.ts";
+import { LinkedFiles } from "./linked_files.ts";
 
 export type FileChoice = {
   /** A list has several paths or patterns. */
   readonly path: string | readonly string[];
   readonly exclude?: readonly string[] | undefined;
+  readonly follow?: boolean;
 };
 
 /** A list counts as one pattern that matches the files of all its items. */
@@ -54,16 +56,21 @@ export class FilePattern {
   readonly #unmatched: Set<Minimatch>;
   readonly #isExcluded: (path: string) => boolean;
   readonly #folders: FolderListings;
+  /** Undefined for logs: only the first log that sees a file reads it. */
+  readonly #linked: LinkedFiles | undefined;
+  /** The matches that are symbolic links. */
+  readonly #links = new Set<string>();
   readonly #lock = new Semaphore(1);
   #files: readonly string[] | undefined;
 
-  constructor({ path, exclude }: FileChoice, private readonly context: StepContext) {
+  constructor({ path, exclude, follow }: FileChoice, private readonly context: StepContext) {
     const { clock, files } = context;
     const paths = [path].flat();
     this.#patterns = paths.map((it) => new Minimatch(it, PATTERN_OPTIONS));
     this.#normalized = paths.map((it) => new Minimatch(join(it), PATTERN_OPTIONS));
     this.#unmatched = new Set(paths.length > 1 ? this.#patterns : []);
     this.#isExcluded = excluding(exclude);
+    this.#linked = follow ? undefined : new LinkedFiles();
     this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
 
@@ -74,8 +81,11 @@ export class FilePattern {
       this.#files = undefined;
       if (!await this.#folders.dropChanged() && before !== undefined) return this.#files = before;
       const found = new Set<string>();
+      this.#links.clear();
       await this.#folders.keepListed(() => this.#walkAll(found));
-      return this.#files = [...found].filter((path) => !this.#isExcluded(path)).sort();
+      const files = [...found].filter((path) => !this.#isExcluded(path)).sort();
+      await this.#checkLinks(files);
+      return this.#files = files;
     });
   }
 
@@ -106,6 +116,16 @@ export class FilePattern {
       }
       if (this.#unmatched.has(pattern)) this.#checkItem(pattern, own.size > 0);
     }
+  }
+
+  /** Both paths are read, since a path can decide on the table and the columns of its records. */
+  async #checkLinks(files: readonly string[]): Promise<void> {
+    const pair = await this.#linked?.findPair(files, this.#links);
+    const text = pair &&
+      `${
+        pair.join(" and ")
+      } are the same file, so its records can arrive twice; exclude one of them`;
+    this.context.status.report({ kind: "warning", key: "linked files", text });
   }
 
   /** The other items of a list would hide a mistyped one. Only a whole job cannot read its file later. */
@@ -152,7 +172,10 @@ export class FilePattern {
         if (isWorkFolder(name) && !namesHidden(text)) continue;
         if (!isFile && await this.#folders.mayList(path)) await this.#walk(path, rest, found);
       } else if (isLockFile(name) && !/^\.?~/.test(text)) continue;
-      else if (isFile || (isSymlink && await isLinkToFile(path))) found.add(path);
+      else if (isFile || (isSymlink && await isLinkToFile(path))) {
+        found.add(path);
+        if (isSymlink) this.#links.add(path);
+      }
     }
   }
 }

@@ -36,3 +36,14 @@ testRuns("a list of other files is read whole after a single path", async (runs)
   assert.deepEqual(await read(runs, false, "b", "c"), ["1", "2", "3", "4"]);
   assert.deepEqual(await read(runs, false, "c", "b"), []);
 });
+
+for (const [link, target, path] of [["ln", "in", "*/a"], ["in/b", "in/a", "in/*"]] as const) {
+  testRuns(`a file that also matches through the link ${link} gets a warning`, async (runs) => {
+    runs.append({ "in/a": "1\n" });
+    await Deno.symlink(runs.at(target), runs.at(link));
+    assert.deepEqual([await read(runs, true, path), runs.reports], [["1"], []]);
+    runs.points.clear();
+    assert.deepEqual(await read(runs, false, path), ["1", "1"]);
+    assert.match(runs.reports.join(), /^in\/a and \S+ are the same file/);
+  });
+}

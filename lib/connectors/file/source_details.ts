@@ -30,8 +30,10 @@ Every file that matches a pattern is a partition of its own, so the order betwee
 \`detectTypes\` reads them in the order of their names. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
 A node waits for the first match in an existing folder.
 
-A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match by the same path is read once. An item
+A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match is read once. An item
 without a match gets a warning, and fails a job without \`--data-dir\`. If you add items, also to a single path, each file continues at its offset.
+
+A file that also matches through a symbolic link is read twice, with a warning. With \`follow\`, it is read once.
 
 An \`exclude\` pattern without a slash matches the name of a file. With a slash, it matches its path or a folder above it.
 
