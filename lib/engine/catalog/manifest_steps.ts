@@ -1,5 +1,13 @@
 import type { StageType } from "../../model/pipeline/mod.ts";
-import { findMisplacedLists, toStageConfig, withShorthand, type Written } from "../../steps/mod.ts";
+import {
+  annotatedSchema,
+  findMisplacedLists,
+  type JsonSchema,
+  toStageConfig,
+  typesOf,
+  withShorthand,
+  type Written,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 import { aliasScopeOf, toCurrent, toStored } from "../../model/aliases/mod.ts";
@@ -24,6 +32,23 @@ export const MANIFEST_STEPS = {
       .map((option) => ({ option, message: NOT_A_LIST }));
     if (errors.length > 0) return { errors };
     return toStageConfig(toStored(aliasScopeOf(kind), given as Written));
+  },
+  takesAsText(
+    role: StageType,
+    builtin: string,
+    path: readonly PropertyKey[],
+    type: string,
+  ): boolean {
+    const kind = findStep(role, builtin);
+    // A list or map is stored as JSON, so its items keep their types.
+    if (kind === undefined || path.length > 1) return false;
+    const [name = ""] = Object.keys(
+      toCurrent(aliasScopeOf(kind), { [path[0] ?? kind.shorthand ?? ""]: "" }),
+    );
+    const { properties, additionalProperties } = annotatedSchema(kind);
+    const types = typesOf(properties?.[name] ?? (additionalProperties || {}) as JsonSchema);
+    return types.includes("string") &&
+      !types.some((it) => it.replace("integer", "number") === type);
   },
   sourceIdOf,
   check: checkSteps,

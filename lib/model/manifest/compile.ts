@@ -28,6 +28,7 @@ import type { ServedSteps } from "./served_steps.ts";
 import type { StepCatalog } from "./step_catalog.ts";
 import type { BuiltInStep, InlineStep, StepDefinition } from "./step_schema.ts";
 import type { YamlDocument } from "./yaml.ts";
+import { findChangedText } from "./changed_text.ts";
 
 export type CompiledPipeline = {
   readonly spec: PipelineSpec;
@@ -210,6 +211,9 @@ class PipelineCompiler {
       : this.#toBuiltIn(STAGE_TYPES[kind], id, runs.builtIn, document, base);
     if (processor === undefined) return id;
     const { configPath, ...rest } = processor;
+    if (runs.builtIn === undefined) {
+      this.warnings.push(...findChangedText(document, configPath, ({ length }) => length === 1));
+    }
     this.#origins.push({ path, document, configPath });
     this.#stages.push({
       id,
@@ -310,6 +314,9 @@ class PipelineCompiler {
       }
       return undefined;
     }
+    const takesAsText = (path: Path, type: string): boolean =>
+      this.steps.takesAsText(stageType, builtin, path, type);
+    this.warnings.push(...findChangedText(document, configPath, takesAsText));
     const selector = { ...ANY_SERVICE, serviceName: this.#sourceIdOf(stageType, id) };
     return { selector, config, endpoint: undefined, builtin, configPath };
   }

@@ -13,6 +13,13 @@ export interface StepCatalog {
     builtin: string,
     options: unknown,
   ): ReadonlyMap<string, string> | { readonly errors: readonly OptionError[] };
+  /** Whether the option at `path` turns a value of this JSON type into a string. */
+  takesAsText(
+    role: StageType,
+    builtin: string,
+    path: readonly PropertyKey[],
+    type: string,
+  ): boolean;
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;
   /** Errors and warnings of the built-in steps, with paths as those of `validatePipeline`. */

@@ -14,6 +14,7 @@ import {
   type Node,
   parseAllDocuments,
   type ParsedNode,
+  type Scalar,
   visit,
   type YAMLParseError,
 } from "yaml";
@@ -25,6 +26,8 @@ type Path = readonly PropertyKey[];
 
 export type YamlDocument = {
   readonly value: unknown;
+  /** `value` with each scalar as its text, such as `007` for 7. */
+  readonly verbatim: unknown;
   /** Location of the value at `path`, or of its closest existing parent. */
   readonly locationOf: (path: Path) => Location;
   /** Location of the last key of `path`. */
@@ -218,6 +221,24 @@ function toValue(document: Document.Parsed): Value {
   }
 }
 
+/** Undefined if every scalar has the text of its value. */
+function toVerbatim(document: Document.Parsed): unknown {
+  const values = new Map<Scalar, unknown>();
+  visit(document, {
+    Scalar(_, node) {
+      const { value, source } = node;
+      const isConverted = typeof value === "number" || typeof value === "boolean";
+      if (isConverted && source !== String(value)) values.set(node, value);
+    },
+  });
+  if (values.size === 0) return undefined;
+  for (const node of values.keys()) node.value = node.source;
+  // `toValue` has checked the number of aliases.
+  const verbatim: unknown = document.toJS({ maxAliasCount: -1 });
+  for (const [node, value] of values) node.value = value;
+  return verbatim;
+}
+
 function createDocument(
   file: string,
   document: Document.Parsed,
@@ -231,6 +252,7 @@ function createDocument(
   });
   return {
     value,
+    verbatim: toVerbatim(document) ?? value,
     locationOf: (path) => locate(findNode(document.contents, path).node),
     keyLocationOf: (path) => {
       const { node, key } = findNode(document.contents, path);
