@@ -54,7 +54,9 @@ const REFERENCES = `## Options that steps share
 | \`types\`                                             | a map of columns to their [types](../formats.md#types-of-columns)                                                                       |
 | \`follow\`                                            | whether a source on a node waits for more input. The default is \`false\` for \`file\` and \`s3\`, and \`true\` for \`postgres\` and \`mysql\`      |
 
-In \`dedupe\`, \`lookup\` and \`kafka\`, a name with a dot or another symbol needs an expression: \`record.json["Sepal.Length"]\`.
+In \`dedupe\`, \`lookup\` and \`kafka\`, put a name with symbols into a list: \`key: ["Price ($)"]\`. A name with dots is a path, unless the
+record has a field with the whole name. An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
+
 A list is an error for an option that takes one string. [Older spellings](../compatibility.md#older-spellings-of-options) keep working.
 
 ## Logins

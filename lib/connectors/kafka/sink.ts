@@ -40,7 +40,7 @@ import {
   warnOnce,
 } from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
-import { SPELLINGS_SINCE, toMessageKey } from "../../model/aliases/mod.ts";
+import { SPELLINGS_SINCE, suggestKeyList, toMessageKey } from "../../model/aliases/mod.ts";
 import { itemsOf } from "../../steps/options/record_key.ts";
 
 /** For each request: the client ignores the `acks` of its own options. */
@@ -55,7 +55,9 @@ const PART_OF_NAME: ValueRule = {
 const KEY: z.ZodType<JsonEvaluator> = z.union(
   [z.string(), z.number(), z.boolean(), z.array(z.string().meta({ since: SPELLINGS_SINCE }))],
   { error: "must be a field, a list of fields, or a CEL expression on the variable `record`" },
-).transform((key) => toMessageKey(key) as string | number | boolean).pipe(jsonExpression())
+).transform((key) => toMessageKey(key) as string | number | boolean).pipe(
+  jsonExpression(undefined, suggestKeyList),
+)
   .meta({ holds: "expression" });
 
 const OPTIONS = z.strictObject({
@@ -301,6 +303,10 @@ class KafkaSink implements Step {
 
 /** Releases up to 0.7.0 stored a YAML list as JSON, which is a constant in CEL. */
 function checkKey(key: unknown): Finding[] {
+  if (/^[1-9]\d*$/.test(String(key))) {
+    const message = `is the same number for every message${suggestKeyList(key)}`;
+    return [{ severity: "warning", path: "key", message }];
+  }
   if (typeof key !== "string" || itemsOf(key) === undefined) return checkExpression("key", key);
   const message = "is the same list for every message; to use fields, apply a manifest with a " +
     "list such as key: [shop, id]";

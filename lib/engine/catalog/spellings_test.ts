@@ -50,7 +50,7 @@ Deno.test("both spellings give the same stored pipeline, which a node of 0.7.0 c
     ],
     [FILE, "path: a.log", "path: [a.log]"],
     [LOOKUP, "timeoutMs: 5000", "timeout: 5s"],
-    [DEDUPE, "key: record.json.customer.id", "key: customer.id"],
+    [DEDUPE, "key: record.json.id", "key: id"],
     [DEDUPE, "key: record.json.id", "key: [id]"],
     [DEDUPE, "key: [record.json.shop, record.json.id]", "key: [shop, id]"],
     [KAFKA, `sasl: { ${LOGIN} }, key: record.json.id`, `${LOGIN}, key: [id]`],
@@ -133,6 +133,9 @@ Deno.test("an error names the option and its rule", () => {
     [POSTGRES, "tls: { insecure: maybe }", /tls.insecure: must be true or false/],
     [HTTP, "tls: true", /tls: is true, but the URL starts with http:/],
     [HTTP, `${LOGIN}, headers: { Authorization: { env: A } }`, /username: cannot be combined/],
+    [DEDUPE, "key: Price ($)", /write key: \["Price \(\$\)"\]$/],
+    [DEDUPE, "key: 2020", /write key: \["2020"\]$/],
+    [KAFKA, "key: a/b", /write key: \["a\/b"\]$/],
     [DEDUPE, "key: json.id", /key: /],
     [FILE, "path: []", /path: must be a path or pattern, or a list/],
     [FILE, 'path: [a, "-"]', /path\[1\]: is the standard input/],
@@ -160,11 +163,41 @@ Deno.test("a list stays valid as a value of set, in quotes, and in a stored pipe
 
 Deno.test("a key can name a field that is no identifier in CEL", async () => {
   const dedupe = findStep("transform", "dedupe")!;
-  for (const name of ["type", "in", "namespace", "Order ID", "order-id", "größe", "@timestamp"]) {
+  for (
+    const name of [
+      "type",
+      "in",
+      "namespace",
+      "Order ID",
+      "order-id",
+      "größe",
+      "@timestamp",
+      "record",
+      "Sepal.Length",
+    ]
+  ) {
     const rows = [1, 1, 2].map((value) => ({ [name]: value }));
     const run = (key: unknown) => transform(dedupe, { key, within: "1m" }, ...rows);
     const expected = await run(`record.json["${name}"]`);
     assert.deepEqual(await run(name), expected, name);
     assert.deepEqual(await run([name]), expected, name);
   }
+});
+
+Deno.test("a list as key has names with any characters, and paths", async () => {
+  const dedupe = findStep("transform", "dedupe")!;
+  for (const name of ["Price ($)", "a/b", "2020", "true", "No.", 'a"\\b', "a.b", "inner.id"]) {
+    const rows = [1, 1, 2].map((id) => ({ x: 0, inner: { id }, [name.replace("inner.", "")]: id }));
+    const run = (key: unknown) => transform(dedupe, { key, within: "1m" }, ...rows);
+    const option = `key: ${JSON.stringify(["x", name])}`;
+    const stored = [DEDUPE, KAFKA].map((part) => compile(part.replace("%", () => option)));
+    for (const key of [[name], ...stored.map(({ stages }) => stages[1]!.config.get("key"))]) {
+      assert.deepEqual(await run(key), await run("record.json.inner.id"), name);
+    }
+  }
+  const released = '["record.json.a","1"]';
+  assert.equal(
+    compile(DEDUPE.replace("%", `key: ${released}`)).stages[1]!.config.get("key"),
+    released,
+  );
 });

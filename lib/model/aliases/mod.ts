@@ -6,6 +6,11 @@
  * Never: validates. A value that cannot be converted stays as it is, and its schema reports it.
  */
 export { formatDuration, parseDuration } from "./duration.ts";
-export { toKeyExpression, toMessageKey } from "./key_expression.ts";
+export {
+  suggestKeyList,
+  toKeyExpression,
+  toKeyExpressions,
+  toMessageKey,
+} from "./key_expression.ts";
 export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
 export { ALIASES, SPELLINGS_SINCE } from "./table.ts";

@@ -8,7 +8,7 @@ import {
   renamed,
   ungrouped,
 } from "./conversions.ts";
-import { toKeyExpression, toMessageKey } from "./key_expression.ts";
+import { toKeyExpression, toKeyExpressions, toMessageKey } from "./key_expression.ts";
 
 export type Alias = Conversion & {
   /** A role with a step, such as `sink http`, or a map of the manifest. A dot leads into an option. */
@@ -80,7 +80,8 @@ function toList(key: unknown): unknown {
 function toExpressions(key: unknown): unknown {
   const items = decode(key);
   if (!Array.isArray(items)) return toKeyExpression(key);
-  return items.some((item) => toKeyExpression(item) !== item) ? items.map(toKeyExpression) : key;
+  const expressions = toKeyExpressions(items);
+  return expressions.some((it, i) => it !== items[i]) ? expressions : key;
 }
 
 /** `[id]` is the same key as `id`. A list of one expression stays a list, since its keys can be stored. */

@@ -12,7 +12,7 @@ import type { Feature, Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import { readLongNumber } from "./read_text.ts";
 import { jsonExpression } from "./schema.ts";
-import { toKeyExpression } from "../../model/aliases/mod.ts";
+import { suggestKeyList, toKeyExpression, toKeyExpressions } from "../../model/aliases/mod.ts";
 
 export type RecordKey = {
   /** Returns JSON text; an array for a list. */
@@ -25,15 +25,15 @@ export type RecordKey = {
 
 const KEY_LISTS_VERSION = 4;
 
-export const CONSTANT_KEY = "is the same for every record; write an expression such as " +
-  "record.json.id, or a list such as [record.json.a, record.json.b]";
+export const CONSTANT_KEY =
+  "is the same for every record; name a field such as id, or a list such as [shop, id]";
 
 export function recordKey(): z.ZodType<RecordKey> {
   const error = "must be a field or a CEL expression on the variable `record`, or a list of them";
   const item = z.string().meta({ holds: "expression", since: KEY_LISTS_VERSION });
   return z.union([z.string(), z.number(), z.boolean(), z.array(item)], { error })
     .transform((written, context): RecordKey => {
-      const items = itemsOf(written)?.map(compile);
+      const items = expressionsOf(written)?.map(compile);
       if (items?.every((one) => one !== undefined)) {
         return {
           evaluate: (values) => `[${items.map((evaluate) => evaluate(values)).join()}]`,
@@ -42,7 +42,7 @@ export function recordKey(): z.ZodType<RecordKey> {
         };
       }
       // Also a list with an invalid item, which stored pipelines can have. `checkRecordKey` names the item.
-      const whole = jsonExpression(readLongNumber).safeParse(
+      const whole = jsonExpression(readLongNumber, suggestKeyList).safeParse(
         Array.isArray(written) ? JSON.stringify(written) : toKeyExpression(written),
       );
       if (whole.success) {
@@ -56,17 +56,17 @@ export function recordKey(): z.ZodType<RecordKey> {
 
 /** `written` is the value of `key`, or a reference. */
 export function checkRecordKey(written: unknown): Finding[] {
-  const findings = itemsOf(written)?.flatMap((item, i): Finding[] => {
+  const findings = expressionsOf(written)?.flatMap((item, i): Finding[] => {
     const [path, message] = [
       `key[${i}]`,
-      jsonExpression().safeParse(toKeyExpression(item)).error?.issues[0]?.message,
+      jsonExpression().safeParse(item).error?.issues[0]?.message,
     ];
     return message === undefined
       ? checkExpression(path, item)
       : [{ severity: "error", path, message }];
   }) ?? checkExpression("key", written);
   if (findings.length > 0 || !recordKey().safeParse(written).data?.isConstant) return findings;
-  return [{ severity: "error", path: "key", message: CONSTANT_KEY }];
+  return [{ severity: "error", path: "key", message: CONSTANT_KEY + suggestKeyList(written) }];
 }
 
 /** Older versions take a list for a constant. */
@@ -87,10 +87,15 @@ export function itemsOf(written: unknown): readonly unknown[] | undefined {
   }
 }
 
+function expressionsOf(written: unknown): readonly unknown[] | undefined {
+  const items = itemsOf(written);
+  return items && toKeyExpressions(items);
+}
+
 function compile(item: unknown): Evaluator<string> | undefined {
   if (typeof item === "object") return undefined;
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
-  const compiled = compileJson(toKeyExpression(String(item)), budget, readLongNumber);
+  const compiled = compileJson(String(item), budget, readLongNumber);
   return compiled.ok ? compiled.value : undefined;
 }
 

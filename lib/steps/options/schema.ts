@@ -29,12 +29,13 @@ export function condition(): z.ZodType<Evaluator<boolean>, string> {
 /** An expression whose result becomes JSON text. Numbers and booleans stand for themselves. */
 export function jsonExpression(
   readText?: ReadText,
+  hintFor: (expression: string) => string = quotingHint,
 ): z.ZodType<JsonEvaluator, string | number | boolean> {
   const error = `must be ${EXPRESSION}`;
   return z.union([z.string(), z.number(), z.boolean()], { error }).transform((value, context) => {
     const compiled = compileJson(String(value), budget(), readText);
     if (compiled.ok) return compiled.value;
-    const message = `${compiled.error}${quotingHint(String(value))}`;
+    const message = `${compiled.error}${hintFor(String(value))}`;
     context.issues.push({ code: "custom", input: value, message });
     return z.NEVER;
   }).meta({ holds: "expression" });
