@@ -9,7 +9,7 @@ import {
   type TlsSettingNames,
 } from "../base/credentials/mod.ts";
 import { messageOf, type NamedOption } from "../base/mod.ts";
-import { type Finding, PermanentError, StepUnavailableError } from "./step.ts";
+import { type Finding, PermanentError, type Reporter, StepUnavailableError } from "./step.ts";
 
 export const TLS_FIELDS = z.strictObject({
   ca: z.string().optional(),
@@ -43,6 +43,24 @@ export function tlsOption(
 export const HTTPS_OPTION: ReturnType<typeof tlsOption> = tlsOption({ since: 7, switchSince: 8 });
 
 const NEEDS_HTTPS = "is true, but the URL starts with http:; use https:";
+const NOT_ENCRYPTED = "does not encrypt a URL with http:; use https:";
+
+/** Warns of a map at `path` beside a plain URL. `checkTls` cannot see a URL that comes from a reference. */
+export function warnIfPlain(
+  status: Reporter,
+  { tls, url }: {
+    readonly tls?: TlsOption | undefined;
+    readonly url: string | readonly string[] | undefined;
+  },
+  path: string = "tls",
+): void {
+  const isPlain = typeof tls === "object" && [url].flat().some(isPlainHttp);
+  status.report({
+    kind: "warning",
+    key: path,
+    text: isPlain ? `${path} ${NOT_ENCRYPTED}` : undefined,
+  });
+}
 
 /** Returns the fields for requests to `url`. Throws PermanentError if the URL rules out the required TLS. */
 export function httpsFieldsOf(
@@ -91,7 +109,7 @@ export function checkTls(tls: unknown, path: string, url?: unknown): Finding[] {
     findings.push({
       severity: "warning",
       path,
-      message: "does not encrypt a URL with http:; use https:",
+      message: NOT_ENCRYPTED,
     });
   }
   return findings;

@@ -12,6 +12,7 @@ import {
   type OAuth2Options,
   requestGrant,
 } from "./oauth2.ts";
+import { warnIfPlain } from "../../steps/tls_option.ts";
 
 /** Times are on the monotonic clock. */
 type Token = { readonly value: string; readonly renewAt: Millis; readonly expiresAt: Millis };
@@ -36,6 +37,7 @@ export class AccessTokens {
     private readonly context: StepContext,
   ) {
     this.#client = new HttpClient(clientOptionsOf(options, api));
+    warnIfPlain(context.status, { tls: options.tls, url: options.tokenUrl }, "oauth2.tls");
   }
 
   /**

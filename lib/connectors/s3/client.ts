@@ -2,7 +2,12 @@
 import { S3Client, type S3ClientConfig } from "@aws-sdk/client-s3";
 import { VerifyingAgent } from "../../base/https/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
-import { forOtherOrigins, httpsFieldsOf, toClientTls } from "../../steps/tls_option.ts";
+import {
+  forOtherOrigins,
+  httpsFieldsOf,
+  toClientTls,
+  warnIfPlain,
+} from "../../steps/tls_option.ts";
 import { concernsCredentials } from "./errors.ts";
 import type { BucketOptions } from "./options.ts";
 
@@ -31,6 +36,7 @@ export class Client {
 
   constructor(options: BucketOptions, context: StepContext) {
     const tls = toClientTls(httpsFieldsOf(options.tls, "tls", options.endpoint) ?? {}, "tls");
+    warnIfPlain(context.status, { tls: options.tls, url: options.endpoint });
     const httpsAgent = new VerifyingAgent({
       tlsFor: (host, port) => this.#addresses.has(`${host}:${port}`) ? tls : forOtherOrigins(tls),
       usesProxy: false,

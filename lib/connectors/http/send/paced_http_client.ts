@@ -17,6 +17,7 @@ import type { Options } from "./options.ts";
 import { isOutage, isSuccess } from "./statuses.ts";
 import type { LoginOptions } from "../../../steps/login_options.ts";
 import { loginHeader, withoutUser } from "../login.ts";
+import { warnIfPlain } from "../../../steps/tls_option.ts";
 
 export type Reply = {
   readonly status: number;
@@ -60,6 +61,7 @@ export class PacedHttpClient {
   ) {
     const api = { url: options.url.sample("x"), tls: options.tls };
     this.#client = new HttpClient({ ...api, password: options.password });
+    warnIfPlain(context.status, api);
     const hasLogin = options.username !== undefined || options.password !== undefined;
     this.#login = hasLogin ? loginHeader({ ...options, url: api.url }).authorization : undefined;
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));

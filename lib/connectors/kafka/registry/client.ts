@@ -6,6 +6,7 @@ import { HttpClient } from "../../../steps/http_client.ts";
 import { exchange } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import type { ReadingOptions } from "./options.ts";
+import { warnIfPlain } from "../../../steps/tls_option.ts";
 
 const SCHEMA = z.object({
   schema: z.string(),
@@ -49,6 +50,7 @@ export class RegistryClient {
   constructor(private readonly options: ReadingOptions, private readonly context: StepContext) {
     this.#urls = [options.url].flat().map((url) => new URL(url));
     this.name = `the registry at ${this.#urls.map(({ host }) => host).join(", ")}`;
+    warnIfPlain(context.status, options, "registry.tls");
   }
 
   /** `subject` selects the context, and is what some registries authorize. */
