@@ -57,6 +57,12 @@ const RIGHT = [
   "sink: { kafka: { brokers: [{ env: BROKER }], topic: orders } }",
   "sink: { http: { url: { env: URL }, headers: { Authorization: { file: token } } } }",
   "dlq: { sink: { file: dead.jsonl }, keep: true }",
+  "source: { poll: { url: http://a, intervalMs: 5000, timeoutMs: { env: MS } } }",
+  "steps: [{ lookup: { into: a, http: { url: 'http://a/${record.json.a}', timeoutMs: 50 } } }]",
+  "sink: { kafka: { brokers: [a:1], topic: t, sasl: { username: u, password: { env: P } } } }",
+  "sink: { file: { path: a.parquet, schema: { a: string }, types: spark }, batch: { maxWaitMs: 5 } }",
+  "retry: { backoffMs: 5, maxBackoffMs: 50 }",
+  "dlq: { sink: { file: dead.jsonl }, retryBackoffMs: 5 }",
 ];
 
 const WRONG = [
@@ -82,6 +88,8 @@ const WRONG = [
   "steps: [{ filter: }]",
   "steps: [{ grpc: {} }]",
   "retry: { maxRetries: -1 }",
+  "retry: { backoffMs: 5s }",
+  "retry: { backoffMs: { env: MS } }",
   "whenFull: drop",
   "dlq: { keep: true }",
 ];

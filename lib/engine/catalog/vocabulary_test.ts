@@ -60,7 +60,10 @@ Deno.test("a name has one type in all steps", () => {
 });
 
 Deno.test("a duration has its unit in the value, not in the name", () => {
-  const schemas = JSON.stringify([STEPS.map(annotatedSchema), toManifestSchema([], {})]);
+  const schemas = JSON.stringify(
+    [STEPS.map(annotatedSchema), toManifestSchema([], {})],
+    (_, it) => it?.deprecated ? undefined : it,
+  );
   assert.deepEqual(schemas.match(/\b[a-z]\w*(Ms|Millis|Secs|Seconds|Minutes)\b/g), null);
   for (const { scope, options } of GROUPS) {
     for (const [name, { holds }] of Object.entries(options)) {

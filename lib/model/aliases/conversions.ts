@@ -3,6 +3,9 @@ import { formatDuration, parseDuration } from "./duration.ts";
 
 export type Options = Readonly<Record<string, unknown>>;
 
+/** A JSON Schema. */
+export type Schema = Readonly<Record<string, unknown>>;
+
 export type Conversion = {
   /** The name under which the option is stored. */
   readonly old: string;
@@ -16,6 +19,8 @@ export type Conversion = {
   isUsed(options: Options): boolean;
   /** Returns the value of the old option. Undefined keeps the current spelling. */
   write(options: Options): unknown;
+  /** Returns the schema of the old option from those of the current ones. Absent if these accept it. */
+  toSchema?(current: Readonly<Record<string, Schema>>): Schema | undefined;
 };
 
 /** A stage stores numbers, lists and maps as JSON. */
@@ -38,6 +43,7 @@ export function renamed(old: string, name: string): Conversion {
     read: (options) => ({ [name]: options[old] }),
     isUsed: (options) => options[name] !== undefined,
     write: (options) => options[name],
+    toSchema: (current) => current[name],
   };
 }
 
@@ -46,6 +52,7 @@ export function milliseconds(old: string, name: string): Conversion {
   return {
     ...renamed(old, name),
     rule: `must be a whole number of milliseconds; for a time with its unit, write ${name}`,
+    toSchema: (current) => orReference({ type: "integer", minimum: 0 }, current[name]),
     read(options) {
       const ms = decode(options[old]);
       return Number.isSafeInteger(ms) ? { [name]: formatDuration(ms as number) } : undefined;
@@ -63,6 +70,11 @@ export function ungrouped(old: string, names: readonly string[]): Conversion {
     old,
     names,
     rule: `must be a map with only ${names.join(", ")}`,
+    toSchema(current) {
+      const properties = Object.fromEntries(names.map((name) => [name, current[name]]));
+      const map = { type: "object", properties, additionalProperties: false };
+      return orReference(map, Object.values(properties)[0]);
+    },
     read(options) {
       const map = decode(options[old]);
       const fields = isMap(map) ? Object.keys(map) : [];
@@ -87,4 +99,9 @@ export function extended(name: string, toOld: (value: unknown) => unknown): Conv
     isUsed: ({ [name]: value }) => JSON.stringify(toOld(value)) !== JSON.stringify(value),
     write: (options) => toOld(options[name]),
   };
+}
+
+/** An old option can be a reference if the current one can. */
+function orReference(value: Schema, { anyOf = [] }: Schema = {}): Schema {
+  return { anyOf: [value, ...(anyOf as Schema[]).filter((it) => "$ref" in it)] };
 }

@@ -14,3 +14,4 @@ export {
 } from "./key_expression.ts";
 export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
 export { ALIASES, SPELLINGS_SINCE } from "./table.ts";
+export { withOldSpellings } from "./old_schema.ts";

@@ -4,6 +4,7 @@ import * as z from "zod";
 import { describeBatch, type StageType } from "../pipeline/mod.ts";
 import { API_VERSIONS, KINDS, SCHEMAS } from "./schema.ts";
 import { PROCESSORS, STEP_SHAPES } from "./step_schema.ts";
+import { aliasScopeOf, withOldSpellings } from "../aliases/mod.ts";
 
 type Schema = { readonly [keyword: string]: unknown };
 type ObjectSchema = Schema & { readonly properties: Readonly<Record<string, Schema>> };
@@ -50,7 +51,11 @@ export function toManifestSchema(
       sink: orName(stepSchema(inlineReceiver, "sink", steps)),
       ...Object.fromEntries(steps.map(({ role, name, summary, example, schema }) => [
         `${role}.${name}`,
-        { ...schema, description: summary, examples: [parse(example)[name]] },
+        {
+          ...withOldSpellings(aliasScopeOf({ role, name }), schema),
+          description: summary,
+          examples: [parse(example)[name]],
+        },
       ])),
       ...definitions,
     },
@@ -81,7 +86,7 @@ function orName(schema: Schema): Schema {
 
 /** Transforms and sinks are validated by one schema; their place says which steps they can be. */
 function pipelineSchema(spec: ObjectSchema): Schema {
-  const { source, sources, steps, sink, sinks, dlq } = spec.properties;
+  const { source, sources, steps, sink, sinks, retry, dlq } = spec.properties;
   const { properties: ofDlq } = dlq as ObjectSchema;
   // Draft 7 ignores keywords beside `$ref`.
   const one = (role: StageType, { description }: Schema = {}): Schema => {
@@ -96,7 +101,11 @@ function pipelineSchema(spec: ObjectSchema): Schema {
       steps: { ...steps, items: refTo("transform") },
       sink: one("sink", sink),
       sinks: { ...sinks, items: refTo("sink") },
-      dlq: { ...dlq, properties: { ...ofDlq, sink: one("sink", ofDlq.sink) } },
+      retry: withOldSpellings("retry", retry as Schema),
+      dlq: withOldSpellings("dlq", {
+        ...dlq,
+        properties: { ...ofDlq, sink: one("sink", ofDlq.sink) },
+      }),
     },
     allOf: ["source", "sink"].map((key) =>
       exactlyOne([key, `${key}s`], `must have either ${key} or ${key}s`)
@@ -118,7 +127,10 @@ function stepSchema(
     properties: {
       ...Object.fromEntries(names.map((name) => [name, refTo(`${role}.${name}`)])),
       ...options,
-      ...options.batch && { batch: { ...options.batch, description: describeBatch(steps) } },
+      ...options.batch &&
+        {
+          batch: { ...withOldSpellings("batch", options.batch), description: describeBatch(steps) },
+        },
     },
     ...exactlyOne(keys, `must name one built-in ${role}, service or ref`, canBeEmpty),
   };

@@ -4,6 +4,7 @@ import { isMap, isPair, isScalar, isSeq, parseAllDocuments, visit } from "yaml";
 export type Schema = {
   readonly $ref?: string;
   readonly description?: string;
+  readonly deprecated?: boolean;
   readonly default?: unknown;
   readonly type?: string | readonly string[];
   readonly enum?: readonly unknown[];
@@ -54,7 +55,8 @@ export function suggest(root: Schema, text: string, from: number, to: number): S
     return [...new Set(values.map(String))].map((label) => ({ label, apply: label, info: "" }));
   }
   const fields = new Map(schemas.flatMap(({ properties = {} }) => Object.entries(properties)));
-  return [...fields].filter(([name]) => !keys.includes(name)).map(([label, field]) => {
+  const offered = [...fields].filter(([name, it]) => !keys.includes(name) && !it.deprecated);
+  return offered.map(([label, field]) => {
     const parts = expand(root, field);
     const description = parts.find((one) => one.description)?.description ?? "";
     const fallback = JSON.stringify(parts[0]?.default ?? "");
@@ -94,7 +96,7 @@ function childOf(schema: Schema, key: string | number): Schema | undefined {
 
 /** The schema, with all that it refers to or combines. */
 function expand(root: Schema, schema: Schema | undefined): Schema[] {
-  if (schema === undefined) return [];
+  if (schema === undefined || schema.deprecated) return [];
   const { $ref, anyOf = [], oneOf = [], allOf = [] } = schema;
   const target = $ref === undefined ? undefined : root.definitions?.[$ref.split("/").at(-1) ?? ""];
   return [schema, ...[target, ...anyOf, ...oneOf, ...allOf].flatMap((one) => expand(root, one))];
