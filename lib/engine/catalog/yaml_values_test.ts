@@ -28,3 +28,11 @@ Deno.test("a string that YAML changes gets a warning", () => {
     "",
   );
 });
+
+Deno.test("a merge key is named as such", () => {
+  for (
+    const sink of ["file: { <<: { path: a } }", "<<: { file: a }", "service: a, config: { <<: {} }"]
+  ) {
+    assert.match(check(sink), /^merge keys are not supported.*$/);
+  }
+});

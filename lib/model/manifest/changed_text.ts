@@ -2,12 +2,12 @@
 import { formatPath, valueAt } from "../../base/config/mod.ts";
 import type { ManifestError } from "./manifest_error.ts";
 import type { Path } from "./paths.ts";
-import type { YamlDocument } from "./yaml.ts";
+import { NO_MERGE, type YamlDocument } from "./yaml.ts";
 
 /** Whether the option at `path` turns a value of this type into a string. */
 type TakesAsText = (path: Path, type: string) => boolean;
 
-/** Checks the options at `base`, which must be valid. */
+/** Checks the options at `base`. Also warns of `<<`, which a service receives as a setting. */
 export function findChangedText(
   document: YamlDocument,
   base: Path,
@@ -33,5 +33,9 @@ export function findChangedText(
     }
   };
   check(base);
+  const merge = [...base, "<<"];
+  if (typeof valueAt(document.value, merge) === "object") {
+    warnings.push({ ...document.keyLocationOf(merge), path: formatPath(merge), message: NO_MERGE });
+  }
   return warnings;
 }

@@ -52,6 +52,8 @@ export function readYaml(file: string, content: string): YamlFile {
 }
 
 const TOO_DEEP = `exceeds the limit of ${MANIFEST_LIMITS.depth} nested levels`;
+export const NO_MERGE =
+  "merge keys are not supported; repeat the fields, or use an alias for a whole value";
 const DUPLICATE_KEY = "duplicate key";
 
 function readDocuments(file: string, content: string): YamlFile {
@@ -178,7 +180,7 @@ function describeSyntaxError(
 
 type Report = (node: Node, path: Path, message: string) => void;
 
-/** Checks for duplicate and invalid keys, and for deep nesting. */
+/** Checks for duplicate and invalid keys, and for deep nesting. The `config` of a service can have the key `<<`. */
 function checkStructure(node: unknown, path: Path, report: Report): void {
   if (!isCollection(node)) return;
   if (path.length >= MANIFEST_LIMITS.depth) return report(node, path.slice(0, 3), TOO_DEEP);
@@ -194,10 +196,15 @@ function checkStructure(node: unknown, path: Path, report: Report): void {
     const keyPath = [...path, formatName(name ?? "?")];
     if (name === undefined) report(key, path, "keys must be strings");
     else if (name === "__proto__") report(key, keyPath, "is not a valid key");
+    else if (isMerge(key, value) && !path.includes("config")) report(key, keyPath, NO_MERGE);
     else if (seen.has(name)) report(key, keyPath, DUPLICATE_KEY);
     if (name !== undefined) seen.add(name);
     checkStructure(value, keyPath, report);
   }
+}
+
+function isMerge(key: Node, value: unknown): boolean {
+  return isScalar(key) && key.type === "PLAIN" && key.value === "<<" && !isScalar(value);
 }
 
 type Value = { readonly ok: true; readonly value: unknown } | {
