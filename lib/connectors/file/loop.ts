@@ -24,6 +24,6 @@ function parseExclude(json: string = "[]"): string[] {
   try {
     return [JSON.parse(json)].flat().filter((it) => typeof it === "string");
   } catch {
-    return [];
+    return [json];
   }
 }

@@ -13,6 +13,7 @@ import type { Config, Finding } from "../../steps/step.ts";
 import { type FileChoice, isPattern } from "./file_pattern.ts";
 import { TYPING } from "../../formats/options/typing_options.ts";
 import { itemsOf } from "../../steps/options/record_key.ts";
+import { patterns } from "../../steps/options/schema.ts";
 
 /** The first feature version in which `path` can be a list. */
 export const PATH_LISTS_SINCE = 8;
@@ -56,7 +57,7 @@ export const SOURCE_OPTIONS = z.strictObject({
     description:
       "`latest` [skips the lines](#choosing-files-and-lines) that exist when the source first runs",
   }),
-  exclude: z.array(z.string().min(1)).optional().meta({
+  exclude: patterns().optional().meta({
     since: 7,
     description: "Patterns of [files to leave out](#choosing-files-and-lines), such as `*.gz`",
   }),

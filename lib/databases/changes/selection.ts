@@ -3,6 +3,7 @@ import { crc32 } from "node:zlib";
 import * as z from "zod";
 import { matchesPattern } from "../../steps/names.ts";
 import type { ConfiguredStep, Feature, Finding } from "../../steps/step.ts";
+import { patterns } from "../../steps/options/schema.ts";
 
 export type Selection = {
   /** Names and patterns; undefined for all tables. */
@@ -38,7 +39,7 @@ export const SELECTION_SINCE = 5;
 const OWN_TABLES = /^conveyor_(tables|requests|progress|cutover|loads)$/;
 const LISTED_NAMES = 10;
 
-export const EXCLUDE_OPTION: z.ZodOptional<z.ZodArray<z.ZodString>> = z.array(z.string().min(1))
+export const EXCLUDE_OPTION: z.ZodOptional<ReturnType<typeof patterns>> = patterns()
   .optional().meta({
     since: SELECTION_SINCE,
     description: "Names or patterns of tables that are left out",

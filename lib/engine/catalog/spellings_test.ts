@@ -49,6 +49,8 @@ Deno.test("both spellings give the same stored pipeline, which a node of 0.7.0 c
       "interval: 1m30s",
     ],
     [FILE, "path: a.log", "path: [a.log]"],
+    [FILE, 'path: a*, exclude: ["[ab].gz"]', 'path: a*, exclude: "[ab].gz"'],
+    ["source: { postgres_changes: { url: postgres://a, % } }", "exclude: [a]", "exclude: a"],
     [LOOKUP, "timeoutMs: 5000", "timeout: 5s"],
     [DEDUPE, "key: record.json.id", "key: id"],
     [DEDUPE, "key: record.json.id", "key: [id]"],

@@ -13,5 +13,5 @@ export {
   toMessageKey,
 } from "./key_expression.ts";
 export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
-export { ALIASES, SPELLINGS_SINCE } from "./table.ts";
+export { ALIASES, isOnePattern, SPELLINGS_SINCE } from "./table.ts";
 export { withOldSpellings } from "./old_schema.ts";

@@ -63,7 +63,23 @@ export const ALIASES: readonly Alias[] = [
   { ...extended("key", toExpressions), scopes: ["transform lookup"] },
   { ...extended("key", toMessageKey), scopes: ["sink kafka"] },
   { ...extended("path", toOnlyItem), scopes: ["source file"] },
+  {
+    ...extended("exclude", (value) => isOnePattern(value) ? [value] : value),
+    scopes: [
+      "source file",
+      "source postgres",
+      "source mysql",
+      "source sqlite",
+      "source postgres_changes",
+      "source mysql_changes",
+    ],
+  },
 ];
+
+/** False for a list, also as JSON. A pattern can start with a bracket too. */
+export function isOnePattern(value: unknown): boolean {
+  return typeof value === "string" && typeof decode(value) !== "object";
+}
 
 function isTypeSet(value: unknown): boolean {
   return value === "all" || value === "spark";

@@ -9,7 +9,7 @@ import {
   type ReadText,
 } from "../../model/expressions/mod.ts";
 import { expectation } from "../../base/config/mod.ts";
-import { formatDuration, parseDuration } from "../../model/aliases/mod.ts";
+import { formatDuration, isOnePattern, parseDuration } from "../../model/aliases/mod.ts";
 
 const EXPRESSION = "a CEL expression on the variable `record`";
 
@@ -93,6 +93,15 @@ export function keyNames(name: z.ZodString): z.ZodType<string[], string | string
   // A stage stores a list as JSON, which is decoded only if it does not pass as a name.
   const one = name.refine((text) => !/^\s*[[{]/.test(text), { error });
   return z.union([one, z.array(name)], { error }).default([]).transform((names) => [names].flat());
+}
+
+/** The option `exclude`: one pattern or a list of them, as a list. */
+export function patterns(): z.ZodType<string[], string | string[]> {
+  const error = "must be a pattern, or a list of patterns";
+  const pattern = z.string().min(1);
+  // A stage stores a list as JSON, which is decoded only if it does not pass as a pattern.
+  const one = pattern.refine(isOnePattern, { error });
+  return z.union([one, z.array(pattern)], { error }).transform((it) => [it].flat());
 }
 
 /** At least one entry. */

@@ -22,7 +22,7 @@ export const DATABASES: Layers = {
       whole: { purpose: "Reading tables or a query once, for a job", folders: ["changes"] },
       changes: {
         purpose: "What the sources of changes share: records, first reads, rereads",
-        folders: ["mirror", "steps/capabilities"],
+        folders: ["mirror", "steps/capabilities", "steps/options"],
       },
       mirror: {
         purpose: "Comparing the tables of a source with their target tables",
