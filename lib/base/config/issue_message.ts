@@ -14,6 +14,10 @@ export function issueMessage(issue: z.core.$ZodIssue, value: unknown): string {
       return expectation(`must be ${TYPES[issue.expected] ?? issue.expected}`, value);
     case "invalid_value":
       return expectation(`must be ${issue.values.join(" or ")}`, value);
+    case "too_small":
+      return issue.minimum === 1 && /^Too small: expected (string|array)/.test(issue.message)
+        ? "must not be empty"
+        : issue.message;
     default:
       return issue.message;
   }

@@ -2,9 +2,11 @@ import type { StageType } from "../../model/pipeline/mod.ts";
 import {
   annotatedSchema,
   findMisplacedLists,
+  fromStageConfig,
   type JsonSchema,
   toStageConfig,
   typesOf,
+  validateOptions,
   withShorthand,
   type Written,
 } from "../../steps/mod.ts";
@@ -31,7 +33,12 @@ export const MANIFEST_STEPS = {
     const errors = findMisplacedLists(kind, toCurrent(aliasScopeOf(kind), given as Written))
       .map((option) => ({ option, message: NOT_A_LIST }));
     if (errors.length > 0) return { errors };
-    return toStageConfig(toStored(aliasScopeOf(kind), given as Written));
+    const stored = toStored(aliasScopeOf(kind), given as Written);
+    const isInvalid = (it: Written): boolean =>
+      validateOptions(kind, fromStageConfig(toStageConfig(it))).length > 0;
+    // Invalid options keep their spelling, so that an error shows what the manifest has.
+    const keepsSpelling = stored !== given && isInvalid(stored) && isInvalid(given as Written);
+    return toStageConfig(keepsSpelling ? given as Written : stored);
   },
   takesAsText(
     role: StageType,

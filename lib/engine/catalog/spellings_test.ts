@@ -122,6 +122,9 @@ Deno.test("an error names the option and its rule", () => {
   const cases = [
     [POLL, "interval: 5000", /interval: must be a time with its unit, from 10ms to 7d, got 5000$/],
     [POLL, "interval: 9ms", /interval: must be .* got "9ms"$/],
+    [POLL, "interval: 0d", /got "0d"$/],
+    [POLL, "interval: 720h", /got "720h"$/],
+    [POSTGRES, 'key: ""', /key: must not be empty$/],
     [POLL, "intervalMs: 5m", /intervalMs: must be a whole number .* write interval$/],
     [POLL, "intervalMs: 50, interval: 1s", /intervalMs: is the older spelling of interval/],
     ["retry: { % }", "backoffMs: 50, backoff: 1s", /backoffMs: is the older spelling of backoff/],
