@@ -44,7 +44,15 @@ class IssuerError extends Error {}
 export function serverCheck(
   ca: Buffer | string | readonly X509Certificate[],
 ): (host: string, peer: PeerCertificate) => Error | undefined {
-  return (host, peer) => findChainError(peer, ca, "server") ?? checkServerIdentity(host, peer);
+  return (host, peer) => findChainError(peer, ca, "server") ?? findNameError(host, peer);
+}
+
+/** For an IP address, the runtime's message lacks the host names of the certificate. */
+function findNameError(host: string, peer: PeerCertificate): Error | undefined {
+  const error = checkServerIdentity(host, peer);
+  const names = peer.subjectaltname || `CN=${peer.subject?.CN ?? ""}`;
+  if (error) error.message = `${host} does not match certificate's altnames: ${names}`;
+  return error;
 }
 
 /** Undefined if an authority in `ca` has signed the certificate. */

@@ -2,6 +2,7 @@ import "reflect-metadata";
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
+import type { PeerCertificate } from "node:tls";
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
@@ -11,7 +12,12 @@ import {
 import { TLS_LIMITS } from "../mod.ts";
 import { explainTlsFailure } from "./tls_failure.ts";
 import { VerifiedClients } from "./verified_clients.ts";
-import { findChainError, findOverlookedError, type PeerChain } from "./verify_chain.ts";
+import {
+  findChainError,
+  findOverlookedError,
+  type PeerChain,
+  serverCheck,
+} from "./verify_chain.ts";
 
 const DAY_MS = 86_400_000;
 const ecdsa = (namedCurve: string, hash: string) => ({ name: "ECDSA", namedCurve, hash });
@@ -29,7 +35,7 @@ type Issued = PeerChain & { readonly name: string; readonly key: CryptoKey; read
 async function issue(
   name: string,
   issuer?: Issued,
-  { isCa = true, days = 1, algorithm = P256 } = {},
+  { isCa = true, days = 1, algorithm = P256, usage = ExtendedKeyUsage.clientAuth } = {},
 ): Promise<Issued> {
   const keys = await crypto.subtle.generateKey(algorithm, true, [
     "sign",
@@ -45,7 +51,7 @@ async function issue(
     publicKey: keys.publicKey,
     extensions: [
       new BasicConstraintsExtension(isCa),
-      new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
+      new ExtendedKeyUsageExtension([usage]),
     ],
   });
   const [raw, pem] = [Buffer.from(certificate.rawData), certificate.toString("pem")];
@@ -151,4 +157,11 @@ Deno.test("an unsupported signature is named, and no other CA is advised", async
     const failure = explainTlsFailure(reason, "db", { ca: "tls.ca", pair: "tls.cert" });
     assert.match(failure?.message ?? reason, expected);
   }
+});
+
+Deno.test("the error for an IP address has the names of the certificate", async () => {
+  const ca = await issue("ca", undefined, { usage: ExtendedKeyUsage.serverAuth });
+  const server = await issue("db", ca, { isCa: false, usage: ExtendedKeyUsage.serverAuth });
+  const peer = { ...server, subjectaltname: "DNS:db.test" } as unknown as PeerCertificate;
+  assert.match(serverCheck(ca.pem)("127.0.0.1", peer)?.message ?? "", /altnames: DNS:db.test$/);
 });

@@ -175,7 +175,7 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
     await assert.rejects(write([{ id: 1 }], { url: `${url}?ssl-mode=verify_ca` }), /set ssl-ca to/);
     await assert.rejects(
       write([{ id: 1 }], { url: `${trusted}&ssl-mode=VERIFY_IDENTITY` }),
-      /127.0.0.1 is not in the cert|NotValidForName/,
+      /for another name|does not match certificate|NotValidForName/,
     );
     const status = new StageNotices(context.clock);
     const connect = () =>

@@ -113,7 +113,7 @@ Deno.test("connections to PostgreSQL", (test) =>
         [`${secure}?sslmode=require&sslrootcert=${client.ca}`]: /certificate/,
         [`${secure}?sslmode=verify-ca&${root}`]: "secure postgres tls",
         [`${secure}?sslmode=verify-full`]: /set sslrootcert to the certificate of its CA/,
-        [`${secure}?sslmode=verify-full&${root}`]: /127.0.0.1 is not in the cert's list/,
+        [`${secure}?sslmode=verify-full&${root}`]: /CN=localhost/,
         [`${secure}?sslmode=verify-full&${root}&host=localhost&hostaddr=127.0.0.1`]:
           "secure postgres tls",
         [`${secure}?sslmode=verify-full&sslrootcert=${folder}/none`]: /cannot read sslrootcert/,
