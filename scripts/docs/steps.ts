@@ -90,7 +90,7 @@ field at its end or after 10 seconds, since a later record can have it.
 
 ## Passwords and other secrets
 
-Every option can be a reference in place of a value. The node that runs the step reads it, so that the value
+Every option of a built-in step can be a reference in place of a value. The node that runs the step reads it, so that the value
 is neither stored nor shown:
 
 \`\`\`yaml
@@ -172,7 +172,7 @@ function valueOf(schema: JsonSchema): string {
   if (schema.holds === "expression" || anyOf?.some(({ holds }) => holds === "expression")) {
     return typesOf(schema).includes("array") ? "field, expression or list" : "expression";
   }
-  if (schema.holds === "duration") return "duration";
+  if (schema.holds === "duration") return `duration ${schema.range ?? ""}`.trim();
   if (Array.isArray(schema.enum)) return schema.enum.map((value) => `\`${value}\``).join(", ");
   // YAML reads the word `null` as no value.
   if (anyOf !== undefined) {

@@ -34,3 +34,7 @@ Deno.test("the examples are valid, by the validation and by the JSON Schema", ()
     assert.ok(!isValid({ [step.name]: { nope: { nope: [] } } }), step.name);
   }
 });
+
+Deno.test("the table of options has the limits of a duration", () => {
+  assert.match(stepFiles().get("poll.md") ?? "", /`interval` +\| duration from 10ms to 7d/);
+});

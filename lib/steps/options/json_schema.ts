@@ -13,6 +13,8 @@ export type JsonSchema = {
   readonly since?: number;
   /** What a string is compiled as. */
   readonly holds?: "expression" | "template" | "duration";
+  /** The limits of a duration, such as `from 1ms to 1h`. */
+  readonly range?: string;
   readonly [keyword: string]: unknown;
 };
 
@@ -31,13 +33,14 @@ export function optionsSchema(kind: StepKind): JsonSchema {
   return toSchema(kind, ({ jsonSchema }) => {
     delete jsonSchema.since;
     delete jsonSchema.holds;
+    delete jsonSchema.range;
   });
 }
 
 /** Converting a schema takes longer than all the other checks of a pipeline. */
 const ANNOTATED = new WeakMap<StepKind, JsonSchema>();
 
-/** With `since` and `holds`, which validators of JSON Schema do not know. */
+/** With `since`, `holds` and `range`, which validators of JSON Schema do not know. */
 export function annotatedSchema(kind: StepKind): JsonSchema {
   const schema = ANNOTATED.get(kind) ?? toSchema(kind, () => {});
   ANNOTATED.set(kind, schema);

@@ -84,7 +84,7 @@ export function durationBetween(minMs: number, maxMs: number): z.ZodType<number,
     .refine((text) => toMs(text) >= minMs && toMs(text) <= maxMs, {
       error: ({ input }) => expectation(error, input),
     })
-    .transform(toMs).meta({ holds: "duration" });
+    .transform(toMs).meta({ holds: "duration", range });
 }
 
 /** The option `key` of a sink: one name or a list of names, as a list. */
