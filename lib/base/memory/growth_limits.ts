@@ -3,7 +3,7 @@ import type { MemoryUse } from "./process_memory.ts";
 
 /** The memory for which `DELIVERY_LIMITS` is made. */
 const BASE_MEMORY_BYTES = 512 * MIB;
-/** An output takes up to four times its size on its way to a sink. */
+/** Delivering an output record needs up to four times its size in memory. */
 const GROWTH_SHARE = 1 / 4;
 
 /** Returns the limits above which records become dead letters for lack of memory. */

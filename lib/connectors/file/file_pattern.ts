@@ -107,7 +107,7 @@ export class FilePattern {
 
   async #walkAll(found: Set<string>): Promise<void> {
     for (const pattern of this.#patterns) {
-      // One item can name a file by its relative path, and another by its absolute one.
+      // Compares absolute paths, since a list can mix relative and absolute patterns.
       const earlier = new Set(found.values().map((path) => resolve(path)));
       const own = new Set<string>();
       await this.#walkPattern(pattern, own);

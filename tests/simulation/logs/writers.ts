@@ -129,7 +129,7 @@ export class LogWriters {
     const { current } = this.files;
     // Nothing shows a file that came and went between two polls, and has left no rotated file.
     if (style === "removal" && this.clock.monotonic() - current.bornAt < 4_000) return false;
-    // One line does not identify the copy of a log that has grown since; see docs/logs.md.
+    // The source needs two lines to match a truncated log with its rotated copy; see docs/logs.md.
     if (this.files.delay.isFor("truncation") && this.lines.length < 2) return false;
     const hasLine = this.lines.at(-1)?.files.has(current) || this.#unfinished.size > 0;
     return this.#isRotating && this.isFollowed() && hasLine && this.random.chance(1 / linesPerFile);
