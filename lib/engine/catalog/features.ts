@@ -26,6 +26,8 @@ type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 const TEMPLATES_VERSION = 3;
 /** A source that is newer than this version needs all nodes upgraded, also if its pipeline names a node. */
 const PINNED_SOURCES_VERSION = 6;
+/** The same for an option of a source. */
+const PINNED_OPTIONS_VERSION = 7;
 
 /** Says what the valid pipeline uses that a cluster with this feature version lacks. */
 export function findNewerFeature(spec: PipelineSpec, featureVersion: number): string | undefined {
@@ -45,6 +47,7 @@ function featuresOf({ stages, edges, deadLetter, nodeId }: PipelineSpec): Featur
   const links = [...edges, ...stages.flatMap(({ routingRules }) => routingRules)];
   return [
     ...steps.flatMap(featuresOfStep),
+    ...pinned.flatMap(featuresOfStep).filter(({ since }) => since > PINNED_OPTIONS_VERSION),
     ...[...pinned, ...steps].flatMap(featuresOfValues),
     ...stages.some(isExactlyOnce) ? stages.flatMap(featuresOfIds) : [],
     ...links.flatMap(({ condition }) => expressionsOf(condition)).map(featureOfExpression),

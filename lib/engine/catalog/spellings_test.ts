@@ -82,6 +82,7 @@ Deno.test("what a node of 0.7.0 cannot read waits for its upgrade", () => {
     compile(POLL.replace("%", "interval: { env: EVERY }")),
     compile(FILE.replace("%", "path: [a, b]")),
     compile(`${FILE.replace("%", "path: [a, b]")}\nnode: 1`),
+    compile(`${POLL.replace("%", LOGIN)}\nnode: 1`),
     compile(POSTGRES.replace("%", "tls: true")),
     compile(LOOKUP.replace("%", LOGIN)),
     compile("sink: { http: { url: https://a, tls: true } }"),
