@@ -54,7 +54,9 @@ const REFERENCES = `## Options that steps share
 | \`types\`                                             | a map of columns to their [types](../formats.md#types-of-columns)                                                                       |
 | \`follow\`                                            | whether a source on a node waits for more input. The default is \`false\` for \`file\` and \`s3\`, and \`true\` for \`postgres\` and \`mysql\`      |
 
-In \`dedupe\`, \`lookup\` and \`kafka\`, a name with a dot or another symbol needs an expression: \`record.json["Sepal.Length"]\`.
+In \`dedupe\`, \`lookup\` and \`kafka\`, put a name with symbols into a list: \`key: ["Price ($)"]\`. A name with dots is a path, unless the
+record has a field with the whole name. An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
+
 A list is an error for an option that takes one string. [Older spellings](../compatibility.md#older-spellings-of-options) keep working.
 
 ## Logins
@@ -88,7 +90,7 @@ field at its end or after 10 seconds, since a later record can have it.
 
 ## Passwords and other secrets
 
-Every option can be a reference in place of a value. The node that runs the step reads it, so that the value
+Every option of a built-in step can be a reference in place of a value. The node that runs the step reads it, so that the value
 is neither stored nor shown:
 
 \`\`\`yaml
@@ -170,7 +172,7 @@ function valueOf(schema: JsonSchema): string {
   if (schema.holds === "expression" || anyOf?.some(({ holds }) => holds === "expression")) {
     return typesOf(schema).includes("array") ? "field, expression or list" : "expression";
   }
-  if (schema.holds === "duration") return "duration";
+  if (schema.holds === "duration") return `duration ${schema.range ?? ""}`.trim();
   if (Array.isArray(schema.enum)) return schema.enum.map((value) => `\`${value}\``).join(", ");
   // YAML reads the word `null` as no value.
   if (anyOf !== undefined) {

@@ -1,5 +1,15 @@
 import type { StageType } from "../../model/pipeline/mod.ts";
-import { findMisplacedLists, toStageConfig, withShorthand, type Written } from "../../steps/mod.ts";
+import {
+  annotatedSchema,
+  findMisplacedLists,
+  fromStageConfig,
+  type JsonSchema,
+  toStageConfig,
+  typesOf,
+  validateOptions,
+  withShorthand,
+  type Written,
+} from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 import { aliasScopeOf, toCurrent, toStored } from "../../model/aliases/mod.ts";
@@ -23,7 +33,29 @@ export const MANIFEST_STEPS = {
     const errors = findMisplacedLists(kind, toCurrent(aliasScopeOf(kind), given as Written))
       .map((option) => ({ option, message: NOT_A_LIST }));
     if (errors.length > 0) return { errors };
-    return toStageConfig(toStored(aliasScopeOf(kind), given as Written));
+    const stored = toStored(aliasScopeOf(kind), given as Written);
+    const isInvalid = (it: Written): boolean =>
+      validateOptions(kind, fromStageConfig(toStageConfig(it))).length > 0;
+    // Invalid options keep their spelling, so that an error shows what the manifest has.
+    const keepsSpelling = stored !== given && isInvalid(stored) && isInvalid(given as Written);
+    return toStageConfig(keepsSpelling ? given as Written : stored);
+  },
+  takesAsText(
+    role: StageType,
+    builtin: string,
+    path: readonly PropertyKey[],
+    type: string,
+  ): boolean {
+    const kind = findStep(role, builtin);
+    // A list or map is stored as JSON, so its items keep their types.
+    if (kind === undefined || path.length > 1) return false;
+    const [name = ""] = Object.keys(
+      toCurrent(aliasScopeOf(kind), { [path[0] ?? kind.shorthand ?? ""]: "" }),
+    );
+    const { properties, additionalProperties } = annotatedSchema(kind);
+    const types = typesOf(properties?.[name] ?? (additionalProperties || {}) as JsonSchema);
+    return types.includes("string") &&
+      !types.some((it) => it.replace("integer", "number") === type);
   },
   sourceIdOf,
   check: checkSteps,

@@ -49,8 +49,10 @@ Deno.test("both spellings give the same stored pipeline, which a node of 0.7.0 c
       "interval: 1m30s",
     ],
     [FILE, "path: a.log", "path: [a.log]"],
+    [FILE, 'path: a*, exclude: ["[ab].gz"]', 'path: a*, exclude: "[ab].gz"'],
+    ["source: { postgres_changes: { url: postgres://a, % } }", "exclude: [a]", "exclude: a"],
     [LOOKUP, "timeoutMs: 5000", "timeout: 5s"],
-    [DEDUPE, "key: record.json.customer.id", "key: customer.id"],
+    [DEDUPE, "key: record.json.id", "key: id"],
     [DEDUPE, "key: record.json.id", "key: [id]"],
     [DEDUPE, "key: [record.json.shop, record.json.id]", "key: [shop, id]"],
     [KAFKA, `sasl: { ${LOGIN} }, key: record.json.id`, `${LOGIN}, key: [id]`],
@@ -80,6 +82,7 @@ Deno.test("what a node of 0.7.0 cannot read waits for its upgrade", () => {
     compile(POLL.replace("%", "interval: { env: EVERY }")),
     compile(FILE.replace("%", "path: [a, b]")),
     compile(`${FILE.replace("%", "path: [a, b]")}\nnode: 1`),
+    compile(`${POLL.replace("%", LOGIN)}\nnode: 1`),
     compile(POSTGRES.replace("%", "tls: true")),
     compile(LOOKUP.replace("%", LOGIN)),
     compile("sink: { http: { url: https://a, tls: true } }"),
@@ -120,6 +123,9 @@ Deno.test("an error names the option and its rule", () => {
   const cases = [
     [POLL, "interval: 5000", /interval: must be a time with its unit, from 10ms to 7d, got 5000$/],
     [POLL, "interval: 9ms", /interval: must be .* got "9ms"$/],
+    [POLL, "interval: 0d", /got "0d"$/],
+    [POLL, "interval: 720h", /got "720h"$/],
+    [POSTGRES, 'key: ""', /key: must not be empty$/],
     [POLL, "intervalMs: 5m", /intervalMs: must be a whole number .* write interval$/],
     [POLL, "intervalMs: 50, interval: 1s", /intervalMs: is the older spelling of interval/],
     ["retry: { % }", "backoffMs: 50, backoff: 1s", /backoffMs: is the older spelling of backoff/],
@@ -133,6 +139,9 @@ Deno.test("an error names the option and its rule", () => {
     [POSTGRES, "tls: { insecure: maybe }", /tls.insecure: must be true or false/],
     [HTTP, "tls: true", /tls: is true, but the URL starts with http:/],
     [HTTP, `${LOGIN}, headers: { Authorization: { env: A } }`, /username: cannot be combined/],
+    [DEDUPE, "key: Price ($)", /write key: \["Price \(\$\)"\]$/],
+    [DEDUPE, "key: 2020", /write key: \["2020"\]$/],
+    [KAFKA, "key: a/b", /write key: \["a\/b"\]$/],
     [DEDUPE, "key: json.id", /key: /],
     [FILE, "path: []", /path: must be a path or pattern, or a list/],
     [FILE, 'path: [a, "-"]', /path\[1\]: is the standard input/],
@@ -160,11 +169,41 @@ Deno.test("a list stays valid as a value of set, in quotes, and in a stored pipe
 
 Deno.test("a key can name a field that is no identifier in CEL", async () => {
   const dedupe = findStep("transform", "dedupe")!;
-  for (const name of ["type", "in", "namespace", "Order ID", "order-id", "größe", "@timestamp"]) {
+  for (
+    const name of [
+      "type",
+      "in",
+      "namespace",
+      "Order ID",
+      "order-id",
+      "größe",
+      "@timestamp",
+      "record",
+      "Sepal.Length",
+    ]
+  ) {
     const rows = [1, 1, 2].map((value) => ({ [name]: value }));
     const run = (key: unknown) => transform(dedupe, { key, within: "1m" }, ...rows);
     const expected = await run(`record.json["${name}"]`);
     assert.deepEqual(await run(name), expected, name);
     assert.deepEqual(await run([name]), expected, name);
   }
+});
+
+Deno.test("a list as key has names with any characters, and paths", async () => {
+  const dedupe = findStep("transform", "dedupe")!;
+  for (const name of ["Price ($)", "a/b", "2020", "true", "No.", 'a"\\b', "a.b", "inner.id"]) {
+    const rows = [1, 1, 2].map((id) => ({ x: 0, inner: { id }, [name.replace("inner.", "")]: id }));
+    const run = (key: unknown) => transform(dedupe, { key, within: "1m" }, ...rows);
+    const option = `key: ${JSON.stringify(["x", name])}`;
+    const stored = [DEDUPE, KAFKA].map((part) => compile(part.replace("%", () => option)));
+    for (const key of [[name], ...stored.map(({ stages }) => stages[1]!.config.get("key"))]) {
+      assert.deepEqual(await run(key), await run("record.json.inner.id"), name);
+    }
+  }
+  const released = '["record.json.a","1"]';
+  assert.equal(
+    compile(DEDUPE.replace("%", `key: ${released}`)).stages[1]!.config.get("key"),
+    released,
+  );
 });

@@ -6,6 +6,12 @@
  * Never: validates. A value that cannot be converted stays as it is, and its schema reports it.
  */
 export { formatDuration, parseDuration } from "../../base/mod.ts";
-export { toKeyExpression, toMessageKey } from "./key_expression.ts";
+export {
+  suggestKeyList,
+  toKeyExpression,
+  toKeyExpressions,
+  toMessageKey,
+} from "./key_expression.ts";
 export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
-export { ALIASES, SPELLINGS_SINCE } from "./table.ts";
+export { ALIASES, isOnePattern, SPELLINGS_SINCE } from "./table.ts";
+export { withOldSpellings } from "./old_schema.ts";

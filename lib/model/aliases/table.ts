@@ -8,7 +8,7 @@ import {
   renamed,
   ungrouped,
 } from "./conversions.ts";
-import { toKeyExpression, toMessageKey } from "./key_expression.ts";
+import { toKeyExpression, toKeyExpressions, toMessageKey } from "./key_expression.ts";
 
 export type Alias = Conversion & {
   /** A role with a step, such as `sink http`, or a map of the manifest. A dot leads into an option. */
@@ -63,7 +63,23 @@ export const ALIASES: readonly Alias[] = [
   { ...extended("key", toExpressions), scopes: ["transform lookup"] },
   { ...extended("key", toMessageKey), scopes: ["sink kafka"] },
   { ...extended("path", toOnlyItem), scopes: ["source file"] },
+  {
+    ...extended("exclude", (value) => isOnePattern(value) ? [value] : value),
+    scopes: [
+      "source file",
+      "source postgres",
+      "source mysql",
+      "source sqlite",
+      "source postgres_changes",
+      "source mysql_changes",
+    ],
+  },
 ];
+
+/** False for a list, also as JSON. A pattern can start with a bracket too. */
+export function isOnePattern(value: unknown): boolean {
+  return typeof value === "string" && typeof decode(value) !== "object";
+}
 
 function isTypeSet(value: unknown): boolean {
   return value === "all" || value === "spark";
@@ -80,7 +96,8 @@ function toList(key: unknown): unknown {
 function toExpressions(key: unknown): unknown {
   const items = decode(key);
   if (!Array.isArray(items)) return toKeyExpression(key);
-  return items.some((item) => toKeyExpression(item) !== item) ? items.map(toKeyExpression) : key;
+  const expressions = toKeyExpressions(items);
+  return expressions.some((it, i) => it !== items[i]) ? expressions : key;
 }
 
 /** `[id]` is the same key as `id`. A list of one expression stays a list, since its keys can be stored. */

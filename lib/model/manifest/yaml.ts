@@ -14,6 +14,7 @@ import {
   type Node,
   parseAllDocuments,
   type ParsedNode,
+  type Scalar,
   visit,
   type YAMLParseError,
 } from "yaml";
@@ -25,6 +26,8 @@ type Path = readonly PropertyKey[];
 
 export type YamlDocument = {
   readonly value: unknown;
+  /** `value` with each scalar as its text, such as `007` for 7. */
+  readonly verbatim: unknown;
   /** Location of the value at `path`, or of its closest existing parent. */
   readonly locationOf: (path: Path) => Location;
   /** Location of the last key of `path`. */
@@ -49,6 +52,8 @@ export function readYaml(file: string, content: string): YamlFile {
 }
 
 const TOO_DEEP = `exceeds the limit of ${MANIFEST_LIMITS.depth} nested levels`;
+export const NO_MERGE =
+  "merge keys are not supported; repeat the fields, or use an alias for a whole value";
 const DUPLICATE_KEY = "duplicate key";
 
 function readDocuments(file: string, content: string): YamlFile {
@@ -175,7 +180,7 @@ function describeSyntaxError(
 
 type Report = (node: Node, path: Path, message: string) => void;
 
-/** Checks for duplicate and invalid keys, and for deep nesting. */
+/** Checks for duplicate and invalid keys, and for deep nesting. The `config` of a service can have the key `<<`. */
 function checkStructure(node: unknown, path: Path, report: Report): void {
   if (!isCollection(node)) return;
   if (path.length >= MANIFEST_LIMITS.depth) return report(node, path.slice(0, 3), TOO_DEEP);
@@ -191,10 +196,15 @@ function checkStructure(node: unknown, path: Path, report: Report): void {
     const keyPath = [...path, formatName(name ?? "?")];
     if (name === undefined) report(key, path, "keys must be strings");
     else if (name === "__proto__") report(key, keyPath, "is not a valid key");
+    else if (isMerge(key, value) && !path.includes("config")) report(key, keyPath, NO_MERGE);
     else if (seen.has(name)) report(key, keyPath, DUPLICATE_KEY);
     if (name !== undefined) seen.add(name);
     checkStructure(value, keyPath, report);
   }
+}
+
+function isMerge(key: Node, value: unknown): boolean {
+  return isScalar(key) && key.type === "PLAIN" && key.value === "<<" && !isScalar(value);
 }
 
 type Value = { readonly ok: true; readonly value: unknown } | {
@@ -218,6 +228,24 @@ function toValue(document: Document.Parsed): Value {
   }
 }
 
+/** Undefined if every scalar has the text of its value. */
+function toVerbatim(document: Document.Parsed): unknown {
+  const values = new Map<Scalar, unknown>();
+  visit(document, {
+    Scalar(_, node) {
+      const { value, source } = node;
+      const isConverted = typeof value === "number" || typeof value === "boolean";
+      if (isConverted && source !== String(value)) values.set(node, value);
+    },
+  });
+  if (values.size === 0) return undefined;
+  for (const node of values.keys()) node.value = node.source;
+  // `toValue` has checked the number of aliases.
+  const verbatim: unknown = document.toJS({ maxAliasCount: -1 });
+  for (const [node, value] of values) node.value = value;
+  return verbatim;
+}
+
 function createDocument(
   file: string,
   document: Document.Parsed,
@@ -231,6 +259,7 @@ function createDocument(
   });
   return {
     value,
+    verbatim: toVerbatim(document) ?? value,
     locationOf: (path) => locate(findNode(document.contents, path).node),
     keyLocationOf: (path) => {
       const { node, key } = findNode(document.contents, path);

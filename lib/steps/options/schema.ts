@@ -9,7 +9,7 @@ import {
   type ReadText,
 } from "../../model/expressions/mod.ts";
 import { expectation } from "../../base/config/mod.ts";
-import { formatDuration, parseDuration } from "../../model/aliases/mod.ts";
+import { formatDuration, isOnePattern, parseDuration } from "../../model/aliases/mod.ts";
 
 const EXPRESSION = "a CEL expression on the variable `record`";
 
@@ -29,12 +29,13 @@ export function condition(): z.ZodType<Evaluator<boolean>, string> {
 /** An expression whose result becomes JSON text. Numbers and booleans stand for themselves. */
 export function jsonExpression(
   readText?: ReadText,
+  hintFor: (expression: string) => string = quotingHint,
 ): z.ZodType<JsonEvaluator, string | number | boolean> {
   const error = `must be ${EXPRESSION}`;
   return z.union([z.string(), z.number(), z.boolean()], { error }).transform((value, context) => {
     const compiled = compileJson(String(value), budget(), readText);
     if (compiled.ok) return compiled.value;
-    const message = `${compiled.error}${quotingHint(String(value))}`;
+    const message = `${compiled.error}${hintFor(String(value))}`;
     context.issues.push({ code: "custom", input: value, message });
     return z.NEVER;
   }).meta({ holds: "expression" });
@@ -83,7 +84,7 @@ export function durationBetween(minMs: number, maxMs: number): z.ZodType<number,
     .refine((text) => toMs(text) >= minMs && toMs(text) <= maxMs, {
       error: ({ input }) => expectation(error, input),
     })
-    .transform(toMs).meta({ holds: "duration" });
+    .transform(toMs).meta({ holds: "duration", range });
 }
 
 /** The option `key` of a sink: one name or a list of names, as a list. */
@@ -92,6 +93,15 @@ export function keyNames(name: z.ZodString): z.ZodType<string[], string | string
   // A stage stores a list as JSON, which is decoded only if it does not pass as a name.
   const one = name.refine((text) => !/^\s*[[{]/.test(text), { error });
   return z.union([one, z.array(name)], { error }).default([]).transform((names) => [names].flat());
+}
+
+/** The option `exclude`: one pattern or a list of them, as a list. */
+export function patterns(): z.ZodType<string[], string | string[]> {
+  const error = "must be a pattern, or a list of patterns";
+  const pattern = z.string().min(1);
+  // A stage stores a list as JSON, which is decoded only if it does not pass as a pattern.
+  const one = pattern.refine(isOnePattern, { error });
+  return z.union([one, z.array(pattern)], { error }).transform((it) => [it].flat());
 }
 
 /** At least one entry. */
