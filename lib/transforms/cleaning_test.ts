@@ -165,7 +165,7 @@ Deno.test("dedupe drops other records with a key, never the first one, until it 
   assert.equal(await passes([8, "a"], [9, "a"]), "10");
   assert.deepEqual(status.warnings, []);
   assert.equal(await passes([10, "b"], [11, "c"], [12, "b"], [13, "a"], [0, "a"]), "11011");
-  assert.match(status.warnings.join(), /not deduplicated.*raise maxKeys/);
+  assert.match(status.warnings.join(), /raise maxKeys.*not deduplicated/);
   for (const within of [10, "10", "0s", "1 week"]) {
     assert.match(validateOptions(DEDUPE, { ...options, within })[0]?.message ?? "", /such as 90s/);
   }
