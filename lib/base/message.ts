@@ -6,12 +6,11 @@ export type NamedOption = readonly [name: string, value?: string | undefined];
 
 /** The causes that some caller handles in its own way. */
 export type MessageCause =
-  /** `requireEmpty` refuses the target. */
-  | "target_has_data"
+
   /** A table cannot be replaced, since the rows of another one refer to it. */
   | "target_is_referred"
-  /** The remedy is a further step. `subject` is the text without it. */
-  | "advises_step"
+  /** A value is no date or time in a format that the sink reads. */
+  | "unknown_date_format"
   /** The content is above a limit once it is unpacked. */
   | "unpacked_too_large"
   /** A topic or table does not exist. */

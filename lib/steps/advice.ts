@@ -1,12 +1,32 @@
-/**
- * Remedies that need a further step or an expression. `copy` has neither, so it prints its own remedy in place of each.
- */
-export const STEP_ADVICE = {
+/** The remedies that depend on the command: `copy` has flags, but no further steps or expressions. */
+export type Advice = {
+  readonly readDates: string;
+  readonly dropFields: string;
+  readonly renameField: string;
+  readonly changeField: string;
+  readonly changeTable: string;
+  /** Makes a source read all its input again. */
+  readonly startAgain: string;
+  /** Replaces a remedy that names a step which converts values. */
+  readonly convertValues?: string;
+  /** For a target that has data, although it must be empty. */
+  readonly useFilledTarget?: string;
+};
+
+export const STEP_ADVICE: Advice = {
   readDates: "a `parse` step reads other formats",
   dropFields: "nest fields in an object, or drop them with `remove`",
   renameField: "rename the field",
   changeField: "change the field with `rename` or `remove`",
   changeTable: "change the expression",
-} as const;
+  startAgain: "delete the source's offsets",
+};
 
-export type StepAdvice = keyof typeof STEP_ADVICE;
+const JOB_ADVICE: Advice = { ...STEP_ADVICE, startAgain: 'run "once --from-start"' };
+
+/** Takes the `mode` of a step. */
+export function adviceOf(
+  { job }: { readonly job?: { readonly advice?: Advice | undefined } },
+): Advice {
+  return job === undefined ? STEP_ADVICE : job.advice ?? JOB_ADVICE;
+}

@@ -15,14 +15,12 @@ export class ChangedValues {
   note(
     code: ChangeCode,
     key: string,
-    describe: () => string | Message,
+    describe: () => string,
     options?: Message["options"],
   ): void {
     const known = this.#counts.get(key);
     if (known !== undefined) return void known.count++;
-    const found = describe();
-    const message = typeof found === "string" ? { text: found, options } : found;
-    this.#counts.set(key, { ...message, code, count: 1 });
+    this.#counts.set(key, { code, text: describe(), options, count: 1 });
   }
 
   /** Call it once the values are written. */

@@ -1,5 +1,5 @@
 /** What `copy --data-dir` exchanges with its source and its sink. */
-import type { Millis } from "../base/mod.ts";
+import type { Millis, ProblemCode, Warning } from "../base/mod.ts";
 import type { RecordList, StepRecord, StepResult } from "../model/record/mod.ts";
 import type { LoadSession } from "./capabilities/target.ts";
 import type { FileLoad, Load, TableLoad } from "./loads.ts";
@@ -79,7 +79,7 @@ interface IncrementalLoad<L extends Load> {
   open(convert: (earlier: EarlierProgress) => readonly L[]): Promise<readonly L[]>;
   addResult(result: LoadResult): void;
   /** Makes the run end with an error, without stopping it. */
-  addError(text: string): void;
+  addError(text: string, code?: ProblemCode): void;
 }
 
 export interface FileIncrement extends IncrementalLoad<FileLoad> {
@@ -104,7 +104,7 @@ export type TableJob = {
 export type TableOutcome = {
   /** Whether the target cannot be replaced, since another table refers to it. No row was read then. */
   readonly isReferred: boolean;
-  readonly errors: readonly string[];
+  readonly errors: readonly Warning[];
   readonly rows: number;
   readonly dead: number;
 };

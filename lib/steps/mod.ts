@@ -22,7 +22,7 @@ export type {
   TargetTables,
 } from "./capabilities/mirror_ports.ts";
 
-export { STEP_ADVICE, type StepAdvice } from "./advice.ts";
+export type { Advice } from "./advice.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { inSlices, Slices } from "./in_slices.ts";
 export * from "./loads.ts";

@@ -1,4 +1,5 @@
 /** How a pipeline is run, and what a job adds. */
+import type { Advice } from "./advice.ts";
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
 import type { JobOutput, JobSink } from "./capabilities/target.ts";
@@ -42,6 +43,8 @@ export type KeptText = {
 /** What `once` and `copy` provide to steps and to the engine. */
 export type JobContext = {
   readonly standardInput?: InputStream;
+  /** Set by a command whose user has written no manifest. */
+  readonly advice?: Advice | undefined;
   /** Returns the store for the keys of a stage; undefined if they end with the job. */
   readonly keptKeys?: (pipelineId: string, stageId: string) => KeptKeys | undefined;
   /** Returns the store for the types that a source has detected; undefined if they end with the job. */

@@ -14,7 +14,10 @@ Deno.test("dead letters go to the file of rejects once, also thousands in a row"
     const args = ["--data-dir", "state", "--rejects", "rejects.jsonl", "-o", "json"];
     const first = await once(folder, args);
     assert.equal(first.code, 3, first.err);
-    assert.deepEqual(JSON.parse(first.out), {
+    const { problems, ...result } = JSON.parse(first.out);
+    assert.equal(problems.length, 1);
+    assert.partialDeepStrictEqual(problems, [{ code: "dead_letters", pipeline: "job" }]);
+    assert.deepEqual(result, {
       outcome: "finished",
       errors: [],
       pipelines: [{

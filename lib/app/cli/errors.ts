@@ -1,5 +1,5 @@
-/** Exit codes: 2 is an invalid command line or configuration; only jobs use 3. */
-export const EXIT = { ok: 0, failure: 1, usage: 2, deadLetters: 3 } as const;
+/** Exit codes: 2 is an invalid command line or configuration; only jobs use 3 and 4. */
+export const EXIT = { ok: 0, failure: 1, usage: 2, deadLetters: 3, problems: 4 } as const;
 
 export const TLS_HINT = "if it uses TLS, set --tls-ca";
 

@@ -22,6 +22,7 @@ export type FlagName =
   | "committed"
   | "format"
   | "from"
+  | "fail-on"
   | "from-start"
   | "help"
   | "input"
@@ -150,6 +151,12 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     help: `Language: ${LANGUAGES.join(", ")} (default ${LANGUAGES[0]})`,
   },
   from: { name: "from", value: "FILE", help: "Lines of `dead export`, with corrected payloads" },
+  "fail-on": {
+    name: "fail-on",
+    value: "EFFECT",
+    help:
+      "Fail on a problem with this effect or a worse one: loss, repeat, changed, stalled, advice",
+  },
   "from-start": {
     name: "from-start",
     help: "Forget what --data-dir has of these pipelines, and read everything again",

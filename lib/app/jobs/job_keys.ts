@@ -2,10 +2,11 @@
  * The keys of `dedupe` in the data directory. A key is written only when its record is finished and is no
  * dead letter, so no crash can leave a key that hides an undelivered row from the next run.
  */
+import { createStageProblem, type Warn } from "./job_problems.ts";
 import type { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
 import { join } from "@std/path";
-import { FatalError } from "../../base/mod.ts";
+import { createProblem, FatalError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { KeptKeys } from "../../steps/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
@@ -32,13 +33,13 @@ export class JobKeys {
 
   readonly #markers: string[] = [];
 
-  private constructor(private readonly warn: (text: string) => void) {}
+  private constructor(private readonly warn: Warn) {}
 
   /** Deletes the keys of stages that the pipelines no longer have. */
   static async open(
     dataDir: string,
     specs: readonly PipelineSpec[],
-    warn: (text: string) => void,
+    warn: Warn,
   ): Promise<JobKeys> {
     const keys = new JobKeys(warn);
     for (const spec of specs) {
@@ -61,9 +62,8 @@ export class JobKeys {
     return stage && {
       load: async (sinceMs, take) => {
         if (await stage.file.load(sinceMs, take)) return;
-        this.warn(
-          `${name}: ${stage.file.path} was damaged, so duplicates of earlier runs can pass`,
-        );
+        const text = `${stage.file.path} was damaged, so duplicates of earlier runs can pass`;
+        this.warn(createStageProblem("duplicates_pass", name, text));
       },
       add: (key, seenAt, record) => {
         const { sourceId, partition, sequence, part } = originOf(record);
@@ -111,9 +111,9 @@ export class JobKeys {
     const path = join(folder, RUNNING);
     this.#markers.push(path);
     if (await Deno.stat(path).catch(() => undefined)) {
-      return this.warn(
-        `${pipelineId}: the last run was killed, so dedupe can lack its last keys, and their duplicates can pass`,
-      );
+      const text =
+        "the last run was killed, so dedupe can lack its last keys, and their duplicates can pass";
+      return this.warn(createProblem("duplicates_pass", { pipelineId, text }));
     }
     await Deno.mkdir(folder, { recursive: true });
     await Deno.writeTextFile(path, "");
@@ -139,7 +139,8 @@ export class JobKeys {
     }
     for (const name of unused) await Deno.remove(join(folder, name));
     if (unused.size === 0 || dedupes.length === 0) return;
-    this.warn(`${pipelineId}: a dedupe step has changed, so duplicates of earlier runs can pass`);
+    const text = "a dedupe step has changed, so duplicates of earlier runs can pass";
+    this.warn(createProblem("repeats_possible", { pipelineId, text }));
   }
 }
 

@@ -11,7 +11,7 @@ async function open(folder: string, { sinceMs = 0, key = "record.json.id", id = 
   const stages = [{ id, builtin: "dedupe", config: new Map([["key", key]]) }];
   const [warnings, loaded]: [string[], number[]] = [[], []];
   const spec = { id: "p", stages } as unknown as PipelineSpec;
-  const keys = await JobKeys.open(folder, [spec], (text) => warnings.push(text));
+  const keys = await JobKeys.open(folder, [spec], ({ text }) => warnings.push(text));
   // No run of these tests is killed.
   await keys.close();
   const stage = keys.of("p", id)!;

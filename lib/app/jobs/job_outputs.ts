@@ -1,4 +1,6 @@
 /** What the sinks of a job write at its end. Targets are replaced only after a success. */
+import { createProblem, type Problem } from "../../base/mod.ts";
+import { createStageProblem, type Warn } from "./job_problems.ts";
 import { resolve } from "@std/path";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, withCurrentNames } from "../../engine/catalog/mod.ts";
@@ -86,24 +88,24 @@ export class JobOutputs {
   }
 
   /** Call it after `finish`. Returns the number of rows of a pipeline that had the key of an earlier row. */
-  reportRepeatedKeys(pipelineId: string, notify: (text: string) => void): number {
+  reportRepeatedKeys(pipelineId: string, warn: Warn): number {
     let most = 0;
     for (const [stage, { repeatedKeys: { count = 0, example } = {} }] of this.#outputs) {
       if (count === 0 || !stage.startsWith(`${pipelineId}/`)) continue;
       const rows = count === 1 ? "1 row repeats" : `${count} rows repeat`;
       const shown = example === undefined ? "" : `, such as ${example}`;
-      notify(
-        `${stage}: ${rows} the key of an earlier row${shown}; the last row of each key is kept`,
-      );
+      const text = `${rows} the key of an earlier row${shown}; the last row of each key is kept`;
+      warn(createStageProblem("keys_repeated", stage, text));
       most = Math.max(most, count);
     }
     return most;
   }
 
   /** An input without even a header is more likely a failed download than an empty table. */
-  findEmptyInputs(ledgers: ReadonlyMap<string, Ledger>): string[] {
+  findEmptyInputs(ledgers: ReadonlyMap<string, Ledger>): Problem[] {
+    const text = "the input is empty; to replace the data with no rows, give it a header";
     return [...this.#withoutTables].filter((id) => ledgers.get(id)?.accepted === 0)
-      .map((id) => `${id}: the input is empty; to replace the data with no rows, give it a header`);
+      .map((pipelineId) => createProblem("job_failed", { pipelineId, text }));
   }
 
   /**
@@ -113,12 +115,12 @@ export class JobOutputs {
   async finish(
     outcome: Ending,
     refusing: ReadonlySet<string>,
-    notify: (text: string) => void,
-  ): Promise<string[]> {
+    warn: Warn,
+  ): Promise<Problem[]> {
     const replacing = this.#findReplacing();
     const adding = [...this.#outputs.keys()].filter((stage) => !replacing.has(stage));
     const onlyCopies = adding.filter((stage) => !refusing.has(stage) && this.#isOnlyCopy(stage));
-    const errors: string[] = [];
+    const errors: Problem[] = [];
     try {
       // These outputs are written one by one, so that the error of one sink loses no records of another.
       for (const stage of onlyCopies) errors.push(...await this.#write([stage]));
@@ -129,7 +131,7 @@ export class JobOutputs {
       }
       this.#noteDiscarding(replacing);
       const cause = CAUSES[outcome === "succeeded" ? "failed" : outcome];
-      if (outcome !== "succeeded" || errors.length > 0) this.#findWarnings(cause).forEach(notify);
+      if (outcome !== "succeeded" || errors.length > 0) this.#findWarnings(cause).forEach(warn);
       return errors;
     } finally {
       await this.close();
@@ -142,7 +144,7 @@ export class JobOutputs {
   }
 
   /** Prepares the outputs of all these stages, then commits them. Stops at the first error, and returns it. */
-  async #write(adding: readonly string[], replacing: readonly string[] = []): Promise<string[]> {
+  async #write(adding: readonly string[], replacing: readonly string[] = []): Promise<Problem[]> {
     let current = "";
     try {
       for (current of replacing) await this.open(current);
@@ -157,7 +159,7 @@ export class JobOutputs {
       }
       return [];
     } catch (error) {
-      return [`${current}: ${(error as Error).message}`];
+      return [createStageProblem("job_failed", current, (error as Error).message)];
     }
   }
 
@@ -178,11 +180,13 @@ export class JobOutputs {
   }
 
   /** Names the targets that lack their records. */
-  #findWarnings(cause: string): string[] {
+  #findWarnings(cause: string): Problem[] {
+    const code = "target_not_written";
     const kept = new Map([...this.#findReplacing()].filter(([it]) => !this.#committing.has(it)));
     const warnings = Array.from(
       kept,
-      ([stage, target]) => `${stage}: ${target} is not replaced, since the job ${cause}`,
+      ([stage, target]) =>
+        createStageProblem(code, stage, `${target} is not replaced, since the job ${cause}`),
     );
     for (const [stage, { unwrittenTargets = [] }] of this.#outputs) {
       const [first, ...others] = unwrittenTargets;
@@ -190,13 +194,13 @@ export class JobOutputs {
       const targets = others.length === 0 ? first : `${first} and ${others.length} more`;
       const isDiscarded = this.discarding.has(stage.slice(0, stage.lastIndexOf("/")));
       const counted = isDiscarded ? "" : "count as delivered, but ";
-      warnings.push(
-        `${stage}: the records for ${targets} ${counted}are not written, ` +
-          `since the job ${CAUSES.failed}`,
-      );
+      const text = `the records for ${targets} ${counted}are not written, ` +
+        `since the job ${CAUSES.failed}`;
+      warnings.push(createStageProblem(code, stage, text));
     }
     for (const id of this.#partlyWritten) {
-      warnings.push(`${id}: the records count as discarded, although the other sinks have them`);
+      const text = "the records count as discarded, although the other sinks have them";
+      warnings.push(createProblem(code, { pipelineId: id, text }));
     }
     return warnings;
   }

@@ -1,5 +1,5 @@
 /** Has the sinks of a job make their plans, and lets them start only if none refuses. */
-import { type Clock, type Message, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import { type Clock, messageOf, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { traceTables } from "../../engine/catalog/mod.ts";
@@ -12,6 +12,8 @@ import {
   type TablePlan,
 } from "../../steps/mod.ts";
 import type { JobGuard, UseSink } from "./job_guard.ts";
+import type { JobListener } from "./job_listener.ts";
+import { toProblem } from "./job_problems.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
@@ -26,11 +28,7 @@ export type PlanOptions = {
   readonly guard: JobGuard | undefined;
   /** Gets the permanent errors of a sink, by `PIPELINE/STAGE`. */
   readonly onRefusal: (stage: string, messages: readonly string[]) => void;
-  readonly onMessage: (
-    plan: SinkPlan,
-    kind: "refusal" | "warning" | "note",
-    message: Message,
-  ) => void;
+  readonly listener: JobListener;
 };
 
 export class JobPlans {
@@ -138,17 +136,17 @@ export class JobPlans {
 
   /** Throws PermanentError if a plan has a refusal. */
   #report(plans: readonly SinkPlan[]): void {
-    const { onMessage, onRefusal } = this.options;
+    const { listener, onRefusal } = this.options;
     const refusing = plans.filter(({ refusals }) => refusals.length > 0);
     for (const plan of refusing) {
-      for (const message of plan.refusals) onMessage(plan, "refusal", message);
+      for (const message of plan.refusals) listener.onError(plan.stageId, message);
       onRefusal(`${plan.pipelineId}/${plan.stageId}`, plan.refusals.map(({ text }) => text));
     }
     const [first] = refusing.flatMap(({ refusals }) => refusals);
     if (first !== undefined) throw new PermanentError(first.text);
-    for (const plan of plans) {
-      for (const message of plan.notes) onMessage(plan, "note", message);
-      for (const message of plan.warnings) onMessage(plan, "warning", message);
+    for (const { pipelineId, stageId, notes, warnings } of plans) {
+      for (const { text, options } of notes) listener.onNote(text, { stageId, options });
+      for (const warning of warnings) listener.onWarning(toProblem(pipelineId, stageId, warning));
     }
   }
 

@@ -2,7 +2,8 @@
  * Delivers the dead letters of a file again. The file stays as it is until no replayed record waits, so a
  * replayed record that a killed run has left in the store is still in the file.
  */
-import { ConveyorError, FatalError } from "../../base/mod.ts";
+import type { Warn } from "./job_problems.ts";
+import { ConveyorError, createProblem, FatalError } from "../../base/mod.ts";
 import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
 import { encodeDeadLetterInfo, RecordSelection } from "../../engine/mod.ts";
 import { identitiesOf } from "../../engine/catalog/mod.ts";
@@ -42,7 +43,7 @@ export class Replay {
   static async open(
     node: JobNode,
     read: ReadRejects,
-    warn: (text: string) => void,
+    warn: Warn,
   ): Promise<Replay> {
     const stageIds = new Map<string, string>();
     for await (const letter of read()) {
@@ -121,11 +122,13 @@ function placeKeyOf({ pipelineId, stageId, place, sinks }: RejectedRecord): stri
   return JSON.stringify([pipelineId, stageId, place, sinks]);
 }
 
-function findStageId(node: JobNode, letter: RejectedRecord, warn: (text: string) => void): string {
+function findStageId(node: JobNode, letter: RejectedRecord, warn: Warn): string {
   const spec = node.specs.find(({ id }) => id === letter.pipelineId);
   const entry = findEntry(spec ? identitiesOf(spec) : new Map(), letter);
   if (entry.kind === "found") {
-    if (entry.warning !== undefined) warn(`${letter.pipelineId}: ${entry.warning}`);
+    if (entry.warning !== undefined) {
+      warn(createProblem("earlier_state", { pipelineId: letter.pipelineId, text: entry.warning }));
+    }
     return entry.stageId;
   }
   const ids = spec?.stages.map(({ id }) => id).join(", ");

@@ -1,46 +1,42 @@
-import type { Clock, Message, Millis, Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  createProblem,
+  type Millis,
+  type Problem,
+  type Timers,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineNotices } from "../../cluster/state/mod.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import type { JobContext, KeptText, LoadResult, Mode } from "../../steps/mod.ts";
+import type {
+  Advice,
+  JobContext,
+  KeptText,
+  LoadResult,
+  Mode,
+  Notice,
+  StageProblem,
+} from "../../steps/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { standardInputOf } from "./check_pipelines.ts";
-import { drainDeadLetters, type JobDeadLetter } from "./dead_letters.ts";
+import { drainDeadLetters } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
 import type { JobGuard } from "./job_guard.ts";
 import { JobKeys } from "./job_keys.ts";
 import { type Delivery, type JobNode, type JobNodeOptions, openJobNode } from "./job_node.ts";
-import {
-  type Blockage,
-  findBlockages,
-  type JobProgress,
-  type Ledger,
-  ledgerSince,
-  progressOf,
-} from "./job_state.ts";
+import { type Blockage, findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
 import { JobPlans, type SinkPlan } from "./job_plans.ts";
-import { JobWarnings } from "./job_warnings.ts";
+import type { JobListener } from "./job_listener.ts";
+import { createStageProblem, isDue, toProblem, type Warn } from "./job_problems.ts";
 import { openKeptTypes } from "./kept_types.ts";
 import type { Origin } from "./origin.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
 import { describeVanished, findVanished } from "./vanished_input.ts";
-
-export interface JobListener {
-  onProgress(progress: JobProgress): void;
-  /** Called once for each text. */
-  onNotice(text: string): void;
-  /** A result that is no warning. */
-  onNote(text: string): void;
-  /** Gets each message with a code or options, before its text is printed. */
-  onMessage?: ((stageId: string, message: Message) => void) | undefined;
-  /** They are deleted when it resolves. */
-  onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void>;
-}
 
 /** What a run reads. */
 export type JobInput =
@@ -61,6 +57,7 @@ export type JobOptions = JobNodeOptions & {
   /** For how long a stage may be blocked. */
   readonly timeoutMs: Millis;
   readonly listener: JobListener;
+  readonly advice?: Advice | undefined;
   readonly guard?: JobGuard | undefined;
   /** Ends the job early. */
   readonly signal: AbortSignal;
@@ -70,7 +67,7 @@ export type JobOptions = JobNodeOptions & {
 
 type Outcome = {
   readonly kind: "finished" | "interrupted" | "failed";
-  readonly errors: readonly string[];
+  readonly errors: readonly Problem[];
 };
 
 export type JobResult = Outcome & {
@@ -95,24 +92,19 @@ const NOTICE_MS: Millis = 2_000;
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(options: JobOptions): Promise<JobResult> {
   const { input, listener } = options;
-  const printed = new Set<string>();
-  const notify = (text: string): void => {
-    if (!printed.has(text)) listener.onNotice(text);
-    printed.add(text);
-  };
+  const warn: Warn = (problem) => listener.onWarning(problem);
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
     const { dataDir } = node;
-    if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, notify);
-    if (input.kind !== "from_start") findChangeWarnings(node).forEach(notify);
-    if (input.kind !== "replay") findChainWarnings(node.specs).forEach(notify);
-    const replay = input.kind === "replay"
-      ? await Replay.open(node, input.read, notify)
-      : undefined;
-    const keys = dataDir === undefined
-      ? undefined
-      : await JobKeys.open(dataDir, node.specs, notify);
+    if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, warn);
+    if (input.kind !== "from_start") findChangeWarnings(node).forEach(warn);
+    for (const text of input.kind === "replay" ? [] : findChainWarnings(node.specs)) {
+      // The next run of a job with a data directory reads the rest.
+      warn(createProblem(dataDir === undefined ? "input_missed" : "input_left_out", { text }));
+    }
+    const replay = input.kind === "replay" ? await Replay.open(node, input.read, warn) : undefined;
+    const keys = dataDir === undefined ? undefined : await JobKeys.open(dataDir, node.specs, warn);
     const types = dataDir === undefined ? undefined : await openKeptTypes(dataDir, node.specs);
-    const result = await new Job(node, { ...options, notify, keys, types, replay }).run()
+    const result = await new Job(node, { ...options, warn, keys, types, replay }).run()
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && waitingReplays === 0) await input.remove(replay?.count ?? 0);
@@ -142,24 +134,28 @@ async function withNode<T>(options: JobOptions, use: (node: JobNode) => Promise<
 async function takeOverEarlierRuns(
   node: JobNode & { readonly dataDir: string },
   { input, timers }: JobOptions,
-  notify: (text: string) => void,
+  warn: Warn,
 ): Promise<void> {
   for (const spec of node.earlierSpecs.values()) {
-    await migrateJobReceipts(node.dataDir, spec, node.records.buffer, notify);
+    await migrateJobReceipts(
+      node.dataDir,
+      spec,
+      node.records.buffer,
+      (text) => warn(createProblem("records_sent_again", { text })),
+    );
   }
   await dropReplayed(node);
   const ids = input.kind === "from_start" ? node.specs.map(({ id }) => id) : [];
   for (const [id, count] of await resetPipelines(node, ids, timers)) {
     if (count === 0) continue;
-    notify(
-      `${id}: the waiting records of an earlier run (${count}) are dropped; they are read ` +
-        "again only if their input is still there",
-    );
+    const text = `the waiting records of an earlier run (${count}) are dropped; they are read ` +
+      "again only if their input is still there";
+    warn(createProblem("earlier_state", { pipelineId: id, text }));
   }
 }
 
 type JobParts = JobOptions & {
-  readonly notify: (text: string) => void;
+  readonly warn: Warn;
   readonly keys: JobKeys | undefined;
   readonly types: ReadonlyMap<string, KeptText> | undefined;
   readonly replay: Replay | undefined;
@@ -171,12 +167,18 @@ function hasKey(spec: PipelineSpec): boolean {
   );
 }
 
+function describeBlockage({ stage, reason, since }: Blockage, state: string): Problem {
+  return { ...createStageProblem("stage_blocked", stage, `${state}: ${reason}`), since };
+}
+
 class Job {
   readonly #before: ReadonlyMap<string, Ledger>;
   /** Of transforms and sinks, by `PIPELINE/STAGE`. */
   readonly #permanentErrors = new Map<string, readonly string[]>();
   readonly #plans: JobPlans;
-  readonly #warnings = new JobWarnings();
+  /** The problems of the stages at the last check. */
+  #standing: readonly StageProblem[] = [];
+  #isEnding = false;
 
   constructor(private readonly node: JobNode, private readonly parts: JobParts) {
     const { buffer } = node.records;
@@ -187,16 +189,12 @@ class Job {
       isDryRun: parts.input.kind === "dry_run",
       guard: parts.guard,
       onRefusal: (stage, messages) => void this.#permanentErrors.set(stage, messages),
-      onMessage: ({ pipelineId, stageId }, kind, message) => {
-        parts.listener.onMessage?.(stageId, message);
-        if (kind === "note") parts.listener.onNote(message.text);
-        if (kind === "warning") parts.notify(`${pipelineId}/${stageId}: ${message.text}`);
-      },
+      listener: parts.listener,
     });
   }
 
   async run(): Promise<JobResult> {
-    const { node, parts: { replay, notify } } = this;
+    const { node, parts: { replay, warn } } = this;
     const outputs = new JobOutputs(node.specs, (stage) => this.#plans.open(stage));
     const mode: Mode = {
       kind: node.dataDir === undefined ? "whole_job" : "continuing_job",
@@ -204,12 +202,12 @@ class Job {
     };
     const readsSources = replay === undefined && this.parts.input.kind !== "waiting";
     const delivery = node.start(mode, { readsSources });
-    const finish = async (ending: Ending): Promise<string[]> => {
+    const finish = async (ending: Ending): Promise<Problem[]> => {
       if (this.parts.input.kind === "dry_run") return await outputs.close().then(() => []);
-      return await outputs.finish(ending, new Set(this.#permanentErrors.keys()), notify);
+      return await outputs.finish(ending, new Set(this.#permanentErrors.keys()), warn);
     };
     const outcome = await this.#deliver(delivery).catch(async (error: unknown) => {
-      (await finish("failed")).forEach(notify);
+      (await finish("failed")).forEach(warn);
       throw error;
     });
     const ledgers = this.#readLedgers();
@@ -222,7 +220,7 @@ class Job {
     errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
     const repeatedKeys = new Map(
-      node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, notify)]),
+      node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, warn)]),
     );
     const { plans } = this.#plans;
     const discarded = new Map(
@@ -240,20 +238,23 @@ class Job {
   }
 
   async #deliver(delivery: Delivery): Promise<Outcome> {
-    const { node, parts: { notify } } = this;
+    const { node, parts: { warn } } = this;
     const outcome = await this.#watch(delivery).finally(() => {
+      this.#isEnding = true;
+      this.#standing.forEach(warn);
       this.#plans.stop();
       return node.finish();
     });
-    this.#warnings.standing.forEach(notify);
     const { progressError } = node.records;
-    if (progressError !== undefined) notify(progressError);
+    if (progressError !== undefined) {
+      warn(createProblem("records_sent_again", { text: progressError }));
+    }
     await this.#storeResults(true);
     return outcome;
   }
 
   async #watch(delivery: Delivery): Promise<Outcome> {
-    const { node, parts: { listener, signal, clock, timers, timeoutMs, notify, replay } } = this;
+    const { node, parts: { listener, signal, clock, timers, timeoutMs, warn, replay } } = this;
     const { specs } = node;
     let isChecked = replay === undefined;
     if (!isChecked) void this.#plans.checkReplay().then((hasPassed) => isChecked = hasPassed);
@@ -264,12 +265,8 @@ class Job {
       const stats = specs.map(({ id }) => delivery.stats.of(id));
       const inputs = [...node.records.sourceNotices.values()].map(({ progress }) => progress);
       listener.onProgress(progressOf([...this.#readLedgers().values()], inputs));
-      for (const { pipelineId, stages } of stats) {
-        for (const stage of stages) {
-          const name = `${pipelineId}/${stage.stageId}`;
-          this.#warnings.update(name, stage, clock.monotonic()).forEach(notify);
-        }
-      }
+      this.#standing = stats.flatMap(({ stages }) => stages.flatMap(({ problems }) => problems));
+      this.#standing.filter((it) => isDue(it, clock.wall())).forEach(warn);
       const running = [...delivery.sources?.running.values() ?? []];
       const hasRead = (id: string) =>
         running.every(({ found, hasEnded }) => hasEnded || found.pipelineId !== id);
@@ -281,10 +278,14 @@ class Job {
       // The partitions of a source can fail for one reason, and a sink can refuse its tables.
       const refusals = new Set([...this.#permanentErrors.values()].flat());
       const failures = running.flatMap(({ found: { pipelineId, stage }, failures }) =>
-        [...new Set(failures).difference(refusals)].map((it) => `${pipelineId}/${stage.id}: ${it}`)
+        [...new Set(failures).difference(refusals)].map((text) =>
+          createProblem("job_failed", { pipelineId, stageId: stage.id, text })
+        )
       );
       const blockages = [...findBlockages(stats), ...this.#plans.blockages]
-        .filter(({ stage, reason }) => !failures.includes(`${stage}: ${reason}`));
+        .filter(({ stage, reason }) =>
+          !failures.some((it) => `${it.pipelineId}/${it.stageId}` === stage && it.text === reason)
+        );
       if (signal.aborted) {
         node.standardInput.close();
         // Other sources can be read again.
@@ -303,23 +304,26 @@ class Job {
       }
       const lasts = (ms: Millis) => ({ since }: Blockage) => clock.wall() - since >= ms;
       const errors = [
-        ...[...this.#permanentErrors].flatMap(([stage, all]) => all.map((it) => `${stage}: ${it}`)),
+        ...[...this.#permanentErrors].flatMap(([stage, all]) =>
+          all.map((text) => createStageProblem("job_failed", stage, text))
+        ),
         ...blockages.filter(({ stage }) => !this.#permanentErrors.has(stage))
           .filter(lasts(timeoutMs))
-          .map(({ stage, reason }) => `${stage} is blocked for longer than --timeout: ${reason}`),
+          .map((it) => describeBlockage(it, "is blocked for longer than --timeout")),
       ];
       if (errors.length > 0) return { kind: "failed", errors: [...failures, ...errors] };
-      for (const { stage, reason } of blockages.filter(lasts(NOTICE_MS))) {
-        notify(`${stage} is blocked: ${reason}`);
+      for (const blockage of blockages.filter(lasts(NOTICE_MS))) {
+        listener.onBlocked(describeBlockage(blockage, "is blocked"));
       }
     }
   }
 
   #context(outputs: JobOutputs): JobContext {
-    const { keys, types, guard, listener } = this.parts;
+    const { keys, types, guard, advice } = this.parts;
     const sinkNames = new Set(this.node.specs.map(({ deadLetter }) => deadLetter?.serviceName));
     return {
       standardInput: this.node.standardInput,
+      advice,
       keptKeys: (pipelineId, stageId) => keys?.of(pipelineId, stageId),
       keptTypes: (pipelineId, stageId) =>
         guard?.keptTypes ?? types?.get(`${pipelineId}/${stageId}`),
@@ -334,11 +338,7 @@ class Job {
       waitForStart: () => this.#plans.waitForStart(),
       isReplay: this.parts.input.kind === "replay",
       isDryRun: this.parts.input.kind === "dry_run",
-      onNotice: (_, stageId, { kind, text, ...data }) => {
-        if (text === undefined) return;
-        if (data.cause ?? data.options) listener.onMessage?.(stageId, { ...data, text });
-        if (kind === "note") listener.onNote(text);
-      },
+      onNotice: (...it) => this.#onNotice(...it),
       onCall: (name, records) => {
         if (!sinkNames.has(name)) return;
         for (const it of records) if (it.metadata.has("conveyor.error")) keys?.onDeadLetter(it);
@@ -346,6 +346,18 @@ class Job {
       onPermanentError: (pipelineId, stageId, message) =>
         void this.#permanentErrors.set(`${pipelineId}/${stageId}`, [message]),
     };
+  }
+
+  #onNotice(pipelineId: string, stageId: string, notice: Notice): void {
+    const { listener } = this.parts;
+    if (notice.text === undefined) return;
+    const { kind, text, cause, options } = notice;
+    if (kind === "note") listener.onNote(text, { stageId, options });
+    if (kind === "error" || kind === "wait") listener.onError(stageId, { text, cause, options });
+    // The statistics are no longer read while the sinks stop and commit.
+    if (notice.kind === "warning" && this.#isEnding) {
+      listener.onWarning(toProblem(pipelineId, stageId, { ...notice, text }));
+    }
   }
 
   /** Passes dead letters on, then keeps the keys of the other records that had finished before. */

@@ -3,7 +3,13 @@ import { hash } from "node:crypto";
 import { cp } from "node:fs/promises";
 import { FatalError } from "../../base/mod.ts";
 import { type EarlierProgress, type Load, PermanentError } from "../../steps/mod.ts";
-import { type JobOptions, readStoredJob, runJob, type StoredJob } from "../jobs/mod.ts";
+import {
+  formatProblem,
+  type JobOptions,
+  readStoredJob,
+  runJob,
+  type StoredJob,
+} from "../jobs/mod.ts";
 import type { IncrementalRun, IncrementalRunOptions } from "./night.ts";
 import type { EarlierState } from "./night_state.ts";
 import { newTarget } from "./targets.ts";
@@ -72,13 +78,14 @@ export async function convertEarlierRuns(
     night.jobs.push(job);
     const { kind, errors } = await job;
     if (kind !== "finished") {
-      throw new PermanentError(errors.join("; ") || "the run was interrupted");
+      throw new PermanentError(errors.map(formatProblem).join("; ") || "the run was interrupted");
     }
   }
   if (
     points.values().some(({ written, sequence }) => written !== undefined && written > sequence)
   ) {
-    night.job.listener.onNotice(
+    night.warn(
+      "input_missed",
       "the last run was killed; rows that it has refused in its last batch can lack a dead letter",
     );
   }
@@ -108,12 +115,12 @@ type Standing = "current" | "restored" | "void";
 
 /** Compares the counts of runs. Throws PermanentError if the copy cannot continue after a restore. */
 function checkCounts(
-  { options, job: { listener } }: IncrementalRun,
+  night: IncrementalRun,
   { targets }: EarlierState,
   progress: ReadonlyMap<string, string>,
   canRewind: boolean,
 ): Standing {
-  const { dataDir, readsFiles, rules: { key, hasAppend } } = options;
+  const { dataDir, readsFiles, rules: { key, hasAppend } } = night.options;
   let standing: Standing = "current";
   for (const { name, runs, isRunning } of targets) {
     if (runs === undefined) continue;
@@ -124,11 +131,12 @@ function checkCounts(
       const problem =
         `table ${name} is in a database that lacks the last run, such as an older backup`;
       if (canRewind && count > 0 && key.length === 0) {
-        listener.onNotice(
+        night.warn(
+          "target_lost_rows",
           `${problem}; the rows that it lacks are loaded again, but replayed dead letters can be missing`,
         );
         standing = "restored";
-      } else if (hasAppend) listener.onNotice(`${problem}, so rows can be missing`);
+      } else if (hasAppend) night.warn("target_lost_rows", `${problem}, so rows can be missing`);
       else if (!readsFiles) return "void";
       else {
         throw new PermanentError(

@@ -1,4 +1,5 @@
 /** What the source of files gets of a run. */
+import { createProblem, type ProblemCode } from "../../base/mod.ts";
 import {
   type AddPart,
   addRanges,
@@ -41,8 +42,8 @@ export class IncrementalFileRun implements FileIncrement {
     this.night.results.set(result.name, result);
   }
 
-  addError(text: string): void {
-    this.night.errors.add(`copy/from: ${text}`);
+  addError(text: string, code: ProblemCode = "job_failed"): void {
+    this.night.errors.set(text, createProblem(code, { pipelineId: "copy", stageId: "from", text }));
   }
 
   listLastFiles(): ReturnType<FileIncrement["listLastFiles"]> {

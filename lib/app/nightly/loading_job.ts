@@ -68,11 +68,12 @@ export class LoadingJob {
       listener: {
         onProgress: (progress) =>
           own.increment.kind === "tables" ? undefined : listener.onProgress(progress),
-        onNotice: (text) => this.isReferred ? undefined : listener.onNotice(text),
-        onNote: (text) => listener.onNote(text),
-        onMessage: (stageId, message) => {
+        onWarning: (problem) => this.isReferred ? undefined : listener.onWarning(problem),
+        onBlocked: (problem) => this.isReferred ? undefined : listener.onBlocked(problem),
+        onNote: (text, named) => listener.onNote(text, named),
+        onError: (stageId, message) => {
           this.isReferred ||= message.cause === "target_is_referred" && this.#progress.isEmpty;
-          listener.onMessage?.(stageId, message);
+          listener.onError(stageId, message);
         },
         onDeadLetters: (letters) => this.#onDeadLetters(letters),
       },

@@ -1,6 +1,6 @@
 /** What the jobs of one run share: the list of loads, where it is kept, and their results. */
 import { Semaphore } from "../../base/concurrency.ts";
-import { messageOf } from "../../base/mod.ts";
+import { createProblem, messageOf, type Problem, type ProblemCode } from "../../base/mod.ts";
 import type { CompiledPipeline } from "../../model/manifest/mod.ts";
 import {
   type Existing,
@@ -52,7 +52,8 @@ export class IncrementalRun {
   /** Whether a plan has passed. Before that, nothing is stored. */
   isStarted = false;
   readonly results: Map<string, LoadResult> = new Map();
-  readonly errors: Set<string> = new Set();
+  /** By their text. */
+  readonly errors: Map<string, Problem> = new Map();
   /** The jobs beside the first one. */
   readonly jobs: Promise<JobResult>[] = [];
   readonly #saving = new Semaphore(1);
@@ -78,6 +79,14 @@ export class IncrementalRun {
     return this.#files;
   }
 
+  warn(code: ProblemCode, text: string): void {
+    this.job.listener.onWarning(createProblem(code, { text }));
+  }
+
+  addError(text: string, code: ProblemCode = "job_failed"): void {
+    this.errors.set(text, createProblem(code, { text }));
+  }
+
   /** Returns undefined if the target is no database. */
   withTable<T>(task: (table: LoadTable) => Promise<T>): Promise<T | undefined> {
     return this.useSink((sink, signal) => sink.withLoads(task, signal));
@@ -90,7 +99,8 @@ export class IncrementalRun {
     const create = (table: LoadTable): Promise<boolean> =>
       table.create().then(() => true, (error: unknown) => {
         if (wasInTarget || !(error instanceof PermanentError)) throw error;
-        this.job.listener.onNotice(
+        this.warn(
+          "repeats_possible",
           `the list of loads is kept in ${this.options.dataDir}, so a restore of the target is not ` +
             `noticed, and a run that is killed can repeat rows without a key: ${error.message}`,
         );
@@ -129,7 +139,8 @@ export class IncrementalRun {
     const lostCount = (this.list.ofKind("rejects")[0]?.rows ?? 0) - this.#deadCount;
     if (lostCount <= 0) return;
     this.#deadCount += lostCount;
-    this.job.listener.onNotice(
+    this.warn(
+      "input_missed",
       `${this.options.dataDir} was restored or is new, and lacks dead letters of earlier runs: ${lostCount}; ` +
         "unless they were replayed, or are in another file, add --from-start to get their rows",
     );
@@ -138,8 +149,8 @@ export class IncrementalRun {
   /** A list in the target has all rows already. */
   reportUnsaved(error: unknown): void {
     const text = `the end of this run is not noted: ${messageOf(error)}`;
-    if (this.isInTarget) this.job.listener.onNotice(text);
-    else this.errors.add(text);
+    if (this.isInTarget) this.warn("check_unavailable", text);
+    else this.addError(text);
   }
 
   /** Call it at the end of a run that has compared the files with the list. */

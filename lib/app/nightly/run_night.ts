@@ -107,7 +107,7 @@ function keptTypesOf(night: IncrementalRun): KeptText {
 
 function combine(night: IncrementalRun, first: JobResult, others: readonly JobResult[]): JobResult {
   const all = [first, ...others];
-  const errors = [...night.errors, ...first.errors];
+  const errors = [...night.errors.values(), ...first.errors];
   const totalOf = (id: string): Ledger => {
     const sum = (name: keyof Ledger): number =>
       all.reduce((total, it) => total + (it.ledgers.get(id)?.[name] ?? 0), 0);

@@ -1,4 +1,5 @@
 /** What the source of a database gets of a run. Each table is a job of its own, with its key and its errors. */
+import type { ProblemCode, Warning } from "../../base/mod.ts";
 import { appendFile } from "node:fs/promises";
 import { join } from "@std/path";
 import { unlessAborted } from "../../base/wait.ts";
@@ -13,7 +14,7 @@ import type {
   TableLoad,
   TableOutcome,
 } from "../../steps/mod.ts";
-import type { JobResult } from "../jobs/mod.ts";
+import { formatProblem, type JobResult } from "../jobs/mod.ts";
 import { LoadingJob } from "./loading_job.ts";
 import type { IncrementalRun } from "./night.ts";
 import type { Convert } from "./open_list.ts";
@@ -49,8 +50,8 @@ export class IncrementalTableRun implements TableIncrement {
     results.set(result.action === "failed" ? `\0${result.name}` : result.name, result);
   }
 
-  addError(text: string): void {
-    this.night.errors.add(text);
+  addError(text: string, code?: ProblemCode): void {
+    this.night.addError(text, code);
   }
 
   findChangedTargets(): ReturnType<TableIncrement["findChangedTargets"]> {
@@ -70,7 +71,12 @@ export class IncrementalTableRun implements TableIncrement {
     });
     const running = this.#run(job, table, signal);
     night.jobs.push(running);
-    const { kind, errors, ledgers } = await running;
+    const { kind, errors: problems, ledgers } = await running;
+    // The problems of a job have only the codes of this version.
+    const errors = problems.map((it) => ({
+      code: it.code as ProblemCode,
+      text: formatProblem(it),
+    }));
     if (kind === "interrupted") await unlessAborted(new Promise(() => {}), signal);
     signal.throwIfAborted();
     // If the target is unreachable, this ends the run, and the other tables need not wait for it one by one.
@@ -79,9 +85,8 @@ export class IncrementalTableRun implements TableIncrement {
     }
     const [{ delivered = 0, dead = 0 } = {}] = ledgers.values();
     if (!table.replaces) return { errors, rows: delivered, dead, isReferred: false };
-    const refused = dead === 0
-      ? []
-      : [`it is not replaced, since ${dead} of its rows were refused: ${job.firstError}`];
+    const text = `it is not replaced, since ${dead} of its rows were refused: ${job.firstError}`;
+    const refused: Warning[] = dead === 0 ? [] : [{ code: "job_failed", text }];
     return {
       isReferred: job.isReferred,
       errors: [...errors, ...refused],
@@ -125,12 +130,13 @@ export class IncrementalTableRun implements TableIncrement {
   }
 
   async #onReplayed(letters: readonly StepRecord[], deleted: readonly StepRecord[]): Promise<void> {
-    const { options: { dataDir }, job: { listener } } = this.night;
+    const { dataDir } = this.night.options;
     if (deleted.length > 0) {
       const path = join(dataDir, DELETED_FILE);
       const lines = deleted.map(({ payload }) => `${new TextDecoder().decode(payload)}\n`);
       await appendFile(path, lines.join(""), { mode: 0o600, flush: true });
-      listener.onNotice(
+      this.night.warn(
+        "earlier_state",
         `${
           deleted[0]?.metadata.get("table") ?? "the query"
         } no longer has the rows of ${deleted.length} ` +

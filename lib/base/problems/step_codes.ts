@@ -106,5 +106,16 @@ export const STEP_CODES = {
     meaning: "A source cannot read a table that it has selected.",
     remedy: "correct the table, or exclude it",
   },
+  job_failed: {
+    effect: "stalled",
+    meaning: "An error or a signal has ended a job, or a part of it.",
+    remedy: "correct the cause, then run the job again",
+  },
+  target_not_written: {
+    effect: "stalled",
+    meaning:
+      "A target that is written at the end of a job is unchanged, since the job has not succeeded.",
+    remedy: "correct the other problems, then run the job again",
+  },
   ...ADVICE_CODES,
 } as const satisfies Record<string, CodeDeclaration>;

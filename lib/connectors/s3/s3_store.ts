@@ -1,4 +1,5 @@
 /** Writes each object under a new key, or for a job under the key that it names. */
+import { adviceOf } from "../../steps/advice.ts";
 import { randomBytes } from "node:crypto";
 import { sleep } from "../../base/wait.ts";
 import { withoutValues } from "../../formats/hive_paths.ts";
@@ -125,7 +126,7 @@ export class S3Store implements ObjectStore {
     const hasData = (value as ListPage | undefined)?.objects.some((it) =>
       it.key === key && it.size > 0
     );
-    if (hasData) throw targetHasData(`object ${key}`);
+    if (hasData) throw targetHasData(`object ${key}`, adviceOf(this.context.mode));
   }
 
   #open(): Promise<Bucket> {

@@ -114,11 +114,9 @@ export function foldCase(name: string): string {
 
 export const NAME_RULES: NameRules = {
   value: { refuse: (value) => value.includes("\0") ? "has a null character" : undefined },
-  checkTable: (table) =>
+  checkTable: (table, _isMirrored, advice = STEP_ADVICE) =>
     /^(sqlite|pragma)_/i.test(table)
-      ? `${
-        formatValue(table)
-      } cannot be a table: SQLite reserves the name; ${STEP_ADVICE.changeTable}`
+      ? `${formatValue(table)} cannot be a table: SQLite reserves the name; ${advice.changeTable}`
       : undefined,
   checkNames,
 };

@@ -1,5 +1,6 @@
 /** Copies what is new in the tables of a database, from one snapshot. A table that fails does not stop the others. */
-import type { ProblemCode } from "../../base/mod.ts";
+import { type Advice, adviceOf } from "../../steps/advice.ts";
+import type { ProblemCode, Warning } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
@@ -66,7 +67,9 @@ class TablesCopy {
   /** A row with a lower cursor can be committed after a higher one. So positions come from an earlier snapshot than rows. */
   async copy(): Promise<void> {
     const { database, night, run: { context, signal } } = this;
-    this.#loads = new Map((await night.open(convert)).map((load) => [load.id, load]));
+    const advice = adviceOf(this.run.context.mode);
+    const loads = await night.open((earlier) => convert(earlier, advice));
+    this.#loads = new Map(loads.map((load) => [load.id, load]));
     this.#targets = await night.findChangedTargets();
     await using cleanUp = new AsyncDisposableStack();
     const first = await database.open(night.rules, cleanUp);
@@ -299,17 +302,17 @@ class TablesCopy {
     await snapshot.reset();
   }
 
-  #fail(table: SnapshotTable, errors: readonly string[], counts = { rows: 0, dead: 0 }): void {
+  #fail(table: SnapshotTable, errors: readonly Warning[], counts = { rows: 0, dead: 0 }): void {
     this.#ended.add(this.#idOf(table));
-    for (const error of errors) this.night.addError(`${subjectOf(table)}: ${error}`);
+    for (const { code, text } of errors) this.night.addError(`${subjectOf(table)}: ${text}`, code);
     this.night.addResult({ name: this.#nameOf(table), action: "failed", ...counts });
   }
 
-  #describe(error: unknown): string {
-    if (error instanceof CatalogChanged) {
-      return "it was altered or truncated during the run; run the copy again";
-    }
-    return this.database.toError(error).message;
+  #describe(error: unknown): Warning {
+    const text = error instanceof CatalogChanged
+      ? "it was altered or truncated during the run; run the copy again"
+      : this.database.toError(error).message;
+    return { code: "job_failed", text };
   }
 
   #idOf({ name }: SnapshotTable): string {
@@ -360,11 +363,11 @@ function tickFor(
 }
 
 /** 0.6.0 has the position of one table or query. */
-function convert({ points }: EarlierProgress): TableLoad[] {
+function convert({ points }: EarlierProgress, advice: Advice): TableLoad[] {
   const stored = points.get(0)?.position;
   if (!stored?.length) return [];
   const columns = Object.keys(JSON.parse(new TextDecoder().decode(stored)));
-  const { cursor: position, origin } = decodePosition(stored, columns, [], true);
+  const { cursor: position, origin } = decodePosition(stored, columns, [], advice);
   return [{
     kind: "table",
     id: ONLY_ID,

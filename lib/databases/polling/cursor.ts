@@ -2,6 +2,7 @@
  * The position of a source is a JSON object with the values of the cursor columns. Its origin comes first,
  * under the name of the first column: releases that know no origin keep only the last field of a name.
  */
+import { type Advice, STEP_ADVICE } from "../../steps/advice.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { isJson, membersOf } from "../../model/record/mod.ts";
 import { PermanentError } from "../../steps/step.ts";
@@ -49,13 +50,13 @@ export function decodePosition(
   position: Uint8Array,
   columns: readonly string[],
   included: readonly string[],
-  isJob = false,
+  advice: Advice = STEP_ADVICE,
 ): Position {
   const text = new TextDecoder().decode(position);
   const [first] = (isJson(text) ? membersOf(text) : undefined) ?? [];
   if (first === undefined) {
     throw new PermanentError(
-      `the offset has no position in a table; ${readAgainRemedy(isJob)}`,
+      `the offset has no position in a table; ${readAgainRemedy(advice)}`,
     );
   }
   const stored = new Map(Object.entries<string | null>(JSON.parse(text)));
@@ -65,7 +66,7 @@ export function decodePosition(
   if (JSON.stringify(names) !== JSON.stringify(expected)) {
     throw new PermanentError(
       `the cursor columns have changed from ${names.join(", ")} to ${columns.join(", ")}; ` +
-        `change them back, or ${readAgainRemedy(isJob)}`,
+        `change them back, or ${readAgainRemedy(advice)}`,
     );
   }
   const { v, name, oid, files } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
@@ -105,7 +106,6 @@ export function compareOrigins(stored: Origin | undefined, current: Origin): Ori
   return isRewritten && oldSequence !== null && sequence !== oldSequence ? "restarted" : "none";
 }
 
-export function readAgainRemedy(isJob: boolean): string {
-  const action = isJob ? 'run "once --from-start"' : "delete the source's offsets";
-  return `${action} to read everything again`;
+export function readAgainRemedy({ startAgain }: Advice): string {
+  return `${startAgain} to read everything again`;
 }

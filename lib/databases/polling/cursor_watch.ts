@@ -1,3 +1,4 @@
+import { adviceOf } from "../../steps/advice.ts";
 import { PermanentError, type Reporter, type StepContext } from "../../steps/step.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import {
@@ -35,7 +36,7 @@ export class CursorWatch {
     from: Position | undefined,
   ) {
     this.#origin = from?.origin;
-    this.#readAgain = readAgainRemedy(context.mode.job !== undefined);
+    this.#readAgain = readAgainRemedy(adviceOf(context.mode));
     this.#isResumed = from !== undefined;
     if (from === undefined) this.#warn({ origin: undefined });
   }

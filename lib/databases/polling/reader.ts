@@ -1,3 +1,4 @@
+import { adviceOf } from "../../steps/advice.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import { sleep } from "../../base/wait.ts";
@@ -37,7 +38,7 @@ export class Reader {
         from.position,
         relation.columns,
         relation.included,
-        context.mode.job !== undefined,
+        adviceOf(context.mode),
       );
     this.#watch = new CursorWatch(options, polled, context, stored);
     this.#last = stored?.cursor;

@@ -1,4 +1,5 @@
 /** Makes one table ready for rows: creates it, follows the definition of its source, and checks its columns. */
+import type { Advice } from "../../steps/advice.ts";
 import type { Warning } from "../../base/mod.ts";
 import type { Field, Shape } from "../../model/record/mod.ts";
 import { inAnyCase, lettersOf } from "../../steps/names.ts";
@@ -53,6 +54,7 @@ type Target<C extends Column> = {
   readonly options: SqlOptions;
   readonly pipelineId: string;
   readonly status: StepStatus;
+  readonly advice: Advice;
   readonly mirrors: MirrorAccess | undefined;
   readonly session: Session<C>;
   readonly name: string;
@@ -102,7 +104,7 @@ export class Preparation<C extends Column> {
     // The types of the source suffice for a new table, also if all values are null.
     const isNew = this.#table.columns.length === 0 && shape !== undefined &&
       this.rows[0].op === "upsert";
-    if (this.#table.missingFor(this.rows).size > 0 || isNew) {
+    if (this.#table.missingFor(this.rows, this.target.advice).size > 0 || isNew) {
       // Other connections may be adding the same columns.
       await session.lock(name);
       await this.read();
@@ -265,7 +267,9 @@ export class Preparation<C extends Column> {
     const shape = this.#shape;
     const table = this.#table;
     const isNew = table.columns.length === 0;
-    const needed = options.create ? table.missingFor(rows) : table.missingColumns(rows);
+    const needed = options.create
+      ? table.missingFor(rows, this.target.advice)
+      : table.missingColumns(rows);
     const names = new Set(isNew && shape ? asRead(shape).fields.map(({ name }) => name) : []);
     const fields = new Map<string, Field>();
     for (const some of needed.size === 0 ? [shape] : new Set(rows.map((row) => row.shape))) {

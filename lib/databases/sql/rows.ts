@@ -1,4 +1,5 @@
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { type Advice, adviceOf } from "../../steps/advice.ts";
+import { type MessageCause, STEP_LIMITS } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError, type Warn } from "../../model/expressions/mod.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import {
@@ -44,8 +45,8 @@ export type NameRules = {
   /** In place of `value` for the names of a source's tables. */
   readonly mirrored?: ValueRule;
   /** For a name that an expression has made. */
-  readonly checkTable: (name: string, isMirrored?: boolean) => string | undefined;
-  readonly checkNames: (names: readonly string[]) => string | undefined;
+  readonly checkTable: (name: string, isMirrored?: boolean, advice?: Advice) => string | undefined;
+  readonly checkNames: (names: readonly string[], advice?: Advice) => string | undefined;
 };
 
 /** By position in the call: the row of each record, or a result for one that cannot be a row. */
@@ -60,7 +61,7 @@ export function* toRows(
   records: RecordList,
   { table: template, key, deletes }: SinkOptions,
   rules: NameRules,
-  { clock, status }: Pick<StepContext, "clock" | "status">,
+  { clock, status, mode }: Pick<StepContext, "clock" | "status" | "mode">,
   matchers: OpenTargets<LayoutMatcher>,
 ): Work<Rows> {
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
@@ -87,10 +88,10 @@ export function* toRows(
     if (last !== undefined && isSame(last.names, names)) names = last.names;
     else {
       const ofTable = template.fixed === undefined
-        ? rules.checkTable(table, isMirrored)
+        ? rules.checkTable(table, isMirrored, adviceOf(mode))
         : undefined;
       if (deletes && shape) checkSourceNames(shape, isNamedBySource ? ofTable : undefined, rules);
-      const error = ofTable ?? rules.checkNames(names);
+      const error = ofTable ?? rules.checkNames(names, adviceOf(mode));
       if (error !== undefined) throw new RecordError(error);
     }
     const { layout } = object;
@@ -245,9 +246,14 @@ export function parseString(json: string, field: string): string {
   throw invalidValue(field, json, "is not a valid string of Unicode characters");
 }
 
-export function invalidValue(field: string, json: string, problem: string): WriteError {
+export function invalidValue(
+  field: string,
+  json: string,
+  problem: string,
+  cause?: MessageCause,
+): WriteError {
   const text = `field "${field}": ${shortValue(json)} ${problem}`;
-  return new WriteError({ text, subject: field }, "record");
+  return new WriteError({ text, subject: field, cause }, "record");
 }
 
 export function isSame<T>(a: readonly T[], b: readonly T[]): boolean {

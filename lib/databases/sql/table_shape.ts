@@ -1,5 +1,5 @@
 import type { Shape } from "../../model/record/mod.ts";
-import { STEP_ADVICE } from "../../steps/advice.ts";
+import type { Advice } from "../../steps/advice.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { TargetError, WriteError } from "../../steps/write_records.ts";
 import { typeOfValue, type ValueType } from "./column_types.ts";
@@ -151,7 +151,7 @@ export class TableShape<C extends Column> {
    * The columns that `rows` need and the table lacks. Throws TargetError if the step may not
    * create them.
    */
-  missingFor(rows: readonly Row[]): ReadonlyMap<string, ValueType> {
+  missingFor(rows: readonly Row[], advice: Advice): ReadonlyMap<string, ValueType> {
     const { table, create } = this.options;
     const missing = this.missingColumns(rows);
     if (!create && this.columns.length === 0) {
@@ -171,7 +171,7 @@ export class TableShape<C extends Column> {
       if (this.#seenNames.has(this.dialect.normalize(name))) {
         throw new TargetError(
           `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
-            STEP_ADVICE.changeField,
+            advice.changeField,
           "some",
         );
       }
@@ -180,7 +180,7 @@ export class TableShape<C extends Column> {
     if (count <= this.dialect.maxColumns) return missing;
     throw new WriteError(
       `table ${table} would have ${count} columns; the limit is ${this.dialect.maxColumns}; ` +
-        STEP_ADVICE.dropFields,
+        advice.dropFields,
       "record",
     );
   }

@@ -1,4 +1,5 @@
 /** The tables of a sink, and what it knows of them. */
+import { adviceOf } from "../../steps/advice.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { isPartOfSourceName } from "../../steps/options/job_target.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
@@ -19,7 +20,10 @@ export class Tables<C extends Column> {
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly options: SqlOptions,
-    private readonly context: Pick<SinkContext<"replica">, "pipelineId" | "status" | "mirrors">,
+    private readonly context: Pick<
+      SinkContext<"replica">,
+      "pipelineId" | "status" | "mirrors" | "mode"
+    >,
   ) {
     const isMirror = (options.deletes || options.createKey) &&
       options.table.expressions.every(isPartOfSourceName);
@@ -55,8 +59,19 @@ export class Tables<C extends Column> {
     const names = this.options.create ? [...groups.keys()].sort() : [...groups.keys()];
     const preparations = names.map((name) => {
       const known = prepared.get(name) ?? this.known.get(name).value;
-      const { dialect, options, context: { pipelineId, status, mirrors } } = this;
-      const target = { dialect, options, pipelineId, status, mirrors, session, name, isInSource };
+      const { dialect, options, context: { pipelineId, status, mirrors, mode } } = this;
+      const advice = adviceOf(mode);
+      const target = {
+        dialect,
+        options,
+        pipelineId,
+        status,
+        advice,
+        mirrors,
+        session,
+        name,
+        isInSource,
+      };
       return new Preparation(target, groups.get(name) as [Row], known);
     });
     await Promise.all(preparations.map((it) => it.read()));

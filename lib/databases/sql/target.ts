@@ -1,4 +1,5 @@
 /** What the writes and the trials of a SQL sink share: its connection, and what it knows of its tables. */
+import { adviceOf } from "../../steps/advice.ts";
 import {
   type LoadWrites,
   PermanentError,
@@ -107,7 +108,13 @@ export class SqlTarget<C extends Column> {
 
   newCells(widening: Widening<C> = this.newWidening()): CheckedCells<C> {
     const isInherited = this.context.mirrors?.isInherited(this.context.pipelineId) === true;
-    return new CheckedCells(this.dialect, this.options.create, widening, isInherited);
+    return new CheckedCells(
+      this.dialect,
+      this.options.create,
+      widening,
+      isInherited,
+      adviceOf(this.context.mode),
+    );
   }
 
   /** See `Tables.prepare`. */

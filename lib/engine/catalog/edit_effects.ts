@@ -1,4 +1,5 @@
 /** What an edit of a pipeline means for its waiting records, dead letters and offsets. */
+import type { ProblemCode } from "../../base/mod.ts";
 import {
   definitionOf,
   findPlacement,
@@ -16,7 +17,12 @@ import { findStep } from "./steps.ts";
 type Identities = ReadonlyMap<string, StageIdentity>;
 
 /** `warning`: records are likely to be repeated, skipped or left behind. */
-export type EditEffect = { readonly severity: "note" | "warning"; readonly message: string };
+export type EditEffect = {
+  readonly severity: "note" | "warning";
+  readonly message: string;
+  /** Set if a job reports the warning as more than advice. */
+  readonly code?: ProblemCode;
+};
 
 export type Backlog = {
   readonly waitingCount: number;
@@ -87,10 +93,10 @@ function effectOnOffsets(
     isSame(it) && !after.stages.some((stage) => stage.id === it.id && isSame(stage))
   );
   if (former !== undefined) {
-    return warning(
+    const message =
       `source ${id} reads its input again, since its ${offsets} are stored under the id ${former.id}; ` +
-        `set id: ${former.id} to keep them`,
-    );
+      `set id: ${former.id} to keep them`;
+    return { ...warning(message), code: "input_read_again" };
   }
   if (effect !== undefined) return effect;
   return own === undefined ? note(`source ${id} is new, and starts without offsets`) : warning(

@@ -215,5 +215,5 @@ function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status:
   }; put them there again`;
   if (night.rules.hasAppend) {
     status.report({ kind: "warning", code: "target_lost_rows", key: "lost files", text: problem });
-  } else night.addError(problem);
+  } else night.addError(problem, "target_lost_rows");
 }

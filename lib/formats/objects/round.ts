@@ -99,20 +99,16 @@ export class Round implements Hold {
   }
 
   #warnOfRepeats(count: number): void {
-    const { status, mode: { job }, pipelineId, stageId } = this.options.context;
     const warning =
       `the records of ${count} ${count === 1 ? "object" : "objects"} are written a second ` +
       "time: a stop or an edit came while the sink could not write the others of the same interval";
-    // A job that stops no longer reads the status.
-    if (job === undefined) {
-      status.report({
-        kind: "warning",
-        code: "records_sent_again",
-        isEvent: true,
-        key: Symbol(),
-        text: warning,
-      });
-    } else status.report({ kind: "note", text: `${pipelineId}/${stageId}: ${warning}` });
+    this.options.context.status.report({
+      kind: "warning",
+      code: "records_sent_again",
+      isEvent: true,
+      key: Symbol(),
+      text: warning,
+    });
   }
 
   async #retry(attempt: () => Promise<void>, maxPauseMs: Millis): Promise<void> {

@@ -1,4 +1,5 @@
 /** What the sinks share that a job can write whole. */
+import type { Advice } from "../advice.ts";
 import * as z from "zod";
 import { NO_BYTES } from "../../base/mod.ts";
 import { EvaluationContext, EvaluationError } from "../../model/expressions/mod.ts";
@@ -72,9 +73,12 @@ export function wholeTarget(option: string, kind = ""): NonNullable<SinkKind["ta
   };
 }
 
-export function targetHasData(target: string): PermanentError {
-  const text = `${target} has data, so nothing is written to it with requireEmpty`;
-  return new PermanentError({ text, cause: "target_has_data", subject: target });
+export function targetHasData(target: string, { useFilledTarget }: Advice): PermanentError {
+  return new PermanentError(
+    useFilledTarget === undefined
+      ? `${target} has data, so nothing is written to it with requireEmpty`
+      : `${target} has data; ${useFilledTarget}`,
+  );
 }
 
 /** The target of the records with this metadata. Throws EvaluationError. */

@@ -63,6 +63,7 @@ export const STEPS: Layers = {
       places: { purpose: "The steps for the paths and URLs of `copy`", folders: ["options"] },
     },
     shared: [
+      "advice.ts",
       "in_slices.ts",
       "job.ts",
       "login_options.ts",

@@ -158,3 +158,31 @@ Deno.test("the database does not guess what the types of a file have left open",
     '(2026-04-03,"2026-03-04 08:00:00")',
   ]);
 });
+
+Deno.test("advice about twelve tables does not hide that another one loses rows", async () => {
+  await using source = await openTarget();
+  await using folder = await jobFolder();
+  for (let i = 0; i < 12; i++) {
+    await source.run(`create table t${i} (id int primary key, updated_at timestamptz not null)`);
+  }
+  // Only a large table needs an index, and its size is taken from the statistics.
+  await source.run(
+    `update pg_class set reltuples = 25000, relpages = 1000 where relname ~ '^t[0-9]+$';
+    create table visits (id int generated always as identity (cache 20) primary key)`,
+  );
+  const flags =
+    "--cursor updated_at --cursor visits=id --data-dir st --fail-on loss -o json --dry-run";
+  const { code, out, err } = await copy(folder.path, [
+    source.location,
+    "t.db",
+    ...flags.split(" "),
+  ]);
+  assert.equal(code, 4, err);
+  assert.match(err, /^warning: copy\/from: .* of table visits .* rows are not read/m);
+  assert.equal(err.match(/has no index/g)?.length, 10, err);
+  assert.match(err, /^warning: and 2 more of index_missing; .*"help index_missing"/m);
+  assert.deepEqual(JSON.parse(out).problems.map((it: { code: string }) => it.code), [
+    "cursor_misses_rows",
+    ...Array(12).fill("index_missing"),
+  ]);
+});

@@ -4,7 +4,8 @@ import type { CliCommand } from "../command.ts";
 const EXIT_CODES = `  0  all records are delivered or filtered
   1  not finished: a permanent error, or a stage is blocked for longer than --timeout
   2  invalid command line
-  3  finished, with dead letters`;
+  3  finished, with dead letters
+  4  finished, but with a problem that --fail-on selects`;
 
 export const JOB_COMMANDS: readonly CliCommand[] = [
   {
@@ -44,6 +45,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "rejects",
       "replay",
       "timeout",
+      "fail-on",
       "config",
       "output",
     ],
@@ -84,7 +86,17 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       `Prints dead letters and the ledger. With --data-dir the next run continues where this one ended, and dead letters go to rejects.jsonl in it. The path "-" of a file source is standard input.`,
     exitCodes: EXIT_CODES,
     arguments: [],
-    flags: ["file", "data-dir", "from-start", "rejects", "replay", "timeout", "config", "output"],
+    flags: [
+      "file",
+      "data-dir",
+      "from-start",
+      "rejects",
+      "replay",
+      "timeout",
+      "fail-on",
+      "config",
+      "output",
+    ],
     requiredFlags: ["file"],
     examples: [
       ["Load a file", "once -f load.yaml"],

@@ -1,32 +1,27 @@
 import { Buffer } from "node:buffer";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
-import type { Message, Millis } from "../../../base/mod.ts";
-import type { JobDeadLetter, JobListener, JobProgress } from "../../jobs/mod.ts";
+import type { Message, Millis, Problem } from "../../../base/mod.ts";
+import type { JobDeadLetter, JobListener, JobProgress, NamedOptions } from "../../jobs/mod.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
+import type { StageProblem } from "../../../steps/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { ProgressLine } from "../output/progress.ts";
 import { formatBytes } from "../records/payload.ts";
 import { formatProgress } from "./format_progress.ts";
+import { formatWarning, type ProblemReport } from "./problem_report.ts";
 import { formatReject } from "./reject_line.ts";
 import type { RepeatedReasons } from "./repeated_reasons.ts";
 import type { RejectsFile } from "./rejects_file.ts";
 
 const PROGRESS_INTERVAL_MS: Millis = 500;
 
-/** What a command that makes its own manifest changes in the output of a job. */
-export type JobWording = Pick<JobListener, "onMessage"> & {
-  /** What to do after dead letters are corrected. */
-  readonly replayRemedy?: string;
-};
-
 /** Shows the progress of a job on standard error, and prints or saves its dead letters. */
 export class JobReport implements JobListener {
   deadLetterCount = 0;
   /** Dead letters in the file after a replay. */
   remainingCount: number | undefined;
-  readonly #line: ProgressLine;
+  readonly #printedBlockages = new Set<string>();
   readonly #startedAt: Millis;
   #shownAt: Millis;
 
@@ -35,9 +30,10 @@ export class JobReport implements JobListener {
     private readonly io: Io,
     private readonly rejects: RejectsFile | undefined,
     private readonly repeats: RepeatedReasons | undefined,
-    private readonly wording: JobWording = {},
+    private readonly problems: ProblemReport,
+    /** What to do after dead letters are corrected. */
+    private readonly replayRemedy: string = "run with --replay",
   ) {
-    this.#line = new ProgressLine(io);
     this.#startedAt = this.#shownAt = io.clock.monotonic();
   }
 
@@ -45,19 +41,26 @@ export class JobReport implements JobListener {
     const now = this.io.clock.monotonic();
     if (now - this.#shownAt < PROGRESS_INTERVAL_MS) return;
     this.#shownAt = now;
-    this.#line.show(formatProgress(progress, now - this.#startedAt));
+    this.problems.progress.show(formatProgress(progress, now - this.#startedAt));
   }
 
-  onNotice(text: string): void {
-    this.#print(`warning: ${escapeControlCharacters(text)}\n`);
+  onWarning(problem: StageProblem): void {
+    this.problems.warn(problem);
   }
 
-  onMessage(stageId: string, message: Message): void {
-    this.wording.onMessage?.(stageId, message);
+  onBlocked(problem: Problem): void {
+    const line = formatWarning(problem);
+    if (!this.#printedBlockages.has(line)) this.problems.printErrors(line);
+    this.#printedBlockages.add(line);
   }
 
-  onNote(text: string): void {
-    this.#print(text.split("\n").map((line) => `${escapeControlCharacters(line)}\n`).join(""));
+  onError(stageId: string, { options }: Message): void {
+    this.problems.expectError({ stageId, options });
+  }
+
+  onNote(text: string, named?: NamedOptions): void {
+    const lines = text.split("\n").map((line) => `${escapeControlCharacters(line)}\n`);
+    this.problems.print(lines.join(""), named);
   }
 
   async onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void> {
@@ -69,7 +72,7 @@ export class JobReport implements JobListener {
 
   /** Says what has become of the dead letters. */
   end(): void {
-    this.#line.clear();
+    this.problems.endWarnings();
     const { io, rejects, deadLetterCount, remainingCount } = this;
     if (remainingCount !== undefined) {
       io.err(`${formatCount(remainingCount, "dead letter")} left in ${rejects?.path}\n`);
@@ -83,8 +86,7 @@ export class JobReport implements JobListener {
     io.err(summary);
     const count = formatCount(deadLetterCount, "dead letter");
     if (rejects !== undefined) {
-      const { replayRemedy = "run with --replay" } = this.wording;
-      const remedy = rejects.isRegular ? `; after a correction, ${replayRemedy}` : "";
+      const remedy = rejects.isRegular ? `; after a correction, ${this.replayRemedy}` : "";
       io.err(`${count} added to ${rejects.path}${remedy}\n`);
     } else if (summary !== "") {
       io.err("to get all of them, run with --rejects FILE\n");
@@ -93,20 +95,15 @@ export class JobReport implements JobListener {
 
   #printLetters(letters: readonly DeadRecord__Output[]): void {
     const { repeats } = this;
-    if (repeats === undefined) return;
+    if (repeats === undefined) return this.problems.forgetErrors();
     const printed = letters.map(describeLetter).filter(({ stage, reason }) =>
       repeats.add(stage, reason)
     );
-    this.#print(
+    this.problems.printErrors(
       printed.map(({ place, stage, reason, payload }) =>
         `${place}: ${stage}: ${reason}\n  ${formatBytes(payload)}\n`
       ).join(""),
     );
-  }
-
-  #print(text: string): void {
-    this.#line.clear();
-    this.io.err(text);
   }
 }
 

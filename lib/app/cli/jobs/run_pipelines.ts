@@ -1,6 +1,6 @@
 /** Runs pipelines as a job, for `once` and `copy`. */
 import { join } from "@std/path";
-import { FatalError } from "../../../base/mod.ts";
+import { createProblem, FatalError, type Problem, toProblemJson } from "../../../base/mod.ts";
 import { type Config, formatConfigErrors, resolveConfig } from "../../../base/config/mod.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
@@ -9,6 +9,7 @@ import {
   dismissVanished,
   findRejectsConflict,
   findReplaceConflict,
+  formatProblem,
   type JobInput,
   type JobOptions,
   type JobResult,
@@ -27,7 +28,8 @@ import type { Rejects } from "../../nightly/mod.ts";
 import { checkCopyDirectory } from "./copy_directory.ts";
 import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
-import { JobReport, type JobWording } from "./job_report.ts";
+import { JobReport } from "./job_report.ts";
+import type { ProblemReport } from "./problem_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
@@ -41,7 +43,10 @@ const SIGNAL_EXITS = { SIGINT: 130, SIGTERM: 143 } as const;
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
-export type RunOptions = JobWording & Pick<JobOptions, "batchLimits"> & {
+export type RunOptions = Pick<JobOptions, "batchLimits" | "advice"> & {
+  readonly problems: ProblemReport;
+  /** What to do after dead letters are corrected. */
+  readonly replayRemedy?: string;
   /** Runs the job in place of `runJob`, for `copy --data-dir`. */
   readonly runNight?: (options: JobOptions, rejects: Rejects | undefined) => Promise<JobResult>;
   /** Whether the result has a line for each table. */
@@ -55,8 +60,9 @@ export async function runPipelines(
   pipelines: readonly CompiledPipeline[],
   invocation: Invocation,
   io: Io,
-  { canContinue, batchLimits, runNight, listsLoads = false, ...wording }: RunOptions,
+  runOptions: RunOptions,
 ): Promise<number> {
+  const { problems, batchLimits, advice, runNight, replayRemedy } = runOptions;
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
   const config = readConfig(invocation, io);
@@ -88,7 +94,8 @@ export async function runPipelines(
     io,
     rejects,
     chosenPath === undefined ? new RepeatedReasons(isOnlyCopy) : undefined,
-    wording,
+    problems,
+    replayRemedy,
   );
   const input = inputOf(invocation, specs, rejects, report);
   const failure = Promise.withResolvers<never>();
@@ -100,6 +107,7 @@ export async function runPipelines(
       storage: invocation.dataDir ?? await createJobMemory(),
       config,
       batchLimits,
+      advice,
       timeoutMs,
       clock,
       timers,
@@ -113,23 +121,51 @@ export async function runPipelines(
     const result = await Promise.race([failure.promise, running]);
     await takeOver?.();
     report.end();
+    const deadCount = Math.max(report.deadLetterCount, (runNight && report.remainingCount) ?? 0);
+    const dead = findDeadLetters(result, deadCount);
+    for (const problem of dead) problems.add(problem);
+    reportErrors(result, problems);
     const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
-    if (isDryRun) printPlan(result, invocation, io);
-    else printOutcome(result, specs, invocation, outcomeIo, { canContinue, listsLoads });
+    if (isDryRun) printPlan(result, invocation, io, problems);
+    else printOutcome(result, specs, invocation, outcomeIo, runOptions);
     if (result.kind === "interrupted") return signals.signal.reason as number;
     if (invocation.dataDir !== undefined) {
       await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
     }
     if (result.kind === "failed") return EXIT.failure;
-    const hasDead = report.deadLetterCount > 0 || (runNight && report.remainingCount) ||
-      result.ledgers.values().some(({ dead }) => dead > 0);
-    return hasDead ? EXIT.deadLetters : EXIT.ok;
+    return dead.length > 0 ? EXIT.deadLetters : EXIT.ok;
   } catch (error) {
     report.end();
     throw error instanceof FatalError ? new CommandError(error.message) : error;
   } finally {
     credentials.stop();
   }
+}
+
+/** `otherCount` includes the dead letters of earlier runs, which no ledger of this run has. */
+function findDeadLetters({ ledgers }: JobResult, otherCount: number): Problem[] {
+  const problemOf = (count: number, pipelineId?: string): Problem =>
+    createProblem("dead_letters", { pipelineId, text: formatCount(count, "dead letter") });
+  const own = [...ledgers].flatMap(([id, { dead }]) => dead > 0 ? problemOf(dead, id) : []);
+  return own.length === 0 && otherCount > 0 ? [problemOf(otherCount)] : own;
+}
+
+function reportErrors({ kind, errors }: JobResult, problems: ProblemReport): void {
+  for (const error of errors) problems.add(error);
+  if (kind === "interrupted") {
+    problems.add(createProblem("job_failed", { text: "a signal has stopped the job" }));
+  }
+  const lines = errors.map((error) => `${escapeControlCharacters(formatProblem(error))}\n`);
+  problems.printErrors(lines.join(""));
+}
+
+/** The fields of `-o json` that a run and a dry run share. */
+function outcomeOf({ kind, errors }: JobResult, problems: ProblemReport): object {
+  return {
+    outcome: kind,
+    errors: errors.map(formatProblem),
+    problems: problems.all.map(toProblemJson),
+  };
 }
 
 function hasTransientInput({ stages }: PipelineSpec): boolean {
@@ -176,7 +212,7 @@ function inputOf(
     const remove = async (count: number) => {
       report.remainingCount = await rejects.remove(ids, (index) => index < count);
     };
-    const warn = (text: string) => report.onNotice(text);
+    const warn = (text: string) => report.onWarning(createProblem("earlier_state", { text }));
     // With a cursor, a replay reads its keys again.
     for (const spec of flagValues.has("cursor") ? [] : specs) {
       const warning = findReplayWarning(spec);
@@ -187,10 +223,9 @@ function inputOf(
   if (flagValues.has("dry-run")) return { kind: "dry_run" };
   if (!flagValues.has("from-start")) return { kind: "continue" };
   if (rejects?.oldBytes) {
-    report.onNotice(
-      `${rejects.path} has dead letters of earlier runs; their rows are read again, so a replay ` +
-        "can deliver them twice",
-    );
+    const text = `${rejects.path} has dead letters of earlier runs; their rows are read again, ` +
+      "so a replay can deliver them twice";
+    report.onWarning(createProblem("repeats_possible", { text }));
   }
   return { kind: "from_start" };
 }
@@ -244,17 +279,19 @@ function listenForSignals(
 }
 
 function printPlan(
-  { kind, errors, plans, loads }: JobResult,
+  result: JobResult,
   invocation: Invocation,
   io: Io,
+  problems: ProblemReport,
 ): void {
-  for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
+  const { kind, plans, loads } = result;
   const tables = plannedTables(plans);
   const last = kind === "finished"
     ? "dry run: nothing was written"
     : "dry run: the copy would fail";
   const format = () => [...formatPlan(tables), ...formatLoads(loads), last].join("\n");
-  printResult(io, invocation, { outcome: kind, errors, tables, ...loads && { loads } }, format);
+  const json = { ...outcomeOf(result, problems), tables, ...loads && { loads } };
+  printResult(io, invocation, json, format);
 }
 
 function printOutcome(
@@ -262,10 +299,9 @@ function printOutcome(
   specs: readonly PipelineSpec[],
   invocation: Invocation,
   io: Io,
-  { canContinue, listsLoads }: Pick<RunOptions, "canContinue" | "listsLoads">,
+  { problems, canContinue, listsLoads }: RunOptions,
 ): void {
-  const { errors, loads } = result;
-  for (const error of errors) io.err(`${escapeControlCharacters(error)}\n`);
+  const { loads } = result;
   const waiting = result.ledgers.values().reduce((sum, { waiting }) => sum + waiting, 0);
   if (result.kind === "interrupted" || waiting > 0) {
     const next = invocation.flagValues.has("replay")
@@ -290,7 +326,7 @@ function printOutcome(
   printResult(
     specs.some(printsRecords) ? withoutStdout(io) : io,
     invocation,
-    { outcome: result.kind, errors, pipelines, ...loads && { loads } },
+    { ...outcomeOf(result, problems), pipelines, ...loads && { loads } },
     () =>
       [
         ...formatLoads(listsLoads ? loads : []),

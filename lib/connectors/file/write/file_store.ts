@@ -1,4 +1,5 @@
 /** Local files that appear whole or not at all. */
+import { adviceOf } from "../../../steps/advice.ts";
 import { basename, dirname, join } from "@std/path";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
@@ -46,7 +47,7 @@ export class FileStore implements ObjectStore {
     }
     if (!this.options.requireEmpty) return;
     const info = await Deno.stat(path).catch(() => undefined);
-    if (info?.isFile && info.size > 0) throw targetHasData(name);
+    if (info?.isFile && info.size > 0) throw targetHasData(name, adviceOf(this.context.mode));
   }
 
   async sizeOf(name: string): Promise<number> {

@@ -178,18 +178,18 @@ export const NAME_RULES: NameRules = {
     refuse: (value) => value.includes("\0") ? "has a null character" : undefined,
     encode: (value) => value.replaceAll(".", DOT_IN_NAME),
   },
-  checkTable(table) {
+  checkTable(table, _isMirrored, advice = STEP_ADVICE) {
     const isSystem = /^(mysql|sys|information_schema|performance_schema)\./i.test(table);
     if (!isSystem && table.split(".").every(isName)) return undefined;
     return `${
       formatValue(table)
     } cannot be a table: ${NAME_RULE}, and is not that of a system table; ` +
-      STEP_ADVICE.changeTable;
+      advice.changeTable;
   },
-  checkNames(names) {
+  checkNames(names, advice = STEP_ADVICE) {
     const invalid = names.find((name) => !isName(name));
     if (invalid !== undefined) {
-      return `${formatValue(invalid)} cannot be a column: ${NAME_RULE}; ${STEP_ADVICE.renameField}`;
+      return `${formatValue(invalid)} cannot be a column: ${NAME_RULE}; ${advice.renameField}`;
     }
     return checkLetterCase(names, (it) => it.toLowerCase(), "MySQL");
   },

@@ -1,5 +1,4 @@
 /** From JSON to a column. MySQL rounds, pads and guesses even in strict mode, so such values are refused here. */
-import { STEP_ADVICE } from "../../../steps/advice.ts";
 import { Buffer } from "node:buffer";
 import type { FieldType } from "../../../model/record/mod.ts";
 import {
@@ -44,10 +43,8 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   const result = convert(text, column, given);
   if (result !== undefined) return result;
   const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
-  const remedy = isOtherFormat
-    ? `change the column's type; ${STEP_ADVICE.readDates}`
-    : "change the column's type";
-  throw invalidValue(name, json, `is not a value that ${column.type} holds exactly; ${remedy}`);
+  const problem = `is not a value that ${column.type} holds exactly; change the column's type`;
+  throw invalidValue(name, json, problem, isOtherFormat ? "unknown_date_format" : undefined);
 }
 
 export function toLiteral(text: string, { family, isInZone }: MysqlType): string {

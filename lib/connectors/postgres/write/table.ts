@@ -1,6 +1,6 @@
 /** The table of a sink: what the catalog says about it. */
 import { formatValue } from "../../../base/config/mod.ts";
-import { STEP_ADVICE } from "../../../steps/advice.ts";
+import { type Advice, STEP_ADVICE } from "../../../steps/advice.ts";
 import { DOT_IN_NAME, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { NameRules } from "../../../databases/sql/rows.ts";
 import type { Column, Table } from "../../../databases/sql/table_shape.ts";
@@ -261,22 +261,22 @@ export const NAME_RULES: NameRules = {
     refuse: (value) => value.includes("\0") ? "has a null character" : undefined,
     encode: (value) => value.replaceAll(".", DOT_IN_NAME),
   },
-  checkTable(table, isMirrored) {
+  checkTable(table, isMirrored, advice = STEP_ADVICE) {
     const names = table.split(".").map((name) => name.replaceAll(DOT_IN_NAME, "."));
     // The catalog comes first in every search path.
     const isSystem = /^(pg_|information_schema\.)/.test(table) &&
       (!isMirrored || names.length > 1);
     if (!isSystem && !names.some(isTooLong)) return undefined;
     return `${formatValue(table)} cannot be a table: a name has at most ` +
-      `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system table; ${STEP_ADVICE.changeTable}`;
+      `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system table; ${advice.changeTable}`;
   },
   checkNames,
 };
 
 /** Why the fields of a record cannot be columns; undefined if they can. */
-function checkNames(names: readonly string[]): string | undefined {
+function checkNames(names: readonly string[], advice: Advice = STEP_ADVICE): string | undefined {
   const invalid = names.find((name) => INVALID_NAME.test(name) || isTooLong(name));
   if (invalid === undefined) return undefined;
   return `${formatValue(invalid)} cannot be a column: a name has 1 to ` +
-    `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system column; ${STEP_ADVICE.renameField}`;
+    `${POSTGRES_LIMITS.nameBytes} bytes and is not that of a system column; ${advice.renameField}`;
 }

@@ -1,4 +1,5 @@
 /** What a job does to the tables of a sink, before their first row and after their last. */
+import { type Advice, adviceOf } from "../../../steps/advice.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { messageOf } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
@@ -57,6 +58,7 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly connection: Connection<C>,
     private readonly options: SqlOptions,
     private readonly status: StepStatus,
+    private readonly advice: Advice,
     keys: RepeatedKeys | undefined,
   ) {
     this.#keys = keys;
@@ -207,7 +209,7 @@ export class JobTables<C extends Column> implements JobOutput {
     }
     if (this.replacement === undefined) return;
     for (const text of await this.connection.findUnsetCounters?.([...this.#claimed]) ?? []) {
-      this.status.report({ kind: "note", text: `warning: ${text}` });
+      this.status.report({ kind: "warning", code: "database_setup", key: text, text });
     }
   }
 
@@ -220,7 +222,13 @@ export class JobTables<C extends Column> implements JobOutput {
   #readPlan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     const { dialect, options, connection } = this;
     const read = async (session: Session<C>): Promise<LoadPlan> => {
-      const reader = new TargetReader(dialect, options, session, input.asksForData === true);
+      const reader = new TargetReader(
+        dialect,
+        options,
+        session,
+        input.asksForData === true,
+        this.advice,
+      );
       const rules = await reader.readRules();
       const plan = planLoad(input, await reader.readTargets(input.tables, rules), rules);
       const { refusals, warnings } = reader.checkConversions(plan.tables);
@@ -269,7 +277,9 @@ export class JobTables<C extends Column> implements JobOutput {
     return this.connection.transaction(signal, async (session) => {
       for (const name of names) {
         const { columns } = await session.readTable(name, undefined, false);
-        if (columns.length > 0 && await session.hasRows(name)) throw targetHasData(`table ${name}`);
+        if (columns.length > 0 && await session.hasRows(name)) {
+          throw targetHasData(`table ${name}`, this.advice);
+        }
       }
     });
   }
@@ -341,7 +351,7 @@ export function openJob<C extends Column>(
   const readsOnce = startsAfresh(mode) || mode.job?.increment?.kind === "files";
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
-  const tables = new JobTables(dialect, connect(), options, context.status, keys);
+  const tables = new JobTables(dialect, connect(), options, context.status, adviceOf(mode), keys);
   mode.job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
 }

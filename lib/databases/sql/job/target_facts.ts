@@ -1,4 +1,5 @@
 /** Reads what the plan of a job needs to know of its tables. It writes nothing. */
+import { type Advice, STEP_ADVICE } from "../../../steps/advice.ts";
 import type { Message, Warning } from "../../../base/mod.ts";
 import type { FieldType } from "../../../model/record/mod.ts";
 import { inAnyCase } from "../../../steps/names.ts";
@@ -33,6 +34,7 @@ export class TargetReader<C extends Column> {
     private readonly session: Session<C>,
     /** See `DeclaredTables.asksForData`. */
     private readonly asksForData: boolean,
+    private readonly advice: Advice = STEP_ADVICE,
   ) {}
 
   async readRules(): Promise<SinkRules> {
@@ -54,7 +56,7 @@ export class TargetReader<C extends Column> {
         creates: create,
         maxColumns: dialect.maxColumns,
         normalize: dialect.normalize,
-        checkNames: dialect.names.checkNames,
+        checkNames: (names) => dialect.names.checkNames(names, this.advice),
         retypesEmptied: !dialect.commitsAlterations,
         hasZones: zoned !== local,
         guessesDates: local !== text,
@@ -67,7 +69,9 @@ export class TargetReader<C extends Column> {
     const { options: { table: template }, dialect: { names } } = this;
     const facts: TargetFacts[] = [];
     for (const [name, input] of this.#targetsOf(inputs)) {
-      const text = template.fixed === undefined ? names.checkTable(name, true) : undefined;
+      const text = template.fixed === undefined
+        ? names.checkTable(name, true, this.advice)
+        : undefined;
       if (text !== undefined) {
         facts.push({ input, name, tables: [], refusal: { text } });
         continue;
@@ -170,7 +174,7 @@ export class TargetReader<C extends Column> {
     }
     const refusal = await refusalOf(async () => {
       if (rules.mode === "refuse" && await session.hasRows(name)) {
-        throw targetHasData(`table ${name}`);
+        throw targetHasData(`table ${name}`, this.advice);
       }
     });
     const hasData = this.asksForData ? await this.#hasData(name) : undefined;

@@ -1,5 +1,5 @@
 /** A database names the column of a refused value, or the value, or neither. Our message names both. */
-import { STEP_ADVICE } from "../../../steps/advice.ts";
+import { adviceOf } from "../../../steps/advice.ts";
 import { Buffer } from "node:buffer";
 import { textOf } from "../../../model/values/mod.ts";
 import { shortValue } from "../../../steps/changed_values.ts";
@@ -48,7 +48,11 @@ export function explainRefusal<C extends Column>(
   dialect: Dialect<C>,
   { status, pipelineId, mode }: StepContext,
 ): Error {
-  const { row, table, thrown, error } = refused;
+  const { row, table, thrown, error: { data } } = refused;
+  const { readDates } = adviceOf(mode);
+  const error = data.cause === "unknown_date_format"
+    ? new WriteError({ text: `${data.text}; ${readDates}`, subject: data.subject }, "record")
+    : refused.error;
   if (error.cause === "load" || error.cause === "transient") return error;
   const cell = table && error.cause === "record" ? findCell(error, row, table, dialect) : undefined;
   const hasField = cell === undefined || error.data.subject !== undefined;
@@ -90,7 +94,7 @@ export function explainRefusal<C extends Column>(
     const text = `${problem}; to read zero dates as null, give the source \`zeroDates: null\``;
     return new WriteError({ text, options: [["zeroDates", "null"]] }, "record");
   }
-  const remedy = cell.values.dateOrder === undefined ? "" : `; ${STEP_ADVICE.readDates}`;
+  const remedy = cell.values.dateOrder === undefined ? "" : `; ${readDates}`;
   return new WriteError(`${problem}${remedy}`, "record");
 }
 

@@ -1,8 +1,7 @@
 /** The value that a row has for each column. No database changes one without a warning. */
-import type { Message } from "../../../base/mod.ts";
 import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
 import { type Fit, fitOf, isBareCount, isCode, textOf, widen } from "../../../model/values/mod.ts";
-import { STEP_ADVICE } from "../../../steps/advice.ts";
+import type { Advice } from "../../../steps/advice.ts";
 import {
   type ChangeCode,
   ChangedValues,
@@ -43,6 +42,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     private readonly creates: boolean,
     private readonly widening: Widening<C>,
     private readonly isInherited: boolean,
+    private readonly advice: Advice,
   ) {}
 
   of(row: Row, table: TableShape<C>): RowCells<C> {
@@ -176,7 +176,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         return `name the format, as in \`parse: { ${place.name}: { ${format} } }\``;
       };
       if (mark === "." && dateOrder === "month first") {
-        throw invalidValue(place.name, json, `would be read month first; ${STEP_ADVICE.readDates}`);
+        throw invalidValue(place.name, json, `would be read month first; ${this.advice.readDates}`);
       }
       const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
         Number(first) !== Number(second);
@@ -186,8 +186,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         place,
         json,
         `read ${dateOrder}`,
-        remedy(`%d${mark}%m${mark}%Y`),
-        "advises_step",
+        this.advice.convertValues ?? remedy(`%d${mark}%m${mark}%Y`),
       );
     };
   }
@@ -200,7 +199,13 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     return (json) => {
       if (!/^"\s*[[{]/.test(json)) return;
       if (isJson(textOf(json) ?? "")) {
-        this.#note("values_adapted", place, json, "stored as JSON strings", remedy, "advises_step");
+        this.#note(
+          "values_adapted",
+          place,
+          json,
+          "stored as JSON strings",
+          this.advice.convertValues ?? remedy,
+        );
       } else if (/^"\s*\[?\{\s*\\"/.test(json)) {
         this.#note(
           "values_adapted",
@@ -234,8 +239,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
         place,
         json,
         "stored as the bytes of their text",
-        remedy,
-        "advises_step",
+        this.advice.convertValues ?? remedy,
       );
     };
   }
@@ -307,13 +311,9 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     json: string,
     change: string,
     remedy: string,
-    cause?: Message["cause"],
   ): void {
     const place = `${change} in column "${column.name}" of table ${row.table}`;
-    this.changed.note(code, place, () => {
-      const subject = `${place}, such as ${shortValue(json)}`;
-      return { text: `${subject}; ${remedy}`, cause, subject };
-    });
+    this.changed.note(code, place, () => `${place}, such as ${shortValue(json)}; ${remedy}`);
   }
 }
 

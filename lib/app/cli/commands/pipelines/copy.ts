@@ -1,11 +1,10 @@
-import { COPY_BATCH_LIMITS, FatalError } from "../../../../base/mod.ts";
+import { COPY_BATCH_LIMITS, createProblem, FatalError } from "../../../../base/mod.ts";
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
 import type { Origin, Target } from "../../../../steps/mod.ts";
 import { readNightState, runNight } from "../../../nightly/mod.ts";
 import type { Invocation } from "../../command.ts";
-import { FlagHints } from "../../copy/flag_hints.ts";
 import {
   checkIncrement,
   checkPrintable,
@@ -15,6 +14,8 @@ import {
 } from "../../copy/increment_rules.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";
 import { type CopySteps, manifestOf, planCopy } from "../../copy/manifest.ts";
+import { formatFlags } from "../../copy/option_flags.ts";
+import { adviceFor, replayRemedyFor } from "../../copy/remedies.ts";
 import {
   type CopyRequest,
   DATABASE_FLAGS,
@@ -23,7 +24,8 @@ import {
   parseRequest,
 } from "../../copy/request.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { escapeControlCharacters } from "../../output/format.ts";
+import { runJobCommand } from "../../jobs/job_command.ts";
+import type { ProblemReport } from "../../jobs/problem_report.ts";
 import type { Io } from "../../io.ts";
 import { type RunOptions, runPipelines } from "../../jobs/run_pipelines.ts";
 
@@ -34,7 +36,11 @@ type Copy = {
   readonly steps: CopySteps;
 };
 
-export async function run(invocation: Invocation, io: Io): Promise<number> {
+export function run(invocation: Invocation, io: Io): Promise<number> {
+  return runJobCommand(invocation, io, (problems) => runCopy(invocation, io, problems));
+}
+
+async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport): Promise<number> {
   const { args: [from = "", to = ""], flagValues, dataDir } = invocation;
   const request = parseRequest(invocation);
   const origin = await locateOrigin(from, io.env, await findEarlierPattern(invocation));
@@ -50,29 +56,31 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   if (dataDir !== undefined) checkIncrement(origin.place, target.place, request);
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;
-  if (warning) io.err(`warning: FROM: ${escapeControlCharacters(warning)}\n`);
+  if (warning) problems.warn(createProblem("input_left_out", { text: `FROM: ${warning}` }));
   const isPrinted = flagValues.has("print");
   if (isPrinted && isDatabase && dataDir !== undefined) checkPrintable(target.place, request);
   const pipelines = await compile(isPrinted || dataDir === undefined ? steps : forNight(steps));
   for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
-    io.err(`warning: ${escapeControlCharacters(describe(warning))}\n`);
+    problems.warn(createProblem("option_doubtful", { text: describe(warning) }));
   }
   const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
   const listsLoads = isDatabase && dataDir !== undefined && hasSeveralTables(request);
   if (isPrinted) {
+    problems.flush();
     for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
     io.out(formatYaml(manifestOf(steps)));
     return EXIT.ok;
   }
   for (const [name, value] of secrets) Deno.env.set(name, value);
-  const hints = new FlagHints(steps, request.continues);
-  const hinting = { ...io, err: (text: string) => io.err(hints.apply(text)) };
+  problems.formatFlags = ({ stageId, options = [] }) =>
+    formatFlags(steps, stageId === "from" ? "source" : "sink", options);
   const copy = { origin: origin.place, target: target.place, request, steps };
-  return await runPipelines(pipelines, invocation, hinting, {
+  return await runPipelines(pipelines, invocation, io, {
+    problems,
     canContinue: false,
     batchLimits: COPY_BATCH_LIMITS,
-    replayRemedy: hints.replayRemedy,
-    onMessage: (stageId, message) => hints.add(stageId === "from" ? "source" : "sink", message),
+    replayRemedy: replayRemedyFor(steps, request.continues),
+    advice: adviceFor(steps),
     listsLoads,
     ...dataDir !== undefined && { runNight: nightOf(copy, dataDir, flagValues.has("from-start")) },
   });

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { parse } from "@std/yaml";
 import { systemClock, systemTimers } from "../../../../base/system.ts";
-import { FlagHints } from "../../copy/flag_hints.ts";
+import { targetHasData } from "../../../../steps/options/job_target.ts";
+import { formatFlags } from "../../copy/option_flags.ts";
+import { adviceFor } from "../../copy/remedies.ts";
 import { JOB_COMMANDS } from "../../declarations/job_commands.ts";
 import { runCommand } from "../../run.ts";
 
@@ -138,40 +140,29 @@ Deno.test("copy prints no password", async () => {
   }
 });
 
-function hintsFor(sinkOptions = {}) {
-  return new FlagHints({
-    source: { name: "file", options: {} },
-    sink: { name: "postgres", options: sinkOptions },
-  });
-}
+const STEPS = {
+  source: { name: "file", options: {} },
+  sink: { name: "postgres", options: { createKey: true } },
+};
 
-Deno.test("a message that names options gets their flags once, whatever its words are", () => {
-  const hints = hintsFor();
-  hints.add("source", { text: "any words", options: [["dateOrder", "dmy"], ["types"]] });
-  const output = "warning: copy/from: any words\n";
-  const line = "  with copy: --read dateOrder=dmy or --type COLUMN=TYPE\n";
-  assert.equal(hints.apply("copy/from: other words\n"), "copy/from: other words\n");
-  assert.equal(hints.apply(output), output + line);
-  assert.equal(hints.apply(output), output);
+Deno.test("an option has its own flag, or that of its step", () => {
+  assert.equal(
+    formatFlags(STEPS, "source", [["dateOrder", "dmy"], ["types"]]),
+    "--read dateOrder=dmy or --type COLUMN=TYPE",
+  );
 });
 
 Deno.test("a sink can name an option of the source, and prefers its own", () => {
-  const hints = hintsFor();
-  hints.add("sink", { text: "refused", options: [["decimalMark"], ["key"], ["unknown"]] });
-  assert.match(hints.apply("refused\n"), /with copy: --read decimalMark=VALUE or --key COLUMNS\n$/);
-});
-
-Deno.test("a user's value that reads like a remedy gets no flags", () => {
-  const output = 'copy/from: "set encoding or set header: true" does not fit\n';
-  assert.equal(hintsFor().apply(output), output);
-});
-
-Deno.test("the code of a refused target decides its remedy", () => {
-  const hints = hintsFor({ createKey: true });
-  hints.add("sink", { text: "any words", cause: "target_has_data", subject: "table $&" });
   assert.equal(
-    hints.apply("copy/to: any words\n"),
-    "copy/to: table $& has data; add --append to keep it, --key COLUMNS to update it, or --replace\n",
+    formatFlags(STEPS, "sink", [["decimalMark"], ["key"], ["unknown"]]),
+    "--read decimalMark=VALUE or --key COLUMNS",
+  );
+});
+
+Deno.test("a refused target names the flags that accept it", () => {
+  assert.equal(
+    targetHasData("table $&", adviceFor(STEPS)).message,
+    "table $& has data; add --append to keep it, --key COLUMNS to update it, or --replace",
   );
 });
 

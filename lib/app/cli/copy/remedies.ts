@@ -1,0 +1,48 @@
+/** The remedies for a user of `copy`, who has flags but no steps. */
+import type { Advice } from "../../../steps/mod.ts";
+import type { CopySteps } from "./manifest.ts";
+import { hasOption } from "./option_flags.ts";
+
+const FOR_DATABASE = {
+  readDates: "convert other formats with --query",
+  dropFields: "choose fewer with --query",
+  renameField: "rename it with --query",
+  changeField: "rename it with --query",
+  convertValues: "to change that, convert them with --query",
+} as const;
+
+const FOR_FILES = {
+  readDates: "--read dateFormat=PATTERN reads other formats",
+  dropFields: "split the input",
+  renameField: "rename it in the file",
+  changeField: "rename it in the file",
+  convertValues: "to change that, convert them with --type COLUMN=TYPE",
+} as const;
+
+export function adviceFor(steps: CopySteps): Advice {
+  const { options } = steps.sink;
+  const update = "createKey" in options ? " --key COLUMNS to update it," : "";
+  return {
+    ...readsDatabase(steps) ? FOR_DATABASE : FOR_FILES,
+    changeTable: "name another one with --into",
+    startAgain: "add --from-start",
+    useFilledTarget: options.format === "xlsx" || options.format === "json"
+      ? "add --replace, or give TO another name"
+      : `add --append to keep it,${update} or --replace`,
+  };
+}
+
+/** What to do after dead letters are corrected. `continues`: the copy has `--data-dir`. */
+export function replayRemedyFor(steps: CopySteps, continues: boolean): string {
+  const { replace, requireEmpty } = steps.sink.options;
+  if (replace) return "copy again";
+  const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
+  if (readsDatabase(steps)) return replay;
+  return continues
+    ? `${replay}; with new --read, --type or --null, run without it`
+    : `${replay}; --read, --type and --null apply only to a new copy`;
+}
+
+function readsDatabase(steps: CopySteps): boolean {
+  return hasOption(steps, "source", "query");
+}

@@ -1,0 +1,53 @@
+/** The end of `once` and `copy`: their exit code and their problems. */
+import {
+  compareEffects,
+  createProblem,
+  type Effect,
+  EFFECTS,
+  messageOf,
+} from "../../../base/mod.ts";
+import type { Invocation } from "../command.ts";
+import { EXIT, UsageError } from "../errors.ts";
+import type { Io } from "../io.ts";
+import { ProblemReport } from "./problem_report.ts";
+
+type Ending = { readonly exitCode: number; readonly thrown?: unknown };
+
+/** Returns the exit code of `task`, or that of `--fail-on`. Throws what `task` throws. */
+export async function runJobCommand(
+  invocation: Invocation,
+  io: Io,
+  task: (problems: ProblemReport) => Promise<number>,
+): Promise<number> {
+  const failOn = parseFailOn(invocation);
+  const problems = new ProblemReport(io);
+  let ending: Ending;
+  try {
+    const exitCode = await task(problems).finally(() => problems.endWarnings());
+    ending = { exitCode: exitCode === EXIT.ok ? applyFailOn(failOn, problems) : exitCode };
+  } catch (thrown) {
+    problems.add(createProblem("job_failed", { text: messageOf(thrown) }));
+    ending = { exitCode: thrown instanceof UsageError ? EXIT.usage : EXIT.failure, thrown };
+  }
+  // The exit code and the problems are final here.
+  if ("thrown" in ending) throw ending.thrown;
+  return ending.exitCode;
+}
+
+function parseFailOn({ flagValues }: Invocation): Effect | undefined {
+  const value = flagValues.get("fail-on")?.at(-1);
+  const effect = EFFECTS.find((it) => it === value);
+  if (value === effect) return effect;
+  throw new UsageError(
+    `--fail-on: must be one of ${EFFECTS.join(", ")}; got ${JSON.stringify(value)}`,
+  );
+}
+
+function applyFailOn(failOn: Effect | undefined, problems: ProblemReport): number {
+  if (failOn === undefined) return EXIT.ok;
+  const failing = problems.all.filter(({ effect }) => compareEffects(effect, failOn) <= 0);
+  if (failing.length === 0) return EXIT.ok;
+  const codes = new Set(failing.map(({ code }) => code));
+  problems.print(`--fail-on ${failOn}: the job has finished with ${[...codes].join(", ")}\n`);
+  return EXIT.problems;
+}

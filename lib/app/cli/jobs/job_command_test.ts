@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { VirtualTime } from "../../../../tests/support/virtual_time.ts";
+import { createProblem } from "../../../base/mod.ts";
+import type { Invocation } from "../command.ts";
+import type { Io } from "../io.ts";
+import { runJobCommand } from "./job_command.ts";
+import { ProblemReport } from "./problem_report.ts";
+
+const REPEAT = createProblem("input_read_again", { pipelineId: "p", stageId: "s", text: "again" });
+
+function setUp() {
+  const time = new VirtualTime();
+  const printed: string[] = [];
+  const io = { clock: time, timers: time, err: (text: string) => printed.push(text) };
+  return { time, printed, io: io as unknown as Io };
+}
+
+function failingOn(effect: string): Invocation {
+  return { flagValues: new Map([["fail-on", [effect]]]) } as unknown as Invocation;
+}
+
+Deno.test("a running job prints each warning once, within two seconds, the worst first", async () => {
+  const { time, printed, io } = setUp();
+  const problems = new ProblemReport(io);
+  problems.warn(createProblem("index_missing", { text: "slow" }));
+  problems.warn(REPEAT);
+  problems.warn(REPEAT);
+  await time.advance(2_000);
+  assert.deepEqual(printed, ["warning: p/s: again\n", "warning: slow\n"]);
+});
+
+Deno.test("flags follow the options of a message once, and never its words", () => {
+  const { printed, io } = setUp();
+  const problems = new ProblemReport(io);
+  problems.formatFlags = ({ options }) => options ? "--key" : "";
+  problems.printErrors("set key\n");
+  for (const text of ["a", "b"]) problems.warn({ ...REPEAT, text, options: [["key"]] });
+  problems.flush();
+  assert.equal(printed.join(""), "set key\nwarning: p/s: a\n  with copy: --key\nwarning: p/s: b\n");
+});
+
+Deno.test("--fail-on changes only a success, for its effect and the worse ones", async () => {
+  const run = (effect: string, exitCode: number) =>
+    runJobCommand(failingOn(effect), setUp().io, (problems) => {
+      problems.warn(REPEAT);
+      return Promise.resolve(exitCode);
+    });
+  assert.equal(await run("loss", 0), 0);
+  assert.equal(await run("repeat", 0), 4);
+  assert.equal(await run("advice", 0), 4);
+  assert.equal(await run("advice", 3), 3);
+  await assert.rejects(run("lost", 0), /--fail-on: must be one of loss, /);
+});
+
+Deno.test("a job that throws prints its warnings, and has the error among its problems", async () => {
+  const { printed, io } = setUp();
+  let report: ProblemReport | undefined;
+  const running = runJobCommand(failingOn("loss"), io, (problems) => {
+    report = problems;
+    problems.warn(REPEAT);
+    return Promise.reject(new Error("disk full"));
+  });
+  await assert.rejects(running, /disk full/);
+  assert.deepEqual(printed, ["warning: p/s: again\n"]);
+  assert.deepEqual(report?.all.map(({ code }) => code), ["input_read_again", "job_failed"]);
+});
