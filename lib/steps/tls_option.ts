@@ -57,6 +57,7 @@ export function warnIfPlain(
   const isPlain = typeof tls === "object" && [url].flat().some(isPlainHttp);
   status.report({
     kind: "warning",
+    code: "connection_doubtful",
     key: path,
     text: isPlain ? `${path} ${NOT_ENCRYPTED}` : undefined,
   });

@@ -125,7 +125,12 @@ export class FilePattern {
       `${
         pair.join(" and ")
       } are the same file, so its records can arrive twice; exclude one of them`;
-    this.context.status.report({ kind: "warning", key: "linked files", text });
+    this.context.status.report({
+      kind: "warning",
+      code: "input_read_again",
+      key: "linked files",
+      text,
+    });
   }
 
   /** The other items of a list would hide a mistyped one. Only a whole job cannot read its file later. */
