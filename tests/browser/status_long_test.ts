@@ -33,13 +33,16 @@ testInBrowser(
         const viewport = { width: 1_366, height: 768 };
         const { page, errors } = await openPage(browser, `${url}/`, { viewport });
         await page.getByRole("cell", { name: /^filter: / }).waitFor();
-        assert.match(await run("get", "pipelines"), /finished, 1 dead +filter failed at/);
+        assert.match(
+          await run("get", "pipelines"),
+          /finished, 1 dead +\S+Z +dead_letters: stage filter/,
+        );
 
         await apply("1");
         assert.equal(await run("dead", "replay", "long"), "1 record replayed\n");
         await page.getByRole("cell", { name: /^Past: filter: / }).waitFor();
         await page.getByRole("cell", { name: "Finished" }).waitFor();
-        assert.match(await run("get", "pipelines"), /finished +past: filter failed at/);
+        assert.match(await run("get", "pipelines"), /finished +\S+Z +past: filter failed at/);
         assert.match(await run("describe", "long"), /^State: +finished$/m);
 
         await page.goto(`${url}/pipelines/long`);

@@ -140,7 +140,10 @@ Deno.test("without copies, records on one disk and their loss are reported", () 
     await post(other, 21);
     await pipelineWhen(other, "hooks", (it) => it.state === "lost" && it.ledger.delivered === 1);
     assert.match(await print("describe", "pipeline", "hooks"), /incomplete: .* lost with node 1/);
-    assert.match(await print("get", "pipelines", "hooks"), /may have been lost with node 1/);
+    assert.match(
+      await print("get", "pipelines", "hooks"),
+      /records_lost: node 1: .* may have been lost/,
+    );
 
     await receiver.expect("read", 50);
     await pushNumbered(other, 1, 5);

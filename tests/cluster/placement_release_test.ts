@@ -71,9 +71,9 @@ Deno.test("workers with an old or a missing secret keep no pipeline, and are nam
     const old = await cluster.createWorker().start({ env: { AUTH: "old" } });
     await expectShares(cluster, [0, 3]);
     for (const n of range(2, 5)) await post(voter, n, { name: "hook" });
-    await expectWarning(cluster, /node 1000001: .*401.*stage_blocked/);
+    await expectWarning(cluster, /401.*stage_blocked, stage sink, node 1000001/);
     await expectShares(cluster, [3, 0]);
-    await expectWarning(cluster, /(node 1000001: .*401.*node_unfit\)\n.*){3}/);
+    await expectWarning(cluster, /(401.*node_unfit, node 1000001\)\n.*){3}/);
     await receiver.expect("hook", 5);
     assert.deepEqual(receiver.numbers("hook"), range(1, 5));
     await old.stop();
@@ -83,7 +83,7 @@ Deno.test("workers with an old or a missing secret keep no pipeline, and are nam
     await post(without, 1, { name: "hook-2" });
     await receiver.expect("hook-2", 1);
     for (const name of ["a", "b", "c", "d"]) await expectFlow(receiver, name);
-    await expectWarning(cluster, /(node 1000002: .*AUTH.*node_unfit\)\n.*){6}/);
+    await expectWarning(cluster, /(AUTH.*node_unfit, node 1000002\)\n.*){6}/);
 
     await cluster.createWorker().start({ env: { AUTH: "new" } });
     await expectShares(cluster, [0, 0, 6]);

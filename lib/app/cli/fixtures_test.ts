@@ -20,6 +20,7 @@ import type { Ledger } from "../../../proto/gen/conveyor_etl/router/Ledger.ts";
 import type { ReplayDeadRecordsRequest__Output } from "../../../proto/gen/conveyor_etl/router/ReplayDeadRecordsRequest.ts";
 import type { TapEvent } from "../../../proto/gen/conveyor_etl/router/TapEvent.ts";
 import type { TapPipelineRequest__Output } from "../../../proto/gen/conveyor_etl/router/TapPipelineRequest.ts";
+import type { PipelineSummary } from "../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
 import type { StageStatus } from "../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { PartitionOwner } from "../../../proto/gen/conveyor_etl/checkpoint/PartitionOwner.ts";
@@ -82,6 +83,7 @@ export class FakeServer {
   /** Added to the status of the stage `mask`. */
   stageStatus: StageStatus = {};
   ledger: Ledger | null = null;
+  summary: PipelineSummary = {};
   /** Error of DisablePipeline about nodes that did not respond. */
   drainError = "";
   /** What a node has to hand over before it is removed. Each RemoveNode call reduces it by one. */
@@ -293,6 +295,13 @@ export class FakeServer {
         },
       };
     });
+    this.#unary(admin.ListPipelineSummaries, () => ({
+      pipelines: [...this.pipelines.keys()].map((id) => ({
+        id,
+        ledger: this.ledger,
+        ...this.summary,
+      })),
+    }));
     this.#unary(admin.ListPipelines, () => ({
       pipelines: [...this.pipelines.values()].map(({ config }) => config),
     }));

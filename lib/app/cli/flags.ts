@@ -43,7 +43,7 @@ export type FlagName =
   | "repair"
   | "reason"
   | "where"
-  | "check"
+  | "status-check"
   | "rejects"
   | "replay"
   | "role"
@@ -162,7 +162,8 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
     name: "from-start",
     help: "Forget what --data-dir has of these pipelines, and read everything again",
   },
-  check: { name: "check", help: "Exit with 1 if there is a problem other than advice" },
+  // `register` has a flag of the same name, with a value.
+  "status-check": { name: "check", help: "Exit with 1 if there is a problem other than advice" },
   where: {
     name: "where",
     value: "EXPRESSION",

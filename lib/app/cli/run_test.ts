@@ -223,7 +223,7 @@ _conveyor_etl_router; echo "\${COMPREPLY[@]}"`;
   };
   assert.equal(await complete("c", "de"), "describe delete dead");
   assert.equal(await complete("c", "help", "cop"), "copy copy-reference copy-guide");
-  assert.equal(await complete("c", "get", "p"), "pipelines");
+  assert.equal(await complete("c", "get", "p"), "pipelines problems");
   assert.equal(await complete("c", "disable", "p"), "pipeline");
   assert.equal(await complete("c", "disable", "--d"), "--drain");
   assert.equal(await complete("c", "get", "pipelines", "-o", ""), "table json yaml");

@@ -17,5 +17,19 @@ export function formatProblem(problem: Problem): string {
 export function withoutRecordData(problem: Problem): Problem {
   const { code, text } = problem;
   const isSafe = Object.hasOwn(CLUSTER_CODES, code) || findCode(code)?.quotesNoRecord;
-  return { ...problem, text: isSafe ? text : findCode(code)?.meaning ?? code, detail: undefined };
+  if (!isSafe) return { ...problem, text: findCode(code)?.meaning ?? code, detail: undefined };
+  return {
+    ...problem,
+    text: problem.detail === undefined ? text : `${text}: …`,
+    detail: undefined,
+  };
+}
+
+/**
+ * Splits an error after its first clause. What another system has answered follows a colon, and can repeat a record.
+ * A single word, such as the name of that system, is no clause.
+ */
+export function splitError(error: string): Pick<Problem, "text" | "detail"> {
+  const end = error.indexOf(": ", error.search(/[^:] /));
+  return end < 0 ? { text: error } : { text: error.slice(0, end), detail: error.slice(end + 2) };
 }

@@ -30,7 +30,7 @@ Deno.test("thousands of problems fit a chat, and do not hide a loss", () => {
   );
   const loss = createProblem("input_vanished", { pipelineId: "logs", text: "a.log is gone" });
   const { text, problems, omitted } = createAlertMessage(SENDER, [...blocked, loss], []);
-  assert.match(text, /2001 problems started\n```\nloss: input_vanished\n[^]*and 1997 more/);
+  assert.match(text, /2001 problems started.*\n```\nloss: input_vanished\n[^]*and 1997 more/);
   assert.ok(text.length < 4_000);
   assert.deepEqual([problems[0]?.text, problems.length, omitted], ["a.log is gone", 1_000, 1_001]);
 });

@@ -63,7 +63,7 @@ export class ClusterProblems {
       heldBy: missing?.heldBy ?? [],
       awaitedNode: missing?.awaitedNode,
       isNodeRemoved: pinned > 0 && state.removedNodes.has(nodeId(pinned)),
-      lostPartitions: missing?.lostPartitions ?? 0,
+      lostWith: missing?.lostWith ?? [],
     };
     const problems = findPipelineProblems(facts, clock.wall(), quietMs);
     return problems.length < 2 ? problems : groupProblems(problems).flat();

@@ -90,6 +90,8 @@ export type MissingRecords = {
   readonly heldBy: ReadonlySet<NodeId>;
   /** Partitions with records that only a removed node had. */
   readonly lostPartitions: number;
+  /** The removed nodes that had them. */
+  readonly lostWith?: ReadonlySet<NodeId>;
   /** The only node that may run the pipeline, if it does not respond. */
   readonly awaitedNode?: NodeId | undefined;
 };
@@ -163,7 +165,10 @@ export function findMissingRecords(
   stranded: readonly HeldPartition[] = [],
 ): ReadonlyMap<string, MissingRecords> {
   const { pipelines } = records;
-  const found = new Map<string, { heldBy: Set<NodeId>; lostPartitions: number }>();
+  const found = new Map<
+    string,
+    { heldBy: Set<NodeId>; lostPartitions: number; lostWith?: Set<NodeId> }
+  >();
   const entriesOf = (sourceId: string) =>
     pipelines.pipelinesOf(state, publicSourceOf(sourceId)).map((id) => {
       const entry = found.get(id) ?? { heldBy: new Set(), lostPartitions: 0 };
@@ -191,7 +196,10 @@ export function findMissingRecords(
   const losses = findLosses(state, records);
   for (const [sourceId, lost] of Map.groupBy(losses, ({ sourceId }) => sourceId)) {
     const partitions = new Set(lost.map(({ partition }) => partition)).size;
-    for (const entry of entriesOf(sourceId)) entry.lostPartitions += partitions;
+    for (const entry of entriesOf(sourceId)) {
+      entry.lostPartitions += partitions;
+      entry.lostWith = new Set([...entry.lostWith ?? [], ...lost.map(({ nodeId }) => nodeId)]);
+    }
   }
   return found;
 }

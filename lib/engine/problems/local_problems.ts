@@ -5,6 +5,7 @@ import {
   type Millis,
   type NodeId,
   type Problem,
+  splitError,
 } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
@@ -49,7 +50,10 @@ export class LocalProblems {
       const place = { pipelineId, stageId, nodeId };
       // The replicated state has the pauses.
       if (blockedBy !== undefined && !isPaused) {
-        found.push(createProblem("stage_blocked", { ...place, since, text: blockedBy }));
+        const reason = this.#isSource(pipelineId, stageId)
+          ? { text: blockedBy }
+          : splitError(blockedBy);
+        found.push(createProblem("stage_blocked", { ...place, since, ...reason }));
       }
       const failures = this.#countFailures(pipelineId, stage);
       if (dead > 0) {
@@ -88,6 +92,11 @@ export class LocalProblems {
     await Promise.all(writes).catch((error: unknown) => {
       if (!(error instanceof ConveyorError)) throw error;
     });
+  }
+
+  #isSource(pipelineId: string, stageId: string): boolean {
+    const { stages = [] } = this.options.plane.localState.pipelines.get(pipelineId)?.spec ?? {};
+    return stages.some(({ id, stageType }) => id === stageId && stageType === "source");
   }
 
   #hasDlq(pipelineId: string): boolean {

@@ -35,7 +35,8 @@ export type PipelineFacts = {
   /** The pipeline's `node`, if it does not respond. */
   readonly awaitedNode: NodeId | undefined;
   readonly isNodeRemoved: boolean;
-  readonly lostPartitions: number;
+  /** Removed nodes that may have had the only copy of records. */
+  readonly lostWith: Iterable<NodeId>;
 };
 
 /** `quietMs`: a problem that consists of single events ends after this time without one. */
@@ -55,7 +56,7 @@ export function findPipelineProblems(
   return [...findLosses(facts), ...current].map((problem) => ({ ...problem, pipelineId }));
 }
 
-function findLosses({ notices, losses, reported, lostPartitions }: PipelineFacts): Problem[] {
+function findLosses({ notices, losses, reported, lostWith }: PipelineFacts): Problem[] {
   const { listed = [], count = 0 } = notices ?? {};
   const found = listed.map(({ stageId, message: text, at: since }) =>
     createProblem("input_vanished", { stageId, since, text })
@@ -64,9 +65,9 @@ function findLosses({ notices, losses, reported, lostPartitions }: PipelineFacts
     const text = `earlier notices, whose text is not kept: ${count - listed.length}`;
     found.push(createProblem("input_vanished", { stageId: listed[0]?.stageId, text }));
   }
-  if (lostPartitions > 0) {
+  for (const id of lostWith) {
     const text = "records may have been lost with a removed node";
-    found.push(createProblem("records_lost", { text }));
+    found.push(createProblem("records_lost", { nodeId: id, text }));
   }
   const all = withLosses(losses, reported.filter(({ effect }) => effect === "loss"), Infinity);
   return found.concat(all.flatMap(({ problem, isDismissed }) => isDismissed ? [] : problem));

@@ -43,7 +43,7 @@ class FaultySink implements AsyncDisposable {
       const { pathname } = new URL(request.url);
       const body = await request.text();
       if (this.#isRepaired) return new Response();
-      if (pathname === "/down") return new Response(null, { status: 503 });
+      if (pathname === "/down") return new Response(body, { status: 503 });
       if (pathname === "/picky" && body.includes("true")) {
         return new Response(body, {
           status: 400,

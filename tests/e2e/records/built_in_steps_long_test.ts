@@ -52,7 +52,8 @@ Deno.test("a file passes built-in steps into another file, although the node is 
       assert.equal(code, 0, stderr);
       await until("the status says what the source waits for", async () => {
         const { stdout } = await runProgram(["get", "pipelines", "--server", node.address]);
-        return /source blocked since .*orders\.jsonl does not exist/.test(stdout) || undefined;
+        return /stage_blocked: stage source, .*orders\.jsonl does not exist/.test(stdout) ||
+          undefined;
       }, { everyMs: 200 });
       await Deno.writeTextFile(join(folder, "orders.jsonl"), orderLines(1, ORDERS / 2));
       const count = async () => (await readPaid(folder)).size;

@@ -1,5 +1,5 @@
 /** `GetClusterStatusResponse.warnings`. Scripts wait until it is empty, so it has only the codes that it has always had. */
-import type { NodeId, Problem, ProblemCode } from "../../../base/mod.ts";
+import { type NodeId, type Problem, type ProblemCode, textWithDetail } from "../../../base/mod.ts";
 
 const MAX_PIPELINE_WARNINGS = 10;
 
@@ -24,8 +24,10 @@ const OF_PIPELINES: Readonly<Partial<Record<ProblemCode, Format>>> = {
   records_lost: plain,
   records_on_one_disk: plain,
   input_vanished: ({ text }) => `input has vanished: ${text}`,
-  stage_blocked: ({ stageId, text, nodeId }, isAlone) =>
-    `stage ${stageId} is blocked: ${text}${isAlone ? "" : ` (on node ${nodeId})`}`,
+  stage_blocked: (it, isAlone) =>
+    `stage ${it.stageId} is blocked: ${textWithDetail(it)}${
+      isAlone ? "" : ` (on node ${it.nodeId})`
+    }`,
   stage_halted: pause,
   pipeline_paused: pause,
 };

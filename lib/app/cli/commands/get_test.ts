@@ -5,23 +5,31 @@ Deno.test("get pipelines prints a table, JSON or YAML", () =>
   withPipeline(async ({ server, runOnServer }) => {
     assert.equal(
       (await runOnServer("get", "pipelines")).out,
-      `PIPELINE   ENABLED   STAGES                      DEAD LETTERS   RECORDS     PROBLEM
+      `PIPELINE   ENABLED   STAGES                      DEAD LETTERS   RECORDS     LAST RECORD   LAG   PROBLEM
 clean      yes       orders → mask → warehouse   rejected       0 waiting
 `,
     );
     const time = { seconds: 1_700_000_000, nanos: 0 };
-    server.stageStatus = { records_dead: 3, last_error: "x".repeat(101), last_error_at: time };
+    server.ledger = { dead: 3 };
+    server.summary = { last_error: { stage_id: "mask", message: "x".repeat(101), time } };
     const lastLine = async () =>
       (await runOnServer("get", "pipelines")).out.trimEnd().split("\n").at(-1)?.split(
         /rejected +/,
-      )[1];
+      )[1]?.replaceAll(/ {3,}/g, "   ");
     assert.equal(
       await lastLine(),
       `0 waiting, 3 dead   mask failed at 2023-11-14T22:13:20Z: ${"x".repeat(100)}…`,
     );
-    server.stageStatus = { ...server.stageStatus, blocked_by: "paused", blocked_since: time };
+    const problems = [
+      { code: "stage_blocked", effect: "stalled", stage_id: "mask", node_id: 2, text: "down" },
+      { code: "pipeline_behind", effect: "stalled" },
+    ];
+    server.summary = { ...server.summary, problems, last_record_at: time, lag_ms: 3_725_000 };
     server.ledger = { accepted: 9, waiting: 7 };
-    assert.equal(await lastLine(), "7 waiting   mask blocked since 2023-11-14T22:13:20Z: paused");
+    assert.equal(
+      await lastLine(),
+      "7 waiting   2023-11-14T22:13:20Z   1h2m   stage_blocked: stage mask, node 2: down (also pipeline_behind)",
+    );
     const { pipelines } = JSON.parse((await runOnServer("get", "pipelines", "-o", "json")).out);
     assert.equal(pipelines[0].id, "clean");
     assert.equal(pipelines[0].stages[1].config.fields, '["email","phone"]');
@@ -35,7 +43,7 @@ clean      yes       orders → mask → warehouse   rejected       0 waiting
     assert.equal((await runOnServer("get", "pipeline", "clean")).code, 0);
   }));
 
-Deno.test("get reads the status of up to 100 pipelines", () =>
+Deno.test("get has the problems of all pipelines, and the status of up to 100", () =>
   withPipeline(async ({ server, runOnServer }) => {
     const clean = server.pipelines.get("clean") ?? assert.fail();
     const add = (id: string) =>
@@ -43,14 +51,15 @@ Deno.test("get reads the status of up to 100 pipelines", () =>
     for (let i = 1; i < 100; i++) add(`p${i}`);
     const statusCalls = async (...names: string[]) => {
       server.calls.length = 0;
-      const { out } = await runOnServer("get", "pipelines", ...names);
+      const { out } = await runOnServer("get", "pipelines", "-o", "json", ...names);
       return [server.calls.filter((name) => name === "GetPipeline").length, out] as const;
     };
     assert.equal((await statusCalls())[0], 100);
     add("p100");
+    server.summary = { problems: [{ code: "stage_blocked", effect: "stalled" }] };
     const [calls, out] = await statusCalls();
     assert.equal(calls, 0);
-    assert.match(out, /\n\n101 pipelines; name up to 100 to see their records and problems\n$/);
+    assert.equal(out.match(/stage_blocked/g)?.length, 101);
     assert.equal((await statusCalls("p1", "p2"))[0], 2);
   }));
 

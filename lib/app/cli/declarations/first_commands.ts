@@ -6,7 +6,7 @@ export const FIRST_COMMANDS: readonly CliCommand[] = [
     name: "status",
     summary: "Show the status of the cluster",
     arguments: [],
-    flags: ["check", "watch", "interval", "output", "server"],
+    flags: ["status-check", "watch", "interval", "output", "server"],
     examples: [
       ["Show leader, health and nodes", "status"],
       ["Fail if there is a problem", "status --check"],

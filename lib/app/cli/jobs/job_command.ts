@@ -9,6 +9,7 @@ import {
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
+import { postFailure } from "./job_alert.ts";
 import { ProblemReport } from "./problem_report.ts";
 
 type Ending = { readonly exitCode: number; readonly thrown?: unknown };
@@ -29,7 +30,7 @@ export async function runJobCommand(
     problems.add(createProblem("job_failed", { text: messageOf(thrown) }));
     ending = { exitCode: thrown instanceof UsageError ? EXIT.usage : EXIT.failure, thrown };
   }
-  // The exit code and the problems are final here.
+  if (ending.exitCode !== EXIT.ok) await postFailure(invocation, io, ending.exitCode, problems.all);
   if ("thrown" in ending) throw ending.thrown;
   return ending.exitCode;
 }

@@ -8,15 +8,25 @@ import { ProblemReport } from "./problem_report.ts";
 
 const REPEAT = createProblem("input_read_again", { pipelineId: "p", stageId: "s", text: "again" });
 
-function setUp() {
+function setUp(env = {}) {
   const time = new VirtualTime();
   const printed: string[] = [];
-  const io = { clock: time, timers: time, err: (text: string) => printed.push(text) };
+  const io = {
+    clock: time,
+    timers: time,
+    env,
+    readFile: () => undefined,
+    err: (text: string) => printed.push(text),
+  };
   return { time, printed, io: io as unknown as Io };
 }
 
 function failingOn(effect: string): Invocation {
-  return { flagValues: new Map([["fail-on", [effect]]]) } as unknown as Invocation;
+  return {
+    flagValues: new Map([["fail-on", [effect]]]),
+    files: [],
+    args: ["env:SHOP", "postgres://u:hidden@db"],
+  } as unknown as Invocation;
 }
 
 Deno.test("a running job prints each warning once, within two seconds, the worst first", async () => {
@@ -63,4 +73,31 @@ Deno.test("a job that throws prints its warnings, and has the error among its pr
   await assert.rejects(running, /disk full/);
   assert.deepEqual(printed, ["warning: p/s: again\n"]);
   assert.deepEqual(report?.all.map(({ code }) => code), ["input_read_again", "job_failed"]);
+});
+
+Deno.test("only a job that fails posts its problems, without records or passwords", async () => {
+  const posts: string[] = [];
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => {
+      posts.push(await request.text());
+      return new Response(null, { status: 500 });
+    },
+  );
+  const { io, printed } = setUp({
+    CONVEYOR_ALERTS__URL: `http://127.0.0.1:${server.addr.port}/hidden`,
+  });
+  await runJobCommand(failingOn("loss"), io, () => Promise.resolve(0));
+  const error = new Error("row 3 is invalid: hidden");
+  await assert.rejects(runJobCommand(failingOn("loss"), io, () => Promise.reject(error)), error);
+  assert.equal(posts.length, 1);
+  const { job, exit_code, problems: [{ code, text }] } = JSON.parse(posts[0]!);
+  assert.deepEqual([job, exit_code, code, text], [
+    "copy env:SHOP …",
+    1,
+    "job_failed",
+    "row 3 is invalid: …",
+  ]);
+  assert.doesNotMatch(posts[0]!, /hidden/);
+  assert.deepEqual(printed, ["warning: cannot call alerts.url: status 500\n"]);
 });

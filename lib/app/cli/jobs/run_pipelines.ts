@@ -1,7 +1,6 @@
 /** Runs pipelines as a job, for `once` and `copy`. */
 import { join } from "@std/path";
 import { createProblem, FatalError, type Problem, toProblemJson } from "../../../base/mod.ts";
-import { type Config, formatConfigErrors, resolveConfig } from "../../../base/config/mod.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
@@ -28,6 +27,7 @@ import type { Rejects } from "../../nightly/mod.ts";
 import { checkCopyDirectory } from "./copy_directory.ts";
 import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
+import { readConfig } from "./job_config.ts";
 import { JobReport } from "./job_report.ts";
 import type { ProblemReport } from "./problem_report.ts";
 import { RejectsFile } from "./rejects_file.ts";
@@ -244,19 +244,6 @@ function oldLettersOf(
       if (input.kind === "replay") report.remainingCount = count;
     },
   };
-}
-
-function readConfig({ config }: Invocation, { env, readFile }: Io): Config {
-  // The settings of ports do not matter, and must not be refused as insecure.
-  const args = [
-    "--node-id",
-    "1",
-    "--insecure",
-    ...config === undefined ? [] : ["--config", config],
-  ];
-  const resolution = resolveConfig({ args, env, readFile });
-  if (resolution.kind === "run") return resolution.config;
-  throw new UsageError(formatConfigErrors(resolution.kind === "invalid" ? resolution.errors : []));
 }
 
 /** The first signal aborts `signal`, with the exit code as the reason. */

@@ -1,6 +1,6 @@
 import type { GetClusterStatusResponse__Output } from "../../../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import {
-  formatProblem,
+  formatPlace,
   groupProblems,
   type Problem,
   type ProblemJson,
@@ -141,7 +141,13 @@ ${formatNodes(status)}`;
 
 function toLines(problems: readonly Problem[]): string[] {
   return groupProblems(problems).map(cutAdvice).flatMap(([shown, rest]) => [
-    ...shown.map((it) => `${formatProblem(it)} (${it.effect}: ${it.code})`),
+    ...shown.map(toLine),
     ...rest,
   ]);
+}
+
+function toLine({ pipelineId, ...problem }: Problem): string {
+  const subject = pipelineId === undefined ? `node ${problem.nodeId}` : `pipeline ${pipelineId}`;
+  const place = pipelineId === undefined ? "" : formatPlace(problem);
+  return `${subject}: ${problem.text} (${problem.effect}: ${problem.code}${place && `, ${place}`})`;
 }

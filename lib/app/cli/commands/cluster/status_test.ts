@@ -7,6 +7,7 @@ const STATUS = {
   leader_id: 2,
   term: 4,
   revision: 17,
+  problems: null,
   health: "degraded",
   warnings: ["certificate a.crt expires on 2026-01-31T12:00:00Z; renew it"],
   nodes: [

@@ -65,16 +65,18 @@ const COLUMNS: readonly Column<PipelineSummary>[] = [
   {
     title: "Last error",
     isWide: true,
-    cell: ({ last_error: error }) =>
-      error !== null && (
-        <span class={error.is_past ? "muted" : undefined}>
-          {error.is_past && "Past: "}
-          {error.stage_id}: {formatReason(error.message)}{" "}
-          <span class="muted">
-            <Time at={error.at} />
+    cell: ({ last_error: error, blocked }) =>
+      error === null
+        ? blocked && `${blocked.stage_id}: ${formatReason(blocked.reason)}`
+        : (
+          <span class={error.is_past ? "muted" : undefined}>
+            {error.is_past && "Past: "}
+            {error.stage_id}: {formatReason(error.message)}{" "}
+            <span class="muted">
+              <Time at={error.at} />
+            </span>
           </span>
-        </span>
-      ),
+        ),
   },
 ];
 

@@ -1,0 +1,46 @@
+import { type Problem, splitError } from "../../../base/mod.ts";
+import { callReceiver, createAlertMessage } from "../../../engine/mod.ts";
+import type { Invocation } from "../command.ts";
+import { UsageError } from "../errors.ts";
+import type { Io } from "../io.ts";
+import { readConfig } from "./job_config.ts";
+
+/** Posts the problems of a failed job to `alerts.url`, if that is set. The exit code does not depend on it. */
+export async function postFailure(
+  invocation: Invocation,
+  io: Io,
+  exitCode: number,
+  problems: readonly Problem[],
+): Promise<void> {
+  const url = invocation.dryRun ? undefined : findUrl(invocation, io);
+  if (url === undefined) return;
+  const serious = problems.filter(({ effect }) => effect !== "advice");
+  const shown = (serious.length > 0 ? serious : problems).map(withDetail);
+  const sender = { job: nameOf(invocation), host: Deno.hostname(), exit_code: exitCode };
+  const failure = await callReceiver(url, createAlertMessage(sender, shown, []), io.timers);
+  if (failure !== undefined) io.err(`warning: cannot call alerts.url: ${failure}\n`);
+}
+
+/** The job itself reports invalid settings. */
+function findUrl(invocation: Invocation, io: Io): string | undefined {
+  try {
+    return readConfig(invocation, io).alerts.url;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+  }
+}
+
+function withDetail(problem: Problem): Problem {
+  if (problem.code === "input_vanished") return problem;
+  const { text, detail } = splitError(problem.text);
+  if (problem.code !== "stage_blocked" || detail === undefined) return { ...problem, text, detail };
+  // The first clause only says for how long the stage is blocked.
+  const reason = splitError(detail);
+  return { ...problem, text: `${text}: ${reason.text}`, detail: reason.detail };
+}
+
+/** Any part of a URL can be a secret, so an argument appears only if it is a plain path or a variable. */
+function nameOf({ files, args }: Invocation): string {
+  const places = args.map((it) => /^(env:)?[\w./*-]+$/.test(it) ? it : "…");
+  return (files.length > 0 ? ["once", ...files] : ["copy", ...places]).join(" ");
+}
