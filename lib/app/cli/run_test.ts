@@ -114,7 +114,10 @@ Deno.test("the examples of every command have valid flags and arguments", () => 
     for (const [, commandLine] of examples) {
       const withoutPipe = commandLine.split(/[|>]/)[0]?.trim() ?? "";
       for (const [, flag] of withoutPipe.matchAll(/ --([a-z-]+)/g)) {
-        assert.ok(flags.some((known) => known === flag), `${name} has no --${flag}`);
+        assert.ok(
+          flags.some((known) => COMMAND_FLAGS[known].name === flag),
+          `${name} has no --${flag}`,
+        );
       }
       const requiredCount = args.filter(({ isRequired }) => isRequired).length;
       assert.ok(withoutPipe.split(" ").length > requiredCount, commandLine);
