@@ -12,6 +12,7 @@ import {
   readFrom,
   repairEnd,
   rotate,
+  syncFolder,
 } from "../../../formats/files/line_file.ts";
 import { CsvOutput, type CsvOutputOptions } from "../../../formats/csv/csv_output.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
@@ -185,6 +186,8 @@ export class LineSink implements Step {
       }
       writers.isRepaired = true;
       const { size } = stat;
+      // A sync of a new file need not store its name. Some folders can be written but not synced.
+      if (size === 0) await syncFolder(path).catch(() => {});
       const isDue = (newBytes: number) =>
         mayRotate && size > 0 && this.#isDue(size + newBytes, lastWriteMs);
       const written: Lines | undefined = isDue(0)
