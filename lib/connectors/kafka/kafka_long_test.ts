@@ -19,6 +19,7 @@ import { testConnections } from "./connection_steps_test.ts";
 import { testMessages } from "./message_steps_test.ts";
 import { testProgress } from "./progress_steps_test.ts";
 import { testRegistry } from "./registry_steps_test.ts";
+import { testTransactions } from "./transaction_steps_test.ts";
 import { createTopics } from "../../../tests/support/kafka/topics.ts";
 import { ON_NODE } from "../../steps/step.ts";
 
@@ -138,6 +139,7 @@ async function runSteps(test: Deno.TestContext, folder: string): Promise<void> {
   await testMessages(test, kafka, admin);
   await testRegistry(test, kafka.address, admin);
   await testProgress(test, kafka.address, admin);
+  await testTransactions(test, kafka.address, admin);
   await testConnections(test, kafka, folder, certificates);
 
   await test.step("an unknown topic and brokers that are away block the stage", async () => {
