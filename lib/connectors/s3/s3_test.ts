@@ -112,6 +112,19 @@ Deno.test("s3 source: an object that is replaced is reported, unless it was read
   assert.deepEqual(await source.run(), []);
 });
 
+Deno.test("s3 source: a record never has parts of two versions of an object", async () => {
+  await using s3 = new MockS3();
+  s3.put("a.jsonl", '"old old"\n');
+  s3.cutAfter = 5;
+  s3.intercept = ({ headers }) => {
+    if (headers.get("range")?.startsWith("bytes=5-")) s3.put("a.jsonl", '"new new"\n');
+    return undefined;
+  };
+  const { payloads } = await read(s3);
+  assert.deepEqual(s3.lines(), ['"new new"']);
+  assert.deepEqual(payloads.filter((it) => it !== '"new new"'), []);
+});
+
 Deno.test("s3 source: every page of a listing, true keys, and a bad object costs itself", async () => {
   await using s3 = new MockS3();
   const keys = ["100%25.json", "a b+c.json", "dt=2026-01-01/x.json", "é&<.json"];

@@ -102,7 +102,8 @@ export class MockS3 {
       return new Response();
     }
     if (stored === undefined) return s3Error(404, "NoSuchKey");
-    if (headers.get("if-match") !== stored.etag) return s3Error(412, "PreconditionFailed");
+    const expectedEtag = headers.get("if-match") ?? stored.etag;
+    if (expectedEtag !== stored.etag) return s3Error(412, "PreconditionFailed");
     const [from, to] = headers.get("range")!.match(/\d+/g)!.map(Number) as [number, number];
     const range = { "content-range": `bytes ${from}-${to}/${stored.bytes.length}` };
     const bytes = new Uint8Array(
