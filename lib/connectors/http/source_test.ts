@@ -107,6 +107,16 @@ Deno.test("every record has a key, since it has no number", () =>
     assert.ok(!keys.has("undefined"));
   }));
 
+Deno.test("equal records of a large request have different keys", () =>
+  withSource({}, async (run, post) => {
+    // More records than a push, a slice of work or a 16-bit counter holds.
+    const items = Array(2 ** 16 + 1).fill("{}");
+    await post(`[${items}]`, { "idempotency-key": "list" });
+    await post(items.join("\n"));
+    const keys = new Set(run.records.map(({ idempotencyKey }) => String(idempotencyKey)));
+    assert.equal(keys.size, 2 * items.length);
+  }));
+
 Deno.test("with an Idempotency-Key, all records of a request are repeats or none is", () =>
   withSource({}, async (run, post) => {
     const countNewKeys = async (body: string, key: string) => {
