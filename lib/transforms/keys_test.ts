@@ -9,7 +9,7 @@ import { openStep } from "../engine/catalog/mod.ts";
 import { PermanentError, StageNotices, toStageConfig, validateOptions } from "../steps/mod.ts";
 import { checkOptions } from "../steps/options/parse_options.ts";
 import { fromStageConfig } from "../steps/options/stage_config.ts";
-import type { FullContext } from "../steps/step.ts";
+import type { FullContext, KeptKeys } from "../steps/step.ts";
 import { DEDUPE } from "./dedupe.ts";
 import { LOOKUP } from "../connectors/mod.ts";
 import { SeenKeys } from "./seen_keys.ts";
@@ -40,6 +40,27 @@ Deno.test("records with an empty key pass dedupe, with a warning if all have one
   const status = new StageNotices(systemClock);
   assert.equal(await passes("record.json.?x", rows, testContext({ status })), "11111111");
   assert.match(status.warnings.join(), /the key was empty in every record/);
+});
+
+Deno.test("dedupe knows the keys of an earlier run until their time is over", async () => {
+  const hourMs = 3_600_000;
+  for (const pauseMs of [0, 1, hourMs - 1_000, hourMs + 1_000]) {
+    const stored = new Map<Uint8Array, number>();
+    const kept: KeptKeys = {
+      add: (key, seenAt) => void stored.set(Uint8Array.from(key), seenAt),
+      load(sinceMs, take) {
+        for (const [key, seenAt] of stored) if (seenAt > sinceMs) take(key, seenAt);
+        return Promise.resolve();
+      },
+    };
+    const run = (atMs: number, ids: number[]): Promise<string> => {
+      const clock = { monotonic: () => 0, wall: () => Date.UTC(2026, 0) + atMs };
+      const mode = { kind: "continuing_job", job: { keptKeys: () => kept } } as const;
+      return passes("id", ids.map((id) => ({ id })), testContext({ clock, mode }));
+    };
+    assert.equal(await run(0, [1, 2]), "11");
+    assert.equal(await run(pauseMs, [1, 3, 2]), pauseMs < hourMs ? "010" : "111", `${pauseMs} ms`);
+  }
 });
 
 Deno.test("dedupe warns while it lacks the keys of delivered records", async () => {
