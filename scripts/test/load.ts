@@ -67,6 +67,12 @@ fc.configureGlobal({ seed: Number(Deno.env.get("PROPERTY_SEED") ?? 1) });
 // Without credentials, the client of S3 would ask the metadata service of a cloud.
 Deno.env.set("AWS_EC2_METADATA_DISABLED", "true");
 
+// Deno extends its module graph at each import of an unknown file, which is slower than building it once.
+const imports = flags._.map((file) => `() => import("${toFileUrl(resolve(String(file)))}");`);
+await import(`data:text/javascript,${encodeURIComponent(imports.join("\n"))}`)
+  // The import of the file reports its error.
+  .catch(() => {});
+
 const earlierResults = readResults(eventsPath);
 for (const file of flags._.map(String)) {
   const earlier = earlierResults.filter((result) => result.file === file);
