@@ -8,15 +8,7 @@ import { CASES_OF_18, READING_CASES } from "./reading_cases.ts";
 import { SCHEMA_CASES } from "./schema_cases.ts";
 
 testMirrors("a mirror becomes equal, or says why not", "installed", async (t, mirrors) => {
-  await runCases(t, mirrors, { ...READING_CASES, ...SCHEMA_CASES, ...LAKE_CASES });
-
-  await t.step("rows that are read again count once", () => testReadAgain(mirrors));
-
-  await t.step(
-    "rows that are deleted while they wait are delivered, and keep their dead letters",
-    () => testDeletedRows(mirrors),
-  );
-
+  // This step copies all databases of the server, so it runs before the cases create theirs.
   await t.step("a server that went back blocks, also when its log has grown", async () => {
     const { server } = mirrors;
     await using m = await mirrors.create("back");
@@ -42,6 +34,15 @@ testMirrors("a mirror becomes equal, or says why not", "installed", async (t, mi
     });
     await m.says(/server has lost transactions.*public\.t.*offsets delete/);
   });
+
+  await runCases(t, mirrors, { ...READING_CASES, ...SCHEMA_CASES, ...LAKE_CASES });
+
+  await t.step("rows that are read again count once", () => testReadAgain(mirrors));
+
+  await t.step(
+    "rows that are deleted while they wait are delivered, and keep their dead letters",
+    () => testDeletedRows(mirrors),
+  );
 });
 
 testMirrors(

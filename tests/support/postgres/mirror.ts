@@ -5,7 +5,7 @@ import pg from "pg";
 import { PROGRAM, type Program } from "../../../scripts/program.ts";
 import { needs, toolPath } from "../needs/mod.ts";
 import { type CommandResult, runProgram, TestNode, withTempDir } from "../nodes.ts";
-import { until } from "../until.ts";
+import { sleep, until } from "../until.ts";
 import { TestPostgres } from "./start.ts";
 
 const SETTINGS = [
@@ -14,6 +14,9 @@ const SETTINGS = [
   "max_replication_slots = 50",
   "max_connections = 200",
 ];
+/** By default, a new database passes through the log, which every mirror of the server then reads. */
+const CLONING = "strategy file_copy";
+const MAX_PAUSE_MS = 2_000;
 export const ROUTED = { table: "${record.metadata.table}", deletes: true };
 
 export function testMirrors(
@@ -90,8 +93,8 @@ export class TestMirrors {
   }
 
   async create(name: string, options = ""): Promise<TestMirror> {
-    await this.run("postgres", `create database ${name}_from ${options}`);
-    await this.run("postgres", `create database ${name}_to`);
+    await this.run("postgres", `create database ${name}_from ${options} ${CLONING}`);
+    await this.run("postgres", `create database ${name}_to ${CLONING}`);
     return new TestMirror(this, name);
   }
 }
@@ -151,7 +154,11 @@ export class TestMirror {
   /** Waits until `select` has the same result in both databases. */
   async equal(select = "select t::text from t order by 1", inSink = select): Promise<void> {
     let state = "";
+    let pauseMs = 0;
     await until(select, async () => {
+      // A comparison of large tables takes CPU time from the mirror that it waits for.
+      await sleep(pauseMs);
+      const startedAt = performance.now();
       const [from, to] = [await this.from(select), await this.to(inSink).catch((it) => [`${it}`])];
       if (from.join("\n") === to.join("\n")) return true;
       const only = (a: string[], b: string[]) =>
@@ -159,6 +166,7 @@ export class TestMirror {
       state = `${from.length} rows in the source:\n${only(from, to)}\n${to.length} in the sink:\n${
         only(to, from)
       }\n${await this.status()}`;
+      pauseMs = Math.min(MAX_PAUSE_MS, 3 * (performance.now() - startedAt));
       return undefined;
     }, { everyMs: 250, state: () => state });
   }
