@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Millis } from "../../lib/base/mod.ts";
 import { simulateBalanceDelays } from "./balance/delays.ts";
+import { PLACEMENT_DELAY_CASES, simulatePlacementDelays } from "./balance/placement_delays.ts";
 import { assertDelaysPass, DELAY_CASES } from "./logs/delays.ts";
 import { drawDelayScenario } from "./record_path/delays.ts";
 import { simulateRecords } from "./record_path/run.ts";
@@ -26,6 +27,17 @@ export function testDelays(seed: number, longestMs: Millis): void {
     assert.ok(result.coverage.of("delays") > 0);
     assert.ok(result.coverage.of("moves of a topic") >= result.coverage.of("delays"));
   });
+}
+
+/** Registers the runs around the timers of load and placement, up to `longestMs`. */
+export function testPlacementDelays(seed: number, longestMs: Millis): void {
+  for (const [name, delayCase] of Object.entries(PLACEMENT_DELAY_CASES)) {
+    Deno.test(`placement, before and after each timer: ${name}`, async () => {
+      const results = await Array.fromAsync(simulatePlacementDelays(delayCase, seed, longestMs));
+      assert.ok(results.length > 0);
+      results.forEach(assertPassed);
+    });
+  }
 }
 
 function assertPassed({ violation, tail }: RunResult): void {

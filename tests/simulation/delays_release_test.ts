@@ -1,4 +1,5 @@
 import { freshSeed } from "../support/fresh_seeds.ts";
-import { testDelays } from "./delay_tests.ts";
+import { testDelays, testPlacementDelays } from "./delay_tests.ts";
 
 testDelays(freshSeed(), Infinity);
+testPlacementDelays(freshSeed(), Infinity);
