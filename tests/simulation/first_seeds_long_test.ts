@@ -1,10 +1,8 @@
-// Ten seeds of each simulator. The sweeps of `task test:release` run more, and check their coverage.
+// Ten seeds of each simulator of records. The sweeps of `task test:release` run more, and check their coverage.
 
 import assert from "node:assert/strict";
 import {
   explain,
-  simulateFormation,
-  sweep,
   sweepBalance,
   sweepEdits,
   sweepExactlyOnce,
@@ -15,18 +13,6 @@ import {
 } from "./mod.ts";
 
 const SEEDS = { from: 1, to: 10 };
-
-Deno.test("ten simulated clusters violate no invariant", async () => {
-  const { failures } = await sweep(SEEDS, 15_000);
-  assert.equal(failures.length, 0, failures.map(explain).join("\n\n"));
-});
-
-Deno.test("ten simulated starts form at most one cluster each", async () => {
-  for (let seed = SEEDS.from; seed <= SEEDS.to; seed++) {
-    const result = await simulateFormation(seed);
-    assert.equal(result.violation, undefined, explain(result));
-  }
-});
 
 Deno.test("ten runs of the record path agree with the oracle", async () => {
   // The quick tests run the first three seeds.

@@ -185,7 +185,10 @@ export class World implements SimulationView {
 
   /** Running processes. */
   get processes(): NodeProcess[] {
-    return this.machines.flatMap(({ process }) => process?.isAlive ? [process] : []);
+    // Invariants ask after every event, and `flatMap` is slow.
+    const processes: NodeProcess[] = [];
+    for (const { process } of this.machines) if (process?.isAlive) processes.push(process);
+    return processes;
   }
 
   get servingProcesses(): NodeProcess[] {
