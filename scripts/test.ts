@@ -4,6 +4,8 @@ import { freshSeed } from "../tests/support/fresh_seeds.ts";
 import { startSharedServers } from "../tests/support/shared_servers.ts";
 import { formatHelp, parseCommandLine, type TestOptions } from "./test/command_line.ts";
 import { limitSecondsOf, readDurations, recordDurations } from "./test/durations.ts";
+import { type Lanes, measureIdleCores, runInLanes } from "./test/lanes.ts";
+import type { Priority } from "./test/priority.ts";
 import { killAll } from "./test/process.ts";
 import { buildProgram } from "./test/programs.ts";
 import {
@@ -24,6 +26,8 @@ type Run = TestOptions & {
   readonly env: Readonly<Record<string, string>>;
   /** The first seed of the sweeps. Only the release tier has one. */
   readonly seed: number | undefined;
+  /** Present if the tests leave the cores to others at first. That time extends their limit. */
+  readonly background?: { getPriority(): Priority; getWaitSeconds(): number };
 };
 
 const DURATIONS = readDurations();
@@ -32,9 +36,7 @@ const ALLOWED_SKIPS = Deno.env.get("FAIL_ON_SKIP") ? allowedSkips : "all";
 const PARALLEL_JOBS = navigator.hardwareConcurrency + 1;
 
 /** The clusters of CI mostly wait for timeouts. Those of the release tier need all cores. */
-function clusterJobsOf({ tier }: TestOptions): number {
-  return tier === "test:full" ? Math.min(2, navigator.hardwareConcurrency) : 1;
-}
+const PARALLEL_CLUSTERS = Math.min(2, navigator.hardwareConcurrency);
 
 function elapsedSeconds(): number {
   return Math.round(performance.now() / 1_000);
@@ -45,9 +47,11 @@ async function runJob({ suite, files }: Job, run: Run): Promise<Verdict[]> {
     files,
     only: run.only,
     env: { ...run.env, ...await buildProgram(suite.program) },
-    limitSecondsOf: ({ file }) => limitSecondsOf(DURATIONS, file),
+    getPriority: run.background?.getPriority,
+    limitSecondsOf: ({ file }) =>
+      limitSecondsOf(DURATIONS, file) + (run.background?.getWaitSeconds() ?? 0),
   });
-  if (run.isRecording) recordDurations(results);
+  if (run.isRecording && !run.background) recordDurations(results);
   const verdicts = judge(results, run.tier, suite.name, ALLOWED_SKIPS, run.seed);
   const more = files.length > 1 ? ` and ${files.length - 1} more` : "";
   console.log(
@@ -61,20 +65,40 @@ async function runJob({ suite, files }: Job, run: Run): Promise<Verdict[]> {
 
 async function runSuites(
   suites: readonly Suite[],
-  parallelJobs: number,
+  lanes: Lanes,
   run: Run,
 ): Promise<Verdict[]> {
   if (suites.length === 0) return [];
   console.log(`== ${suites.map(({ name }) => name).join(", ")}`);
-  const queue = planJobs(suites, DURATIONS);
   const verdicts: Verdict[] = [];
-  const work = async (): Promise<void> => {
-    for (let job = queue.shift(); job !== undefined; job = queue.shift()) {
-      verdicts.push(...await runJob(job, run));
-    }
-  };
-  await Promise.all(Array.from({ length: parallelJobs }, work));
+  await runInLanes(planJobs(suites, DURATIONS), lanes, async (job) => {
+    verdicts.push(...await runJob(job, run));
+  });
   return verdicts;
+}
+
+async function runTier(run: Run): Promise<Verdict[]> {
+  const isFull = run.tier === "test:full";
+  const alone = run.suites.filter(({ runsAlone }) => runsAlone);
+  // Simulators use the time in which the clusters wait.
+  const simulated = run.suites.filter((it) => isFull && alone.length > 0 && it.isSimulated);
+  const together = run.suites.filter((it) => !alone.includes(it) && !simulated.includes(it));
+  const lanes = { count: PARALLEL_JOBS, measureIdleCores: isFull ? measureIdleCores : undefined };
+  const first = await runSuites(together, lanes, run);
+
+  const startedAt = elapsedSeconds();
+  let endedAt: number | undefined;
+  const background = {
+    getPriority: (): Priority => endedAt === undefined ? "low" : "normal",
+    getWaitSeconds: (): number => (endedAt ?? elapsedSeconds()) - startedAt,
+  };
+  const last = await Promise.all([
+    runSuites(alone, { count: isFull ? PARALLEL_CLUSTERS : 1 }, run).finally(() =>
+      endedAt = elapsedSeconds()
+    ),
+    runSuites(simulated, { count: PARALLEL_JOBS }, { ...run, background }),
+  ]);
+  return [first, ...last].flat();
 }
 
 /** Threads end with this process, however it ends. */
@@ -100,15 +124,16 @@ async function main(args: readonly string[]): Promise<number> {
   }
   if (options.isBusy) startBusyLoops();
   const sharesServers = options.tier === "test:full" && !options.hasPaths;
-  const together = options.suites.filter(({ runsAlone }) => !runsAlone);
-  const alone = options.suites.filter(({ runsAlone }) => runsAlone);
+  if (sharesServers && options.suites.some(({ program }) => program === "bundle")) {
+    // The build runs while the servers start. The first job that needs it reports its error.
+    buildProgram("bundle").catch(() => {});
+  }
   const verdicts: Verdict[] = [];
   try {
     const seed = options.tier === "test:release" ? freshSeed() : undefined;
     const run = { ...options, seed, env: sharesServers ? await startSharedServers(servers) : {} };
     for (let round = 0; round < options.repeatCount; round++) {
-      verdicts.push(...await runSuites(together, PARALLEL_JOBS, run));
-      verdicts.push(...await runSuites(alone, clusterJobsOf(options), run));
+      verdicts.push(...await runTier(run));
     }
   } finally {
     killAll();

@@ -1,6 +1,7 @@
 /** Runs `deno` so that no process that it starts outlives it. */
 
 export type RunningDeno = {
+  readonly pid: number;
   readonly ended: Promise<{ readonly success: boolean; readonly output: string }>;
   /** Also kills all that it has started. */
   kill(): void;
@@ -34,6 +35,7 @@ export function startDeno(
   };
   const reading = Promise.all([read(child.stdout), read(child.stderr)]);
   const process: RunningDeno = {
+    pid: child.pid,
     kill() {
       killProcess(-child.pid);
       for (const pid of findMarked(mark)) killProcess(pid);

@@ -1,6 +1,7 @@
 /** Runs the tests of some files in one process, and replaces it after a test that hangs or crashes. */
 import { fromFileUrl } from "@std/path";
 import { appendEvent, readEvents, readResults, type Result, type TestId } from "./events.ts";
+import { applyPriority, type Priority } from "./priority.ts";
 import { startDeno } from "./process.ts";
 
 export type FileRun = {
@@ -8,6 +9,8 @@ export type FileRun = {
   /** The name of the only test to run. */
   readonly only?: string | undefined;
   readonly env?: Readonly<Record<string, string>>;
+  /** The priority can change while a test runs. */
+  readonly getPriority?: (() => Priority) | undefined;
   readonly limitSecondsOf: (test: TestId) => number;
 };
 
@@ -39,6 +42,7 @@ async function runProcess(run: FileRun, eventsPath: string): Promise<"interrupte
   let lastEventAt = performance.now();
   const silentSeconds = (): number => (performance.now() - lastEventAt) / 1_000;
   const watchdog = setInterval(() => {
+    if (run.getPriority) applyPriority(process.pid, run.getPriority());
     const events = readEvents(eventsPath);
     if (events.length > eventCount) lastEventAt = performance.now();
     eventCount = events.length;

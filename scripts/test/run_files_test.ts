@@ -61,6 +61,18 @@ Deno.test("a timeout ends one test with its processes, and the others run once",
     await until("the child has ended", async () => await file.tryLock(true) || undefined);
   }));
 
+Deno.test("a running test gets the priority of its run", async () => {
+  const tests = `import { getPriority } from "node:os";
+    import { setTimeout } from "node:timers/promises";
+    Deno.test("yields", async () => {
+      while (Deno.build.os === "linux" && getPriority() !== 19) await setTimeout(10);
+    });`;
+  // On a busy machine, the process needs its normal priority in between.
+  let count = 0;
+  const getPriority = () => count++ % 2 === 0 ? "low" : "normal";
+  assert.deepEqual(await runSources([tests], { getPriority }), ["yields"]);
+});
+
 Deno.test("an uncaught error fails one test, and the others run", async () => {
   const tests = `Deno.test("crashes", () => new Promise(() => setTimeout(() => { throw 1; })));
     Deno.test("after", () => {});`;

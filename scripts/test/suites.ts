@@ -11,13 +11,15 @@ export type Suite = {
   /** One line for `--help`. */
   readonly purpose: string;
   readonly files: readonly string[];
-  /** Its tests run last, without other suites. */
+  /** Its tests run last, and no other suite competes with them for a core. */
   readonly runsAlone: boolean;
+  /** Its tests run in virtual time, so they pass however little CPU time they get. */
+  readonly isSimulated?: boolean;
   /** What its tests start. The bundle starts in half the time of the source. */
   readonly program: "source" | "bundle" | "binary";
 };
 
-type SuiteRule = Pick<Suite, "name" | "purpose" | "program"> & {
+type SuiteRule = Pick<Suite, "name" | "purpose" | "program" | "isSimulated"> & {
   /** A file belongs to the suite with the innermost folder. */
   readonly folders: readonly string[];
   /** Applies to the tiers with long tests. */
@@ -61,6 +63,7 @@ const RULES: readonly SuiteRule[] = [
     name: "simulator",
     purpose: "Raft scenarios and simulated clusters",
     folders: ["tests/scenarios", "tests/replication", "tests/simulation", "tests/linearizability"],
+    isSimulated: true,
     program: "source",
   },
   {
@@ -118,11 +121,15 @@ export function suitesOf(...tiers: readonly Tier[]): Suite[] {
   return RULES.flatMap(({ folders, runsAlone = false, repeats = [], ...suite }) => {
     const files = folders.flatMap(testFiles).filter((file) => tiers.includes(tierOf(file)));
     if (files.length === 0) return [];
+    // `test:full` builds the bundle anyway, and its tests of connectors start many jobs.
+    const prefersBundle = tiers.includes("test:full") && suite.program === "source" &&
+      !suite.isSimulated;
+    const program = prefersBundle ? "bundle" : suite.program;
     return [{
       ...suite,
       files: [...files, ...repeats],
       runsAlone: runsAlone && tiers.some(isLong),
-      program: isQuick ? "source" : suite.program,
+      program: isQuick ? "source" : program,
     }];
   });
 }
