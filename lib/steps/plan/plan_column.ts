@@ -146,7 +146,7 @@ function findZoneChange(
     ? `has a time zone, so times without one are taken for ${zone}`
     : `has no time zone, so times with one are converted to ${zone}`;
   return [{
-    code: "values_adapted",
+    code: source.native ? "values_changed" : "values_adapted",
     text: `${describe(column, place)} ${change}${source.native ? `; ${FOLLOW_TYPE}` : ""}`,
   }];
 }
