@@ -251,8 +251,8 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     const dates = ["03/04/2026", "12/25/2026", "2026-05-06T12:00:00"];
     const { warnings } = await write({}, dates.map((d, id) => [JSON.stringify({ id, d })]));
     assert.deepEqual(await column("d"), ["2026-03-04", "2026-12-25", "2026-05-06"]);
-    assert.match(warnings[0] ?? "", /^1 value was read month first in column "d" .*"03\/04\/2026"/);
-    assert.match(warnings[1] ?? "", /^1 value was rounded to date in column "d"/);
+    assert.match(warnings[1] ?? "", /^1 value was read month first in column "d" .*"03\/04\/2026"/);
+    assert.match(warnings[0] ?? "", /^1 value was rounded to date in column "d"/);
   });
 
   await t.step("a domain, an array, an interval and a length do not round in silence", async () => {
@@ -302,7 +302,7 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     assert.deepEqual(errors, []);
     assert.match(
       warnings.join("\n"),
-      /^column "p" of table v cannot be widened to numeric: .*view.*\n2 values were rounded/,
+      /^2 values were rounded.*\ncolumn "p" of table v cannot be widened to numeric: .*view/,
     );
     await run("drop view w");
   });
