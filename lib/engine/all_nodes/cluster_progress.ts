@@ -160,11 +160,12 @@ export class ClusterProgress {
   }
 
   #sumProgress(pipelineId: string, { responses, responders }: Answers<"progress">) {
+    const { localState } = this.options.plane;
+    const pipeline = localState.pipelines.get(pipelineId);
     const nodes = this.#isAlone
       ? responses
-      : responses.map((it, i) => nameNodeInProgress(it, responders[i] as NodeId));
+      : responses.map((it, i) => nameNodeInProgress(it, responders[i] as NodeId, pipeline));
     const sum = sumProgress(nodes);
-    const { localState } = this.options.plane;
     const ledger = withAbsentNodes(sum.ledger, localState, pipelineId, responders);
     return { ...sum, ledger, nodes };
   }

@@ -1,6 +1,7 @@
 /** Says where a pipeline runs, and on which node each of its problems is. */
 import type { NodeId } from "../../base/mod.ts";
 import {
+  getPause,
   internalSourceOf,
   type Pipeline,
   publicSourceOf,
@@ -14,9 +15,6 @@ import type {
   StageProblem,
   StageProgress,
 } from "./pipeline_progress.ts";
-
-/** A pause holds on all nodes, and a problem of a disk has its node already. */
-const NEEDS_NO_NODE = /^(paused$|paused: |node \d+: )/;
 
 /** The owners of the pipeline's partitions, ascending. O(sources). */
 export function findPipelineNodes(
@@ -45,13 +43,23 @@ export function findSourceOwner(state: ReplicatedState, { spec }: Pipeline): Nod
   return undefined;
 }
 
-export function nameNodeInProgress(progress: PipelineProgress, id: NodeId): PipelineProgress {
-  const name = (stage: StageProgress): StageProgress => ({
-    ...stage,
-    ...stage.blockedBy && { blockedBy: nameNode(stage.blockedBy, id) },
-    ...stage.lastError && { lastError: nameNode(stage.lastError, id) },
-  });
-  const stages = Object.entries(progress.stages).map(([stageId, stage]) => [stageId, name(stage)]);
+export function nameNodeInProgress(
+  progress: PipelineProgress,
+  id: NodeId,
+  pipeline: Pipeline | undefined,
+): PipelineProgress {
+  const stages = Object.entries(progress.stages).map(
+    ([stageId, stage]): [string, StageProgress] => {
+      const { blockedBy, lastError } = stage;
+      // A pause holds on all nodes.
+      const isPaused = pipeline !== undefined && getPause(pipeline, stageId) !== undefined;
+      return [stageId, {
+        ...stage,
+        ...blockedBy && !isPaused && { blockedBy: nameNode(blockedBy, id) },
+        ...lastError && { lastError: nameNode(lastError, id) },
+      }];
+    },
+  );
   return { ...progress, stages: Object.fromEntries(stages) };
 }
 
@@ -65,5 +73,5 @@ export function nameNodeInSummary(summary: PipelineSummary, id: NodeId): Pipelin
 }
 
 function nameNode(problem: string, id: NodeId): string {
-  return NEEDS_NO_NODE.test(problem) ? problem : `${problem} (on node ${id})`;
+  return `${problem} (on node ${id})`;
 }
