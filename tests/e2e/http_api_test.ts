@@ -85,6 +85,8 @@ Deno.test("an operator does everything with the HTTP API, as its document descri
       assert.deepEqual(found, letter);
       const { pipelines: [summary] } = await api.call("GET /api/pipelines", {});
       assert.deepEqual([summary?.state, summary?.dead_letters], ["dead", 1]);
+      const { problems } = await api.call("GET /api/problems", {});
+      assert.deepEqual([problems[0]?.code, problems[0]?.pipeline], ["dead_letters", "orders"]);
 
       const search = { pipeline_id, where: 'record.json.total.contains("5")' };
       const matches = await api.call("GET /api/dead-letters/search", search);

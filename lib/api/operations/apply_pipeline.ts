@@ -76,7 +76,10 @@ export async function applyPipeline(
     version,
     changes,
     edits: edits.length > 0 ? edits : changes,
-    effects: [...effects, ...(current.status?.manifest_files ?? []).map(warnOfManifest)],
+    effects: [
+      ...effects.map(({ severity, message }) => ({ severity, message })),
+      ...(current.status?.manifest_files ?? []).map(warnOfManifest),
+    ],
   };
 }
 

@@ -5,7 +5,7 @@ export const CLUSTER_CODES = {
   records_lost: {
     effect: "loss",
     meaning: "A node was removed by force, and may have had the only copy of some records.",
-    remedy: 'send the records again, or accept the loss; see "help troubleshooting lost records"',
+    remedy: 'send the records again, or accept the loss; see "help troubleshooting lost-records"',
   },
   move_repeated: {
     effect: "repeat",
@@ -45,7 +45,7 @@ export const CLUSTER_CODES = {
   records_held: {
     effect: "stalled",
     meaning: "A pipeline waits for an absent node, which may have its records or is its `node`.",
-    remedy: 'start the node, or replace it; see "help cluster-guide replacing a lost node"',
+    remedy: 'start the node, or replace it; see "help cluster-guide replacing-a-lost-node"',
   },
   pipeline_without_node: {
     effect: "stalled",
@@ -66,7 +66,7 @@ export const CLUSTER_CODES = {
   node_absent: {
     effect: "stalled",
     meaning: "A node does not respond, so its own problems are unknown.",
-    remedy: 'start the node, or replace it; see "help cluster-guide replacing a lost node"',
+    remedy: 'start the node, or replace it; see "help cluster-guide replacing-a-lost-node"',
   },
   node_crashing: {
     effect: "stalled",
