@@ -241,6 +241,20 @@ Deno.test("the postgres sink on a server", async (test) => {
     other.release();
   });
 
+  await test.step("a lock on another table does not block the first write", async () => {
+    await reset("id serial primary key, day date default now()");
+    await sql.unsafe("create table unrelated (id serial, day date default now())");
+    const other = await sql.reserve();
+    await other.unsafe("begin; lock table unrelated");
+    try {
+      await writeAll([{ id: 1, day: "2026-01-01" }], { url: `${server.url}?lock_timeout=2000` });
+    } finally {
+      await other.unsafe("rollback; drop table unrelated");
+      other.release();
+    }
+    assert.deepEqual(await rows(), ["(1,2026-01-01)"]);
+  });
+
   await test.step("partial updates, identity and generated columns, and defaults work", async () => {
     await sql.unsafe("create domain label as text not null default 'none'");
     await reset(`id int generated always as identity primary key, name text not null, n int,

@@ -6,14 +6,14 @@ import {
 import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Counter } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
+import { COLUMN_DEFAULT } from "./column_default.ts";
 
 /** The rising sequences of identity columns and of defaults. */
 const SEQUENCES = `
   select attname as column, seqrelid::regclass::text as sequence
   from pg_attribute a join pg_sequence on seqincrement > 0 and (
-    seqrelid = pg_get_serial_sequence(attrelid::regclass::text, attname)::regclass or exists (
-      select from pg_attrdef d where adrelid = attrelid and adnum = attnum
-        and pg_get_expr(adbin, adrelid) = format('nextval(%L::regclass)', seqrelid::regclass)))
+    seqrelid = pg_get_serial_sequence(attrelid::regclass::text, attname)::regclass or
+    ${COLUMN_DEFAULT} = format('nextval(%L::regclass)', seqrelid::regclass))
   where attrelid = to_regclass($1) and attnum > 0 and not attisdropped
     and atttypid in ('int2'::regtype, 'int4'::regtype, 'int8'::regtype)`;
 

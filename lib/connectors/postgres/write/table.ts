@@ -1,4 +1,5 @@
 /** The table of a sink: what the catalog says about it. */
+import { COLUMN_DEFAULT } from "./column_default.ts";
 import { formatValue } from "../../../base/config/mod.ts";
 import { type Advice, STEP_ADVICE } from "../../../steps/advice.ts";
 import { DOT_IN_NAME, quoteTable } from "../../../databases/sql/column_types.ts";
@@ -128,8 +129,8 @@ const COLUMNS = `
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
     current_setting('TimeZone') in ('UTC', ${SERVER_ZONE}) as "isInUtc", ${SERVER_ZONE} as "serverZone",
     current_setting('TimeZone') = ${SERVER_ZONE} and (base.name ~ '^time' or base.kind in ('c', 'r', 'm')) as "needsUtc",
-    base.name <> 'timestamptz' and (exists (select from pg_attrdef where adrelid = attrelid and adnum = attnum
-        and pg_get_expr(adbin, adrelid) ~* '^(?!.*time ?zone( ''|[(])).*(now[(]|current_(date|time)|localtime|_timestamp[(])')
+    base.name <> 'timestamptz' and (
+      ${COLUMN_DEFAULT} ~* '^(?!.*time ?zone( ''|[(])).*(now[(]|current_(date|time)|localtime|_timestamp[(])'
       or (base.name in ('timestamp', 'date', 'time') and not $2::boolean and exists (
         select from pg_trigger where tgrelid = attrelid and tgtype & 3 = 3))) as "takesLocalTime",
     case base.name when 'money' then 0::money::text end as "moneySample",
@@ -151,9 +152,8 @@ const COLUMNS = `
           when 'p' then array(select relid::oid from pg_partition_tree(attrelid)) else array[attrelid] end)
         and tgtype & ${FOR_EACH_ROW} > 0 and tgtype & ${BEFORE_OR_INSTEAD} > 0
         and (not $2::boolean or tgenabled in ('A', 'R')))) as "maySkipRows",
-    attidentity <> '' or base.is_domain or exists (
-      select from pg_attrdef where adrelid = attrelid and adnum = attnum and attgenerated = ''
-        and pg_get_expr(adbin, adrelid) ~ '(?<!now)[(]') as "hasRisingDefault",
+    attidentity <> '' or base.is_domain or (
+      attgenerated = '' and ${COLUMN_DEFAULT} ~ '(?<!now)[(]') as "hasRisingDefault",
     col_description(attrelid, attnum) as comment,
     exists (select from (${KEY}) key
       where attnum = any((indkey::int2[])[0:indnkeyatts - 1])) as "isPrimaryKey"
