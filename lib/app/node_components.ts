@@ -157,6 +157,7 @@ export async function start(
   const findOwnProblems = (): Problem[] => [
     ...access.problems(),
     ...components.notifier?.problems ?? [],
+    ...components.pipelineFiles?.problems ?? [],
     ...warnOfClocks(nodeId, clocks.offsets),
     ...warnOfFutureTokens(plane.localState, systemClock.wall()),
     ...warnOfStateSize(plane.localState, config.limits.maxStateBytes),

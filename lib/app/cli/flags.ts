@@ -155,8 +155,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   "fail-on": {
     name: "fail-on",
     value: "EFFECT",
-    help:
-      "Fail on a problem with this effect or a worse one: loss, repeat, changed, stalled, advice",
+    help: "Fail on this effect or a worse one: loss, repeat, changed, stalled, advice",
   },
   "from-start": {
     name: "from-start",

@@ -1,4 +1,12 @@
-import { type Clock, ConveyorError, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import {
+  type Clock,
+  ConveyorError,
+  createProblem,
+  messageOf,
+  type Millis,
+  type Problem,
+  type Timers,
+} from "../../base/mod.ts";
 import {
   type CompiledPipeline,
   formatManifestError,
@@ -39,6 +47,8 @@ export class PipelineFiles {
   /** Files of the pipelines that were applied. */
   #files: ReadonlyMap<string, string> = new Map();
   #lastError = "";
+  /** Files that were unreadable, invalid or refused at their last change. */
+  readonly #failedFiles = new Set<string>();
   /** Why a pipeline can be applied only later. */
   #postponed: string | undefined;
   #cancelTimer = () => {};
@@ -57,6 +67,14 @@ export class PipelineFiles {
 
   fileOf(pipelineId: string): string | undefined {
     return this.#files.get(pipelineId);
+  }
+
+  /** The errors stay in the log, since they can quote a manifest that a client may not see. */
+  get problems(): Problem[] {
+    const paths = [...this.#failedFiles, ...this.#lastError === "" ? [] : [this.options.dir]];
+    return paths.map((path) =>
+      createProblem("manifest_not_applied", { text: `cannot apply ${path}` })
+    );
   }
 
   stop(): void {
@@ -88,14 +106,17 @@ export class PipelineFiles {
     if (found === undefined) return;
     const stamps = found.map(({ path, stamp }) => `${path} ${stamp}`).join("\n");
     if (stamps === this.#applied) return;
+    this.#failedFiles.clear();
     const files = found.flatMap((one) => {
       if ("file" in one) return one.file;
+      this.#failedFiles.add(one.path);
       logger.error("cannot read a manifest", { file: one.path, error: one.error });
       return [];
     });
     const served = [...this.options.plane.localState.pipelines.values()].map(({ spec }) => spec);
     const { pipelines, errors } = loadManifests(files, MANIFEST_STEPS, served);
     for (const error of errors) logger.error(`invalid manifest: ${formatManifestError(error)}`);
+    for (const { file } of errors) this.#failedFiles.add(file);
     this.#postponed = undefined;
     // Another manifest may give up the push path that one of these takes.
     const last = pipelines.filter((pipeline) => this.#findPathConflict(pipeline) !== undefined);
@@ -134,6 +155,7 @@ export class PipelineFiles {
       ? `spec.node: ${error.message}`
       : validateForNodes(spec)[0]?.message ?? this.#findPathConflict({ spec });
     if (refusal !== undefined) {
+      this.#failedFiles.add(location.file);
       logger.error("pipeline refused", { ...fields, error: refusal });
       return;
     }
@@ -153,6 +175,7 @@ export class PipelineFiles {
       const isRefused = error instanceof ConveyorError &&
         (error.code === "invalid_argument" || error.code === "failed_precondition");
       if (!isRefused) throw error;
+      this.#failedFiles.add(location.file);
       logger.error("pipeline refused", { ...fields, error: error.message });
     }
   }

@@ -16,6 +16,10 @@ export const ALERT_LIMITS = {
   /** More pipelines are checked less often. */
   checkMsPerPipeline: 10,
   requestMs: 10_000,
+  /** Pauses between the attempts of a job. */
+  jobRetryMs: [1_000, 4_000],
+  /** Time that a stage needs on its new node to find that a system hangs. */
+  rediscoveryMs: 180_000,
   /** The end of a problem that keeps returning waits at most this many times `alerts.after`. */
   holdFactor: 60,
   /** Problems that are announced and have not ended. */

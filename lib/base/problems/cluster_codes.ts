@@ -88,6 +88,11 @@ export const CLUSTER_CODES = {
     meaning: "The replicated state is near `limits.max_state_bytes`, where new names are refused.",
     remedy: "delete what is unused, or raise the limit",
   },
+  manifest_not_applied: {
+    effect: "stalled",
+    meaning: "A node cannot apply a file of its `--pipelines`. An earlier version keeps running.",
+    remedy: "correct the file; the log of the node has the error",
+  },
   alerts_failing: {
     effect: "stalled",
     meaning:

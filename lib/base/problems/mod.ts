@@ -19,4 +19,10 @@ export {
   textWithDetail,
   toProblemJson,
 } from "./problem.ts";
-export { formatPlace, formatProblem, splitError, withoutRecordData } from "./problem_text.ts";
+export {
+  formatPlace,
+  formatProblem,
+  splitError,
+  splitSourceError,
+  withoutRecordData,
+} from "./problem_text.ts";

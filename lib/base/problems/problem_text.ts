@@ -30,6 +30,18 @@ export function withoutRecordData(problem: Problem): Problem {
  * A single word, such as the name of that system, is no clause.
  */
 export function splitError(error: string): Pick<Problem, "text" | "detail"> {
-  const end = error.indexOf(": ", error.search(/[^:] /));
-  return end < 0 ? { text: error } : { text: error.slice(0, end), detail: error.slice(end + 2) };
+  const start = error.search(/[^:] /);
+  // A colon between backticks belongs to an option that the error names.
+  const colon = error.matchAll(/`[^`]*`|: /g).find((it) => it[0] === ": " && it.index > start);
+  return splitAt(error, colon?.index);
+}
+
+/** A source has sent no record, so only a quoted value or document in its error can be one. */
+export function splitSourceError(error: string): Pick<Problem, "text" | "detail"> {
+  return splitAt(error, /: ["'[{]/.exec(error)?.index);
+}
+
+function splitAt(error: string, end: number | undefined): Pick<Problem, "text" | "detail"> {
+  if (end === undefined) return { text: error };
+  return { text: error.slice(0, end), detail: error.slice(end + 2) };
 }

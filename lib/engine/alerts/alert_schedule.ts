@@ -6,6 +6,8 @@ export type Observation = {
   readonly problems: readonly Problem[];
   /** The alerts that are stored, by id. */
   readonly open: ReadonlyMap<string, Alert>;
+  /** Holds back the end of a problem that was last listed at this wall-clock time. */
+  readonly isEndUnproven?: (problem: Problem, seenAt: Millis) => boolean;
   readonly monotonic: Millis;
   readonly wall: Millis;
 };
@@ -45,7 +47,9 @@ export class AlertSchedule {
     for (const [id, track] of this.#tracks) {
       const { problem, lastedMs, seenAt, holdMs } = track;
       const alert = open.get(id);
-      if (alert?.isSent && !present.has(id)) ends.push([alert, seenAt + holdMs - now]);
+      const isGone = alert?.isSent && !present.has(id) &&
+        !observation.isEndUnproven?.(problem, observation.wall - (now - seenAt));
+      if (isGone) ends.push([alert, seenAt + holdMs - now]);
       if (alert === undefined && (present.has(id) || lastedMs >= this.afterMs)) {
         const since = problem.since ?? observation.wall - lastedMs;
         starts.push([

@@ -17,6 +17,7 @@ import { type AlertMessage, createAlertMessage, toAnnounced } from "./alert_mess
 import { AlertSchedule } from "./alert_schedule.ts";
 import { alertsInMemory, type AlertStore, replicatedAlerts } from "./alert_store.ts";
 import { callReceiver } from "./call_receiver.ts";
+import { isEndUnproven } from "./unproven_ends.ts";
 
 export type NotifierOptions = {
   readonly url: string | undefined;
@@ -95,12 +96,18 @@ export class Notifier {
 
   /** A start is stored before it is sent, so that it outlasts a failing receiver and this leader. */
   async #announce({ schedule, store }: Channel, problems: readonly Problem[]): Promise<void> {
-    const { url, clock, afterMs, clusterId: cluster, nodeId: node } = this.options;
+    const { url, plane, clock, afterMs, clusterId: cluster, nodeId: node } = this.options;
     if (url === undefined) return;
     const open = await store.read();
     const monotonic = clock.monotonic();
     const wall = clock.wall();
-    const due = schedule.observe({ problems: problems.map(toAnnounced), open, monotonic, wall });
+    const due = schedule.observe({
+      problems: problems.map(toAnnounced),
+      open,
+      monotonic,
+      wall,
+      isEndUnproven: (problem, seenAt) => isEndUnproven(plane.localState, problem, seenAt, wall),
+    });
     await store.update(due.started, []);
     const unsent = [...open.values().filter((it) => !it.isSent), ...due.started];
     if (unsent.length + due.ended.length === 0 || monotonic - this.#sentAt < afterMs / 2) return;

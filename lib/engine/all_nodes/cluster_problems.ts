@@ -5,7 +5,7 @@ import { findNodeProblems } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
 import type { NodeUsage } from "./messages.ts";
-import { findSourceOwner } from "./pipeline_nodes.ts";
+import { findSourceOwner } from "../problems/source_owner.ts";
 import { lagOf } from "./pipeline_summary.ts";
 
 export type ClusterProblemsOptions = {

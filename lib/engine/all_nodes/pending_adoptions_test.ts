@@ -20,7 +20,7 @@ Deno.test("a discard names the removed node whose dead letters are not adopted y
 
   const { router: records, member: plane } = test.node(2);
   const node = { records, plane, nodeId: nodeId(2), timers: test.time, balancer: {} };
-  const handler = new MemberRequestHandler(node as unknown as MemberRequestOptions);
+  const handler = new MemberRequestHandler(node as unknown as MemberRequestOptions, {} as never);
   const calls = new MemberCalls({ ...node, handlers: handler.createHandlers() });
   calls.nodeIds = () => Promise.resolve([node.nodeId]);
   const discard = async () => {

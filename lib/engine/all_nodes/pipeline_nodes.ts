@@ -1,12 +1,6 @@
 /** Says where a pipeline runs, and on which node each of its problems is. */
 import type { NodeId } from "../../base/mod.ts";
-import {
-  getPause,
-  internalSourceOf,
-  type Pipeline,
-  publicSourceOf,
-  type ReplicatedState,
-} from "../../cluster/state/mod.ts";
+import { getPause, type Pipeline, publicSourceOf } from "../../cluster/state/mod.ts";
 import { findUsedPartitions } from "../balance/mobility.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type {
@@ -29,18 +23,6 @@ export function findPipelineNodes(
     }
   }
   return [...owners].sort((a, b) => a - b);
-}
-
-/** The owner of the first partition that has one. */
-export function findSourceOwner(state: ReplicatedState, { spec }: Pipeline): NodeId | undefined {
-  const sourceIds = spec.stages.filter(({ stageType }) => stageType === "source")
-    .flatMap(({ selector: { serviceName } }) => [internalSourceOf(serviceName), serviceName]);
-  for (const sourceId of sourceIds) {
-    for (const { ownership } of state.offsets.get(sourceId)?.values() ?? []) {
-      if (ownership?.owner !== undefined) return ownership.owner;
-    }
-  }
-  return undefined;
 }
 
 export function nameNodeInProgress(

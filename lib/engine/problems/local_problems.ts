@@ -6,6 +6,7 @@ import {
   type NodeId,
   type Problem,
   splitError,
+  splitSourceError,
 } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
@@ -51,7 +52,7 @@ export class LocalProblems {
       // The replicated state has the pauses.
       if (blockedBy !== undefined && !isPaused) {
         const reason = this.#isSource(pipelineId, stageId)
-          ? { text: blockedBy }
+          ? splitSourceError(blockedBy)
           : splitError(blockedBy);
         found.push(createProblem("stage_blocked", { ...place, since, ...reason }));
       }

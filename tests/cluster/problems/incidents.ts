@@ -91,7 +91,7 @@ function specsOf(sink: FaultySink, redis: TestRedis, { url }: TestPostgres) {
     down: { source, sink: sink.at("down") },
     hanging: { source, sink: sink.at("hanging", { timeout: "1s" }) },
     login: {
-      source: { postgres: { ...login, table: "empty", cursor: ["id"] } },
+      source: { postgres: { ...login, table: "logins", cursor: ["id"] } },
       sink: sink.at("ok"),
     },
     refusing: { source: { http: { token: { env: "SHOP" } } }, sink: sink.at("ok") },
@@ -121,7 +121,7 @@ export async function stageIncidents(
   await psql(
     postgres,
     `create role shop superuser login password 'changed';
-    create table empty (id serial primary key);
+    create table logins (id serial primary key);
     create table cached (id int generated always as identity (cache 20) primary key);
     create table old (id serial primary key, at timestamptz not null);
     insert into old (at) select now() - interval '6 hours' from generate_series(1, 400)`,
@@ -155,7 +155,8 @@ export async function stageIncidents(
     sink.repair();
     await psql(
       postgres,
-      "alter role shop password 'swordfish'; alter table cached alter id set cache 1",
+      "alter role shop password 'swordfish'; alter table cached alter id set cache 1; " +
+        "insert into logins default values",
     );
     const init = { method: "POST", body: "{}", headers: { authorization: "Bearer swordfish" } };
     await retry(

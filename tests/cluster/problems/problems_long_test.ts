@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { withCluster } from "../../support/cluster.ts";
+import { withTempDir } from "../../support/nodes.ts";
 import { until } from "../../support/until.ts";
 import { applyPipelines, cli, post, Receiver } from "../webhooks.ts";
 import { applySpecs, stageIncidents } from "./incidents.ts";
@@ -73,3 +74,14 @@ Deno.test("the loss that a step has counted stays over a restart, until it is di
     await expectProblems(views, ["hooks: delivery_unconfirmed"]);
   });
 });
+
+Deno.test("an invalid file in the directory of pipelines is a problem until it is gone", () =>
+  withTempDir((dir) =>
+    withCluster({ size: 1, env: { CONVEYOR_NODE__PIPELINES_DIR: dir } }, async (cluster) => {
+      const views = { metrics: metricsView(cluster.node(1)) };
+      await Deno.writeTextFile(`${dir}/orders.yaml`, "kind: Pipline\n");
+      await expectProblems(views, ["node 1: manifest_not_applied"]);
+      await Deno.remove(`${dir}/orders.yaml`);
+      await expectProblems(views, []);
+    })
+  ));

@@ -1,4 +1,5 @@
-import { type Problem, splitError } from "../../../base/mod.ts";
+import { ALERT_LIMITS, type Problem, splitError } from "../../../base/mod.ts";
+import { sleep } from "../../../base/wait.ts";
 import { callReceiver, createAlertMessage } from "../../../engine/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
@@ -17,7 +18,13 @@ export async function postFailure(
   const serious = problems.filter(({ effect }) => effect !== "advice");
   const shown = (serious.length > 0 ? serious : problems).map(withDetail);
   const sender = { job: nameOf(invocation), host: Deno.hostname(), exit_code: exitCode };
-  const failure = await callReceiver(url, createAlertMessage(sender, shown, []), io.timers);
+  const message = createAlertMessage(sender, shown, []);
+  let failure = await callReceiver(url, message, io.timers);
+  for (const pauseMs of ALERT_LIMITS.jobRetryMs) {
+    if (failure === undefined) break;
+    await sleep(io.timers, pauseMs);
+    failure = await callReceiver(url, message, io.timers);
+  }
   if (failure !== undefined) io.err(`warning: cannot call alerts.url: ${failure}\n`);
 }
 
@@ -27,6 +34,7 @@ function findUrl(invocation: Invocation, io: Io): string | undefined {
     return readConfig(invocation, io).alerts.url;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
+    return undefined;
   }
 }
 

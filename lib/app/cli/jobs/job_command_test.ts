@@ -87,10 +87,15 @@ Deno.test("only a job that fails posts its problems, without records or password
   const { io, printed } = setUp({
     CONVEYOR_ALERTS__URL: `http://127.0.0.1:${server.addr.port}/hidden`,
   });
+  // Pauses end at once, and the time limit of a request never does.
+  io.timers.after = (ms, callback) => {
+    if (ms < 10_000) queueMicrotask(callback);
+    return () => {};
+  };
   await runJobCommand(failingOn("loss"), io, () => Promise.resolve(0));
   const error = new Error("row 3 is invalid: hidden");
   await assert.rejects(runJobCommand(failingOn("loss"), io, () => Promise.reject(error)), error);
-  assert.equal(posts.length, 1);
+  assert.deepEqual(posts, Array(3).fill(posts[0]), "one message has three attempts");
   const { job, exit_code, problems: [{ code, text }] } = JSON.parse(posts[0]!);
   assert.deepEqual([job, exit_code, code, text], [
     "copy env:SHOP …",
