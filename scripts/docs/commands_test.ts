@@ -4,7 +4,7 @@ import { COMMANDS_PAGE, updateCommandsPage } from "./commands.ts";
 
 Deno.test(`${COMMANDS_PAGE} has every command and flag`, () => {
   const page = Deno.readTextFileSync(new URL(`../../${COMMANDS_PAGE}`, import.meta.url));
-  for (const name of Object.keys(COMMAND_FLAGS)) assert.ok(page.includes(`--${name}`), name);
+  for (const { name } of Object.values(COMMAND_FLAGS)) assert.ok(page.includes(`--${name}`), name);
   assert.ok(
     updateCommandsPage(page) === page,
     `${COMMANDS_PAGE} is outdated; run \`deno task fix\``,
