@@ -154,8 +154,11 @@ export function tlsSettingNames(path: string): TlsSettingNames {
 }
 
 /** `text` contains the message of the failure. */
-export function toTlsError({ message, isLasting }: TlsFailure, text: string): StepUnavailableError {
-  const options = REMEDIES.filter(([name]) => message.includes(` ${name}`));
+export function toTlsError(
+  { remedies, isLasting }: TlsFailure,
+  text: string,
+): StepUnavailableError {
+  const options = REMEDIES.filter(([name]) => remedies.some((it) => it.startsWith(name)));
   return new (isLasting ? PermanentError : StepUnavailableError)({ text, options });
 }
 

@@ -15,6 +15,8 @@ export type TlsFailure = {
   readonly message: string;
   /** Whether it repeats until a certificate or a setting changes. */
   readonly isLasting: boolean;
+  /** The values of `TlsSettingNames` that the message proposes. */
+  readonly remedies: readonly string[];
 };
 
 const UNKNOWN_ISSUER =
@@ -33,15 +35,19 @@ export function explainTlsFailure(
   host: string,
   names: TlsSettingNames,
 ): TlsFailure | undefined {
+  const ofClient = (all: (keyof TlsSettingNames)[]): string[] =>
+    all.flatMap((it) => names[it] ?? []);
   const distrust = explainDistrust(reason, names);
   if (distrust !== undefined) {
-    return { message: `the certificate of ${host} is not trusted: ${distrust}`, isLasting: true };
+    const [text, remedy] = distrust;
+    const message = `the certificate of ${host} is not trusted: ${text}`;
+    return { message, isLasting: true, remedies: ofClient([remedy]) };
   }
   const [, refusal] = CLIENT_REFUSED.exec(reason) ?? [];
   if (refusal !== undefined) {
     const message =
       `${host} requires a client certificate that it trusts (${refusal}); set ${names.pair} to one`;
-    return { message, isLasting: true };
+    return { message, isLasting: true, remedies: [names.pair] };
   }
   const [, alert] = NO_AGREEMENT.exec(reason) ?? [];
   if (alert === undefined) return undefined;
@@ -49,23 +55,25 @@ export function explainTlsFailure(
   const message =
     `${host} refuses the TLS handshake (${alert}); check that it has TLS 1.2 or newer with GCM or ChaCha20, ` +
     `and whether it needs ${names.pair}${name}`;
-  return { message, isLasting: false };
+  return { message, isLasting: false, remedies: ofClient(["pair", "serverName"]) };
 }
 
-function explainDistrust(reason: string, names: TlsSettingNames): string | undefined {
+function explainDistrust(
+  reason: string,
+  names: TlsSettingNames,
+): [text: string, remedy: keyof TlsSettingNames] | undefined {
   const orSet = (setting: string | undefined): string => setting ? `, or set ${setting}` : "";
   if (UNKNOWN_ISSUER.test(reason)) {
     const file = findUnusableCertFile();
     const note = file === undefined ? "" : ` (SSL_CERT_FILE ${file} has no readable certificate)`;
-    return `no known CA has signed it${note}; set ${names.ca} to the certificate of its CA`;
+    return [`no known CA has signed it${note}; set ${names.ca} to the certificate of its CA`, "ca"];
   }
   const [, mismatch] = OTHER_NAME.exec(reason) ?? [];
   if (mismatch !== undefined) {
-    return `it is for another name (${mismatch.trim().slice(0, 150)}); connect by that name${
-      orSet(names.serverName)
-    }`;
+    const text = `it is for another name (${mismatch.trim().slice(0, 150)}); connect by that name`;
+    return [text + orSet(names.serverName), "serverName"];
   }
   const [, problem, validity] = INVALID.exec(reason) ?? [];
   if ((problem ?? validity) === undefined) return undefined;
-  return `${problem ?? validity}; replace it on the server${orSet(names.insecure)}`;
+  return [`${problem ?? validity}; replace it on the server${orSet(names.insecure)}`, "insecure"];
 }
