@@ -6,6 +6,7 @@ import {
   type Message,
   type Millis,
   type Problem,
+  PROBLEM_LIMITS,
   type ProblemCode,
   type Warning,
 } from "../base/mod.ts";
@@ -32,7 +33,7 @@ type Entry = {
 export const NO_PROBLEMS: readonly never[] = [];
 
 /** Advice of one code that is shown; the rest is counted. */
-export const SHOWN_ADVICE = 10;
+export const SHOWN_ADVICE: number = PROBLEM_LIMITS.shownAdvice;
 /** Records can have any number of fields. The limit is per code, so that no code displaces another. */
 const KEPT_PER_CODE = 1_000;
 
@@ -44,7 +45,7 @@ export class StageProblems {
   /** `onNew` is called once for each key, until that is deleted. */
   constructor(private readonly clock: Clock, private readonly onNew?: (text: string) => void) {}
 
-  /** Returns false if the code has too many keys. One problem then stands for all further ones. */
+  /** Returns false if the code has too many keys. One problem then replaces all further ones. */
   set(key: string | symbol, warning: StageWarning): boolean {
     const { code } = warning;
     if (this.#entries.get(key)?.warning.code !== code) this.delete(key);

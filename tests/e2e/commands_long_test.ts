@@ -53,7 +53,14 @@ Deno.test("status and get use the first server that answers", async () => {
     assert.deepEqual([status.code, status.stderr], [0, ""]);
     const { cluster_id, nodes, ...rest } = JSON.parse(status.stdout);
     assert.match(cluster_id, /./);
-    assert.deepEqual(Object.keys(rest), ["leader_id", "term", "revision", "health", "warnings"]);
+    assert.deepEqual(Object.keys(rest), [
+      "leader_id",
+      "term",
+      "revision",
+      "health",
+      "warnings",
+      "problems",
+    ]);
     assert.deepEqual([rest.leader_id, rest.health], [1, "healthy"]);
     assert.deepEqual(nodes.map((one: { id: number; role: string }) => [one.id, one.role]), [
       [1, "leader"],

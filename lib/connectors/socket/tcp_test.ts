@@ -1,4 +1,4 @@
-// A sender gets no ack, so a stop must read what is on its way, or report the loss.
+// A sender gets no ack, so a stop must read what is in transit, or report the loss.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

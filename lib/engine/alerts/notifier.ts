@@ -3,6 +3,7 @@ import {
   type Clock,
   ConveyorError,
   createProblem,
+  messageOf,
   type Millis,
   type NodeId,
   type Problem,
@@ -65,7 +66,8 @@ export class Notifier {
     while (!signal.aborted) {
       await this.#check().catch((error: unknown) => {
         // The leader has changed, or the node is stopping.
-        if (!(error instanceof ConveyorError || signal.aborted)) throw error;
+        if (error instanceof ConveyorError || signal.aborted) return;
+        this.options.logger.error("cannot check for alerts; retrying", { error: messageOf(error) });
       });
       await sleep(this.options.timers, this.#pauseMs, signal).catch(() => {});
     }

@@ -70,7 +70,10 @@ export class LocalProblems {
         const text = total - before === 1 ? "1 record failed" : `${total - before} records failed`;
         found.push(createProblem("records_failing", { ...place, since, lastAt, text, detail }));
       }
-      for (const problem of stage.problems) found.push({ ...problem, ...place });
+      for (const { key, text, ...problem } of stage.problems) {
+        // A text that was cut within a character would differ from its stored form.
+        found.push({ ...problem, ...place, key: key?.toWellFormed(), text: text.toWellFormed() });
+      }
     }
     return found;
   }
@@ -87,8 +90,11 @@ export class LocalProblems {
       const problems = this.find(stats).filter(({ effect }) => effect === "loss");
       if (problems.length === 0 || plane.localState.featureVersion < PROBLEMS_VERSION) continue;
       const kept = plane.localState.losses.get(pipelineId)?.kept ?? [];
-      if (withLosses(kept, problems) === kept) continue;
-      writes.push(plane.propose({ type: "keep_losses", pipelineId, problems }));
+      const added = withLosses(kept, problems).filter((it) => !kept.includes(it));
+      if (added.length === 0) continue;
+      writes.push(
+        plane.propose({ type: "keep_losses", pipelineId, problems: added.map((it) => it.problem) }),
+      );
     }
     await Promise.all(writes).catch((error: unknown) => {
       if (!(error instanceof ConveyorError)) throw error;

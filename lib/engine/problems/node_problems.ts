@@ -6,7 +6,7 @@ import type { NodeProblems } from "../balance/messages.ts";
 /** What a node says about itself. Nodes before `PROBLEMS_VERSION` omit the optional fields. */
 export type NodeReport = {
   readonly nodeId: NodeId;
-  /** Of its settings, certificates and clock. */
+  /** The problems of its settings, certificates and clock. */
   readonly problems?: readonly Problem[] | undefined;
   readonly placement?: NodeProblems | undefined;
   readonly sendsAlerts?: boolean | undefined;
