@@ -85,7 +85,7 @@ testInBrowser("the ledger says what an absent or removed node leaves unknown", a
     await remove(other, owner, "--force");
     await page.getByText("Not counted: what was lost with a removed node.").waitFor();
     await page.goto(`http://${http}/`);
-    await page.getByText("Records lost").waitFor();
+    await page.getByText("Records lost", { exact: true }).waitFor();
     assert.deepEqual(errors, []);
   });
 });
