@@ -26,12 +26,7 @@ export type Notice =
   /** Withdraws a warning. */
   | Standing & { readonly kind: "warning"; readonly text: undefined }
   /** A source cannot read `count` records any more. The count is the total for the key. */
-  | Standing & Coded & {
-    readonly kind: "skipped";
-    readonly count: number;
-    /** False if every run counts the same records again. */
-    readonly isEvent?: false;
-  }
+  | Standing & Coded & { readonly kind: "skipped"; readonly count: number }
   /** A warning with a running total. With the unit `value` and the text "rounded", it reads "3 values were rounded". */
   | Warning & {
     readonly kind: "count";

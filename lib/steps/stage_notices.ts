@@ -102,7 +102,7 @@ export class StageNotices implements StepStatus {
     if (isSame) return;
     // The log gets every new count.
     if (this.#problems?.has(key)) this.listener.onWarning?.(text);
-    this.#setProblem(key, { isEvent: true, ...notice, text });
+    this.#setProblem(key, { ...notice, text, isEvent: true });
   }
 
   #addCount(notice: CountNotice): void {

@@ -89,7 +89,6 @@ export class CursorWatch {
       kind: "skipped",
       code: "cursor_misses_rows",
       key: "null cursor",
-      isEvent: false,
       count: found.nullCount,
       text: `${this.#nullRows}; give them a value`,
     });

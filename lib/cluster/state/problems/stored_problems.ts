@@ -28,14 +28,18 @@ export function withLosses(
   return result;
 }
 
-/** A step finds a standing cause again after a restart or a move. That is no new loss. */
+/** A cause that has ended and returned is a new loss, although its text is the same. */
 function covers(kept: Problem, found: Problem): boolean {
   return kept.code === found.code && kept.stageId === found.stageId && kept.text === found.text &&
-    (kept.lastAt ?? 0) >= (found.lastAt ?? 0);
+    timeOf(kept) >= timeOf(found);
 }
 
-/** A count starts again with its step, so the count of an earlier run is another report. */
+function timeOf({ since = 0, lastAt = since }: Problem): number {
+  return lastAt;
+}
+
+/** A count starts again with its step, so another count of a later run is another report. */
 function isSameReport(a: Problem, b: Problem): boolean {
-  return a.code === b.code && a.stageId === b.stageId && a.key === b.key &&
-    a.nodeId === b.nodeId && a.since === b.since;
+  const isSameRun = a.key === b.key && a.nodeId === b.nodeId && a.since === b.since;
+  return a.code === b.code && a.stageId === b.stageId && (isSameRun || a.text === b.text);
 }

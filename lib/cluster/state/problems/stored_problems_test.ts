@@ -10,9 +10,15 @@ const STANDING = createProblem("cursor_misses_rows", {
 const COUNTED = createProblem("records_dropped", { since: 1, lastAt: 5, text: "2 dropped" });
 const DISMISSED = [STANDING, COUNTED].map((problem) => ({ problem, isDismissed: true }));
 
-Deno.test("a dismissed loss stays dismissed while its step reports it, also on another node", () => {
-  const moved = { ...STANDING, nodeId: nodeId(2), since: 9 };
-  assert.equal(withLosses(DISMISSED, [moved, COUNTED]), DISMISSED);
+Deno.test("a dismissed loss stays dismissed while its step reports it", () => {
+  assert.equal(withLosses(DISMISSED, [STANDING, COUNTED]), DISMISSED);
+});
+
+Deno.test("a cause that is found anew is a loss again, and is listed once", () => {
+  const found = [8, 9].map((since) => ({ ...STANDING, nodeId: nodeId(2), since }));
+  const kept = withLosses(DISMISSED, found);
+  assert.deepEqual(kept, [{ problem: found[1], isDismissed: false }, DISMISSED[1]]);
+  assert.equal(withLosses(kept, found), kept);
 });
 
 Deno.test("a further loss counts again, and that of a new run replaces no other", () => {
