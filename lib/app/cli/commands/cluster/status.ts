@@ -11,7 +11,7 @@ import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { type ClusterClient, ignoreMissingCall, NoNodeError, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { escapeControlCharacters, formatCount, formatEnum } from "../../output/format.ts";
+import { escapeControlCharacters, formatEnum } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printItem, printResult } from "../../output/output.ts";
 import { formatNodes } from "../../resources/cluster.ts";
@@ -125,7 +125,7 @@ function statusData(status: ClusterStatus, problems: readonly Problem[] | undefi
 
 function formatStatus(status: ClusterStatus, problems: readonly Problem[] | undefined): string {
   const count = countSerious(problems);
-  const verdict = count === 0 ? "" : `, with ${formatCount(count, "problem")}; see "get problems"`;
+  const verdict = count === 0 ? "" : `\nProblems:  ${count}; see "get problems"`;
   const warnings = (problems === undefined ? status.warnings : toLines(problems)).map((warning) => {
     return `\nWarning:   ${escapeControlCharacters(warning)}`;
   });
