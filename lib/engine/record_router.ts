@@ -149,7 +149,7 @@ export class RecordRouter {
       ...{ ...options, ...recovered, repair, unconfirmed },
       mayAnnotate,
       mayStoreSpans: () => plane.localState.featureVersion >= WORKERS_VERSION,
-      secure: (run) => this.lateWrites?.secure(run),
+      secure: (run) => buffer.provisional.canStore(run) ? this.lateWrites?.secure(run) : undefined,
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
       protect: (letters, written) => this.copies.driver.protect(letters, written),
@@ -230,7 +230,6 @@ export class RecordRouter {
       onWatermark: (partition) => this.#committer.add(partition),
       onVouched: (partition) => this.#resumePartition(partition),
     });
-    buffer.provisional.freesHeldRuns = !hasLateWrites;
     const lateWrites = this.lateWrites = !hasLateWrites ? undefined : new LateWrites({
       ...common,
       positions,

@@ -5,6 +5,10 @@ export type Advice = {
   readonly renameField: string;
   readonly changeField: string;
   readonly changeTable: string;
+  /** How the user writes these options of a load. */
+  readonly options: Readonly<
+    Record<"append" | "key" | "cursor" | "exclude" | "overlap" | "into", string>
+  >;
   /** Makes a source read all its input again. */
   readonly startAgain: string;
   /** Replaces a remedy that names a step which converts values. */
@@ -19,6 +23,14 @@ export const STEP_ADVICE: Advice = {
   renameField: "rename the field",
   changeField: "change the field with `rename` or `remove`",
   changeTable: "change the expression",
+  options: {
+    append: "`loadChecks: none`",
+    key: "`key`",
+    cursor: "`cursor`",
+    exclude: "`exclude`",
+    overlap: "`overlap`",
+    into: "the target",
+  },
   startAgain: "delete the source's offsets",
 };
 

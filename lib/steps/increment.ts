@@ -1,36 +1,31 @@
-/** What `copy --data-dir` exchanges with its source and its sink. */
+/** What a job with a data directory exchanges with a source and a sink, to load only what the target lacks. */
+
 import type { Millis, ProblemCode, Warning } from "../base/mod.ts";
-import type { RecordList, StepRecord, StepResult } from "../model/record/mod.ts";
+import type { RecordList, SourceRecords, StepRecord, StepResult } from "../model/record/mod.ts";
+import type { LoadChecks } from "./capabilities/loads.ts";
 import type { LoadSession } from "./capabilities/target.ts";
 import type { FileLoad, Load, TableLoad } from "./loads.ts";
 import type { InputTable } from "./plan/facts.ts";
 import type { Ranges } from "./ranges.ts";
-import type { PartitionRead, ResumePoint } from "./source_run.ts";
+import type { ResumePoint } from "./source_run.ts";
 
-/** A copy of files is one job. A copy of tables has one job that holds the snapshot, and runs another for each table. */
-export type Increment =
-  | { readonly kind: "files"; readonly night: FileIncrement; readonly writes: LoadWrites }
-  | { readonly kind: "tables"; readonly night: TableIncrement; readonly writes?: never }
-  | {
-    readonly kind: "table";
-    readonly input: InputTable;
-    readonly read: (read: PartitionRead) => Promise<void>;
-    readonly writes: LoadWrites | undefined;
-  };
+export type Increment = FileIncrement | TableIncrement;
 
-export type NightRules = {
-  /** Whether the target is a database. */
-  readonly isDatabase: boolean;
+/** What the rest of its pipeline means for a source. */
+export type LoadRules = {
+  readonly checks: LoadChecks;
+  /** The key by which all sinks update rows, if their options name one. */
   readonly key: readonly string[];
-  readonly hasAppend: boolean;
-  readonly hasSeveralTables: boolean;
+  /** Whether all sinks update rows, by `key` or by the key of the source's table. */
+  readonly updates: boolean;
+  /** Whether each table has targets of its own, which all sinks can replace. */
+  readonly canReplace: boolean;
   /** Whether tables of one name in different schemas have different targets. */
   readonly namesSchemas: boolean;
-  /** The values of `--cursor`. */
-  readonly cursors: readonly { readonly table?: string; readonly columns: readonly string[] }[];
-  readonly overlapMs: Millis;
-  readonly timeoutMs: Millis;
 };
+
+/** When the engine stores the records of a source: if they wait, before their delivery, or not at all. */
+export type Storage = "late" | "first" | "never";
 
 /** The records of one push, and what they change in their entry. A part without records marks an end. */
 export interface LoadPart<L extends Load = Load> {
@@ -38,24 +33,24 @@ export interface LoadPart<L extends Load = Load> {
   readonly count: number;
   /** `indexes` counts the records of the part from 1. */
   onWritten?(load: L, indexes: Ranges): L;
-  /** All earlier parts, and the first `count` records, are written or dead letters. */
+  /** All earlier parts, and the first `count` records, are finished. */
   onSettled(load: L, count: number): L;
   /** Returns the metadata `load` of the dead letter of a record. */
   stampOf?(index: number, payload: Uint8Array): string;
 }
 
-/** Returns the number after which the records of the part must be counted. */
-export type AddPart<L extends Load> = (part: LoadPart<L>) => bigint;
+/** Returns the records of the part with their numbers and positions. The source must push them next. */
+export type AddPart<L extends Load> = (part: LoadPart<L>, records?: SourceRecords) => SourceRecords;
 
-/** What 0.6.0 has kept in its data directory. */
+/** The positions in a data directory that has no list of loads yet. */
 export type EarlierProgress = {
-  /** FROM, as it was written then. */
-  readonly from: string;
+  /** The paths of the source, as they were written then. */
+  readonly paths: readonly string[];
   /** By partition. `written` is the highest number in the target, which differs after a kill or a restore. */
   readonly points: ReadonlyMap<number, ResumePoint & { readonly written?: bigint | undefined }>;
   /** Whether the target was restored, so that it has only the rows up to `written`. */
   readonly isRestored: boolean;
-  /** The files and objects that runs without a key have begun to load. */
+  /** The files and objects that copies of 0.6.0 without a key have begun to load. */
   readonly files: readonly { readonly name: string; readonly version?: number | undefined }[];
 };
 
@@ -74,48 +69,62 @@ export type LoadResult = {
 };
 
 interface IncrementalLoad<L extends Load> {
-  readonly rules: NightRules;
+  readonly rules: LoadRules;
+  readonly storage: Storage;
   /** Reads the list, and returns the entries of the source. Throws PermanentError. */
   open(convert: (earlier: EarlierProgress) => readonly L[]): Promise<readonly L[]>;
+  readonly addPart: AddPart<L>;
   addResult(result: LoadResult): void;
   /** Makes the run end with an error, without stopping it. */
   addError(text: string, code?: ProblemCode): void;
 }
 
 export interface FileIncrement extends IncrementalLoad<FileLoad> {
+  readonly kind: "files";
+  /** Whether the data directory has no earlier run of the source. */
+  readonly isFirstRun: boolean;
   /** The entry is stored with the next rows. `start` is the offset from which its file is read now. */
   put(load: FileLoad, start?: number): void;
-  readonly addPart: AddPart<FileLoad>;
   /** The files that the list had at the end of the last run, in their order, with the start of their digests. */
   listLastFiles(): readonly (readonly [name: string, digest: string])[];
   /** Returns the records of a file that wait in the file of dead letters. */
   findDeadLetters(id: string): Promise<Ranges>;
 }
 
-export type TableJob = {
+/** A table that is about to be read. A sink with `createKey` updates its rows by the key of its shape. */
+export type TableStart = {
   /** The entry before the first row. */
   readonly load: TableLoad;
   readonly input: InputTable;
-  readonly key: readonly string[];
   readonly replaces: boolean;
-  readonly read: (read: PartitionRead, addPart: AddPart<TableLoad>) => Promise<void>;
 };
 
+/** What has become of a table so far. */
 export type TableOutcome = {
-  /** Whether the target cannot be replaced, since another table refers to it. No row was read then. */
+  /** Whether the target cannot be replaced, since another table refers to it. */
   readonly isReferred: boolean;
-  readonly errors: readonly Warning[];
+  /** A table with an error is not read further. The source adds its own. */
+  readonly errors: Warning[];
   readonly rows: number;
   readonly dead: number;
 };
 
 export interface TableIncrement extends IncrementalLoad<TableLoad> {
-  /** Returns the targets that differ from what the last run has left. */
+  readonly kind: "tables";
+  /** For how long a table may wait for a lock. */
+  readonly timeoutMs: Millis;
+  /** Returns the ids of the entries whose targets differ from what the last run has left. */
   findChangedTargets(): Promise<ReadonlyMap<string, "empty" | "changed">>;
+  /** Undefined unless the target has the columns of its source. */
   readTargetColumns(name: string): Promise<readonly string[] | undefined>;
-  /** Throws only if the whole run must end. */
-  runTable(job: TableJob, signal: AbortSignal): Promise<TableOutcome>;
-  /** Set with `--replay`. */
+  /**
+   * Prepares the sinks for as many of the first tables as they can take together, and returns an outcome for each of those.
+   * The source then pushes their rows, and calls `endTables`. Both throw only if the whole run must end.
+   */
+  startTables(tables: readonly TableStart[]): Promise<readonly TableOutcome[]>;
+  /** Resolves when the rows are finished, and the outcomes are final. */
+  endTables(): Promise<void>;
+  /** Set if `--replay` reads the keys of dead letters again. */
   readonly replay: {
     readonly letters: readonly StepRecord[];
     /** Removes dead letters from their file. The rows of `deleted` are kept in another one. */
@@ -132,8 +141,11 @@ export type WrittenRecords = {
 
 /** What a SQL sink calls, so that each transaction has both rows and their entries. */
 export interface LoadWrites {
+  readonly kind: Increment["kind"];
   /** False if the list is kept in the data directory. */
   readonly isInTarget: boolean;
+  /** Whether `exactlyOnce` applies. It cannot if records are read again under new numbers. */
+  readonly keepsNumbers: boolean;
   /** Returns results for the records of a call that must not be written; undefined if there are none. */
   admit(
     records: RecordList,

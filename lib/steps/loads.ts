@@ -1,4 +1,4 @@
-/** The entries in the list of loads, which says what the target of `copy --data-dir` has. */
+/** The entries in the list of loads, which says what the target of a job with a data directory has. */
 import { hash } from "node:crypto";
 import * as z from "zod";
 import type { Range } from "./ranges.ts";
@@ -53,6 +53,8 @@ const TABLE = z.object({
   ...COMMON,
   kind: z.literal("table"),
   target: z.string().optional(),
+  /** The targets of further sinks. Only a list in the data directory has them. */
+  otherTargets: z.record(z.string(), z.string()).optional(),
   /** Names and types. A directory of 0.6.0 has none. */
   columns: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly().optional(),
   /** The columns that order the rows; none if the table is replaced. */

@@ -22,7 +22,8 @@ export type {
   TargetTables,
 } from "./capabilities/mirror_ports.ts";
 
-export type { Advice } from "./advice.ts";
+export { baseNumber } from "./numbering.ts";
+export { type Advice, adviceOf } from "./advice.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { inSlices, Slices } from "./in_slices.ts";
 export * from "./loads.ts";

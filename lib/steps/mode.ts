@@ -2,8 +2,8 @@
 import type { Advice } from "./advice.ts";
 import type { RecordList } from "../model/record/mod.ts";
 import type { KeptKeys } from "./capabilities/keys.ts";
-import type { JobOutput, JobSink } from "./capabilities/target.ts";
-import type { Increment } from "./increment.ts";
+import type { JobOutput, JobSink, OpenSink } from "./capabilities/target.ts";
+import type { Increment, LoadWrites } from "./increment.ts";
 import type { InputStream } from "./input_stream.ts";
 import type { Notice } from "./notice.ts";
 import type { DeclaredTables } from "./plan/facts.ts";
@@ -16,7 +16,7 @@ export type Mode =
   | { readonly kind: "trial"; readonly job?: never }
   /** A job with a data directory runs it. The next run continues where this one ends. */
   | { readonly kind: "continuing_job"; readonly job: JobContext }
-  /** A job in memory runs it. Every run reads the whole input, or what its `increment` leaves of it. */
+  /** A job in memory runs it. Every run reads the whole input. */
   | { readonly kind: "whole_job"; readonly job: JobContext };
 
 export const ON_NODE: Mode = { kind: "node" };
@@ -29,7 +29,17 @@ export function endsWithInput(mode: Mode): boolean {
 
 /** Whether no run of the job continues the work of an earlier one. */
 export function startsAfresh(mode: Mode): boolean {
-  return mode.kind === "whole_job" && mode.job.increment === undefined;
+  return mode.kind === "whole_job";
+}
+
+type StageInMode = { readonly mode: Mode; readonly pipelineId: string; readonly stageId: string };
+
+export function incrementOf({ mode, pipelineId, stageId }: StageInMode): Increment | undefined {
+  return mode.job?.incrementOf?.(pipelineId, stageId);
+}
+
+export function loadWritesOf({ mode, pipelineId, stageId }: StageInMode): LoadWrites | undefined {
+  return mode.job?.loadWritesOf?.(pipelineId, stageId);
 }
 
 /** A text that a stage keeps in the data directory of a job. */
@@ -51,12 +61,19 @@ export type JobContext = {
   readonly keptTypes?: (pipelineId: string, stageId: string) => KeptText | undefined;
   /** Whether a sink of the pipeline replaces rows by their key, so that the order of files decides which row stays. */
   readonly hasKey?: (pipelineId: string) => boolean;
-  /** Set for `copy --data-dir`. */
-  readonly increment?: Increment | undefined;
+  /** Returns the list of loads of a source, if it has one. */
+  readonly incrementOf?: (pipelineId: string, stageId: string) => Increment | undefined;
+  /** Returns the part of a sink in the list of loads of its only source. */
+  readonly loadWritesOf?: (pipelineId: string, stageId: string) => LoadWrites | undefined;
   /** The engine calls it before it sends records to a stage or a dead-letter sink. */
   readonly onCall?: (serviceName: string, records: RecordList) => void;
-  /** The engine calls it for each built-in sink that it opens. */
-  readonly addSink?: (pipelineId: string, stageId: string, sink: JobSink) => void;
+  /** The engine calls it for each built-in sink that it opens, and delivers to the result. */
+  readonly addSink?: (
+    pipelineId: string,
+    stageId: string,
+    sink: JobSink,
+    open: OpenSink,
+  ) => JobSink;
   /** Registers what a sink writes at the end of the job. */
   readonly addOutput?: (pipelineId: string, stageId: string, output: JobOutput) => void;
   /**

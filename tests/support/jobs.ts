@@ -55,6 +55,18 @@ export async function copy(
   return await job.ended;
 }
 
+/** Writes the manifest of a copy to `job.yaml`, with a further line in its spec. */
+export async function printCopy(folder: string, args: readonly string[], line = ""): Promise<void> {
+  const { code, out, err } = await copy(folder, [...args, "--print"]);
+  if (code !== 0) throw new Error(err);
+  const urls = args.slice(0, 2).map((it) => JSON.stringify(it));
+  const manifest = out.replaceAll(
+    /env: COPY_(FROM|TO)/g,
+    (_, side) => urls[side === "FROM" ? 0 : 1]!,
+  );
+  await Deno.writeTextFile(join(folder, "job.yaml"), `${manifest}  ${line}\n`);
+}
+
 function watch(child: Deno.ChildProcess): RunningJob {
   const ended = child.output().then(({ code, stdout, stderr }) => {
     return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };

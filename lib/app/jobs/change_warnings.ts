@@ -1,6 +1,7 @@
 import { createProblem, type Problem } from "../../base/mod.ts";
 import { findEditEffects } from "../../engine/catalog/mod.ts";
 import type { JobNode } from "./job_node.ts";
+import { findListedSource } from "./loads/listed_source.ts";
 
 /** What `apply` would warn of, and records that this run leaves waiting for another one. */
 export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): Problem[] {
@@ -12,7 +13,19 @@ export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): P
         `(${waitingCount}) stay; run it to deliver them`;
       return waitingCount === 0 ? [] : createProblem("earlier_state", { text });
     }
-    return findEditEffects(before, after, { waitingCount, deadCounts: new Map(), isOfJob: true })
+    const listed = after.stages.flatMap((it) => findListedSource(after, it) ?? []);
+    if (waitingCount === 0 && listed.some(({ hasChecks, isDirect }) => hasChecks && isDirect)) {
+      return [];
+    }
+    // A source with a list of loads says itself what an edit makes it read.
+    const stages = before.stages.map((old) =>
+      listed.find(({ stage }) => stage.id === old.id)?.stage ?? old
+    );
+    return findEditEffects({ ...before, stages }, after, {
+      waitingCount,
+      deadCounts: new Map(),
+      isOfJob: true,
+    })
       .filter(({ severity }) => severity === "warning")
       .map(({ code = "earlier_state", message: text }) =>
         createProblem(code, { pipelineId: id, text })

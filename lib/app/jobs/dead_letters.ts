@@ -21,7 +21,7 @@ const READ_COUNT = 50;
 /** Passes on the dead letters that are stored now, and deletes those that were taken. */
 export async function drainDeadLetters(
   node: JobNode,
-  take: (letters: readonly JobDeadLetter[]) => Promise<void>,
+  take: (letters: readonly JobDeadLetter[]) => Promise<void> | void,
 ): Promise<void> {
   const { specs, records: { nodeId, writer } } = node;
   for (const spec of specs) {

@@ -6,10 +6,13 @@ import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";
 import type { RecordRouter } from "../../engine/mod.ts";
 import { getOwnedPartitions } from "../../cluster/state/mod.ts";
 import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
+import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { JobKeys } from "./job_keys.ts";
 import type { JobNode } from "./job_node.ts";
 import { removeKeptTypes } from "./kept_types.ts";
+import { findListedSource } from "./loads/listed_source.ts";
+import { readState, statePathOf, writeState } from "./loads/state_file.ts";
 
 /**
  * Has the ids of the pipelines until they are reset. Dropping a record moves the offset past it, so the
@@ -36,6 +39,8 @@ export async function resetPipelines(
   for (const id of ids) {
     const { ledger } = node.records.buffer.backlog(id);
     const before = ledger.waiting;
+    const spec = node.plane.localState.pipelines.get(id)?.spec;
+    if (spec !== undefined) await markRestart(node.dataDir, spec);
     await JobKeys.remove(node.dataDir, id);
     await removeKeptTypes(node.dataDir, id);
     for (const sourceId of sourcesOf(node, id)) await resetSource(node, id, sourceId, timers);
@@ -44,6 +49,24 @@ export async function resetPipelines(
   await Deno.remove(mark);
   syncDirectory(node.dataDir);
   return dropped;
+}
+
+/**
+ * Call it before `--from-start` drops the positions and records of a pipeline. The next run then starts again too,
+ * even if this one fails. A copy loses nothing by that reset, so it keeps its list if the run is refused.
+ */
+async function markRestart(dataDir: string, spec: PipelineSpec): Promise<void> {
+  for (const stage of spec.stages) {
+    const path = statePathOf(dataDir, spec.id, stage.id);
+    const source = findListedSource(spec, stage);
+    const state = await readState(path).catch(() => undefined);
+    if (state === undefined) continue;
+    if (source === undefined) await Deno.remove(path);
+    else if (state.v === 1) await writeState(path, { ...state, isRestarting: true });
+    else if (!source.hasChecks || state.storedUpTo !== undefined || state.isTakenOver) {
+      await writeState(path, { ...state, v: 3, isRestarting: true });
+    }
+  }
 }
 
 /** Also those that it had before. Not standard input, which cannot be read again. */
@@ -67,11 +90,7 @@ async function resetSource(
   const owned = getOwnedPartitions(plane.localState, records.nodeId)
     .filter((it) => it.sourceId === sourceId);
   for (let isReleased = owned.length === 0; !isReleased;) {
-    for (const partition of records.buffer.source(sourceId).partitions()) {
-      for (const slice of takeWaiting(partition, pipelineId, "all")) {
-        await drop(records, partition, slice);
-      }
-    }
+    await dropWaiting(records, pipelineId, sourceId);
     // Fails until the offsets have passed the dropped records.
     isReleased = await records.partitions.release(owned, {}).then(() => true, async (error) => {
       const isEarly = error instanceof ConveyorError &&
@@ -82,6 +101,18 @@ async function resetSource(
     });
   }
   await plane.propose({ type: "delete_offsets", sourceId, partition: undefined });
+}
+
+export async function dropWaiting(
+  records: RecordRouter,
+  pipelineId: string,
+  sourceId: string,
+): Promise<void> {
+  for (const partition of records.buffer.source(sourceId).partitions()) {
+    for (const slice of takeWaiting(partition, pipelineId, "all")) {
+      await drop(records, partition, slice);
+    }
+  }
 }
 
 export function* takeWaiting(

@@ -14,6 +14,6 @@ export interface JobListener {
   onNote(text: string, named?: NamedOptions): void;
   /** Gets the cause and options of an error, before a dead letter, a blockage or the result has its text. */
   onError(stageId: string, message: Message): void;
-  /** They are deleted when it resolves. */
+  /** The job deletes the dead letters from its store when this resolves. */
   onDeadLetters(letters: readonly JobDeadLetter[]): Promise<void>;
 }

@@ -46,8 +46,6 @@ export type JobNodeOptions = {
   readonly pipelines: readonly Pipeline[];
   /** The path of the data directory, or the result of `createJobMemory`. */
   readonly storage: string | MemoryDir;
-  /** The folder for the temporary files of a job in memory. No step may read it. */
-  readonly workDir?: string | undefined;
   readonly config: Pick<Config, "buffer" | "cluster" | "limits" | "retention" | "records">;
   /** For calls to services over TLS. */
   readonly certificates: Reloaded<Certificates> | undefined;
@@ -124,12 +122,12 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
     start(mode, { readsSources }) {
       const lent = {
-        files: new AllowedFiles({ folders: ["/"], dataDir: dataDir ?? options.workDir }),
+        files: new AllowedFiles({ folders: ["/"], dataDir }),
         http: { add: () => () => {} },
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),
         mode,
-        spoolDir: dataDir ?? options.workDir,
+        spoolDir: dataDir,
       };
       const mirrors = new Mirrors({
         state: () => plane.localState,
@@ -176,11 +174,14 @@ async function openJobDir(path: string): Promise<DataDir> {
   return await openMigratedDataDir(path, ID, newIncarnation, logger);
 }
 
+export function hasStores(path: string): Promise<boolean> {
+  return Deno.stat(join(path, FILE_NAMES.identity)).then(() => true, () => false);
+}
+
 /** Throws FatalError for the directory of a node. */
-export async function markDirectory(path: string): Promise<void> {
-  const has = (name: string) => Deno.stat(join(path, name)).then(() => true, () => false);
-  if (await has(MARK)) return;
-  if (await has(FILE_NAMES.identity)) {
+async function markDirectory(path: string): Promise<void> {
+  if (await Deno.stat(join(path, MARK)).catch(() => undefined)) return;
+  if (await hasStores(path)) {
     throw new FatalError(`${path} is the data directory of a node; give the job one of its own`);
   }
   try {

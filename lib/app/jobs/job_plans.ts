@@ -1,5 +1,6 @@
 /** Has the sinks of a job make their plans, and lets them start only if none refuses. */
-import { type Clock, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import { type Backoff, backoffPause } from "../../base/backoff.ts";
+import { type Clock, type Message, messageOf, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { traceTables } from "../../engine/catalog/mod.ts";
@@ -7,27 +8,48 @@ import {
   type DeclaredTables,
   type JobSink,
   type LoadPlan,
-  NO_PLAN,
   PermanentError,
   type TablePlan,
 } from "../../steps/mod.ts";
-import type { JobGuard, UseSink } from "./job_guard.ts";
 import type { JobListener } from "./job_listener.ts";
 import { toProblem } from "./job_problems.ts";
 import type { Blockage } from "./job_state.ts";
 
 const RETRY_MS: Millis = 500;
+const SETTLE: Backoff = { initial: 1, max: 8 };
 
 export type SinkPlan = LoadPlan & { readonly pipelineId: string; readonly stageId: string };
+
+/** What a list of loads adds to the plans of its source. */
+export interface PlanGuard {
+  /** See `DeclaredTables`. */
+  readonly asksForData: boolean;
+  /** Returns the plan with what the list says about its targets. */
+  check(plan: SinkPlan): Promise<SinkPlan>;
+  /** The targets are about to get their first row. */
+  onPlanned(plans: readonly SinkPlan[]): Promise<void>;
+}
+
+/** The permanent errors of a sink. */
+export class Refusal extends PermanentError {
+  constructor(
+    readonly pipelineId: string,
+    readonly stageId: string,
+    readonly messages: readonly Message[],
+  ) {
+    super(messages[0]?.text);
+  }
+}
 
 export type PlanOptions = {
   readonly clock: Clock;
   readonly timers: Timers;
   /** Whether the job ends with its plans. */
   readonly isDryRun: boolean;
-  readonly guard: JobGuard | undefined;
-  /** Gets the permanent errors of a sink, by `PIPELINE/STAGE`. */
-  readonly onRefusal: (stage: string, messages: readonly string[]) => void;
+  /** Resolves with whether all records of the pipeline are finished, and its dead letters are stored. */
+  readonly isSettled: (pipelineId: string) => Promise<boolean>;
+  /** Gets each refusal before it is thrown. */
+  readonly onRefusal: (refusal: Refusal) => void;
   readonly listener: JobListener;
 };
 
@@ -42,67 +64,52 @@ export class JobPlans {
   constructor(
     private readonly specs: readonly PipelineSpec[],
     private readonly options: PlanOptions,
-  ) {
-    options.guard?.onStarted?.(this.#useSink);
-  }
+  ) {}
 
   addSink(pipelineId: string, stageId: string, sink: JobSink): void {
     this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);
   }
 
-  /** See `JobContext.declare`. */
+  /** See `JobContext.declare`. Throws Refusal. */
   async declare(
     pipelineId: string,
     sourceId: string,
     input: DeclaredTables,
+    guard?: PlanGuard,
   ): Promise<readonly TablePlan[]> {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (spec === undefined) return [];
     const directSink = findDirectSink(spec, sourceId);
-    const { guard, isDryRun } = this.options;
     const plans: SinkPlan[] = [];
     const reached = await traceTables(spec, sourceId, input.tables);
-    // The guard also looks at the target of a run without new input.
-    if (guard && directSink !== undefined) reached.set(directSink, input.tables);
-    for (const [stageId, tables] of reached) {
-      if (!spec.stages.some(({ id, builtin }) => id === stageId && builtin !== "")) continue;
-      const traced = { ...input, ...guard?.inputTraits, tables, isDirect: stageId === directSink };
-      const plan = await this.#call(
+    // A guard needs the names of the targets also behind a step that hides the fields.
+    const unknown = guard && input.tables.map(({ metadata }) => {
+      return { metadata, shape: { fields: [], key: [] }, isTransformed: true };
+    });
+    const traits = guard && { widensToText: true, asksForData: guard.asksForData };
+    for (const { id: stageId, stageType, builtin } of spec.stages) {
+      const tables = reached.get(stageId) ?? unknown;
+      if (stageType !== "sink" || builtin === "" || tables === undefined) continue;
+      const traced = { ...input, ...traits, tables, isDirect: stageId === directSink };
+      const found = await this.use(
         pipelineId,
         stageId,
         (sink, signal) => sink.plan(traced, signal),
       );
-      const found = await guard?.check(plan.tables);
-      const refusals = [...plan.refusals, ...found?.refusals ?? []];
-      const warnings = [...plan.warnings, ...found?.warnings ?? []];
-      plans.push({ ...plan, refusals, warnings, pipelineId, stageId });
+      const plan = { ...found, pipelineId, stageId };
+      plans.push(await guard?.check(plan) ?? plan);
     }
     this.plans.push(...plans);
-    this.#report(plans);
-    for (const { stageId, tables } of isDryRun ? [] : plans) {
-      await guard?.onPlanned(tables).catch(
-        (error: unknown) => {
-          throw new PermanentError(messageOf(error));
-        },
-      );
-      await this.#call(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
-    }
+    this.report(plans);
+    if (!this.options.isDryRun) await this.#start(plans, guard);
     return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
   }
 
-  /** Has the guard check its targets. Returns false after a failure, which is reported as a refusal. */
-  async checkReplay(): Promise<boolean> {
-    const { guard, onRefusal } = this.options;
-    if (guard?.listTargets === undefined) return true;
-    const { pipelineId, stageId } = this.#guardedSink;
-    try {
-      const targets = await guard.listTargets();
-      this.#report([{ ...NO_PLAN, ...await guard.check(targets), pipelineId, stageId }]);
-      await guard.onPlanned(targets);
-      return true;
-    } catch (error) {
-      if (!this.#ended.signal.aborted) onRefusal(`${pipelineId}/${stageId}`, [messageOf(error)]);
-      return false;
+  /** Resolves when all records of the pipeline are finished. Throws if the job ends first. */
+  async settle(pipelineId: string): Promise<void> {
+    const { timers, isSettled } = this.options;
+    for (let attempts = 1; !await isSettled(pipelineId); attempts++) {
+      await sleep(timers, backoffPause(SETTLE, attempts), this.#ended.signal);
     }
   }
 
@@ -127,60 +134,58 @@ export class JobPlans {
     this.#ended.abort();
   }
 
-  /** A job with a guard has one pipeline with one sink. */
-  get #guardedSink(): Pick<SinkPlan, "pipelineId" | "stageId"> {
-    const spec = this.specs[0] as PipelineSpec;
-    const sink = spec.stages.find(({ stageType }) => stageType === "sink");
-    return { pipelineId: spec.id, stageId: sink?.id as string };
-  }
-
-  /** Throws PermanentError if a plan has a refusal. */
-  #report(plans: readonly SinkPlan[]): void {
-    const { listener, onRefusal } = this.options;
-    const refusing = plans.filter(({ refusals }) => refusals.length > 0);
-    for (const plan of refusing) {
-      for (const message of plan.refusals) listener.onError(plan.stageId, message);
-      onRefusal(`${plan.pipelineId}/${plan.stageId}`, plan.refusals.map(({ text }) => text));
-    }
-    const [first] = refusing.flatMap(({ refusals }) => refusals);
-    if (first !== undefined) throw new PermanentError(first.text);
+  /** Throws Refusal if a plan has one. */
+  report(plans: readonly SinkPlan[]): void {
+    const { listener } = this.options;
+    const refusals = plans.flatMap(({ pipelineId, stageId, refusals }) => {
+      for (const message of refusals) listener.onError(stageId, message);
+      return refusals.length === 0 ? [] : new Refusal(pipelineId, stageId, refusals);
+    });
+    this.#refuse(refusals);
     for (const { pipelineId, stageId, notes, warnings } of plans) {
       for (const { text, options } of notes) listener.onNote(text, { stageId, options });
       for (const warning of warnings) listener.onWarning(toProblem(pipelineId, stageId, warning));
     }
   }
 
-  readonly #useSink: UseSink = async (task) => {
-    const { pipelineId, stageId } = this.#guardedSink;
-    if (!this.#ended.signal.aborted) return await this.#call(pipelineId, stageId, task);
-    const sink = await this.#sinkOf(`${pipelineId}/${stageId}`).promise;
-    return await task(sink, new AbortController().signal).finally(sink.close);
-  };
-
-  /** Waits while the system behind the sink is unavailable. */
-  async #call<T>(
+  /** Waits while the system behind the sink is unavailable. After the end of the job, it tries once. Throws Refusal. */
+  async use<T>(
     pipelineId: string,
     stageId: string,
     task: (sink: JobSink, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const { clock, timers, onRefusal } = this.options;
+    const { clock, timers } = this.options;
     const { signal } = this.#ended;
     const stage = `${pipelineId}/${stageId}`;
     const sink = await this.#sinkOf(stage).promise;
+    if (signal.aborted) return await task(sink, new AbortController().signal).finally(sink.close);
+    using cleanUp = new DisposableStack();
+    cleanUp.defer(() => void this.#blockages.delete(stage));
     for (;; await sleep(timers, RETRY_MS, signal)) {
       try {
-        const result = await task(sink, signal);
-        this.#blockages.delete(stage);
-        return result;
+        return await task(sink, signal);
       } catch (error) {
         if (error instanceof PermanentError) {
-          onRefusal(stage, [error.message]);
-          throw error;
+          this.#refuse([new Refusal(pipelineId, stageId, [error.data])]);
         }
         const since = this.#blockages.get(stage)?.since ?? clock.wall();
         this.#blockages.set(stage, { stage, reason: messageOf(error), since });
       }
     }
+  }
+
+  async #start(plans: readonly SinkPlan[], guard: PlanGuard | undefined): Promise<void> {
+    await guard?.onPlanned(plans).catch((error: unknown) => {
+      throw new PermanentError(messageOf(error));
+    });
+    for (const { pipelineId, stageId, tables } of plans) {
+      await this.use(pipelineId, stageId, (sink, signal) => sink.expect(tables, signal));
+    }
+  }
+
+  #refuse(refusals: readonly Refusal[]): void {
+    refusals.forEach(this.options.onRefusal);
+    if (refusals.length > 0) throw refusals[0];
   }
 
   #sinkOf(stage: string): PromiseWithResolvers<JobSink> {

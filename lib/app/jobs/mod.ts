@@ -1,22 +1,19 @@
 /**
- * once: runs pipelines on a node without ports until their sources end.
+ * jobs: runs pipelines on a node without ports until their sources end.
  *
  * In:  pipelines, a data directory or memory, signals.
  * Out: progress, problems and dead letters while it runs; the outcome and the ledgers at its end.
- * Owns: the node, the keys of `dedupe` and the detected types between runs, and the decision that a job has ended.
- * Never: deletes a dead letter that its listener has not stored or printed.
+ * Owns: the node, the lists of loads, the keys of `dedupe` and the detected types between runs, and the decision that a job has ended.
+ * Never: deletes a dead letter that its listener has not stored or printed, or lists a row that is neither finished nor stored.
  */
 export { findNodeNeeds, standardInputOf } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
-export type { Findings, GuardedTarget, JobGuard, UseSink } from "./job_guard.ts";
 export type { JobListener } from "./job_listener.ts";
-export { createJobMemory, markDirectory } from "./job_node.ts";
 export { formatProblem, type NamedOptions } from "./job_problems.ts";
 export type { JobProgress, Ledger } from "./job_state.ts";
-export { readIfPresent } from "./kept_types.ts";
 export type { RejectedRecord } from "./replay.ts";
-export { type JobInput, type JobOptions, type JobResult, runJob } from "./run_job.ts";
+export { type JobInput, type JobOptions, type JobResult, type Rejects, runJob } from "./run_job.ts";
 export { findRejectsConflict } from "./shared_files.ts";
-export { readStoredJob, type StoredJob } from "./stored_job.ts";
 export { findReplaceConflict } from "./job_outputs.ts";
 export { dismissVanished } from "./vanished_input.ts";
+export { readState, statePathOf } from "./loads/state_file.ts";

@@ -3,7 +3,7 @@ import type { Millis } from "../../base/mod.ts";
 import { timeOfBase } from "../../steps/numbering.ts";
 import type { Mark } from "../../formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
-import { type FileState, isSameState } from "../../formats/files/open_file.ts";
+import type { FileState } from "../../formats/files/open_file.ts";
 
 /** Where a source continues in a file, and how it recognizes the file. */
 export type FilePosition = {
@@ -48,7 +48,6 @@ const FIELDS = z.object({
   open: z.int(),
   detected: z.string(),
   failed: z.int(),
-  end: z.boolean(),
   pending: z.tuple([BASE, z.string()]),
   origin: z.tuple([z.number(), z.number()]),
   more: z.union([z.literal(true), z.string()]),
@@ -157,20 +156,6 @@ export function isUnfinished(position: Uint8Array): boolean {
   return (more ?? pending) !== undefined;
 }
 
-/** Whether all of the file was read with these options, and it has not changed since. */
-export function isReadToEnd(
-  position: Uint8Array,
-  now: FileState,
-  optionsChecksum: number,
-): boolean {
-  const read = decodeFilePosition({ sequence: 0n, position });
-  if (read === undefined || !("mark" in read) || isUnfinished(position)) return false;
-  if (!parsePosition(position).end) return false;
-  // A file that was read right after a change can have had another one with the same times.
-  return read.isSettled && isSameState(read.file, now) && !decodeUnread(position).isReported &&
-    [0, optionsChecksum].includes(read.failedOptions);
-}
-
 /** The position of a file that a pattern has found, and that waits for its turn. */
 export function encodeListed(
   { inode, size, modifiedMs, changedMs }: FileState,
@@ -214,21 +199,6 @@ export function decodeUnread(position: Uint8Array): Unread {
     size: newest.file?.[1] ?? 0,
     isReported: own.reported ?? false,
   };
-}
-
-/**
- * The same place, at the end of the file as it is now. The position of a record cannot say that, since a row can
- * hide in `TRAILING_BYTES`. Undefined if the file has had no record.
- */
-export function markReadToEnd(
-  position: Uint8Array,
-  { file: { inode, size, modifiedMs, changedMs }, isSettled }: FilePosition,
-): Uint8Array | undefined {
-  const json = parseJson(position);
-  if (parsePosition(position).mark === undefined) return undefined;
-  const file = [inode, size, modifiedMs, changedMs];
-  const ended = { ...json as object, file, settled: isSettled || undefined, end: true };
-  return new TextEncoder().encode(JSON.stringify(ended));
 }
 
 /** The same place, with nothing left to read after it. */

@@ -10,7 +10,13 @@ export const READ_AGAIN = {
 } as const;
 
 /** The options that choose files, and do not decide which lines are dead letters. */
-export const CHOICE_OPTIONS: readonly string[] = ["path", "follow", "since", "exclude"];
+export const CHOICE_OPTIONS: readonly string[] = [
+  "path",
+  "follow",
+  "since",
+  "exclude",
+  "loadChecks",
+];
 
 export function checksumOfOptions(options: SourceOptions): number {
   const deciding = Object.entries(options).filter(([name]) => !CHOICE_OPTIONS.includes(name));

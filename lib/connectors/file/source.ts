@@ -4,7 +4,7 @@ import { checkFileDialect, newerFormat } from "../../formats/options/format_opti
 import { checkTyping } from "../../formats/options/typing_options.ts";
 import { readArchives } from "./load/read_archives.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
-import { type SourceEdit } from "../../steps/step.ts";
+import { incrementOf, type SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./load/file_source.ts";
@@ -43,6 +43,10 @@ export const FILE_SOURCE = source({
       return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
     },
   },
+  loads: ({ path, follow, format, unzip }) =>
+    follow || unzip || format === "container" || isStandardInput(String(path))
+      ? undefined
+      : "files",
   forgetsPartitions: true,
   checkLoop: checkFileLoop,
   // The errors of records that 0.2.0 has stored have no checksum.
@@ -52,12 +56,12 @@ export const FILE_SOURCE = source({
     unzip ? "unzip reads an archive once; run the pipeline with once, or unpack it" : undefined,
   create(options, context) {
     const { follow, unzip, format } = options;
-    const { increment } = context.mode.job ?? {};
+    const increment = incrementOf(context);
     if (increment?.kind === "files" && format !== "container") {
       return {
         async run(read) {
           const { readNewFiles } = await import("./load/new_files.ts");
-          await readNewFiles({ ...options, format }, increment.night, context, read);
+          await readNewFiles({ ...options, format }, increment, context, read);
         },
         findGone: () => Promise.resolve(new Set()),
       };

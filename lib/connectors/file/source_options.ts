@@ -1,5 +1,6 @@
 /** The options of the `file` source. */
 import * as z from "zod";
+import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
 import {
   FILE_DIALECT,
   FORMAT_DESCRIPTION,
@@ -61,6 +62,7 @@ export const SOURCE_OPTIONS = z.strictObject({
     since: 7,
     description: "Patterns of [files to leave out](#choosing-files-and-lines), such as `*.gz`",
   }),
+  loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
   unzip: UNZIP,
   ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),

@@ -6,10 +6,11 @@ import {
   type Snapshot,
   type SnapshotColumn,
   type SnapshotTable,
+  type TableRules,
 } from "../../databases/nightly/snapshot.ts";
 import type { SourceOptions } from "../../databases/polling/options.ts";
 import type { Facts } from "../../databases/polling/polled.ts";
-import type { NightRules, StepStatus } from "../../steps/step.ts";
+import type { StepStatus } from "../../steps/step.ts";
 import type { Table } from "./binlog/catalog.ts";
 import { MysqlScanner } from "./binlog/logged_database.ts";
 import { formatOf } from "./binlog/logged_tables.ts";
@@ -42,7 +43,7 @@ const LOCAL_TIMES = `${NOW}, ifnull(convert_tz(${NOW}, '${UTC}', @@global.time_z
 
 export async function openSnapshot(
   options: Options,
-  { timeoutMs }: NightRules,
+  { timeoutMs }: TableRules,
   database: Database,
   { signal, context: { status } }: Run,
   cleanUp: AsyncDisposableStack,

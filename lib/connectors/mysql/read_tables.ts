@@ -15,13 +15,17 @@ import { PermanentError } from "../../steps/step.ts";
 export async function readTables(options: SourceOptions & ZeroDates, run: Run): Promise<void> {
   const { context, signal } = run;
   using database = new Database(options, 1, context);
-  if (context.mode.job?.increment !== undefined) {
-    return await copyTables({
-      open: (rules, cleanUp) => openSnapshot(options, rules, database, run, cleanUp),
-      waitForTransactions: () =>
-        database.use({ signal }, (client) => waitForTransactions(client, context)),
-      toError: unavailable,
-    }, run);
+  if (context.mode.kind === "continuing_job") {
+    return await copyTables(
+      {
+        open: (rules, cleanUp) => openSnapshot(options, rules, database, run, cleanUp),
+        waitForTransactions: () =>
+          database.use({ signal }, (client) => waitForTransactions(client, context)),
+        toError: unavailable,
+      },
+      options,
+      run,
+    );
   }
   if (context.mode.kind === "whole_job") {
     const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);

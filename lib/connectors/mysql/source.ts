@@ -2,7 +2,7 @@ import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { URL_DETAILS } from "./connection/url.ts";
 import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
-import { checkInput } from "../../databases/whole/options.ts";
+import { checkInput, loadsOf } from "../../databases/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
@@ -33,6 +33,7 @@ ${URL_DETAILS}`,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: (written) => whyNotPolled(written) ?? whyNoZeroDates(written),
   input: () => "rereadable",
+  loads: loadsOf,
   create: (options, context) => ({
     run: async (read) =>
       (await import("./read_tables.ts")).readTables(options, { ...read, context }),

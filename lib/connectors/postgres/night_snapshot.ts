@@ -6,12 +6,12 @@ import {
   type Snapshot,
   type SnapshotColumn,
   type SnapshotTable,
+  type TableRules,
 } from "../../databases/nightly/snapshot.ts";
 import type { SourceOptions } from "../../databases/polling/options.ts";
 import type { Relation } from "../../databases/polling/polled.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import { numberRepeated } from "../../databases/whole/statement.ts";
-import type { NightRules } from "../../steps/step.ts";
 import { ENTER_SERVER_ZONE, SERVER_ZONE } from "./connection/server_zone.ts";
 import type { TypedColumn } from "./read/fields.ts";
 import { warnOfPolicies } from "./read/policies.ts";
@@ -55,7 +55,7 @@ const LOCAL_TIMES = "now() at time zone 'UTC', now() at time zone coalesce(nulli
 
 export async function openSnapshot(
   options: SourceOptions,
-  { timeoutMs }: NightRules,
+  { timeoutMs }: TableRules,
   run: Run,
   cleanUp: AsyncDisposableStack,
 ): Promise<Snapshot> {

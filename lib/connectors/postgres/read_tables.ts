@@ -18,17 +18,21 @@ export async function readTables(options: SourceOptions, run: Run): Promise<void
   const { context, signal } = run;
   const connect = (): Database =>
     new Database({ ...options, connections: 1, applicationName: READER_NAME }, context);
-  if (context.mode.job?.increment !== undefined) {
-    return await copyTables({
-      open: (rules, cleanUp) => openSnapshot(options, rules, run, cleanUp),
-      waitForTransactions() {
-        const database = connect();
-        return waitForTransactions(createQuery(database, signal, false), context, signal).finally(
-          () => database.close(),
-        );
+  if (context.mode.kind === "continuing_job") {
+    return await copyTables(
+      {
+        open: (rules, cleanUp) => openSnapshot(options, rules, run, cleanUp),
+        waitForTransactions() {
+          const database = connect();
+          return waitForTransactions(createQuery(database, signal, false), context, signal).finally(
+            () => database.close(),
+          );
+        },
+        toError: unavailable,
       },
-      toError: unavailable,
-    }, run);
+      options,
+      run,
+    );
   }
   if (context.mode.kind === "whole_job") {
     const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);

@@ -1,5 +1,5 @@
 import { source } from "../../steps/define_step.ts";
-import { checkInput } from "../../databases/whole/options.ts";
+import { checkInput, loadsOf } from "../../databases/whole/options.ts";
 import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
 import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
@@ -46,6 +46,7 @@ ${URL_DETAILS}`,
   check: (written) => [...checkOptions(written), ...checkInput(written)],
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
+  loads: loadsOf,
   create: (options, context) => ({
     run: async (read) =>
       (await import("./read_tables.ts")).readTables(options, { ...read, context }),

@@ -1,4 +1,4 @@
-/** Reads the objects of `copy --data-dir`. */
+/** Reads the objects that a list of loads lacks. */
 import { crc32 } from "node:zlib";
 import { FileError } from "../../formats/file_text.ts";
 import { ArchivedError } from "../../formats/loads/archived_files.ts";
@@ -67,13 +67,16 @@ async function listObjects(options: Options, access: Access, status: StepStatus)
   tables.report();
   warnOfHidden(status, hidden);
   const deciding = Object.entries(options).filter(([name]) =>
-    !(name in BUCKET_OPTIONS || name === "match")
+    !(name in BUCKET_OPTIONS || name === "match" || name === "loadChecks")
   );
   const text = `s3://${bucket}/${prefix} has no objects`;
   return {
     files: [...files.values()],
     optionsChecksum: crc32(JSON.stringify(deciding)),
-    onEmpty: () => void status.report({ kind: "warning", code: "input_empty", key: "empty", text }),
+    rejectsFiles: true,
+    onEmpty(hasLoaded) {
+      if (!hasLoaded) status.report({ kind: "warning", code: "input_empty", key: "empty", text });
+    },
     convert: (earlier) => convert(earlier, files),
   };
 }
@@ -99,7 +102,7 @@ function toListed(object: Listed, bucket: string, access: Access): ListedFile {
   };
 }
 
-/** The objects that 0.6.0 has finished are not fetched again, so their entries have the ETag in place of a digest. */
+/** The objects that a position has finished are not fetched again, so their entries have the ETag in place of a digest. */
 function convert(earlier: EarlierProgress, files: ReadonlyMap<Listed, ListedFile>): FileLoad[] {
   const stored = earlier.points.get(0)?.position;
   const position = stored && decodePosition(stored);

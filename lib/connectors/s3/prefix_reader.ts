@@ -9,7 +9,7 @@ import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
 import { noticesFor } from "../../formats/read_options.ts";
 import { PathColumns } from "../../formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
-import { hasTyping, type Typing } from "../../formats/typing/typing.ts";
+import { hasTyping } from "../../formats/typing/typing.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
@@ -79,8 +79,6 @@ export class PrefixReader {
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
-  /** The keys that `#inputs` has seen, if it has left out those that an earlier run of the job has finished. */
-  #surveyed: Set<string> | undefined;
 
   constructor(
     private readonly bucket: Bucket,
@@ -101,7 +99,7 @@ export class PrefixReader {
     } = this;
     if (this.run.context.mode.kind !== "whole_job") this.#readKeys = new ReadKeys(from?.keys);
     await this.#tables.searchAbove(this.bucket, prefix, signal);
-    await this.#findTypes(from);
+    await this.#findTypes();
     let finished = from === undefined ? NOTHING_FINISHED : await this.#resume(from);
     let listed: ListedDigests | undefined;
     let lacksKeys = from !== undefined && from.keys === undefined;
@@ -134,20 +132,14 @@ export class PrefixReader {
     }
   }
 
-  /** Unless a job has kept them, the types come from the finished objects too, so that a restart finds the same. */
-  async #findTypes(from: Position | undefined): Promise<void> {
+  /** The types come from the finished objects too, so that a restart finds the same. */
+  async #findTypes(): Promise<void> {
     const { bucket, options, run: { signal } } = this;
     if (this.#inputs === undefined || options.follow) return;
     const files: InputFile[] = [];
-    const hasEnded = this.#inputs.hasKeptTypes && from !== undefined && from.place === undefined;
-    const isFinished = (it: Listed): boolean =>
-      hasEnded && (it.timeMs <= from.pass.upToMs || from.pass.known.has(digestOf(it)));
-    this.#surveyed = hasEnded ? new Set() : undefined;
     for await (const { objects } of bucket.list(options.prefix, undefined, signal)) {
       for (const object of objects.filter((it) => this.#isWanted(it) || this.#isEmptyData(it))) {
-        if (isFinished(object)) continue;
         files.push(this.#toInputFile(object));
-        this.#surveyed?.add(object.key);
       }
     }
     // Otherwise a wrong key would replace the target with no rows.
@@ -167,15 +159,6 @@ export class PrefixReader {
         if (!(error instanceof ObjectError)) throw error;
       });
     return { name: `s3://${this.options.bucket}/${object.key}`, version: "", use };
-  }
-
-  /** An object that has appeared late, with an old time, gets a first pass of its own. */
-  async #findTyping(object: Listed): Promise<Typing | undefined> {
-    const file = this.#toInputFile(object);
-    if (this.#surveyed?.has(object.key) !== false) return this.#inputs?.typingOf(file.name);
-    const inputs = new InputTables(this.options, this.run.context);
-    await inputs.survey([file], this.run.signal);
-    return inputs.typingOf(file.name);
   }
 
   /** Ends the pass that was interrupted. */
@@ -278,7 +261,7 @@ export class PrefixReader {
     const keys = this.#keysToStore();
     let failure: string | undefined;
     try {
-      const typing = await this.#findTyping(object);
+      const typing = this.#inputs?.typingOf(this.#toInputFile(object).name);
       const notices = noticesFor(status, name);
       const options = { ...this.options, follow: false, name: object.key, typing, notices };
       const reader = await openReader(

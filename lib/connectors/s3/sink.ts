@@ -128,6 +128,14 @@ control character or a leading dot. Slashes that are written in the expression m
   target: {
     rules: { value: FILE_NAME },
     ...wholeTarget("object", "object"),
+    toReplace({ prefix, ...written }) {
+      const { format = "jsonl", delimiter, compression } = written;
+      const [, packed] = Object.entries(COMPRESSIONS).find(([name]) => name === compression) ?? [];
+      const ending = `.${delimiter === "tab" ? "tsv" : format}${
+        format === "parquet" ? "" : packed?.extension ?? ""
+      }`;
+      return { ...written, object: String(prefix).replace(/\/?$/, ending), replace: true };
+    },
     logsChanges: (config) => logsChanges(config, config.get("format")),
   },
   create(options, context) {

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import * as z from "zod";
+import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
 import { groupDigits } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";
@@ -15,7 +16,7 @@ import { duration } from "../../steps/options/schema.ts";
 import { BUCKET_OPTIONS, checkAccess, checkPrefix, PREFIX_ITSELF, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
-import { endsWithInput, PermanentError } from "../../steps/step.ts";
+import { endsWithInput, incrementOf, PermanentError } from "../../steps/step.ts";
 import { checkBucketLoop } from "./loop.ts";
 import { S3_LIMITS } from "./limits.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -33,6 +34,7 @@ const OPTIONS = z.strictObject({
   interval: duration().prefault("10s").meta({
     description: "Time between two listings, with `follow`",
   }),
+  loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
   ...CONNECTION,
   ...formatOptions({}),
@@ -107,13 +109,14 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   ],
   input: () => "rereadable",
   exactlyOnce: { since: () => 5 },
+  loads: () => "files",
   checkLoop: checkBucketLoop,
   create: (options, context) => ({
     async run(read) {
-      const { increment } = context.mode.job ?? {};
+      const increment = incrementOf(context);
       if (increment?.kind === "files") {
         const { readNewObjects } = await import("./new_objects.ts");
-        return await readNewObjects(options, increment.night, context, read);
+        return await readNewObjects(options, increment, context, read);
       }
       const { from, signal, progress } = read;
       const { bucket: name, prefix, follow, interval } = options;

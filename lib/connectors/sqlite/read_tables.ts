@@ -1,8 +1,5 @@
-import { checkPolled } from "../../databases/polling/options.ts";
-import { Reader } from "../../databases/polling/reader.ts";
 import { readWhole } from "../../databases/whole/read_whole.ts";
 import { NEEDS_JOB, unavailable } from "./errors.ts";
-import { SqlitePolled } from "./polled.ts";
 import { openSourceFile } from "./source_file.ts";
 import { copyTables } from "../../databases/nightly/copy_tables.ts";
 import { openSnapshot } from "./night_snapshot.ts";
@@ -18,35 +15,24 @@ type Options = WholeOptions & {
 };
 
 export async function readTables(options: Options, run: Run): Promise<void> {
-  const { kind, job } = run.context.mode;
-  if (job?.increment !== undefined) {
-    return await copyTables({
-      open: (_, cleanUp) => openSnapshot(options, run, cleanUp),
-      async waitForTransactions(hasTies) {
-        using file = await openSourceFile(options.path, run);
-        if (hasTies) await waitForWriter(file, run);
+  const { kind } = run.context.mode;
+  if (kind === "continuing_job") {
+    return await copyTables(
+      {
+        open: (_, cleanUp) => openSnapshot(options, run, cleanUp),
+        async waitForTransactions(hasTies) {
+          using file = await openSourceFile(options.path, run);
+          if (hasTies) await waitForWriter(file, run);
+        },
+        toError,
       },
-      toError,
-    }, run);
+      options,
+      run,
+    );
   }
-  if (kind === "continuing_job") return await readNewRows(options, run);
   if (kind !== "whole_job") throw new PermanentError(NEEDS_JOB);
   const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
   await readWhole({ open, toError }, run);
-}
-
-async function readNewRows(given: Options, run: Run): Promise<void> {
-  // A job does not wait for more rows. `follow` only leaves those with a time in the future to a later run.
-  const options = { ...given, cursor: given.cursor ?? [], follow: true, interval: 0 };
-  checkPolled(options);
-  try {
-    using file = await openSourceFile(options.path, run);
-    const polled = await SqlitePolled.open(options, file, run);
-    await new Reader(options, polled, run.context, run).poll();
-    file.checkUnchanged();
-  } catch (error) {
-    throw run.signal.aborted ? error : toError(error);
-  }
 }
 
 function toError(error: unknown): PermanentError {

@@ -3,6 +3,7 @@ import { isMap } from "../../steps/options/schema.ts";
 import {
   checkInput,
   hasOneInput,
+  loadsOf,
   NEEDS_ONE_INPUT,
   QUERY_OPTION,
   TABLES_OPTIONS,
@@ -58,6 +59,7 @@ In a column that the sink has created, long numbers are decimals again, and obje
   check: checkInput,
   whyJobOnly: () => NEEDS_JOB,
   input: () => "rereadable",
+  loads: loadsOf,
   create: (options, context) => ({
     run: async (read) =>
       (await import("./read_tables.ts")).readTables(options, { ...read, context }),

@@ -1,22 +1,32 @@
 /** Copies what is new in the tables of a database, from one snapshot. A table that fails does not stop the others. */
+import type { WholeOptions } from "../whole/options.ts";
 import { type Advice, adviceOf } from "../../steps/advice.ts";
 import type { ProblemCode, Warning } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
+  incrementOf,
   PermanentError,
+  type Push,
   type TableIncrement,
-  type TableJob,
+  type TableOutcome,
+  type TableStart,
 } from "../../steps/step.ts";
 import { CatalogChanged, type Run } from "../changes/ports.ts";
 import { type Cursor, decodePosition } from "../polling/cursor.ts";
 import { tickOf } from "../polling/reader.ts";
 import { countRows, CursorQueries } from "./cursor_queries.ts";
-import { type NightDatabase, type Snapshot, type SnapshotTable, subjectOf } from "./snapshot.ts";
+import {
+  type NightDatabase,
+  type Snapshot,
+  type SnapshotTable,
+  subjectOf,
+  type TableRules,
+} from "./snapshot.ts";
 import { type Change, findChange, relationOf, type TableFacts } from "./table_change.ts";
 import { TableRows } from "./table_rows.ts";
-import { chooseMethod, findColumns, hasName, type Method } from "./table_rules.ts";
+import { chooseMethod, findColumns, hasName, keyOf, type Method } from "./table_rules.ts";
 import { cursorTask, replayTask, type TableTask, wholeTask } from "./table_tasks.ts";
 
 /** `change` is set for a table with a cursor that needs a job. */
@@ -36,18 +46,29 @@ type Prepared = Surveyed & {
 const ONLY_ID = loadIdOf("table", "");
 const DAY_MS = 86_400_000;
 
-/** Runs the source of a job of `copy --data-dir`. After a lost connection, it is run again for the remaining tables. */
-export async function copyTables(database: NightDatabase, run: Run): Promise<void> {
-  const { mode: { job }, pipelineId, stageId } = run.context;
-  if (job?.increment?.kind === "table") {
-    await job.declare?.(pipelineId, stageId, { tables: [job.increment.input] });
-    await job.waitForStart?.();
-    await job.increment.read(run);
-  } else if (job?.increment?.kind === "tables") {
-    await new TablesCopy(database, job.increment.night, run).copy().catch((error: unknown) => {
-      throw run.signal.aborted ? error : database.toError(error);
-    });
+/** Runs a source that has a list of loads. After a lost connection, it is run again for the remaining tables. */
+export async function copyTables(
+  database: NightDatabase,
+  options: WholeOptions,
+  run: Run,
+): Promise<void> {
+  const { tables, cursor = [], cursors = [], key = [], overlap = 0 } = options;
+  const night = incrementOf(run.context) as TableIncrement;
+  const rules: TableRules = {
+    ...night.rules,
+    hasSeveralTables: tables !== undefined,
+    cursors: [...cursor.length > 0 ? [{ columns: cursor }] : [], ...cursors],
+    otherKey: key,
+    overlapMs: overlap,
+    timeoutMs: night.timeoutMs,
+    advice: adviceOf(run.context.mode),
+  };
+  if (overlap > 0 && !rules.updates) {
+    throw new PermanentError("overlap would write rows twice; give each sink a key, or remove it");
   }
+  await new TablesCopy(database, night, rules, run).copy().catch((error: unknown) => {
+    throw run.signal.aborted ? error : database.toError(error);
+  });
 }
 
 class TablesCopy {
@@ -59,6 +80,7 @@ class TablesCopy {
   constructor(
     private readonly database: NightDatabase,
     private readonly night: TableIncrement,
+    private readonly rules: TableRules,
     private readonly run: Run,
   ) {
     this.#ended = run.context.keep("ended tables", () => new Set());
@@ -72,7 +94,7 @@ class TablesCopy {
     this.#loads = new Map(loads.map((load) => [load.id, load]));
     this.#targets = await night.findChangedTargets();
     await using cleanUp = new AsyncDisposableStack();
-    const first = await database.open(night.rules, cleanUp);
+    const first = await database.open(this.rules, cleanUp);
     const surveyed = await this.#survey(first);
     const moving = surveyed.flatMap(({ change }) =>
       change?.newest ? { ...change, newest: change.newest } : []
@@ -89,7 +111,7 @@ class TablesCopy {
     );
     await database.waitForTransactions(moving.some(({ newest }) => newest.length > 1));
     await using later = new AsyncDisposableStack();
-    const second = await database.open(night.rules, later);
+    const second = await database.open(this.rules, later);
     await this.#load(second, await this.#survey(second), safe);
   }
 
@@ -117,7 +139,7 @@ class TablesCopy {
           table,
           method.cursor,
           order,
-          night.rules.overlapMs,
+          this.rules.overlapMs,
         );
         const known = {
           table,
@@ -125,10 +147,10 @@ class TablesCopy {
           queries,
           facts: facts[i]!,
           earlier,
-          target: this.#targets.get(target),
+          target: this.#targets.get(this.#idOf(table)),
           targetColumns,
         };
-        const change = await findChange(known, night.rules, context);
+        const change = await findChange(known, this.rules, context);
         if (change !== undefined) changes.set(table, { change: { ...change, known } });
       });
     }
@@ -139,7 +161,7 @@ class TablesCopy {
   }
 
   #chooseMethods({ tables, skipped }: Snapshot): Surveyed[] {
-    const { night, night: { rules } } = this;
+    const { rules } = this;
     if (rules.hasSeveralTables) this.#checkSelection({ tables, skipped });
     const byTarget = Map.groupBy(tables, (it) => this.#nameOf(it).toLowerCase());
     return tables.filter((table) => !this.#ended.has(this.#idOf(table))).flatMap((table) => {
@@ -148,11 +170,12 @@ class TablesCopy {
         ?.name;
       try {
         if (twin === undefined || earlier !== undefined) {
-          return { table, method: chooseMethod(table, night.rules, earlier) };
+          return { table, method: chooseMethod(table, this.rules, earlier) };
         }
         throw new PermanentError(
           `${table.name?.schema}.${table.name?.name} would share its target with ${twin.schema}.${twin.name}; ` +
-            "leave one out, or add --into '${record.metadata.schema}_${record.metadata.table}'",
+            `leave one out, or set ${rules.advice.options.into} to ` +
+            "'${record.metadata.schema}_${record.metadata.table}'",
         );
       } catch (error) {
         this.#fail(table, [this.#describe(error)]);
@@ -171,11 +194,11 @@ class TablesCopy {
       night.addResult({ name, action: "failed" });
     }
     if (skipped.length > 0) return;
-    for (const { table: name, columns } of night.rules.cursors) {
+    for (const { table: name, columns } of this.rules.cursors) {
       if (tables.some((it) => name === undefined ? findColumns(it, columns) : hasName(it, name))) {
         continue;
       }
-      const text = `--cursor: no table of this copy has the ${
+      const text = `${this.rules.advice.options.cursor}: no table of this copy has the ${
         name === undefined ? `column ${columns}` : `name ${name}`
       }`;
       if (this.#loads.size === 0) throw new PermanentError(`${text}; correct it`);
@@ -219,7 +242,25 @@ class TablesCopy {
       });
     }
     snapshot.release?.();
-    for (const it of prepared) await this.#runTask(snapshot, it, it === prepared.at(-1));
+    while (prepared.length > 0) {
+      const outcomes = await night.startTables(prepared.map((it) => this.#startOf(it)));
+      const started = prepared.splice(0, outcomes.length);
+      let readCount = 0;
+      try {
+        for (const it of started) {
+          const isLast = prepared.length === 0 && it === started.at(-1);
+          await this.#read(snapshot, it, outcomes[readCount++]!, isLast);
+        }
+      } finally {
+        this.run.signal.throwIfAborted();
+        await night.endTables();
+        for (const [i, it] of started.slice(0, readCount).entries()) {
+          const canUpdate = this.rules.updates && it.table.key.length > 0;
+          if (outcomes[i]?.isReferred && canUpdate) prepared.unshift(asUpdate(it));
+          else await this.#end(it, outcomes[i]!);
+        }
+      }
+    }
   }
 
   async #planTask(
@@ -240,49 +281,51 @@ class TablesCopy {
     return change && await cursorTask(change.known, change, safe, entry);
   }
 
-  async #runTask(
+  #startOf({ table, method, task: { load }, rows: { input } }: Prepared): TableStart {
+    const replaces = method.kind === "replace";
+    const shape = replaces ? input.shape : { ...input.shape, key: keyOf(table, this.rules) };
+    return { load, input: { ...input, shape }, replaces };
+  }
+
+  /** Throws only if the snapshot is lost, or the job has ended. */
+  async #read(
     snapshot: Snapshot,
-    prepared: Prepared,
+    { table, task, rows }: Prepared,
+    { errors }: TableOutcome,
     isLast: boolean,
   ): Promise<void> {
-    const { night, run: { context, signal } } = this;
-    const { table, method, task, task: { load, action }, rows, count } = prepared;
-    let hasReadFailed = false;
-    const read: TableJob["read"] = (own, addPart) =>
-      task.push(rows, { id: load.id, push: own.push, addPart }).catch((error: unknown) => {
-        if (own.signal.aborted) throw error;
-        hasReadFailed = true;
-        throw new PermanentError(this.#describe(error));
-      });
-    await table.enter?.();
-    const job = {
-      load,
-      input: rows.input,
-      key: method.key,
-      replaces: method.kind === "replace",
-      read,
+    const { night: { addPart }, run } = this;
+    if (errors.length > 0 || run.context.mode.job?.isDryRun) return;
+    const push: Push = async (records) => {
+      await run.push(records);
+      if (errors.length > 0) throw new PermanentError("a sink has failed");
     };
-    const { errors: jobErrors, isReferred, ...counts } = await night.runTable(job, signal);
-    if (isReferred && table.key.length > 0) {
-      return await this.#runTask(snapshot, asUpdate(prepared), isLast);
+    try {
+      await table.enter?.();
+      await task.push(rows, { id: task.load.id, push, addPart });
+    } catch (error) {
+      run.signal.throwIfAborted();
+      if (errors.length === 0) errors.push(this.#describe(error));
     }
-    for (const text of jobErrors.length === 0 ? task.notes : []) {
-      context.status.report({ kind: "note", text });
-    }
-    if (!isLast) await rows.skipRest();
-    if (hasReadFailed) await snapshot.reset();
-    const errors = [...jobErrors];
+    if (isLast) return;
+    await rows.skipRest();
+    await snapshot.reset();
+  }
+
+  async #end(
+    { table, task, count }: Prepared,
+    { errors, rows, dead }: TableOutcome,
+  ): Promise<void> {
+    const { load: { id, name }, action, notes } = task;
     if (errors.length === 0) {
+      for (const text of notes) this.run.context.status.report({ kind: "note", text });
       await Promise.try(() => task.onEnded?.()).catch((error) =>
         errors.push(this.#describe(error))
       );
     }
-    if (errors.length > 0) this.#fail(table, errors, counts);
-    else {
-      this.#ended.add(load.id);
-      night.addResult({ name: load.name, action, ...counts, rows: count ?? counts.rows });
-    }
-    if (!isLast && !hasReadFailed) await snapshot.reset();
+    if (errors.length > 0) return this.#fail(table, errors, { rows, dead });
+    this.#ended.add(id);
+    this.night.addResult({ name, action, rows: count ?? rows, dead });
   }
 
   /** An error is that of the table if the snapshot survives it. */
@@ -316,14 +359,14 @@ class TablesCopy {
   }
 
   #idOf({ name }: SnapshotTable): string {
-    return this.night.rules.hasSeveralTables
+    return this.rules.hasSeveralTables
       ? loadIdOf("table", JSON.stringify([name?.schema, name?.name]))
       : ONLY_ID;
   }
 
   #nameOf({ name }: SnapshotTable): string {
     if (name === undefined) return "query";
-    return this.night.rules.namesSchemas ? `${name.schema}.${name.name}` : name.name;
+    return this.rules.namesSchemas ? `${name.schema}.${name.name}` : name.name;
   }
 }
 

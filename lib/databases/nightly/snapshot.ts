@@ -1,14 +1,27 @@
 /** What a database gives `copy --data-dir`. */
-import type { NightRules } from "../../steps/step.ts";
+import type { Advice } from "../../steps/advice.ts";
+import type { LoadRules } from "../../steps/step.ts";
+import type { TableCursor } from "../whole/options.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
 import type { TableName } from "../changes/selection.ts";
 import type { Cursor } from "../polling/cursor.ts";
 import type { Facts, Relation } from "../polling/polled.ts";
 
+/** What the options of a source, and the rest of its pipeline, say about its tables. */
+export type TableRules = LoadRules & {
+  readonly hasSeveralTables: boolean;
+  readonly cursors: readonly TableCursor[];
+  /** The key of a table that has no primary key. */
+  readonly otherKey: readonly string[];
+  readonly overlapMs: number;
+  readonly timeoutMs: number;
+  readonly advice: Advice;
+};
+
 export interface NightDatabase {
   /** Takes a new snapshot. */
-  open(rules: NightRules, cleanUp: AsyncDisposableStack): Promise<Snapshot>;
+  open(rules: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot>;
   /** Waits for the transactions that can add rows before the visible ones. `hasTies`: a cursor has several columns. */
   waitForTransactions(hasTies: boolean): Promise<void>;
   toError(error: unknown): Error;

@@ -1,6 +1,6 @@
 /** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
 import type { ProblemCode } from "../../base/mod.ts";
-import { type NightRules, PermanentError, type StepContext } from "../../steps/step.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { warnByCatalog, warnOfReuse, withCodes } from "../polling/cursor_warnings.ts";
 import { CursorWatch } from "../polling/cursor_watch.ts";
 import type { Facts, ReadOptions, Relation } from "../polling/polled.ts";
@@ -16,7 +16,7 @@ import {
   type RowRange,
 } from "./change_rules.ts";
 import type { CursorQueries } from "./cursor_queries.ts";
-import { type SnapshotTable, subjectOf } from "./snapshot.ts";
+import { type SnapshotTable, subjectOf, type TableRules } from "./snapshot.ts";
 import { isCoarse, isTime, subtract } from "./table_rules.ts";
 
 export type TableFacts = KnownTable & {
@@ -34,7 +34,7 @@ export type Change = RowRange & {
 /** Returns undefined if there is nothing to do. Throws PermanentError. */
 export async function findChange(
   known: TableFacts,
-  rules: NightRules,
+  rules: TableRules,
   context: StepContext,
 ): Promise<Change | undefined> {
   const { method: { key, given }, table } = known;
@@ -64,7 +64,7 @@ export async function findChange(
 
 async function findWithKey(
   known: TableFacts,
-  rules: NightRules,
+  rules: TableRules,
   context: StepContext,
 ): Promise<Change | undefined> {
   const { table, queries } = known;

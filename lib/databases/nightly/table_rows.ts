@@ -1,7 +1,6 @@
 /** Pushes the rows of a table as parts of its load. */
 import { hash } from "node:crypto";
-import { NO_BYTES } from "../../base/mod.ts";
-import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
+import type { SourceRecords } from "../../model/record/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import type { AddPart, InputTable, LoadPart, Push } from "../../steps/step.ts";
 import { RecentPages } from "../changes/line_batch.ts";
@@ -91,17 +90,8 @@ export async function pushPart(
   { id, push, addPart }: Output,
   onSettled: LoadPart<TableLoad>["onSettled"] = (load) => load,
 ): Promise<void> {
-  const base = addPart({
-    id,
-    count: records.length,
-    onSettled,
-    stampOf: (_, payload) => stampOf(payload),
-  });
-  await push(
-    records instanceof SourceBatch
-      ? new SourceBatch({ ...records.parts, base, positionAt: () => NO_BYTES })
-      : records.map((it, i) => ({ ...it, sequence: base + BigInt(i + 1), position: NO_BYTES })),
-  );
+  const count = records.length;
+  await push(addPart({ id, count, onSettled, stampOf: (_, payload) => stampOf(payload) }, records));
 }
 
 /** Identifies a version of a row. It survives a tool that formats the file of dead letters. */

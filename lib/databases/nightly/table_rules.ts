@@ -2,12 +2,12 @@
 import type { Millis } from "../../base/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import { inAnyCase } from "../../steps/names.ts";
-import { type NightRules, PermanentError } from "../../steps/step.ts";
-import type { SnapshotColumn, SnapshotTable } from "./snapshot.ts";
+import { PermanentError } from "../../steps/step.ts";
+import type { SnapshotColumn, SnapshotTable, TableRules } from "./snapshot.ts";
 
 type Table = Pick<SnapshotTable, "name" | "columns" | "key">;
 
-/** `key` is empty if the target is a file. */
+/** `key` is empty unless all sinks update rows. */
 export type Method =
   | {
     readonly kind: "cursor";
@@ -47,62 +47,60 @@ export function findColumns(
 /** Throws PermanentError. */
 export function chooseMethod(
   table: Table,
-  rules: NightRules,
+  rules: TableRules,
   earlier: TableLoad | undefined,
 ): Method {
+  const { updates, checks, hasSeveralTables, canReplace, advice: { options } } = rules;
   const given = chooseCursor(table, rules);
-  const key = chooseKey(table, rules);
-  if (given !== undefined && (key.length > 0 || !rules.isDatabase)) {
-    const cursor = [...new Set([...given, ...findColumns(table, [...key, ...table.key]) ?? []])];
-    return { kind: "cursor", key, given, cursor };
-  }
-  if (!rules.hasSeveralTables) {
+  const own = keyOf(table, rules);
+  const key = !updates ? [] : rules.key.length > 0 ? rules.key : own;
+  const needsKey = updates && (hasSeveralTables || checks !== "warn");
+  if (given !== undefined && (key.length > 0 || !needsKey)) {
+    const cursor = [...new Set([...given, ...findColumns(table, own) ?? []])];
+    if (cursor.length > 0) return { kind: "cursor", key, given, cursor };
     throw new PermanentError(
-      "there is no primary key; add --key COLUMNS, so that a row which has changed or is read " +
+      `there is no primary key; set ${options.cursor}, or run without --data-dir`,
+    );
+  }
+  if (!hasSeveralTables) {
+    throw new PermanentError(
+      `there is no primary key; add ${options.key}, so that a row which has changed or is read ` +
         "again is not written twice",
     );
   }
   const reason = given === undefined ? "it has no cursor" : "it has no primary key";
   // The target can have rows that the source has deleted since.
-  const keepsRows = rules.hasAppend || Boolean(earlier?.cursor.length);
-  if (!keepsRows) return { kind: "replace", key: [], reason };
+  const keepsRows = checks === "none" || Boolean(earlier?.cursor.length);
+  if (canReplace && !keepsRows) return { kind: "replace", key: [], reason };
   if (key.length > 0) return { kind: "update", key, reason };
-  const remedy = rules.hasAppend ? "remove --append" : "add --from-start";
+  const restart = checks === "none" ? `remove ${options.append}` : "add --from-start";
+  const remedy = canReplace
+    ? restart
+    : "give it a table or file of its own in each sink, without dedupe";
   throw new PermanentError(
-    `${reason}; to replace its target, ${remedy}; or leave it out with --exclude`,
+    `${reason}; to replace its target, ${remedy}; or leave it out with ${options.exclude}`,
   );
+}
+
+/** Returns the columns that identify a row in the source. */
+export function keyOf(table: Table, { otherKey }: TableRules): readonly string[] {
+  if (table.key.length > 0) return table.key;
+  return findColumns(table, otherKey)?.map(({ name }) => name) ?? [];
 }
 
 function chooseCursor(
   table: Table,
-  { cursors, hasSeveralTables }: NightRules,
+  { cursors, hasSeveralTables, advice }: TableRules,
 ): SnapshotColumn[] | undefined {
   const named = cursors.filter((it) => !hasSeveralTables || hasName(table, it.table ?? ""));
-  if (named.length > 0) {
-    return requireColumns(
-      table,
-      named.flatMap(({ columns }) => columns),
-      "--cursor",
-    );
+  if (named.length === 0 && hasSeveralTables) {
+    return cursors.filter((it) => it.table === undefined)
+      .map(({ columns }) => findColumns(table, columns)).find((it) => it !== undefined);
   }
-  return cursors.filter((it) => it.table === undefined)
-    .map(({ columns }) => findColumns(table, columns)).find((it) => it !== undefined);
-}
-
-function chooseKey(
-  table: Table,
-  { key, isDatabase, hasSeveralTables }: NightRules,
-): readonly string[] {
-  if (!isDatabase) return [];
-  if (key.length === 0 || (hasSeveralTables && table.key.length > 0)) return table.key;
-  const columns = hasSeveralTables ? findColumns(table, key) : requireColumns(table, key, "--key");
-  return columns?.map(({ name }) => name) ?? [];
-}
-
-function requireColumns(table: Table, names: readonly string[], flag: string): SnapshotColumn[] {
+  const names = named.flatMap(({ columns }) => columns);
   const missing = names.find((name) => findColumns(table, [name]) === undefined);
-  if (missing === undefined) return findColumns(table, names) ?? [];
-  throw new PermanentError(`there is no column "${missing}"; correct ${flag}`);
+  if (missing === undefined) return findColumns(table, names);
+  throw new PermanentError(`there is no column "${missing}"; correct ${advice.options.cursor}`);
 }
 
 export function compareColumns(

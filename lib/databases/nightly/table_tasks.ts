@@ -31,6 +31,8 @@ export async function cursorTask(
   entry: TableLoad,
 ): Promise<TableTask> {
   const hasKey = key.length > 0;
+  const isUnique = table.key.length > 0 ||
+    (hasKey && findColumns(table, key)?.every((it) => cursor.includes(it)) === true);
   const end = safe ?? last;
   const start = hasDoubt && last !== undefined ? queries.sinceDoubt(last) : queries.after(last);
   const ordered = end &&
@@ -56,7 +58,7 @@ export async function cursorTask(
     },
     scans: [ordered ?? [], rest ?? []].flat(),
     async push(rows, output) {
-      if (ordered) await rows.push(ordered, { isUnique: hasKey || table.key.length > 0 }, output);
+      if (ordered) await rows.push(ordered, { isUnique }, output);
       if (rest) await rows.push(rest, undefined, output);
       output.addPart({
         id: output.id,

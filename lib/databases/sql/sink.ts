@@ -1,4 +1,5 @@
 /** The sink for every SQL database. */
+import { isPartOfSourceName } from "../../steps/options/job_target.ts";
 import { LayoutMatcher, type RecordList } from "../../model/record/mod.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
@@ -8,6 +9,7 @@ import {
   DONE,
   type LoadPlan,
   type LoadTable,
+  loadWritesOf,
   PermanentError,
   type SinkContext,
   type Step,
@@ -70,7 +72,7 @@ export class SqlSink<C extends Column> implements Step {
         await job?.planReplay(Array.from(records, (it) => it.metadata), signal);
       }
       const options = this.#plannedOptions;
-      if (options.exactlyOnce && progress === undefined) {
+      if (options.exactlyOnce && context.memory === undefined) {
         throw new PermanentError("exactlyOnce is for the sink of a pipeline");
       }
       await progress?.prepare(connection, signal);
@@ -115,7 +117,7 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
-    if (this.context.mode.job?.increment?.kind !== "table") return;
+    if (loadWritesOf(this.context)?.kind !== "tables") return;
     for (const table of tables) await this.#target.job?.addColumns(table, signal);
   }
 
@@ -188,6 +190,9 @@ export class SqlSink<C extends Column> implements Step {
     const { options, context } = this;
     // Its progress counts as committed after each write.
     const transactions = options.exactlyOnce ? [] : found.transactions;
+    // The error of its target then fails the table, and makes no dead letters.
+    const isOneTable = loadWritesOf(context)?.kind === "tables" &&
+      options.table.expressions.every(isPartOfSourceName);
     let last: readonly Row[] = [];
     using search = new RefusalSearch({
       write: (rows) => this.#write(rows, signal),
@@ -197,9 +202,7 @@ export class SqlSink<C extends Column> implements Step {
       try {
         return await writeTransactions(found.results, transactions, {
           maxItems: Math.max(1, Math.min(maxRowsOf(found), Math.floor(this.#maxRows))),
-          targets: context.mode.job?.increment?.kind === "table"
-            ? undefined
-            : targetsOf(options, found),
+          targets: isOneTable ? undefined : targetsOf(options, found),
           isStopping: context.isStopping,
           write: (part) => search.write(last = part.map((i) => found.rows[i] as Row)),
           writeNothing: () => rehearse(this.#target, last, signal),

@@ -2,6 +2,7 @@
 import { adviceOf } from "../../steps/advice.ts";
 import {
   type LoadWrites,
+  loadWritesOf,
   PermanentError,
   type SinkContext,
   StepUnavailableError,
@@ -26,13 +27,13 @@ export class RollBack extends Error {}
 
 export class SqlTarget<C extends Column> {
   readonly tables: Tables<C>;
-  readonly progress: Progress<C> | undefined;
   readonly source: SourceAccess;
   readonly job: JobTables<C> | undefined;
   readonly connection: Connection<C>;
   readonly names: TableNames<C>;
   /** All writes go through it. */
   readonly writer: Pick<Connection<C>, "transaction">;
+  readonly #progress: Progress<C> | undefined;
   readonly #impossibleWidenings = new Set<string>();
 
   constructor(
@@ -50,13 +51,18 @@ export class SqlTarget<C extends Column> {
     this.names = new TableNames(this);
     // A replica only reads.
     if (!options.exactlyOnce || memory === undefined) return;
-    this.progress = keep("progress", () => new Progress(dialect, options, context, memory));
+    this.#progress = keep("progress", () => new Progress(dialect, options, context, memory));
+  }
+
+  /** Set if `exactlyOnce` applies. */
+  get progress(): Progress<C> | undefined {
+    return loadWritesOf(this.context)?.keepsNumbers === false ? undefined : this.#progress;
   }
 
   /** Set if each transaction also writes to the list of loads. */
   get loads(): LoadWrites | undefined {
-    const writes = this.context.mode.job?.increment?.writes;
-    return writes?.isInTarget ? writes : undefined;
+    const writes = loadWritesOf(this.context);
+    return writes?.isInTarget && !this.options.replace ? writes : undefined;
   }
 
   /** Runs a transaction that writes `count` rows, and reports a commit with an unknown outcome. */
@@ -82,9 +88,9 @@ export class SqlTarget<C extends Column> {
   }
 
   #reportUnanswered(count: number): void {
-    const { options: { key, deletes, exactlyOnce }, context: { status } } = this;
+    const { options: { key, deletes }, context: { status } } = this;
     // With these options, a repeat adds no row.
-    if (key.length > 0 || deletes || exactlyOnce || this.loads) return;
+    if (key.length > 0 || deletes || this.progress || this.loads) return;
     if (this.job === undefined) return void status.report({ kind: "unanswered" });
     const text = `a commit got no answer, so ${count} rows can be written twice; ` +
       "to rule that out, run the job again with replace or key";
@@ -132,10 +138,9 @@ export class SqlTarget<C extends Column> {
         throw isKnown ? error : this.dialect.toTableError(error);
       },
     );
-    const { exactlyOnce, key } = this.options;
-    const user = exactlyOnce
+    const user = this.progress
       ? "exactlyOnce"
-      : this.loads && key.length === 0 && "a copy without a key";
+      : this.loads && this.options.exactlyOnce && "a copy without a key";
     for (const [name, { table: { lacksTransactions } }] of user ? tables : []) {
       if (!lacksTransactions) continue;
       throw new PermanentError(

@@ -1,14 +1,26 @@
 /** The options that say what a source reads of a database. */
 import * as z from "zod";
+import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
+import { duration, keyNames } from "../../steps/options/schema.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";
 
+export type TableCursor = {
+  readonly table?: string | undefined;
+  readonly columns: readonly string[];
+};
+
 export type WholeOptions = Selection & {
+  readonly cursor?: readonly string[] | undefined;
+  readonly cursors?: readonly TableCursor[] | undefined;
+  readonly key?: readonly string[] | undefined;
+  readonly overlap?: number | undefined;
   readonly table?: string | undefined;
   readonly query?: string | undefined;
 };
 
 export const WHOLE_SINCE = 5;
+const CURSORS_SINCE = 8;
 export const JOB_ONLY = "only `once` without --data-dir";
 
 export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
@@ -18,6 +30,10 @@ export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).option
 export const TABLES_OPTIONS: {
   readonly tables: z.ZodOptional<z.ZodArray<z.ZodString>>;
   readonly exclude: typeof EXCLUDE_OPTION;
+  readonly cursors: z.ZodOptional<z.ZodType<readonly TableCursor[]>>;
+  readonly key: ReturnType<typeof keyNames>;
+  readonly overlap: z.ZodOptional<ReturnType<typeof duration>>;
+  readonly loadChecks: typeof LOAD_CHECKS_OPTION;
 } = {
   tables: z.array(z.string().min(1)).min(1).optional().meta({
     since: WHOLE_SINCE,
@@ -25,6 +41,25 @@ export const TABLES_OPTIONS: {
       'For a job: names such as `orders`, or patterns such as `order*`; `["*"]` is all tables',
   }),
   exclude: EXCLUDE_OPTION,
+  cursors: z.array(z.strictObject({
+    table: z.string().min(1).optional().meta({
+      description: "Its name; by default each table that has the columns",
+    }),
+    columns: z.array(z.string().min(1)).min(1).meta({ description: "As `cursor`" }),
+  })).optional().meta({
+    since: CURSORS_SINCE,
+    description:
+      "For `tables` with `--data-dir`: [their cursors](../nightly-reference.md#tables), after `cursor`",
+  }),
+  key: keyNames(z.string().min(1)).meta({
+    since: CURSORS_SINCE,
+    description: "For `tables` with `--data-dir`: the key of those that have no primary key",
+  }),
+  overlap: duration().optional().meta({
+    since: CURSORS_SINCE,
+    description: "Time before the last cursor that is read again, if all sinks have a key",
+  }),
+  loadChecks: LOAD_CHECKS_OPTION,
 };
 
 export const NEEDS_ONE_INPUT = "needs either table, query or tables";
@@ -33,18 +68,18 @@ export function hasOneInput({ table, query, tables }: Written): boolean {
   return [table, query, tables].filter((it) => it !== undefined).length === 1;
 }
 
+/** For the capability `loads`. */
+export function loadsOf({ tables }: Written): "table" | "tables" {
+  return tables === undefined ? "table" : "tables";
+}
+
 /** For `check`. The schema skips its own rules if an option is a reference. */
 export function checkInput(written: Written): Finding[] {
-  const { tables, exclude, cursor } = written;
   const refuse = (path: string, message: string): Finding[] => [
     { severity: "error", path, message },
   ];
   if (!hasOneInput(written)) return refuse("table", `the source ${NEEDS_ONE_INPUT}`);
-  if (tables === undefined && exclude !== undefined) {
-    return refuse("exclude", "applies only to tables; remove it");
-  }
-  if (tables !== undefined && cursor !== undefined) {
-    return refuse("cursor", "applies only to a table or query; remove it");
-  }
-  return [];
+  const misplaced = ["exclude", "cursors", "key"].find((name) => written[name] !== undefined);
+  if (written.tables !== undefined || misplaced === undefined) return [];
+  return refuse(misplaced, "applies only to tables; remove it");
 }

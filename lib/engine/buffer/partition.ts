@@ -36,6 +36,8 @@ export class Partition {
   stopSource: (() => void) | undefined;
   /** The last epoch in which its built-in source has started. That reads all records that the log lacks. */
   readEpoch: Revision | undefined;
+  /** Whether a job keeps the records of its built-in source only in memory. */
+  isUnstored = false;
   /** Its built-in source waits until the offset has gone back. */
   isRewinding = false;
   /**

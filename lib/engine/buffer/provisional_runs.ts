@@ -7,8 +7,6 @@ type Entry = { readonly partition: Partition; bytes: number; isHeld: boolean };
 export class ProvisionalRuns {
   /** Called when a run is accepted or dropped. */
   onEnded: (run: RecordRun, isAccepted: boolean) => void = () => {};
-  /** Whether a run drops its records once sinks hold them all. They cannot be delivered again then. */
-  freesHeldRuns = false;
   readonly #runs = new Map<RecordRun, Entry>();
   readonly #bytesBySource = new Map<string, number>();
   readonly #totalBySource = new Map<string, number>();
@@ -33,6 +31,10 @@ export class ProvisionalRuns {
     for (const [run, { partition }] of this.#runs) yield { run, partition };
   }
 
+  canStore(run: RecordRun): boolean {
+    return this.#runs.get(run)?.partition.isUnstored !== true;
+  }
+
   add(partition: Partition, run: RecordRun, bytes: number): void {
     this.#runs.set(run, { partition, bytes, isHeld: false });
     this.#bytes += bytes;
@@ -45,7 +47,8 @@ export class ProvisionalRuns {
     if (entry?.isHeld !== false) return;
     entry.isHeld = true;
     addTo(this.#bytesBySource, entry.partition, -entry.bytes);
-    if (!this.freesHeldRuns) return;
+    // Nothing else would free the memory. The records cannot be delivered again then.
+    if (!entry.partition.isUnstored) return;
     run.freezePosition();
     run.memory = undefined;
     this.#bytes -= entry.bytes;

@@ -40,7 +40,7 @@ export function findSourcePartition(
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keys);
   const kind = source && findStep("source", source.builtin);
   const canRewind = source !== undefined && kind?.exactlyOnce?.rewind !== undefined &&
-    !filtersRepeats &&
+    !filtersRepeats && access.mode.job?.incrementOf?.(spec.id, source.id) === undefined &&
     state.featureVersion >= REWINDS_VERSION;
   const own = buffer.findPartition(sourceId, partition);
   return {
@@ -49,6 +49,7 @@ export function findSourcePartition(
     finishedOffset: () => own?.epoch ? own.finishedOffset() : 0n,
     earliestOffset: () => {
       const current = own ? positions.latest(own) : entry.position;
+      if (!canRewind) return 0n;
       return (current && kind?.exactlyOnce?.earliestOffset?.(toResumePoint(current))) ?? 0n;
     },
     rewind: canRewind

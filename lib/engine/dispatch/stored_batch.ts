@@ -118,7 +118,7 @@ export class StoredBatch implements TakenBatch {
   }
 
   mayComeAgain(): boolean {
-    const isFreed = this.options.records.buffer.provisional.freesHeldRuns && !this.isReplay;
+    const isFreed = this.lane.isUnstored && !this.isReplay;
     return !this.#isKept && ((this.#isHeld && !isFreed) || !this.size.log.isCurrent(this.size));
   }
 

@@ -8,6 +8,7 @@ import {
   type ClusterMemory,
   fromStageConfig,
   type HostContext,
+  type JobContext,
   type JoinPass,
   PermanentError,
   StageNotices,
@@ -78,7 +79,13 @@ export class StepService implements StageService {
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),
     };
     const step = this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
-    if (step && stage.stageType === "sink") access.mode.job?.addSink?.(pipelineId, stage.id, step);
+    const { mode } = access;
+    if (step === undefined || kind?.role !== "sink" || mode.job?.addSink === undefined) return;
+    const sink = mode.job.addSink(pipelineId, stage.id, step, (written, addOutput) => {
+      const job: JobContext = { ...mode.job, addOutput: (_, __, output) => addOutput(output) };
+      return openStep(kind, written, { ...context, mode: { kind: "continuing_job", job } });
+    });
+    this.#step = { ...step, call: sink.call.bind(sink), probe: sink.probe, close: sink.close };
   }
 
   get openCalls(): number {

@@ -62,7 +62,7 @@ export class LateWrites {
 
   /** As `secure`, for the selected runs that can be stored without a loss of types. */
   async secureAll(isSelected: (entry: Entry) => boolean): Promise<void> {
-    const entries = this.options.buffer.provisional.entries().filter(isSelected)
+    const entries = this.#storable().filter(isSelected)
       .filter(({ run }) => !this.#losesTypes(run));
     await Promise.all(entries.toArray().map(({ run }) => this.secure(run)));
   }
@@ -104,7 +104,7 @@ export class LateWrites {
   async storeRest(): Promise<void> {
     const { buffer, writer, audiences, unconfirmed, mayAnnotate } = this.options;
     await this.#writing;
-    const rest = buffer.provisional.entries().filter(({ partition, run }) =>
+    const rest = this.#storable().filter(({ partition, run }) =>
       !run.isStored && run.provisional?.epoch === partition.epoch
     ).toArray();
     if (rest.length === 0 || !mayAnnotate()) return;
@@ -123,6 +123,12 @@ export class LateWrites {
     if (stateChanges.length > 0) await writer.writeOnce({ stateChanges });
   }
 
+  #storable(): IteratorObject<Entry> {
+    return this.options.buffer.provisional.entries().filter(({ partition }) =>
+      !partition.isUnstored
+    );
+  }
+
   async #writeDue(): Promise<void> {
     const { store, repair } = this.options;
     for (let due; !this.#isStopped && (due = this.#findDue()).length > 0;) {
@@ -137,7 +143,7 @@ export class LateWrites {
   #findDue(): Entry[] {
     const { buffer, clock } = this.options;
     const now = clock.monotonic();
-    const unstored = buffer.provisional.entries().filter(({ run }) => !run.isStored);
+    const unstored = this.#storable().filter(({ run }) => !run.isStored);
     const found: Entry[] = [];
     let bytes = 0;
     for (const [partition, entries] of Map.groupBy(unstored, (it) => it.partition)) {

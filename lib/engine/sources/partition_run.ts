@@ -18,6 +18,7 @@ import {
   type Push,
   type SourceStep,
   type StepStatus,
+  type Storage,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
@@ -37,8 +38,8 @@ export type PartitionRunOptions = {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Whether records are stored before they are delivered. `isRebased`: see `Progress.rebase`. */
-  readonly storesFirst: (isRebased: boolean) => boolean;
+  /** `isRebased`: see `Progress.rebase`. */
+  readonly storage: (isRebased: boolean) => Storage;
   /** See `sealPosition` and `stateFor`. */
   readonly seal: (state: Uint8Array) => Uint8Array;
   readonly unseal: (bytes: Uint8Array) => Uint8Array;
@@ -156,7 +157,7 @@ export class PartitionRun {
   }
 
   async #readOwned(partition: Partition, onProgress: () => void): Promise<void> {
-    const { source, sourceId, plane, records: router, storesFirst, seal, unseal } = this.options;
+    const { source, sourceId, plane, records: router, storage, seal, unseal } = this.options;
     const { signal } = this.#abort;
     await router.positions.load(partition);
     const latest = router.positions.latest(partition);
@@ -171,7 +172,7 @@ export class PartitionRun {
       const last = records.at(-1)?.sequence ?? sequence;
       const since = waitingSince ?? records.at(0)?.eventTimeMs;
       if (since !== undefined && since > 0) unfinished.add(last, since);
-      const reading = { signal, seal, storesFirst: storesFirst(isRebased) };
+      const reading = { signal, seal, storage: storage(isRebased) };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);
       sequence = last;

@@ -1,3 +1,4 @@
+import type { Storage } from "../../steps/mod.ts";
 import {
   type Admission,
   assertInvariant,
@@ -42,8 +43,7 @@ export type Reading = {
   readonly signal: AbortSignal;
   /** Returns the stored form of a position. */
   readonly seal: (state: Uint8Array) => Uint8Array;
-  /** See `Provisional`. */
-  readonly storesFirst: boolean;
+  readonly storage: Storage;
 };
 
 /** How long a source waits for records of earlier owners that have no copy, before it reads them again. */
@@ -78,7 +78,9 @@ export class ReadIntake {
   /** Resolves when all records are in the log, with the number of those that it had before. */
   async add(partition: Partition, given: SourceRecords, reading: Reading): Promise<number> {
     const { buffer, audiences, lateWrites, clock, onRecords } = this.options;
-    const { signal, storesFirst } = reading;
+    const { signal, storage } = reading;
+    const storesFirst = storage === "first";
+    partition.isUnstored = storage === "never" || lateWrites === undefined;
     const records = toSourceBatch(given);
     const origin = {
       sourceId: partition.sourceId,
@@ -116,9 +118,8 @@ export class ReadIntake {
 
   /** Whether a source of the pipeline waits for memory that only the end of more records can free. */
   waitsForMemory(pipelineId: string): boolean {
-    if (this.options.lateWrites !== undefined) return false;
     const isWaiting = this.#waiting.entries().some(([partition, pipelineIds]) =>
-      pipelineIds.includes(pipelineId) && this.#lacksMemory(partition)
+      partition.isUnstored && pipelineIds.includes(pipelineId) && this.#lacksMemory(partition)
     );
     return isWaiting && !this.#hasFinishedRun(pipelineId);
   }
@@ -157,23 +158,25 @@ export class ReadIntake {
 
   /** The number of records that fit now. If none does, it asks for room. */
   #findRoom(partition: Partition, pipelineIds: readonly string[]): number {
-    const { buffer, store, lateWrites, onFull } = this.options;
-    if (!lateWrites && store.deadLetterBytes >= RECORD_LIMITS.unreportedLetterBytes) return 0;
+    const { buffer, store, onFull } = this.options;
+    if (partition.isUnstored && store.deadLetterBytes >= RECORD_LIMITS.unreportedLetterBytes) {
+      return 0;
+    }
     if (this.#lacksMemory(partition)) return 0;
     const room = buffer.freeCapacity(pipelineIds);
     if (room === 0) onFull(pipelineIds);
     return room;
   }
 
-  #lacksMemory({ sourceId, numbered }: Partition): boolean {
-    const { buffer: { provisional }, lateWrites } = this.options;
+  #lacksMemory({ sourceId, numbered, isUnstored }: Partition): boolean {
+    const { buffer: { provisional } } = this.options;
     const { unstoredSourceBytes = RECORD_LIMITS.unstoredSourceBytes } = this.options;
     const isAtLimit = provisional.bytes >= RECORD_LIMITS.unstoredBytes ||
       provisional.bytesOf(sourceId) >= unstoredSourceBytes ||
       provisional.totalBytesOf(sourceId) >= RECORD_LIMITS.unstoredHeldBytes ||
       this.options.admission?.overloadReason() !== undefined;
     // Each partition can have one batch, if a late write frees its memory again. Otherwise each source can.
-    const hasBatch = lateWrites
+    const hasBatch = !isUnstored
       ? numbered.last?.run.provisional !== undefined
       : provisional.bytesOf(sourceId) > 0;
     return isAtLimit && hasBatch;
@@ -184,10 +187,10 @@ export class ReadIntake {
     pipelineIds: readonly string[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { intake, lateWrites, onFull } = this.options;
+    const { intake, onFull } = this.options;
     const released = intake.whenReleased(signal);
     this.#waiting.set(partition, pipelineIds);
-    if (!lateWrites && this.#lacksMemory(partition)) onFull(pipelineIds);
+    if (partition.isUnstored && this.#lacksMemory(partition)) onFull(pipelineIds);
     await released.finally(() => this.#waiting.delete(partition));
   }
 }

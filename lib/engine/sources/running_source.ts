@@ -21,11 +21,13 @@ import {
 import {
   endsWithInput,
   fromStageConfig,
+  incrementOf,
   ONLY_PARTITION,
   PermanentError,
   restartRemedy,
   type SourceKind,
   StageNotices,
+  type Storage,
   writtenOptions,
 } from "../../steps/mod.ts";
 import type { SourcePosition } from "../../cluster/state/mod.ts";
@@ -52,7 +54,7 @@ export type RunningSourceOptions =
     | "sourceId"
     | "createdRevision"
     | "status"
-    | "storesFirst"
+    | "storage"
     | "seal"
     | "unseal"
     | "flush"
@@ -150,10 +152,12 @@ export class RunningSource {
     };
     const source = this.#source = openSource(kind, fromStageConfig(stage.config), context);
     const input = kind.input(writtenOptions(kind, stage.config));
-    const storesFirst = (isRebased: boolean): boolean => {
-      if (stepAccess.mode.kind === "whole_job") return false;
-      return input === "transient" ||
-        (context.hasExactlyOnce() && (isRebased || input === "rereadable"));
+    const increment = incrementOf(context);
+    const storage = (isRebased: boolean): Storage => {
+      if (increment !== undefined) return increment.storage;
+      if (stepAccess.mode.kind === "whole_job") return "never";
+      const isRenumbered = isRebased || input === "rereadable";
+      return input === "transient" || (isRenumbered && context.hasExactlyOnce()) ? "first" : "late";
     };
     const isLocal = kind.files?.isLocal === true;
     // A job does not wait for a file as it does for a server.
@@ -167,7 +171,7 @@ export class RunningSource {
       sourceId,
       createdRevision: found.createdRevision,
       status,
-      storesFirst,
+      storage,
       seal: (state) => sealPosition(stage, state, context.featureVersion()),
       unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
       flush: () => options.held?.flushIfAllHeld(pipelineId),

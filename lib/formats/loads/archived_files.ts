@@ -15,9 +15,10 @@ export async function pushArchived(
 ): Promise<void> {
   const unread = newFileLoad(`archived ${name} ${version}`, name, modifiedMs);
   const load = { ...unread, version, isComplete: true };
-  const base = night.addPart({ id: load.id, count: 1, onSettled: () => load });
   const metadata = new Map(pairs);
   const place = { bucket: metadata.get("bucket"), key: metadata.get("key") };
   const payload = new TextEncoder().encode(JSON.stringify(place));
-  await push([{ sequence: base + 1n, position: NO_BYTES, payload, metadata, error }]);
+  const record = { sequence: 0n, position: NO_BYTES, payload, metadata, error };
+  night.put({ ...load, version: undefined });
+  await push(night.addPart({ id: load.id, count: 1, onSettled: () => load }, [record]));
 }

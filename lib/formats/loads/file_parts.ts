@@ -1,5 +1,4 @@
 /** Turns the records of a read into parts of a load. */
-import { NO_BYTES } from "../../base/mod.ts";
 import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import { type FileLoad, formatStamp, type LoadMark } from "../../steps/loads.ts";
 import { addRanges, overlaps, type Range, type Ranges } from "../../steps/ranges.ts";
@@ -22,16 +21,13 @@ export function encodeMark({ offset, checksum }: Mark, openBytes: number): Uint8
   return new TextEncoder().encode(JSON.stringify({ offset, checksum, openBytes }));
 }
 
-/** Returns the records to push. Their numbers are consecutive, so a sink sees which ones it has not got. */
+/** Returns the records to push. */
 export function addFilePart(read: FileRead, addPart: AddPart<FileLoad>): SourceRecords {
   const { records, start, skipped } = read;
   const endAt = (i: number): number => i < 0 ? start : Number(records.at(i)?.sequence);
   const rangeOf = ([from, to]: Range): Range => [endAt(from - 1), endAt(to - 1)];
   if (records instanceof SourceBatch && !overlaps(skipped, rangeOf([0, records.length]))) {
-    const base = addPart(toPart(read, records, (indexes) => indexes.map(rangeOf)));
-    const numbers = new Float64Array(records.length);
-    for (let i = 0; i < numbers.length; i++) numbers[i] = i + 1;
-    return new SourceBatch({ ...records.parts, base, numbers });
+    return addPart(toPart(read, records, (indexes) => indexes.map(rangeOf)), records);
   }
   const kept = Array.from(records, (record, i) => ({ record, range: rangeOf([i, i + 1]) }))
     .filter(({ range }) => !overlaps(skipped, range));
@@ -39,10 +35,7 @@ export function addFilePart(read: FileRead, addPart: AddPart<FileLoad>): SourceR
   const list = kept.map(({ record }) => record);
   const rangesOf = (indexes: Ranges): Ranges =>
     indexes.flatMap(([from, to]) => kept.slice(from, to).map(({ range }) => range));
-  const base = addPart(toPart(read, list, rangesOf));
-  return list.map(({ payload, shape, metadata, error }, i) => {
-    return { payload, shape, metadata, error, sequence: base + BigInt(i + 1), position: NO_BYTES };
-  });
+  return addPart(toPart(read, list, rangesOf), list);
 }
 
 function toPart(
@@ -50,7 +43,10 @@ function toPart(
   records: SourceRecords,
   rangesOf: (indexes: Ranges) => Ranges,
 ): LoadPart<FileLoad> {
-  let hasDeadLetters = false;
+  // A `dlq` takes dead letters that get no stamp.
+  let hasDeadLetters = records instanceof SourceBatch
+    ? records.parts.failed.size > 0
+    : records.some(({ error }) => error !== undefined);
   const reach = (load: FileLoad, count: number): FileLoad => {
     const record = records.at(count - 1);
     if (record === undefined || Number(record.sequence) <= (load.mark?.offset ?? 0)) return load;

@@ -1,4 +1,4 @@
-/** What a source of files tells `copy --data-dir` about its input. */
+/** What a source of files tells the list of loads about its input. */
 import type { Millis } from "../../base/mod.ts";
 import { type FileLoad, loadIdOf } from "../../steps/loads.ts";
 import type { FileOrigin, ReadableFile } from "../input.ts";

@@ -1,4 +1,5 @@
 /** Reads what the list of loads lacks of the files or objects of a source. */
+import { adviceOf } from "../../steps/advice.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
@@ -7,8 +8,8 @@ import {
   PermanentError,
   type StepContext,
 } from "../../steps/step.ts";
-import { ContentError } from "../file_text.ts";
-import { explainingFile, type WholeOptions } from "../files/whole_files.ts";
+import { ContentError, FileError } from "../file_text.ts";
+import { type WholeOptions } from "../files/whole_files.ts";
 import { columnsInPath } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { PathColumns } from "../path_columns.ts";
@@ -16,6 +17,7 @@ import { noticesFor } from "../read_options.ts";
 import { openReader } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { type InputFile, InputTables } from "../typing/input_tables.ts";
+import { hasTyping } from "../typing/typing.ts";
 import { tableNameOf } from "../typing/names.ts";
 import { ArchivedError, pushArchived } from "./archived_files.ts";
 import { findMarks, readContent } from "./content.ts";
@@ -29,14 +31,18 @@ export type Listing = {
   readonly files: readonly ListedFile[];
   /** The checksum of the options that decide which lines are dead letters. */
   readonly optionsChecksum: number;
-  /** Is called if there are no files, and no run has loaded any. */
-  onEmpty(): void;
+  /** Whether the first run skips what the files have. */
+  readonly skipsExisting?: boolean;
+  /** Whether an unreadable file is a dead letter, if the others are read. Otherwise it is an error. */
+  readonly rejectsFiles?: boolean;
+  /** Is called if there are no files. */
+  onEmpty(hasLoaded: boolean): void;
   convert(earlier: EarlierProgress): readonly FileLoad[];
 };
 
 /** The reader of new files outlives a run of its source, so that reading continues after an outage. */
 export class NewFiles {
-  readonly #inputs: InputTables;
+  readonly #inputs: InputTables | undefined;
   readonly #pathColumns: PathColumns;
   /** The files that are not read to their end yet, the next one last. */
   #queue: PlannedFile[] | undefined;
@@ -44,7 +50,7 @@ export class NewFiles {
   #pushed: number | undefined;
   /** The errors of the new objects that cannot be fetched, until their dead letters are pushed. */
   readonly #archived = new Map<ListedFile, string>();
-  #optionsChecksum = 0;
+  #listing: Listing | undefined;
   #doneBytes = 0;
   #totalBytes = 0;
 
@@ -53,7 +59,7 @@ export class NewFiles {
     private readonly context: StepContext,
     private readonly night: FileIncrement,
   ) {
-    this.#inputs = new InputTables(options, context);
+    this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
     this.#pathColumns = new PathColumns(options.partitions, context.status);
   }
 
@@ -72,29 +78,40 @@ export class NewFiles {
   async #plan(listing: Listing, signal: AbortSignal): Promise<PlannedFile[]> {
     const { options, night, context: { status } } = this;
     const loads = await night.open(listing.convert);
-    if (listing.files.length === 0 && loads.length === 0) listing.onEmpty();
+    this.#listing = listing;
+    if (listing.files.length === 0) listing.onEmpty(loads.length > 0);
     const { empty = [], filled = [] } = Object.groupBy(
       listing.files,
       (it) => it.size ? "filled" : "empty",
     );
     const rules = {
       hasKey: night.rules.key.length > 0,
-      hasAppend: night.rules.hasAppend,
+      hasAppend: night.rules.checks === "none",
+      readsReplaced: night.rules.checks === "warn",
+      skipsAll: listing.skipsExisting === true && night.isFirstRun,
       hasFileColumn: Boolean(options.fileColumn),
       scopeOf: (name: string) => scopeOf(name, options),
     };
     const optionsOf = ({ path }: ListedFile) => ({ ...options, name: path, signal });
+    const unreadable = new Set<string>();
     this.#archived.clear();
     const matches = await matchFiles(filled, loads, rules, {
       readContent: (file) =>
         useFile(file, (it) => readContent(it, optionsOf(file))).catch((error: unknown) => {
-          if (!(error instanceof ArchivedError)) throw error;
-          return void this.#archived.set(file, error.message);
+          if (error instanceof ArchivedError) return void this.#archived.set(file, error.message);
+          unreadable.add(file.name);
+          return void this.#skip(file, error);
         }),
       findMarks: (file, marks) => useFile(file, (it) => findMarks(it, optionsOf(file), marks)),
     });
-    const optionsChecksum = this.#optionsChecksum = listing.optionsChecksum;
-    const planned = await planFiles({ matches, loads, optionsChecksum }, night, status);
+    const facts = {
+      matches,
+      loads: loads.filter(({ name }) => !unreadable.has(name)),
+      optionsChecksum: listing.optionsChecksum,
+      advice: adviceOf(this.context.mode),
+    };
+    const planned = await planFiles(facts, night, status);
+    if (rules.skipsAll) { for (const { load } of planned) night.put(load); }
     const due = planned.filter(({ load }) => !load.isComplete);
     for (const { file, load, start } of due) {
       const action = start > 0 ? "continued" : load.rows > 0 ? "reread" : "new";
@@ -112,7 +129,7 @@ export class NewFiles {
     const inputs = files.map((file): InputFile => {
       return { name: file.path, version: "", use: (read) => useFile(file, read) };
     });
-    if (inputs.length > 0) return await this.#inputs.survey(inputs, signal);
+    if (this.#inputs && inputs.length > 0) return await this.#inputs.survey(inputs, signal);
     // A run without new files still has the sink look at its target.
     await job?.declare?.(pipelineId, stageId, { tables: [] });
     await job?.waitForStart?.();
@@ -125,9 +142,21 @@ export class NewFiles {
     if (load.isComplete) return void night.addPart({ id, count: 0, onSettled: () => load });
     if (this.#pushed === undefined) night.put(load, planned.start);
     this.#pushed ??= planned.start;
-    await useFile(file, (content) => this.#push(planned, content, read));
+    try {
+      await useFile(file, (content) => this.#push(planned, content, read));
+    } catch (error) {
+      this.#skip(file, error);
+      if (!this.#archived.has(file)) return;
+    }
     night.addPart({ id, count: 0, onSettled: (it) => ({ ...it, isComplete: true }) });
     this.#doneBytes += file.size;
+  }
+
+  /** Throws the error, unless the other files can be read without this one. With types, they all decide together. */
+  #skip(file: ListedFile, error: unknown): void {
+    if (this.#inputs !== undefined || !(error instanceof UnreadableError)) throw error;
+    if (this.#listing?.rejectsFiles) this.#archived.set(file, error.message);
+    else this.night.addError(error.message);
   }
 
   async #push(
@@ -136,7 +165,7 @@ export class NewFiles {
     { push, signal }: PartitionRead,
   ): Promise<void> {
     const { status } = this.context;
-    const typing = this.#inputs.typingOf(name);
+    const typing = this.#inputs?.typingOf(name);
     const notices = noticesFor(status, name);
     const options = { ...this.options, name, typing, notices, offersItems: true };
     const reader = await openReader(content, options, load.detected || undefined);
@@ -153,7 +182,7 @@ export class NewFiles {
         positionAt: encodeMark,
       };
       const records = extend(found.toSourceRecords(origin));
-      const optionsChecksum = this.#optionsChecksum;
+      const { optionsChecksum = 0 } = this.#listing ?? {};
       const part = { id: load.id, records, start, skipped, detected, optionsChecksum };
       await push(addFilePart(part, this.night.addPart));
       start = this.#pushed = Number(records.at(-1)?.sequence);
@@ -165,11 +194,14 @@ export class NewFiles {
   }
 }
 
-/** Throws PermanentError if the file is damaged or gone. */
+class UnreadableError extends PermanentError {}
+
+/** Throws UnreadableError if the file is damaged or gone. */
 function useFile<T>(file: ListedFile, read: (content: ReadableFile) => Promise<T>): Promise<T> {
-  return explainingFile(file.path, () => file.use(read)).catch((error: unknown) => {
+  return file.use(read).catch((error: unknown) => {
+    if (error instanceof FileError) throw new UnreadableError(error.about(file.path));
     if (!(error instanceof FileChangedError)) throw error;
-    throw new PermanentError(`${file.path} has changed while it was read; run the copy again`);
+    throw new UnreadableError(`${file.path} has changed while it was read; run the job again`);
   });
 }
 

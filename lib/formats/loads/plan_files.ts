@@ -1,4 +1,5 @@
-/** Decides what a run of `copy --data-dir` reads of its files, and says why. */
+/** Decides what a job with a list of loads reads of its files, and says why. */
+import type { Advice } from "../../steps/advice.ts";
 import type { ProblemCode } from "../../base/mod.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import { addRanges, gapsOf, type Ranges } from "../../steps/ranges.ts";
@@ -21,6 +22,7 @@ export type PlanFacts = {
   readonly matches: readonly Match[];
   readonly loads: readonly FileLoad[];
   readonly optionsChecksum: number;
+  readonly advice: Advice;
 };
 
 /** Returns the files to read, in order. A skipped copy comes last, so that the list never has it without its original. */
@@ -37,7 +39,7 @@ export async function planFiles(
     .reduce((first, { load }) => Math.min(first, load.order), Infinity);
   for (const match of facts.matches) {
     const { file, load, finding } = match;
-    report(match, night, status);
+    report(match, facts.advice, night, status);
     if (finding.kind === "refused") continue;
     const repair = !hasKey && needsRepair(load, facts) && await planRepair(match, night, status);
     if (repair) planned.push(repair);
@@ -132,6 +134,7 @@ async function planRepair(
 
 function report(
   { file: { path }, load, finding }: Match,
+  { options }: Advice,
   night: FileIncrement,
   status: StepStatus,
 ): void {
@@ -149,9 +152,9 @@ function report(
       if (!load.isComplete) {
         return note(`${path} starts with the rows of ${other}, which are skipped`);
       }
-      const remedy = load.copyOf === undefined || night.rules.hasAppend
+      const remedy = load.copyOf === undefined || night.rules.checks === "none"
         ? ""
-        : "; --append loads it";
+        : `; ${options.append} loads it`;
       return note(`${path} has the same content as ${other}, and is skipped${remedy}`);
     }
     case "later":
@@ -174,7 +177,7 @@ function report(
     case "refused":
       return night.addError(
         `${path} was replaced after it was loaded, so its rows could arrive twice; if they are all ` +
-          "new, give it another name or add --append; otherwise move it away",
+          `new, give it another name or add ${options.append}; otherwise move it away`,
       );
   }
 }
@@ -189,6 +192,7 @@ function reportUnfinished({ matches, loads }: PlanFacts, night: FileIncrement): 
     night.addError(
       `${load.name || "a file"} was removed or replaced before its end was loaded; put it there ` +
         "again to load the rest",
+      "input_vanished",
     );
   }
 }
@@ -213,7 +217,7 @@ function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status:
   const problem = `the target has lost rows of files that are gone: ${
     listNames(lost.map(([name]) => name))
   }; put them there again`;
-  if (night.rules.hasAppend) {
+  if (night.rules.checks !== "refuse") {
     status.report({ kind: "warning", code: "target_lost_rows", key: "lost files", text: problem });
   } else night.addError(problem, "target_lost_rows");
 }

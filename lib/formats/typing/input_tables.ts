@@ -2,6 +2,7 @@
 import { Semaphore } from "../../base/concurrency.ts";
 import {
   endsWithInput,
+  incrementOf,
   type InputTable,
   type KeptText,
   PermanentError,
@@ -80,11 +81,6 @@ export class InputTables {
     this.#headerRules = { acceptsDoubt: false, refusesCsvTitle: hasOlderNodes(context) };
   }
 
-  /** Whether an earlier run has kept its types. The files that it has finished then need no survey. */
-  get hasKeptTypes(): boolean {
-    return this.#store?.earlier !== undefined;
-  }
-
   /**
    * Reads the files that are new or have changed. A job does so only once, since its sinks rely on the types.
    * Throws PermanentError.
@@ -145,8 +141,7 @@ export class InputTables {
       if (this.#files.get(file.name)?.version !== file.version) this.#fresh.add(file.name);
       this.#files.set(file.name, file);
     }
-    // A run without new files still has its sinks look at their targets.
-    if (this.#fresh.size === 0 && !this.hasKeptTypes) return;
+    if (this.#fresh.size === 0) return;
     this.#loadKept();
     const isFirst = this.#tables.size === 0;
     try {
@@ -257,7 +252,7 @@ export class InputTables {
           signal,
           refusesDoubt,
           // The next run would continue within the value.
-          refusesOpenEnd: this.context.mode.job?.increment !== undefined,
+          refusesOpenEnd: incrementOf(this.context) !== undefined,
           offersItems: true,
         };
         const reader = await openReader(content, options);

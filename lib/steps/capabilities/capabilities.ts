@@ -10,6 +10,7 @@ import type { Edits } from "./edits.ts";
 import type { ExactlyOnceSink, ExactlyOnceSource } from "./exactly_once.ts";
 import type { Files, ForgetsPartitions } from "./files.ts";
 import type { Keys } from "./keys.ts";
+import type { Loads } from "./loads.ts";
 import type { Changes, Cutover, ReplicaSink, Rows } from "./mirror.ts";
 import type { PushSource } from "./push.ts";
 import type { RemoteState } from "./remote_state.ts";
@@ -20,10 +21,11 @@ import type { Target } from "./target.ts";
 export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
 export type { Backlog, KeptKeys } from "./keys.ts";
+export type { LoadChecks } from "./loads.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse, HttpRoutes } from "./push.ts";
 export type { RequestScope } from "./requests.ts";
-export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable } from "./target.ts";
+export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable, OpenSink } from "./target.ts";
 
 export type SourceCapabilities = {
   changes: Changes;
@@ -31,6 +33,7 @@ export type SourceCapabilities = {
   exactlyOnce: ExactlyOnceSource;
   files: Files;
   forgetsPartitions: ForgetsPartitions;
+  loads: Loads;
   push: PushSource;
   remoteState: RemoteState;
   samples: Samples;

@@ -1,5 +1,6 @@
+import type { RecordList, StepResult } from "../../model/record/mod.ts";
 import type { TargetRules } from "../options/value_rule.ts";
-import type { Config } from "../options/written.ts";
+import type { Config, Written } from "../options/written.ts";
 import type { DeclaredTables } from "../plan/facts.ts";
 import type { LoadPlan, TablePlan } from "../plan/plan.ts";
 
@@ -10,6 +11,8 @@ export type Target = {
     readonly rules?: TargetRules;
     /** Names the target that the sink replaces at the end of a job, for messages; undefined if it replaces none. */
     readonly replaced?: (config: Config) => string | undefined;
+    /** Returns the options with which the sink replaces what these options add to. */
+    readonly toReplace?: (written: Written) => Written;
     /** Whether the sink refuses a target that has data. */
     readonly mustBeEmpty?: (config: Config) => boolean;
     /** Returns true if the sink writes each change with its operation and order, and false if it writes plain rows. */
@@ -36,12 +39,12 @@ export interface LoadSession {
   clear(list: string): Promise<void>;
 }
 
-/** What `copy --data-dir` needs of a database. The methods fail as `call` does. */
+/** What a list of loads needs of a database. The methods fail as `call` does. */
 export interface LoadTable {
   /** Returns the content of each entry by its id. */
   read(list: string): Promise<ReadonlyMap<string, string>>;
-  /** Returns the heads and the counts of runs that copies of 0.6.0 have written. */
-  readProgress(): Promise<ReadonlyMap<string, string>>;
+  /** Returns the heads of `exactlyOnce`, and the counts of runs that copies of 0.6.0 have written. */
+  readProgress(pipelineId: string): Promise<ReadonlyMap<string, string>>;
   create(): Promise<void>;
   transaction(body: (session: LoadSession) => Promise<void>): Promise<void>;
   readColumns(table: string): Promise<readonly string[]>;
@@ -49,8 +52,13 @@ export interface LoadTable {
   findEmpty(tables: readonly string[]): Promise<readonly string[]>;
 }
 
-/** A sink as a job uses it, apart from delivery. */
+/** Opens the sink of a stage once more, with other options. Its output goes to `addOutput`, not to the job. */
+export type OpenSink = (options: Written, addOutput: (output: JobOutput) => void) => JobSink;
+
+/** A sink as a job uses it. */
 export interface JobSink {
+  call(records: RecordList, signal: AbortSignal): Promise<readonly StepResult[]>;
+  probe(signal: AbortSignal): Promise<void>;
   /** Looks at the targets, and writes nothing. Fails as `call` does. */
   plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */

@@ -64,6 +64,7 @@ export function whyWholeNeedsJob(written: Readonly<Record<string, unknown>>): st
 /** The traits of a target with `wholeOptions`. `option` names the target; `kind` is a word such as `table`. */
 export function wholeTarget(option: string, kind = ""): NonNullable<SinkKind["target"]> {
   return {
+    toReplace: ({ exactlyOnce: _, ...written }) => ({ ...written, replace: true }),
     mustBeEmpty: (config) => config.get("requireEmpty") === "true",
     replaced(config) {
       if (config.get("replace") !== "true") return undefined;

@@ -36,11 +36,6 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
     ],
-    packages: ["@std/path"],
-  }),
-  "app/nightly": impure({
-    purpose: "The list of loads of `copy --data-dir`, and the jobs that keep it",
-    folders: ["base", "model/manifest", "model/record", "cluster/storage", "steps", "app/jobs"],
     packages: ["@std/path", "zod"],
   }),
   "app/jobs": impure({
@@ -93,7 +88,6 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
       "app/jobs",
-      "app/nightly",
       "app/restore",
     ],
     packages: [

@@ -1,11 +1,11 @@
-// Lives through seeded nights of `copy --data-dir`. After each one, the database's own client must find exactly the expected rows.
+// Lives through seeded nights of a nightly load. After each one, the database's own client must find exactly the expected rows.
 
 import assert from "node:assert/strict";
 import { cp } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { join } from "@std/path";
 import { type Rng, seededRng } from "../../../lib/base/rng.ts";
-import { jobFolder, startCopy } from "../../support/jobs.ts";
+import { jobFolder, printCopy, start, startCopy } from "../../support/jobs.ts";
 import type { DatabaseClient } from "./database_clients.ts";
 import { pick } from "./seeded_files.ts";
 
@@ -22,6 +22,12 @@ export type Story = {
   check(): Promise<void>;
 };
 
+/** `once` runs the printed manifest with steps. `both` takes turns in one directory. */
+export type Way = "copy" | "once" | "both";
+
+const STEPS = `steps: [{ filter: "record.json.id != null" }, { set: { stepped: "true" } }]`;
+const STATE = ["--data-dir", "state"];
+
 const FAULTS = [
   "kill",
   "restore target",
@@ -37,11 +43,18 @@ export async function liveNights(
   tell: (world: World) => Promise<Story>,
   seed: number,
   count: number,
+  way: Way,
 ): Promise<void> {
   await using folder = await jobFolder();
   const rng = seededRng(seed);
   const world = { client, rng, folder: folder.path };
   const story = await tell(world);
+  if (way !== "copy") await printCopy(folder.path, [...story.args, ...STATE], STEPS);
+  let runCount = 0;
+  const startRun = () =>
+    way === "once" || (way === "both" && runCount++ % 2 === 1)
+      ? start(folder.path, STATE)
+      : startCopy(folder.path, [...story.args, ...STATE]);
   const log = [`seed ${seed}`];
   let restore = async () => {};
   const state = join(folder.path, "state");
@@ -57,8 +70,12 @@ export async function liveNights(
     if (fault === "restore directory") await replaceFolder(state, `${state}.old`);
     if (fault === "kill" || fault === "pause") await story.addMany();
     try {
-      if (fault === "kill") log.push(`ended with ${(await run(world, story, "SIGKILL")).code}`);
-      const { code, out, err } = await run(world, story, fault === "pause" ? "SIGSTOP" : undefined);
+      if (fault === "kill") log.push(`ended with ${(await run(world, startRun, "SIGKILL")).code}`);
+      const { code, out, err } = await run(
+        world,
+        startRun,
+        fault === "pause" ? "SIGSTOP" : undefined,
+      );
       log.push(err + out);
       assert.equal(code, 0);
       await story.check();
@@ -75,8 +92,8 @@ export async function liveNights(
 
 /** Sends the signal soon after one of the first writes. */
 async function run(
-  { client, rng, folder }: World,
-  { args }: Story,
+  { client, rng }: World,
+  startRun: () => ReturnType<typeof start>,
   signal?: "SIGKILL" | "SIGSTOP",
 ) {
   const readHead = () =>
@@ -87,7 +104,7 @@ async function run(
   const seen = new Set([undefined, signal && await readHead()]);
   const writes = 1 + Math.floor(3 * rng.next());
   const delayMs = 30 * rng.next();
-  const job = startCopy(folder, [...args, "--data-dir", "state"]);
+  const job = startRun();
   await job.close();
   if (signal === undefined) return await job.ended;
   let hasEnded = false;

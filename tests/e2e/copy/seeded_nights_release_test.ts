@@ -13,21 +13,23 @@ import { liveNights } from "./seeded_nights.ts";
 
 const SEED = freshSeed();
 
-async function testNights(t: Deno.TestContext, client: DatabaseClient, seed: number) {
-  await t.step("of a folder", () => liveNights(client, folderStory, seed, 30));
-  await t.step("of a database", () => liveNights(client, databaseStory, seed, 30));
+for (const way of ["copy", "once", "both"] as const) {
+  const testNights = async (t: Deno.TestContext, client: DatabaseClient, seed: number) => {
+    await t.step("of a folder", () => liveNights(client, folderStory, seed, 30, way));
+    await t.step("of a database", () => liveNights(client, databaseStory, seed, 30, way));
+  };
+
+  Deno.test(`SQLite is exact after thirty seeded nights, by ${way}`, async (t) => {
+    await using folder = await jobFolder();
+    await testNights(t, await sqliteClient(folder.path), SEED);
+  });
+
+  Deno.test(`PostgreSQL is exact after thirty seeded nights, by ${way}`, async (t) => {
+    await using database = await createDatabase();
+    await testNights(t, await postgresClient(database.url), SEED + 1);
+  });
+
+  testWithMysql(`the target is exact after thirty seeded nights, by ${way}`, async (t, server) => {
+    await testNights(t, await mysqlClient(server), SEED + (server.flavor === "MySQL" ? 2 : 3));
+  });
 }
-
-Deno.test("SQLite is exact after thirty seeded nights", async (t) => {
-  await using folder = await jobFolder();
-  await testNights(t, await sqliteClient(folder.path), SEED);
-});
-
-Deno.test("PostgreSQL is exact after thirty seeded nights", async (t) => {
-  await using database = await createDatabase();
-  await testNights(t, await postgresClient(database.url), SEED + 1);
-});
-
-testWithMysql("the target is exact after thirty seeded nights", async (t, server) => {
-  await testNights(t, await mysqlClient(server), SEED + (server.flavor === "MySQL" ? 2 : 3));
-});

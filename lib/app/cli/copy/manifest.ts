@@ -1,9 +1,16 @@
 /** The manifest of a copy. */
+import { formatDuration } from "../../../base/mod.ts";
 import { isReadByName, readOptionsOf } from "../../../formats/mod.ts";
-import { asLiteral, type Origin, type Target, type WrittenStep } from "../../../steps/mod.ts";
+import {
+  asLiteral,
+  type Existing,
+  type Origin,
+  type Target,
+  type WrittenStep,
+} from "../../../steps/mod.ts";
 import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
-import type { CopyRequest } from "./request.ts";
+import { type CopyRequest, hasSeveralTables } from "./request.ts";
 import { aliasScopeOf, toCurrent } from "../../../model/aliases/mod.ts";
 
 type Options = WrittenStep["options"];
@@ -33,9 +40,13 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   if (request.read.headers !== undefined && own.url === undefined) {
     throw new UsageError("--http-header: needs a URL of http:// or https:// as FROM");
   }
-  const source = { name, options: merge(own, options, request.read) };
+  const checks = { loadChecks: request.hasAppend ? "none" : "refuse" };
+  const source = {
+    name,
+    options: merge(own, options, request.continues ? checks : {}, request.read),
+  };
   try {
-    const sink = target.stepFor(table, request.existing, request.write);
+    const sink = target.stepFor(table, existingFor(origin, target, request), request.write);
     const isCsv = merge(sink.options, request.write).format === "csv";
     const own = toCurrent(aliasScopeOf({ role: "sink", name: sink.name }), request.write);
     const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, own);
@@ -91,14 +102,27 @@ function planTables(target: Target, { query, tables, exclude, into }: CopyReques
   };
 }
 
+/** A table that continues is updated by its own key. Among several, `--key` holds only for those that have none. */
+function existingFor(origin: Origin, target: Target, request: CopyRequest): Existing {
+  const { continues, existing } = request;
+  const hasOwnKeys = continues && origin.kind === "database" && target.kind === "database" &&
+    (hasSeveralTables(request) || existing.kind !== "update");
+  return hasOwnKeys ? { kind: "append" } : existing;
+}
+
 /** The key tells apart rows with the same cursor, also those of a query or a table without a primary key. */
-function withCursor(reading: Reading, { cursors, existing }: CopyRequest): Reading {
+function withCursor(reading: Reading, { cursors, existing, overlapMs }: CopyRequest): Reading {
   const cursor = cursors.flatMap(({ columns }) => columns);
-  if (cursor.length === 0 || "tables" in reading.options) return reading;
+  if (cursor.length === 0) return reading;
+  const options = {
+    ...reading.options,
+    overlap: overlapMs > 0 ? formatDuration(overlapMs) : undefined,
+  };
+  const key = existing.kind === "update" ? existing.key : undefined;
+  if ("tables" in options) return { ...reading, options: { ...options, cursors, key } };
   const given = new Set(cursor.map((name) => name.toLowerCase()));
-  const key = existing.kind === "update" ? existing.key : [];
-  const columns = [...cursor, ...key.filter((name) => !given.has(name.toLowerCase()))];
-  return { ...reading, options: { ...reading.options, cursor: columns } };
+  const rest = key?.filter((name) => !given.has(name.toLowerCase())) ?? [];
+  return { ...reading, options: { ...options, cursor: [...cursor, ...rest] } };
 }
 
 function planFiles(

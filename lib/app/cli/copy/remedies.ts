@@ -25,6 +25,14 @@ export function adviceFor(steps: CopySteps): Advice {
   return {
     ...readsDatabase(steps) ? FOR_DATABASE : FOR_FILES,
     changeTable: "name another one with --into",
+    options: {
+      append: "--append",
+      key: "--key COLUMNS",
+      cursor: "--cursor",
+      exclude: "--exclude",
+      overlap: "--overlap",
+      into: "--into",
+    },
     startAgain: "add --from-start",
     useFilledTarget: options.format === "xlsx" || options.format === "json"
       ? "add --replace, or give TO another name"

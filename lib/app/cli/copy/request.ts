@@ -1,6 +1,6 @@
 /** The flags of `copy`. */
 import { parse } from "@std/yaml";
-import type { Existing, NightRules, WrittenStep } from "../../../steps/mod.ts";
+import type { Existing, WrittenStep } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { FlagName } from "../flags.ts";
@@ -8,12 +8,14 @@ import { parseSeconds } from "../parse_seconds.ts";
 
 type Options = WrittenStep["options"];
 
+type TableCursor = { readonly table?: string; readonly columns: readonly string[] };
+
 export type CopyRequest = {
   readonly into: string | undefined;
   readonly tables: readonly string[];
   readonly exclude: readonly string[];
   readonly query: string | undefined;
-  readonly cursors: NightRules["cursors"];
+  readonly cursors: readonly TableCursor[];
   readonly overlapMs: number;
   readonly hasAppend: boolean;
   /** Whether the copy has `--data-dir`. */
@@ -109,7 +111,7 @@ export function hasSeveralTables(
 }
 
 /** In the only table of a copy, the name of a column can have the sign. */
-function parseCursor(text: string, selection: Selection): NightRules["cursors"][number] {
+function parseCursor(text: string, selection: Selection): TableCursor {
   const [, table, columns = ""] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
   const isNamed = table !== undefined &&
     (hasSeveralTables(selection) || table === selection.tables[0]);

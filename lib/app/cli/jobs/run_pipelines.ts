@@ -4,7 +4,6 @@ import { createProblem, FatalError, type Problem, toProblemJson } from "../../..
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
-  createJobMemory,
   dismissVanished,
   findRejectsConflict,
   findReplaceConflict,
@@ -12,6 +11,7 @@ import {
   type JobInput,
   type JobOptions,
   type JobResult,
+  type Rejects,
   runJob,
   standardInputOf,
 } from "../../jobs/mod.ts";
@@ -23,8 +23,6 @@ import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { checkStdinReaders, isStdout, withoutStdout } from "../standard_streams.ts";
-import type { Rejects } from "../../nightly/mod.ts";
-import { checkCopyDirectory } from "./copy_directory.ts";
 import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
 import { readConfig } from "./job_config.ts";
@@ -34,7 +32,7 @@ import { RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
 import { parseSeconds } from "../parse_seconds.ts";
-import { findReplayWarning, findStep, sinksOf } from "../../../engine/catalog/mod.ts";
+import { findStep, sinksOf } from "../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
 const DEFAULT_REJECTS = "rejects.jsonl";
@@ -47,10 +45,6 @@ export type RunOptions = Pick<JobOptions, "batchLimits" | "advice"> & {
   readonly problems: ProblemReport;
   /** What to do after dead letters are corrected. */
   readonly replayRemedy?: string;
-  /** Runs the job in place of `runJob`, for `copy --data-dir`. */
-  readonly runNight?: (options: JobOptions, rejects: Rejects | undefined) => Promise<JobResult>;
-  /** Whether the result has a line for each table. */
-  readonly listsLoads?: boolean;
   /** Whether the job could be run with `--data-dir`. */
   readonly canContinue: boolean;
 };
@@ -62,7 +56,7 @@ export async function runPipelines(
   io: Io,
   runOptions: RunOptions,
 ): Promise<number> {
-  const { problems, batchLimits, advice, runNight, replayRemedy } = runOptions;
+  const { problems, batchLimits, advice, replayRemedy } = runOptions;
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
   const config = readConfig(invocation, io);
@@ -81,7 +75,6 @@ export async function runPipelines(
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
   if (conflict !== undefined) throw new UsageError(conflict);
-  const takeOver = runNight === undefined ? await checkCopyDirectory(invocation, specs) : undefined;
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
   using rejects = rejectsPath === undefined
@@ -104,7 +97,9 @@ export async function runPipelines(
     const options: JobOptions = {
       pipelines,
       input,
-      storage: invocation.dataDir ?? await createJobMemory(),
+      dataDir: invocation.dataDir,
+      isFromStart: flagValues.has("from-start"),
+      rejects: rejects && oldLettersOf(rejects, input, report),
       config,
       batchLimits,
       advice,
@@ -116,12 +111,14 @@ export async function runPipelines(
       onFatal: failure.reject,
       certificates: credentials.tls.grpc,
     };
-    const running = runNight?.(options, rejects && oldLettersOf(rejects, specs, input, report)) ??
-      runJob(options);
-    const result = await Promise.race([failure.promise, running]);
-    await takeOver?.();
+    const result = await Promise.race([failure.promise, runJob(options)]);
+    const ids = new Set(specs.map(({ id }) => id));
+    const oldCount = (result.loads && await rejects?.readMetadata(ids, STAMP_KEY))?.length ?? 0;
+    if (oldCount > 0 && input.kind === "sources" && !options.isFromStart) {
+      report.onNote(`dead letters of earlier runs wait for --replay: ${oldCount}`);
+    }
     report.end();
-    const deadCount = Math.max(report.deadLetterCount, (runNight && report.remainingCount) ?? 0);
+    const deadCount = report.deadLetterCount + (input.kind === "replay" ? oldCount : 0);
     const dead = findDeadLetters(result, deadCount);
     for (const problem of dead) problems.add(problem);
     reportErrors(result, problems);
@@ -129,8 +126,9 @@ export async function runPipelines(
     if (isDryRun) printPlan(result, invocation, io, problems);
     else printOutcome(result, specs, invocation, outcomeIo, runOptions);
     if (result.kind === "interrupted") return signals.signal.reason as number;
-    if (invocation.dataDir !== undefined) {
-      await Promise.race([failure.promise, dismissVanished(options, result.vanished)]);
+    if (invocation.dataDir !== undefined && !isDryRun) {
+      const own = { ...options, storage: invocation.dataDir };
+      await Promise.race([failure.promise, dismissVanished(own, result.vanished)]);
     }
     if (result.kind === "failed") return EXIT.failure;
     return dead.length > 0 ? EXIT.deadLetters : EXIT.ok;
@@ -213,34 +211,22 @@ function inputOf(
       report.remainingCount = await rejects.remove(ids, (index) => index < count);
     };
     const warn = (text: string) => report.onWarning(createProblem("earlier_state", { text }));
-    // With a cursor, a replay reads its keys again.
-    for (const spec of flagValues.has("cursor") ? [] : specs) {
-      const warning = findReplayWarning(spec);
-      if (warning !== undefined) warn(warning);
-    }
     return { kind: "replay", read: () => rejects.read(ids, warn), remove };
   }
   if (flagValues.has("dry-run")) return { kind: "dry_run" };
-  if (!flagValues.has("from-start")) return { kind: "continue" };
-  if (rejects?.oldBytes) {
+  if (flagValues.has("from-start") && rejects?.oldBytes) {
     const text = `${rejects.path} has dead letters of earlier runs; their rows are read again, ` +
       "so a replay can deliver them twice";
     report.onWarning(createProblem("repeats_possible", { text }));
   }
-  return { kind: "from_start" };
+  return { kind: "sources" };
 }
 
-function oldLettersOf(
-  rejects: RejectsFile,
-  specs: readonly PipelineSpec[],
-  input: JobInput,
-  report: JobReport,
-): Rejects {
-  const ids = new Set(specs.map(({ id }) => id));
+function oldLettersOf(rejects: RejectsFile, input: JobInput, report: JobReport): Rejects {
   return {
-    readStamps: () => rejects.readMetadata(ids, STAMP_KEY),
-    async remove(isRemoved) {
-      const count = await rejects.remove(ids, isRemoved);
+    readStamps: (id) => rejects.readMetadata(new Set([id]), STAMP_KEY),
+    async remove(id, isRemoved) {
+      const count = await rejects.remove(new Set([id]), isRemoved);
       if (input.kind === "replay") report.remainingCount = count;
     },
   };
@@ -286,7 +272,7 @@ function printOutcome(
   specs: readonly PipelineSpec[],
   invocation: Invocation,
   io: Io,
-  { problems, canContinue, listsLoads }: RunOptions,
+  { problems, canContinue }: RunOptions,
 ): void {
   const { loads } = result;
   const waiting = result.ledgers.values().reduce((sum, { waiting }) => sum + waiting, 0);
@@ -316,7 +302,7 @@ function printOutcome(
     { ...outcomeOf(result, problems), pipelines, ...loads && { loads } },
     () =>
       [
-        ...formatLoads(listsLoads ? loads : []),
+        ...formatLoads(result.hasTables ? loads : []),
         ...pipelines.map(({ id, accepted, delivered, filtered, dead, waiting, discarded }) =>
           `${id}: ${accepted} accepted: ${delivered} delivered, ${filtered} filtered, ${dead} dead, ` +
           `${waiting} waiting${discarded ? `, ${discarded} discarded` : ""}`

@@ -196,10 +196,6 @@ export class FileLoader {
       }
     }
     if (reading.reader.waitsFor === "") unread.clear();
-    const keepsTypes = this.context.mode.kind === "continuing_job" && this.options.detectTypes;
-    if (keepsTypes && reading.reader.waitsFor === "" && reading.hasPosition) {
-      unread.onEnd(reading.position);
-    }
     if (!isReplaced) return this.#rest(reading, isMoved, isAtRest);
     await this.#pushRest(reading, ending);
     unread.clear();

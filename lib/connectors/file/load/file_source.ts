@@ -3,11 +3,10 @@ import { resolve } from "@std/path";
 import type { Message } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { sleep } from "../../../base/wait.ts";
-import { type FilePattern, isPattern, pathOf, patternOf } from "../file_pattern.ts";
-import { isReadToEnd, isUnfinished, lastChangeOf } from "../file_position.ts";
+import { type FilePattern, pathOf, patternOf } from "../file_pattern.ts";
+import { isUnfinished, lastChangeOf } from "../file_position.ts";
 import { TableWarnings } from "../find_tables.ts";
 import { PathColumns } from "../../../formats/path_columns.ts";
-import { FileTurns } from "./file_turns.ts";
 import { FileWatcher } from "../file_watcher.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
@@ -31,7 +30,6 @@ import {
 } from "../../../steps/step.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { UnreadInput } from "./unread_input.ts";
-import { readState } from "../../../formats/files/open_file.ts";
 import { keepsNotices } from "../../../steps/stage_notices.ts";
 import type { LoadOptions } from "../source_options.ts";
 import { keepPartitions, type PartitionOf } from "./kept_partitions.ts";
@@ -53,8 +51,6 @@ type Shared = {
   matchedPattern: string | undefined;
   /** The files of a job that reads them one after another, as one partition. */
   ordered?: readonly string[];
-  /** Set if a job does so with a partition per file, to continue in its next run. */
-  readonly turns: FileTurns | undefined;
 };
 
 export class FileSource implements SourceStep {
@@ -65,8 +61,6 @@ export class FileSource implements SourceStep {
   readonly #tables: TableWarnings;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
-  /** Files that an earlier run of the job has finished, and that `#inputs` has not seen. */
-  readonly #finished = new Set<string>();
   #matched: readonly string[] = [];
   /** Partitions whose files were unfinished at the start, and that have not run since. */
   #unfinished: Set<number> | undefined;
@@ -79,13 +73,10 @@ export class FileSource implements SourceStep {
     private readonly options: LoadOptions,
     private readonly context: SourceContext<"forgetsPartitions">,
   ) {
-    const { path } = options;
     this.#path = pathOf(options);
     this.#pathColumns = new PathColumns(options.partitions, context.status);
     this.#tables = new TableWarnings(context);
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
-    const { mode, pipelineId } = context;
-    const takesTurns = mode.kind === "continuing_job" && options.detectTypes && isPattern(path);
     this.#shared = context.keep("runs", () => ({
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
       watcher: new FileWatcher(context.timers),
@@ -93,7 +84,6 @@ export class FileSource implements SourceStep {
       left: new Map(),
       hasFewerRuns: false,
       matchedPattern: undefined,
-      turns: takesTurns ? new FileTurns(mode.job.hasKey?.(pipelineId) === true) : undefined,
     }));
     this.#pattern = patternOf(options, context);
   }
@@ -109,10 +99,7 @@ export class FileSource implements SourceStep {
       return this.#partitions ??= [partitionOf(this.#path)];
     }
     if (this.#shared.ordered !== undefined) return ONLY_PARTITION;
-    // A file that arrives later has had no part in the types, and waits for the next run.
-    const isListed = this.#shared.turns !== undefined && this.#paths.size > 0;
-    if (isListed && this.#partitions !== undefined) return this.#partitions;
-    const matched = isListed ? this.#matched : await this.#pattern.match();
+    const matched = await this.#pattern.match();
     if (matched !== this.#matched) {
       if (skipsExisting) await this.#firstRun.onListed(matched);
       for (const path of matched) this.#pathColumns.note(path);
@@ -143,7 +130,6 @@ export class FileSource implements SourceStep {
       this.#paths = toPartitions(this.#path, matched, shared.running, status, partitionOf);
       const marker = skipsExisting ? [MARKER_PARTITION] : [];
       this.#partitions = [...new Set([...this.#paths.keys(), ...unfinished, ...marker])];
-      shared.turns?.add(this.#paths.values());
     }
     return this.#partitions;
   }
@@ -195,18 +181,7 @@ export class FileSource implements SourceStep {
     if (isMatch && !this.#paths.has(partition)) await this.#runRemoved(partition, unread, signal);
     this.#unfinished?.delete(partition);
     const name = isMatch ? this.#paths.get(partition) : this.#path;
-    if (name === undefined) return;
-    const readNew = async (own: PartitionRead): Promise<void> => {
-      const isDone = this.#finished.has(name) && await this.#isReadToEnd(name, from?.position);
-      if (!isDone) await this.#readPath(name, own, unread);
-    };
-    await (this.#shared.turns?.run(name, read, context, readNew) ?? readNew(read));
-  }
-
-  async #isReadToEnd(name: string, position: Uint8Array | undefined): Promise<boolean> {
-    if (position === undefined) return false;
-    const state = await readState(name);
-    return state !== undefined && isReadToEnd(position, state, checksumOfOptions(this.options));
+    if (name !== undefined) await this.#readPath(name, read, unread);
   }
 
   #keepPartitions(): Promise<PartitionOf> {
@@ -240,8 +215,6 @@ export class FileSource implements SourceStep {
     const { running, slots, watcher } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
     if (isMatch && from === undefined) await warnIfForgotten(partition, name, context);
-    // A finished file is read again after a restore of its target, or if it has just changed.
-    const inputs = this.#finished.has(name) ? new InputTables(this.options, context) : this.#inputs;
     // The run continues while its file is missing, since the file can return before the next listing.
     const onPresence = (isPresent: boolean) => {
       if (isPresent) running.set(partition, name);
@@ -270,8 +243,8 @@ export class FileSource implements SourceStep {
             ...describeContinuedLine(shownName, this.options),
           }),
         findTyping: async () => {
-          await inputs?.survey(await findInputFiles([name], context.files), signal);
-          return inputs?.typingOf(name);
+          await this.#survey([name], signal);
+          return this.#inputs?.typingOf(name);
         },
         optionsChecksum: checksumOfOptions(this.options),
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
@@ -294,14 +267,7 @@ export class FileSource implements SourceStep {
   }
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
-    const partitionOf = await this.#keepPartitions();
-    const positions = this.#inputs?.hasKeptTypes ? this.context.positions?.() : undefined;
-    for (const name of positions === undefined ? [] : names) {
-      const position = positions?.get(partitionOf(name));
-      if (await this.#isReadToEnd(name, position)) this.#finished.add(name);
-    }
-    const unread = names.filter((name) => !this.#finished.has(name));
-    await this.#inputs?.survey(await findInputFiles(unread, this.context.files), signal);
+    await this.#inputs?.survey(await findInputFiles(names, this.context.files), signal);
   }
 
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */

@@ -1,4 +1,4 @@
-/** Reads the local files of `copy --data-dir`. */
+/** Reads the local files that a list of loads lacks. */
 import { basename, join, relative } from "@std/path";
 import { sleep } from "../../../base/wait.ts";
 import { withoutCompression } from "../../../formats/compression.ts";
@@ -41,21 +41,26 @@ export function readNewFiles(
   read: PartitionRead,
 ): Promise<void> {
   return context.keep("new files", () => new NewFiles(options, context, night))
-    .read(() => listFiles(options, context, read.signal), read);
+    .read(() => listFiles(options, night, context, read.signal), read);
 }
 
 /** Throws PermanentError. */
 async function listFiles(
   options: LoadOptions,
+  night: FileIncrement,
   context: StepContext,
   signal: AbortSignal,
 ): Promise<Listing> {
   const pattern = patternOf(options, context);
   const paths = await pattern?.match() ?? [pathOf(options)];
-  const onEmpty = (): never => {
-    throw new PermanentError(
-      `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`,
-    );
+  const skipsExisting = options.since === "latest";
+  const isLenient = night.rules.checks === "warn";
+  const onEmpty = (hasLoaded: boolean): void => {
+    const text = `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`;
+    const hasFolder = pattern?.changedMs !== undefined;
+    if (skipsExisting && hasFolder) return;
+    if (hasLoaded && isLenient) night.addError(text);
+    else if (!hasLoaded || !hasFolder) throw new PermanentError(text);
   };
   await new TableWarnings(context).check(paths);
   const stat = new QuickStat();
@@ -66,11 +71,19 @@ async function listFiles(
     state = await stat.read(path, state);
     if (state === undefined) continue;
     files.push(toListed(path, pattern ? nameIn(folder, path) : basename(path), state, context));
-    if (!HAS_OWN_END.test(path)) await waitForLastLine(path, state, context, signal);
+    if (HAS_OWN_END.test(path) || await isComplete(path, state, context, signal) || isLenient) {
+      continue;
+    }
+    throw new PermanentError(`${path} is being written; run the copy again when it is complete`);
   }
-  if (files.length === 0 && pattern?.changedMs === undefined) onEmpty();
   const optionsChecksum = checksumOfOptions(options);
-  return { files, optionsChecksum, onEmpty, convert: (earlier) => convert(earlier, files) };
+  return {
+    files,
+    optionsChecksum,
+    skipsExisting,
+    onEmpty,
+    convert: (earlier) => convert(earlier, files),
+  };
 }
 
 /** Returns the folders before the first wildcard, as the matches of the pattern have them. */
@@ -122,36 +135,38 @@ function toListed(path: string, name: string, state: FileInfo, context: StepCont
 }
 
 /** A last line without a line break is complete only if the file has stopped changing. */
-async function waitForLastLine(
+async function isComplete(
   name: string,
   state: FileInfo,
   { clock, timers, files }: StepContext,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<boolean> {
   const { restMs } = FILE_LIMITS;
   const waitMs = Math.min(
     restMs,
     state.modifiedMs + restMs - clock.wall(),
   );
-  if (waitMs <= 0 || state.size === 0) return;
+  if (waitMs <= 0 || state.size === 0) return true;
   const file = await OpenFile.open(await files.resolve(name));
   const end = await file?.read(Math.max(0, state.size - 2), 2).finally(() => file.release());
   // In UTF-16, a NUL follows the line break.
-  if (end === undefined || /[\r\n]\0?$/.test(end.toString("latin1"))) return;
+  if (end === undefined || /[\r\n]\0?$/.test(end.toString("latin1"))) return true;
   await sleep(timers, waitMs, signal);
-  if (isSameState(state, await readState(name))) return;
-  throw new PermanentError(`${name} is being written; run the copy again when it is complete`);
+  return isSameState(state, await readState(name));
 }
 
-/** 0.6.0 has a position for the hash of each path. */
+/** The hash of each path has a position. */
 function convert(earlier: EarlierProgress, files: readonly ListedFile[]): FileLoad[] {
-  const folder = folderOf(earlier.from);
+  const [from = "", ...others] = earlier.paths;
+  const folder = others.length > 0 ? "." : folderOf(from);
   const names = [
     ...earlier.files.map(({ name }) => nameIn(folder, name)),
     ...files.flatMap(({ name }) => [name, withoutCompression(name)]),
   ];
   const byPartition = new Map(
-    names.map((name) => [isPattern(earlier.from) ? partitionOf(join(folder, name)) : 0, name]),
+    names.map((
+      name,
+    ) => [isPattern(from) || others.length > 0 ? partitionOf(join(folder, name)) : 0, name]),
   );
   return [...earlier.points].flatMap(([partition, point]) => {
     const position = decodeFilePosition(point);

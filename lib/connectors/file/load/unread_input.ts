@@ -8,7 +8,6 @@ import {
   encodeListed,
   type FilePosition,
   isUnfinished,
-  markReadToEnd,
   type More,
   TRAILING_BYTES,
   type Unread,
@@ -73,12 +72,6 @@ export class UnreadInput {
   /** Nothing is left to read. */
   clear(): void {
     if (this.exists) this.#mark(withoutUnread(this.#position, false));
-  }
-
-  /** A job has read the file to its end. Its next run then need not open it. */
-  onEnd(now: FilePosition): void {
-    const position = markReadToEnd(this.#position, now);
-    if (position !== undefined) this.#mark(position);
   }
 
   /** The position keeps its place, so a file that comes back is resumed. */

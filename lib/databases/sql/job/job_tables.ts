@@ -14,6 +14,7 @@ import {
   type DeclaredTables,
   type JobOutput,
   type LoadPlan,
+  loadWritesOf,
   PermanentError,
   type SinkContext,
   startsAfresh,
@@ -348,7 +349,7 @@ export function openJob<C extends Column>(
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
   // Only a source that reads each row once shows which keys the input repeats.
-  const readsOnce = startsAfresh(mode) || mode.job?.increment?.kind === "files";
+  const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.kind === "files";
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
   const tables = new JobTables(dialect, connect(), options, context.status, adviceOf(mode), keys);

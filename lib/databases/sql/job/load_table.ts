@@ -1,4 +1,4 @@
-/** The statements of `copy --data-dir` in its target: those on `conveyor_loads`, and counts of rows. */
+/** The statements of a continuing job in its target: those on `conveyor_loads`, and counts of rows. */
 import { messageOf, STEP_LIMITS } from "../../../base/mod.ts";
 import {
   type LoadRow,
@@ -29,10 +29,10 @@ export class SqlLoadTable<C extends Column> implements LoadTable {
     ]);
   }
 
-  readProgress(): Promise<ReadonlyMap<string, string>> {
+  readProgress(pipelineId: string): Promise<ReadonlyMap<string, string>> {
     const select = `select list as id, content from ${PROGRESS_TABLE} ` +
-      "where pipeline in ('copy', 'copy runs') and last_number = ''";
-    return this.#readPairs(PROGRESS_TABLE, select, []);
+      "where pipeline in (?, 'copy runs') and last_number = ''";
+    return this.#readPairs(PROGRESS_TABLE, select, [pipelineId]);
   }
 
   async create(): Promise<void> {

@@ -2,39 +2,19 @@ import { COPY_BATCH_LIMITS, createProblem, FatalError } from "../../../../base/m
 import { formatYaml } from "../../../../api/operations/format_yaml.ts";
 import { loadPipelines } from "../../../../api/operations/load_pipelines.ts";
 import type { CompiledPipeline, ManifestError } from "../../../../model/manifest/mod.ts";
-import type { Origin, Target } from "../../../../steps/mod.ts";
-import { readNightState, runNight } from "../../../nightly/mod.ts";
+import { readState, statePathOf } from "../../../jobs/mod.ts";
 import type { Invocation } from "../../command.ts";
-import {
-  checkIncrement,
-  checkPrintable,
-  checkRoute,
-  routeOf,
-  rulesOf,
-} from "../../copy/increment_rules.ts";
+import { checkIncrement } from "../../copy/increment_rules.ts";
 import { locateOrigin, locateTarget } from "../../copy/locations.ts";
 import { type CopySteps, manifestOf, planCopy } from "../../copy/manifest.ts";
 import { formatFlags } from "../../copy/option_flags.ts";
 import { adviceFor, replayRemedyFor } from "../../copy/remedies.ts";
-import {
-  type CopyRequest,
-  DATABASE_FLAGS,
-  FILE_FLAGS,
-  hasSeveralTables,
-  parseRequest,
-} from "../../copy/request.ts";
+import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { runJobCommand } from "../../jobs/job_command.ts";
 import type { ProblemReport } from "../../jobs/problem_report.ts";
 import type { Io } from "../../io.ts";
-import { type RunOptions, runPipelines } from "../../jobs/run_pipelines.ts";
-
-type Copy = {
-  readonly origin: Origin;
-  readonly target: Target;
-  readonly request: CopyRequest;
-  readonly steps: CopySteps;
-};
+import { runPipelines } from "../../jobs/run_pipelines.ts";
 
 export function run(invocation: Invocation, io: Io): Promise<number> {
   return runJobCommand(invocation, io, (problems) => runCopy(invocation, io, problems));
@@ -57,15 +37,12 @@ async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport):
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;
   if (warning) problems.warn(createProblem("input_left_out", { text: `FROM: ${warning}` }));
-  const isPrinted = flagValues.has("print");
-  if (isPrinted && isDatabase && dataDir !== undefined) checkPrintable(target.place, request);
-  const pipelines = await compile(isPrinted || dataDir === undefined ? steps : forNight(steps));
+  const pipelines = await compile(steps);
   for (const warning of pipelines.flatMap(({ warnings }) => warnings)) {
     problems.warn(createProblem("option_doubtful", { text: describe(warning) }));
   }
   const secrets = Object.entries({ ...origin.secrets, ...target.secrets });
-  const listsLoads = isDatabase && dataDir !== undefined && hasSeveralTables(request);
-  if (isPrinted) {
+  if (flagValues.has("print")) {
     problems.flush();
     for (const [name] of secrets) io.out(`# Set ${name} to the URL with its password.\n`);
     io.out(formatYaml(manifestOf(steps)));
@@ -74,53 +51,13 @@ async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport):
   for (const [name, value] of secrets) Deno.env.set(name, value);
   problems.formatFlags = ({ stageId, options = [] }) =>
     formatFlags(steps, stageId === "from" ? "source" : "sink", options);
-  const copy = { origin: origin.place, target: target.place, request, steps };
   return await runPipelines(pipelines, invocation, io, {
     problems,
     canContinue: false,
     batchLimits: COPY_BATCH_LIMITS,
     replayRemedy: replayRemedyFor(steps, request.continues),
     advice: adviceFor(steps),
-    listsLoads,
-    ...dataDir !== undefined && { runNight: nightOf(copy, dataDir, flagValues.has("from-start")) },
   });
-}
-
-function nightOf(
-  { origin, target, request, steps }: Copy,
-  dataDir: string,
-  isFromStart: boolean,
-): NonNullable<RunOptions["runNight"]> {
-  const route = routeOf(origin, steps);
-  const { path: _, ...read } = steps.source.options;
-  const { table = "" } = steps.sink.options;
-  return (job, rejects) =>
-    runNight(job, {
-      dataDir,
-      route,
-      checkRoute: (earlier) => checkRoute(earlier, route, dataDir),
-      command: JSON.stringify([
-        Deno.hostname(),
-        route.resolved?.from,
-        origin.kind === "files" && origin.name,
-        read,
-        table,
-      ]),
-      target: String(table).replaceAll("${record.metadata.table}", "*"),
-      rules: rulesOf(origin, target, request, job.timeoutMs),
-      readsFiles: origin.kind === "files",
-      isFromStart,
-      rejects,
-      compileFor: (existing) =>
-        compile(forNight(planCopy(origin, target, { ...request, existing }))),
-      compilePrinted: () => compile(steps),
-    });
-}
-
-/** The list of loads does for `copy` what `exactlyOnce` does for the printed manifest. */
-function forNight({ source, sink }: CopySteps): CopySteps {
-  const { exactlyOnce: _, ...options } = sink.options;
-  return { source, sink: { ...sink, options } };
 }
 
 /** Returns the pattern by which an earlier run has read its folder. */
@@ -129,7 +66,7 @@ async function findEarlierPattern(
 ): Promise<string | undefined> {
   if (dataDir === undefined || flagValues.has("from-start")) return undefined;
   try {
-    return (await readNightState(dataDir))?.pattern;
+    return (await readState(statePathOf(dataDir, "copy", "from")))?.pattern;
   } catch (error) {
     throw error instanceof FatalError ? new CommandError(error.message) : error;
   }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { TargetLoad } from "../../steps/mod.ts";
+import type { TargetLoad } from "../../../steps/mod.ts";
 import { judgeTarget, type SeenTarget, type TargetRules } from "./target_rules.ts";
 
 /** By default, a table without a key is as the last run has left it. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { LoadSession, TableLoad } from "../../steps/mod.ts";
+import type { LoadSession, TableLoad } from "../../../steps/mod.ts";
 import { LoadList } from "./load_list.ts";
 import { LoadProgress, toRanges } from "./load_progress.ts";
 

@@ -1,14 +1,19 @@
-/** Compares a target of a copy that continues with what the last run has left. */
-import type { ProblemCode } from "../../base/mod.ts";
-import type { TargetLoad } from "../../steps/mod.ts";
+/** Compares a target of a job that continues with what the last run has left. */
+import type { ProblemCode } from "../../../base/mod.ts";
+import type { Advice, TargetLoad } from "../../../steps/mod.ts";
 
 export type TargetRules = {
   readonly dataDir: string;
+  readonly advice: Pick<Advice, "options">;
+  /** False with `loadChecks: warn`. */
+  readonly refuses: boolean;
   readonly isDatabase: boolean;
   readonly hasKey: boolean;
   /** Whether an empty target gets all rows of its source again. */
   readonly readsAgain: boolean;
   readonly isFromStart: boolean;
+  /** Whether the target has rows of this job that were never measured. */
+  readonly hasUnlistedRows: boolean;
 };
 
 /** A table or file before the first row of a run. A value is undefined if the sink cannot tell it, or was not asked. */
@@ -22,8 +27,6 @@ export type Verdict =
   | { readonly kind: "refusal"; readonly text: string }
   | { readonly kind: "warning"; readonly code: ProblemCode; readonly text: string };
 
-const START_OR_APPEND =
-  "--from-start to copy everything again, or --append to write only what is new";
 const REBUILD = "to rebuild it from the input that is still there, empty it and add --from-start";
 
 /** Returns undefined if the copy can continue without a message. */
@@ -39,14 +42,15 @@ export function judgeTarget(
 
 function judgeNew(
   { hasData }: SeenTarget,
-  { dataDir, isDatabase, hasKey, isFromStart }: TargetRules,
+  { dataDir, advice: { options }, refuses, isDatabase, hasKey, isFromStart, hasUnlistedRows }:
+    TargetRules,
 ): Verdict | undefined {
-  if (!hasData || hasKey) return undefined;
+  if (!hasData || hasKey || !refuses || hasUnlistedRows) return undefined;
   if (isFromStart) {
     return refuse("has data, to which --from-start would add all rows again; empty it first");
   }
-  const update = isDatabase ? " --key COLUMNS to update it," : "";
-  const remedy = `add --append to keep it,${update} or empty it`;
+  const update = isDatabase ? ` ${options.key} to update it,` : "";
+  const remedy = `add ${options.append} to keep it,${update} or empty it`;
   return refuse(`has data that is not from the runs in ${dataDir}; ${remedy}`);
 }
 
@@ -54,7 +58,8 @@ function judgeKnown(seen: SeenTarget, known: TargetLoad, rules: TargetRules): Ve
   if (known.isFilled && seen.hasData === false) {
     if (rules.readsAgain) return undefined;
     const problem = "is missing or empty, although earlier runs have written to it";
-    return refuse(`${problem}; add ${START_OR_APPEND}`);
+    const text = `${problem}; add ${startOrAppend(rules)}`;
+    return rules.refuses ? refuse(text) : warn("target_lost_rows", text);
   }
   return rules.isDatabase ? judgeTable(seen, known, rules) : judgeFile(seen, known, rules);
 }
@@ -80,19 +85,23 @@ function judgeTable(
 function judgeFile(
   seen: SeenTarget,
   known: TargetLoad,
-  { dataDir }: TargetRules,
+  rules: TargetRules,
 ): Verdict | undefined {
   const growth = differenceOf(seen.size, known.size);
   if (growth < 0) {
     const problem =
       "is smaller than after the last run, with the files that were added to it, so rows can be missing";
-    return refuse(`${problem}; empty it and add ${START_OR_APPEND}`);
+    return refuse(`${problem}; empty it and add ${startOrAppend(rules)}`);
   }
-  if (growth === 0) return undefined;
+  if (growth === 0 || (rules.hasUnlistedRows && !known.isRunning)) return undefined;
   const problem = known.isRunning
     ? "has rows of a run that was killed, and can get some of them twice"
-    : `has grown since the last run, and gets rows twice if ${dataDir} is an older copy`;
+    : `has grown since the last run, and gets rows twice if ${rules.dataDir} is an older copy`;
   return warn("records_sent_again", `${problem}; ${REBUILD}`);
+}
+
+function startOrAppend({ advice: { options } }: TargetRules): string {
+  return `--from-start to copy everything again, or ${options.append} to write only what is new`;
 }
 
 function differenceOf(now: number | undefined, before: number | undefined): number {

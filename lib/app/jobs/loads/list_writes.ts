@@ -1,5 +1,5 @@
 /** Adds the entries of their rows to the transactions of a sink. */
-import type { RecordList, StepRecord } from "../../model/record/mod.ts";
+import type { RecordList } from "../../../model/record/mod.ts";
 import {
   addRanges,
   DONE,
@@ -12,58 +12,60 @@ import {
   STAMP_KEY,
   type StepResult,
   type WrittenRecords,
-} from "../../steps/mod.ts";
+} from "../../../steps/mod.ts";
 import type { ListChange } from "./load_list.ts";
-import { type LoadProgress, toRanges } from "./load_progress.ts";
-import type { IncrementalRun } from "./night.ts";
-import type { Targets } from "./targets.ts";
+import { toRanges } from "./load_progress.ts";
+import type { SourceLoads } from "./source_loads.ts";
 
 const NOT_LISTED = rejected(
-  "the list of loads lacks its file, as after a restore; run the copy without --replay first, or " +
+  "the list of loads lacks its file, as after a restore; run the job without --replay first, or " +
     `remove metadata.${STAMP_KEY} from this line to write it anyway`,
 );
 
 export class ListWrites implements LoadWrites {
-  /** Without `progress`, the records are replayed dead letters of files. */
-  constructor(
-    private readonly night: IncrementalRun,
-    private readonly targets: Targets,
-    private readonly progress: LoadProgress | undefined,
-  ) {}
+  constructor(private readonly loads: SourceLoads) {}
+
+  get kind(): LoadWrites["kind"] {
+    return this.loads.kind;
+  }
 
   get isInTarget(): boolean {
-    return this.night.isInTarget;
+    return this.loads.kept.isInTarget;
+  }
+
+  get keepsNumbers(): boolean {
+    return this.loads.storage !== "never";
   }
 
   async admit(
     ...[records, transact]: Parameters<LoadWrites["admit"]>
   ): ReturnType<LoadWrites["admit"]> {
-    const { night: { list }, progress } = this;
+    const { kept: { list }, progress, replaysLetters } = this.loads;
     if (list.isInDoubt) await transact(async (session) => void await list.resolve(session));
-    if (progress === undefined) return this.#admitReplayed(records);
-    const ranges = toRanges(records.length, (index) => numberOf(records.at(index)));
+    if (replaysLetters) return this.#admitReplayed(records);
+    const ranges = toRanges(records.length, (index) => progress.numberOf(records.at(index)));
     if (!ranges.some((range) => progress.hasDone(range))) return undefined;
-    return Array.from(
-      records,
-      (it) => progress.hasDone([numberOf(it) - 1, numberOf(it)]) ? DONE : undefined,
-    );
+    return Array.from(records, (record) => {
+      const number = progress.numberOf(record);
+      return progress.hasDone([number - 1, number]) ? DONE : undefined;
+    });
   }
 
   note(session: LoadSession, written: WrittenRecords): Promise<() => void> {
-    const { night: { list }, targets, progress } = this;
+    const { kept: { list }, targets, progress, replaysLetters } = this.loads;
+    const numberAt = (index: number): number => progress.numberOf(written.recordAt(index));
     return list.write(session, () => {
-      const { loads, onStored } = progress === undefined
+      const { loads, onStored } = replaysLetters
         ? this.#fillGaps(written)
-        : progress.findChange(
-          toRanges(written.count, (index) => numberOf(written.recordAt(index))),
-        );
-      return { loads: [...loads, ...targets.asFilled(written.tables)], onStored };
+        : progress.findChange(toRanges(written.count, numberAt));
+      const filled = targets.values().flatMap((it) => it.asFilled(written.tables));
+      return { loads: [...loads, ...filled], onStored };
     });
   }
 
   /** After a crash, a row can be both written and a dead letter, or have two of them. */
   #admitReplayed(records: RecordList): (StepResult | undefined)[] {
-    const { list, options: { rules } } = this.night;
+    const { kept: { list }, rules } = this.loads;
     const seen = new Set<string | undefined>();
     return Array.from(records, ({ metadata }) => {
       const stamp = parseStamp(metadata.get(STAMP_KEY));
@@ -81,7 +83,7 @@ export class ListWrites implements LoadWrites {
       (_, i) => parseStamp(recordAt(i).metadata.get(STAMP_KEY)) ?? [],
     ).flat();
     const loads = [...Map.groupBy(stamps, ({ id }) => id)].flatMap(([id, own]): FileLoad | [] => {
-      const load = this.night.list.get(id);
+      const load = this.loads.kept.list.get(id);
       if (load?.kind !== "file") return [];
       return {
         ...load,
@@ -92,8 +94,4 @@ export class ListWrites implements LoadWrites {
     });
     return { loads, onStored: () => {} };
   }
-}
-
-export function numberOf({ sequenceNumber }: StepRecord): number {
-  return Number(sequenceNumber);
 }

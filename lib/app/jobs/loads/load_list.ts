@@ -1,5 +1,5 @@
 /** The list of loads in memory, and how its changes reach the target. */
-import type { Clock } from "../../base/mod.ts";
+import type { Clock } from "../../../base/mod.ts";
 import {
   LOAD,
   type Load,
@@ -7,7 +7,7 @@ import {
   type LoadSession,
   PermanentError,
   StepUnavailableError,
-} from "../../steps/mod.ts";
+} from "../../../steps/mod.ts";
 
 /** Entries that hold only if the rows of their transaction are committed. */
 export type ListChange = { readonly loads: readonly Load[]; readonly onStored: () => void };
@@ -78,10 +78,16 @@ export class LoadList {
     return this.#unsaved.size === 0 && !this.#isCleared;
   }
 
-  /** For a list that is kept in the data directory. */
-  markSaved(): void {
-    this.#unsaved.clear();
+  listUnsaved(): Load[] {
+    return Array.from(this.#unsaved, (it) => this.#entries.get(it) as Load);
+  }
+
+  /** An entry that has changed since `listUnsaved` stays unsaved. */
+  markSaved(loads: readonly Load[]): void {
     this.#isCleared = false;
+    for (const load of loads) {
+      if (this.#entries.get(load.id) === load) this.#unsaved.delete(load.id);
+    }
   }
 
   get isInDoubt(): boolean {
@@ -106,7 +112,7 @@ export class LoadList {
     if (await this.resolve(session)) {
       throw new StepUnavailableError("a commit without an answer has succeeded");
     }
-    const unsaved = Array.from(this.#unsaved, (it) => this.#entries.get(it) as Load);
+    const unsaved = this.listUnsaved();
     const { loads = [], onStored } = findChange?.() ?? {};
     const head = `${FORMAT} ${runId} ${++this.#writeCount}`;
     const rows = new Map([...unsaved, ...loads].map((load) => [load.id, this.#toRow(load)]));
@@ -119,10 +125,7 @@ export class LoadList {
       if (this.#attempt?.head !== head) return;
       this.#attempt = undefined;
       this.#head = head;
-      this.#isCleared = false;
-      for (const load of unsaved) {
-        if (this.#entries.get(load.id) === load) this.#unsaved.delete(load.id);
-      }
+      this.markSaved(unsaved);
       for (const load of loads) this.#entries.set(load.id, load);
       onStored?.();
     };

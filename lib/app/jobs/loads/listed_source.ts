@@ -1,0 +1,92 @@
+/** What its pipeline says about a source that has a list of loads. */
+
+import { findStep, withCurrentNames } from "../../../engine/catalog/mod.ts";
+import { isExactlyOnce, type PipelineSpec, type Stage } from "../../../model/pipeline/mod.ts";
+import { type LoadChecks, type LoadRules, writtenOptions } from "../../../steps/mod.ts";
+
+export type ListedSource = {
+  readonly spec: PipelineSpec;
+  readonly stage: Stage;
+  readonly reads: "files" | "table" | "tables";
+  /** The built-in sinks. */
+  readonly sinks: readonly Stage[];
+  readonly rules: LoadRules;
+  /** Whether the manifest sets `loadChecks`, as that of a copy does. */
+  readonly hasChecks: boolean;
+  /** Whether one sink gets at most one record for each of the source, in their order, whatever earlier runs have seen. */
+  readonly isDirect: boolean;
+  /** Whether a step remembers the records of earlier runs. */
+  readonly keepsKeys: boolean;
+  /** Whether the sinks that have no key update rows by that of the source's table. */
+  readonly lendsKeys: boolean;
+  /** Whether a stage can recognize a repeated record by its id. */
+  readonly needsIds: boolean;
+};
+
+/** Undefined if the source keeps positions. */
+export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource | undefined {
+  const kind = stage.stageType === "source" ? findStep("source", stage.builtin) : undefined;
+  const reads = kind?.loads?.(writtenOptions(kind, stage.config));
+  if (reads === undefined) return undefined;
+  const { source: sources = [], sink: all = [] } = Object.groupBy(
+    spec.stages,
+    (it) => it.stageType,
+  );
+  const between = spec.stages.filter((it) => !sources.includes(it) && !all.includes(it));
+  const steps = between.map(({ builtin }) => findStep("transform", builtin));
+  const keepsKeys = steps.some((it) => it?.keys);
+  const splits = steps.some((it) => it === undefined || it.splitsRecords);
+  const isOnly = sources.length === 1;
+  const lendsKeys = reads !== "files" && isOnly && !splits && all.some(takesSourceKey);
+  const hasKey = all.every((it) => keyOf(it).length > 0);
+  const targets = all.map(targetOf);
+  return {
+    spec,
+    stage,
+    reads,
+    sinks: all.filter(({ builtin }) => builtin !== ""),
+    hasChecks: stage.config.has("loadChecks"),
+    isDirect: isOnly && all.length === 1 && all.every(writesRows) && !splits && !keepsKeys &&
+      spec.edges.length < spec.stages.length && spec.stages.every((it) => it.ordering !== "none"),
+    keepsKeys,
+    lendsKeys,
+    needsIds: all.some(isExactlyOnce) ||
+      (reads === "files" && (steps.includes(undefined) || !all.every(writesRows))),
+    rules: {
+      checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "warn",
+      key: hasKey ? all.slice(0, 1).flatMap(keyOf) : [],
+      // The keys of earlier runs would filter the rows that are read again.
+      updates: !keepsKeys &&
+        all.every((it) => keyOf(it).length > 0 || (lendsKeys && takesSourceKey(it))),
+      canReplace: isOnly && !keepsKeys && all.every(writesRows) &&
+        targets.every((it) => it.includes("record.metadata.table")),
+      namesSchemas: targets.every((it) => it.includes("record.metadata.schema")),
+    },
+  };
+}
+
+export function isDatabase({ builtin }: Stage): boolean {
+  return findStep("sink", builtin)?.replica !== undefined;
+}
+
+export function takesSourceKey(sink: Stage): boolean {
+  return sink.config.get("createKey") === "true" && keyOf(sink).length === 0;
+}
+
+/** Whether the sink adds plain rows to tables or files. */
+function writesRows({ builtin, config }: Stage): boolean {
+  const target = findStep("sink", builtin)?.target;
+  return (target?.toReplace !== undefined || target?.isStandardOutput === true) &&
+    config.get("deletes") !== "true" && config.get("replace") !== "true";
+}
+
+function keyOf(sink: Stage): string[] {
+  const kind = findStep("sink", sink.builtin);
+  if (kind?.replica === undefined) return [];
+  return [writtenOptions(kind, sink.config).key ?? []].flat().map(String);
+}
+
+function targetOf(sink: Stage): string {
+  const { config } = withCurrentNames(sink);
+  return config.get("table") ?? config.get("prefix") ?? config.get("path") ?? "";
+}
