@@ -20,6 +20,7 @@ Deno.test("dead letters go to the file of rejects once, also thousands in a row"
     assert.deepEqual(result, {
       outcome: "finished",
       errors: [],
+      loads: [{ name: "in.jsonl", action: "new" }],
       pipelines: [{
         id: "job",
         accepted: 2_502,
@@ -197,6 +198,11 @@ Deno.test("what needs a node is refused, and so is the data directory of one", (
     await Deno.mkdir(join(folder, "data"));
     await Deno.writeTextFile(join(folder, "data/identity.json"), "{}");
     assert.match((await once(folder, ["--data-dir", "data"])).err, /data directory of a node/);
+    const { out } = await once(folder, ["-o", "json"], "absent");
+    assert.partialDeepStrictEqual(JSON.parse(out), {
+      outcome: "failed",
+      problems: [{ code: "job_failed" }],
+    });
     assert.equal((await once(folder, ["--timeout", "soon"])).code, 2);
   }));
 

@@ -3,8 +3,13 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { rowsOf, workbookOf } from "../../lib/formats/xlsx/fixtures_test.ts";
-import { checkOut, RELEASE_0_5_0, RELEASE_0_6_0 } from "../cluster/released_program.ts";
-import { writeManifest } from "../support/jobs.ts";
+import {
+  checkOut,
+  RELEASE_0_5_0,
+  RELEASE_0_6_0,
+  RELEASE_0_7_0,
+} from "../cluster/released_program.ts";
+import { rows, writeManifest } from "../support/jobs.ts";
 import { withTempDir } from "../support/nodes.ts";
 import { MockS3, s3Error } from "../support/s3/mock.ts";
 import { programIn, runIn } from "./release.ts";
@@ -114,7 +119,7 @@ testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
     assert.deepEqual(ids, ["1", "3"]);
   },
 
-  async "once continues the printed manifest, and needs --from-start after a conversion"(old, now) {
+  async "once and copy take turns in the directory"(old, now) {
     await old.addFile("1.csv", "1,a\n");
     await old.expect(0, COPY);
     const { stdout } = await runIn(programIn(now.path(".")), ...COPY.split(" "), "--print");
@@ -123,13 +128,66 @@ testCases("copies of 0.6.0 continue", RELEASE_0_6_0, {
     await now.expect(0, ONCE);
     await now.addFile("3.csv", "3,a\n");
     await now.expect(0, COPY);
-    assert.match(await now.expect(1, ONCE), /add --from-start/);
-    for (const id of [1, 2, 3]) await Deno.remove(now.path(`in/${id}.csv`));
     await now.addFile("4.csv", "4,a\n");
-    await now.expect(0, `${ONCE} --from-start`);
-    await now.addFile("5.csv", "5,a\n");
     await now.expect(0, ONCE);
-    assert.match(await now.expect(1, COPY), /once has taken over/);
+    await now.addFile("5.csv", "5,a\n");
+    await now.expect(0, COPY);
     assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4", "5"]);
+  },
+});
+
+testCases("jobs of 0.7.0 continue", RELEASE_0_7_0, {
+  async "copy continues a directory that once has taken over"(old, now) {
+    await old.addFile("1.csv", "1,a\n");
+    await old.expect(0, COPY);
+    await writeManifest(
+      now.path("."),
+      `source: { id: from, file: { path: "in/*.csv", detectTypes: true } },
+        sink: { id: to, sqlite: { path: lake.db, table: t, create: true, exactlyOnce: true } }`,
+      "copy",
+    );
+    await Deno.remove(now.path("in/1.csv"));
+    await old.addFile("2.csv", "2,a\n");
+    await old.expect(0, "once -f copy.yaml --data-dir state --from-start");
+    for (const id of [3, 4]) {
+      await now.addFile(`${id}.csv`, `${id},a\n`);
+      await now.expect(0, COPY);
+    }
+    assert.deepEqual(await now.lake(IDS), ["1", "2", "3", "4"]);
+  },
+  async "a new directory finds the list of its files"(old, now) {
+    const copy = "copy in/ lake.db --into t --null none --type id=int32 --data-dir";
+    await old.addFile("1.csv", "1,a\n");
+    await old.expect(0, `${copy} first`);
+    await now.addFile("2.csv", "2,a\n");
+    await now.expect(0, `${copy} second`);
+    assert.deepEqual(await now.lake(IDS), ["1", "2"]);
+  },
+  async "lines that since: latest has skipped stay skipped"(old, now) {
+    await writeManifest(
+      now.path("."),
+      `source: { file: { path: "in/*.csv", since: latest } },
+        sink: { sqlite: { path: lake.db, table: t, create: true } }`,
+    );
+    await old.addFile("1.csv", "1,a\n");
+    await old.expect(0, ONCE);
+    await now.addFile("1.csv", "1,a\n2,a\n");
+    await now.addFile("3.csv", "3,a\n");
+    await now.expect(0, ONCE);
+    assert.deepEqual(await now.lake(IDS), ["2", "3"]);
+  },
+  async "a table without a key in its sink gets its waiting rows once"(old, now) {
+    await writeManifest(
+      now.path("."),
+      `source: { sqlite: { path: shop.db, table: items } },
+        sinks: [{ sqlite: { path: lake.db, table: t } }, { file: out.jsonl }]`,
+    );
+    await old.shop("create table items (id int primary key); insert into items values (1), (2)");
+    await old.expect(1, `${ONCE} --timeout 2s`);
+    await now.lake("create table t (id int)");
+    await now.shop("delete from items where id = 1; insert into items values (3)");
+    for (let run = 0; run < 2; run++) await now.expect(0, ONCE);
+    assert.deepEqual(await now.lake(IDS), ["1", "2", "3"]);
+    assert.equal(await Deno.readTextFile(now.path("out.jsonl")), rows(1, 3));
   },
 });

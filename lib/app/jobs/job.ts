@@ -248,6 +248,10 @@ export class Job {
 
   async #isSettled(pipelineId: string): Promise<boolean> {
     if (this.#flushHeld(pipelineId) > 0) return false;
+    // The ledger counts a dead letter before the store has it.
+    if (this.#loads.all.some((it) => it.source.spec.id === pipelineId && !it.isFinished)) {
+      return false;
+    }
     await this.#storeResults(false);
     return true;
   }

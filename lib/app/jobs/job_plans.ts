@@ -22,6 +22,7 @@ export type SinkPlan = LoadPlan & { readonly pipelineId: string; readonly stageI
 
 /** What a list of loads adds to the plans of its source. */
 export interface PlanGuard {
+  readonly replaces: boolean;
   /** See `DeclaredTables`. */
   readonly asksForData: boolean;
   /** Returns the plan with what the list says about its targets. */
@@ -82,8 +83,9 @@ export class JobPlans {
     const directSink = findDirectSink(spec, sourceId);
     const plans: SinkPlan[] = [];
     const reached = await traceTables(spec, sourceId, input.tables);
-    // A guard needs the names of the targets also behind a step that hides the fields.
-    const unknown = guard && input.tables.map(({ metadata }) => {
+    // A guard needs the names of the targets also behind a step that hides the fields. Such a step can keep a
+    // table from the sink, so only a record may empty its target.
+    const unknown = guard?.replaces !== false ? undefined : input.tables.map(({ metadata }) => {
       return { metadata, shape: { fields: [], key: [] }, isTransformed: true };
     });
     const traits = guard && { widensToText: true, asksForData: guard.asksForData };

@@ -31,7 +31,7 @@ type Access = { bucket: Bucket; signal: AbortSignal };
 
 export async function readNewObjects(
   options: Options,
-  night: FileIncrement,
+  increment: FileIncrement,
   context: SourceContext,
   read: PartitionRead,
 ): Promise<void> {
@@ -42,7 +42,7 @@ export async function readNewObjects(
   };
   const access = Object.assign(context.keep("access", () => ({ ...current })), current);
   try {
-    await context.keep("new files", () => new NewFiles(options, context, night))
+    await context.keep("new files", () => new NewFiles(options, context, increment))
       .read(() => listObjects(options, access, context.status), read);
   } finally {
     ended.abort();

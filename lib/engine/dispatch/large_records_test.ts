@@ -52,7 +52,7 @@ async function runJob(edges: Edge[], { whenFull = "pause", good }: JobOptions): 
 /** Each run has more records than a batch. */
 async function readAll(node: TestNode): Promise<void> {
   const { signal } = new AbortController();
-  const reading = { signal, storesFirst: false, seal: (it: Uint8Array) => it };
+  const reading = { signal, storage: "late" as const, seal: (it: Uint8Array) => it };
   for (let count = 0; count < RECORD_COUNT; count += 4) {
     const records = [1, 2, 3, 4].map((i) => {
       return { sequence: BigInt(count + i), payload: PAYLOAD, position: Buffer.of(count + i) };

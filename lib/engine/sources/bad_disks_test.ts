@@ -38,7 +38,7 @@ async function read(test: TestCluster, ...numbers: number[]): Promise<void> {
     payload: Buffer.from(`${n}`),
     position: Buffer.from(`after ${n}`),
   }));
-  const reading = { signal, storesFirst: false, seal: (it: Uint8Array) => it };
+  const reading = { signal, storage: "late" as const, seal: (it: Uint8Array) => it };
   void node.router.reads.add(node.partition(), records, reading).catch(() => {});
   await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
 }

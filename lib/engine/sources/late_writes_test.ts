@@ -32,7 +32,7 @@ async function start(size: number, version?: number, before = (_: TestCluster) =
   });
   void node.router.reads.add(node.partition(), records, {
     signal,
-    storesFirst: false,
+    storage: "late" as const,
     seal: (it) => it,
   });
   await test.time.advance(100);
@@ -72,7 +72,7 @@ Deno.test("no commit passes records that were stored before their outcomes", asy
   const partition = node.partition();
   await writer.settle(partition, node.take(3)!, { outcomes: 1, deadLetters: [] });
   const waiting = { sequence: 40n, payload: Buffer.from("40"), position: Buffer.from("after 40") };
-  await reads.add(partition, [waiting], { signal, storesFirst: false, seal: (it) => it });
+  await reads.add(partition, [waiting], { signal, storage: "late" as const, seal: (it) => it });
   const disk = Promise.withResolvers<void>();
   const write = writer.write.bind(writer);
   writer.write = (change) => disk.promise.then(() => write(change));
@@ -93,7 +93,7 @@ Deno.test("held records pause their source at a limit, or are stored at once if 
     const { test, node } = await start(1);
     const { buffer, reads } = node.router;
     const payload = Buffer.alloc(2 ** 20);
-    const reading = { signal, storesFirst: false, seal: (it: Uint8Array) => it };
+    const reading = { signal, storage: "late" as const, seal: (it: Uint8Array) => it };
     let count = 0;
     void (async () => {
       for (; count < limit + 2; count++) {

@@ -40,7 +40,7 @@ async function startReading(
       const partition = buffer.source("src").partition(reading.count % partitionCount);
       const sequence = BigInt(reading.count + 1);
       const record = { sequence, payload: PAYLOAD, position: Buffer.from(`after ${sequence}`) };
-      await reads.add(partition, [record], { signal, storesFirst: false, seal: (it) => it });
+      await reads.add(partition, [record], { signal, storage: "late" as const, seal: (it) => it });
       await onRead?.(node);
     }
   })();

@@ -11,7 +11,11 @@ Deno.test("a repeated proposal writes its counts again, since the first write ma
   const { reads, buffer } = node.router;
   const record = { sequence: 2n, position: NO_BYTES, payload: NO_BYTES };
   const { signal } = new AbortController();
-  await reads.add(node.partition(), [record], { signal, storesFirst: false, seal: (it) => it });
+  await reads.add(node.partition(), [record], {
+    signal,
+    storage: "late" as const,
+    seal: (it) => it,
+  });
   buffer.settle(node.take()!, STATUS.delivered);
   const unconfirmed = new Unconfirmed(buffer, new Map());
   const notes = unconfirmed.onProposal(node.partition(), 2n);

@@ -10,7 +10,7 @@ export class ArchivedError extends PermanentError {}
 export async function pushArchived(
   { name, version, modifiedMs, metadata: pairs = [] }: ListedFile,
   error: string,
-  night: FileIncrement,
+  increment: FileIncrement,
   { push }: PartitionRead,
 ): Promise<void> {
   const unread = newFileLoad(`archived ${name} ${version}`, name, modifiedMs);
@@ -19,6 +19,6 @@ export async function pushArchived(
   const place = { bucket: metadata.get("bucket"), key: metadata.get("key") };
   const payload = new TextEncoder().encode(JSON.stringify(place));
   const record = { sequence: 0n, position: NO_BYTES, payload, metadata, error };
-  night.put({ ...load, version: undefined });
-  await push(night.addPart({ id: load.id, count: 1, onSettled: () => load }, [record]));
+  increment.put({ ...load, version: undefined });
+  await push(increment.addPart({ id: load.id, count: 1, onSettled: () => load }, [record]));
 }

@@ -39,3 +39,8 @@ export function newFileLoad(subject: string, name: string, modifiedMs: Millis): 
 export function loadedUpTo(load: FileLoad, offset: number): FileLoad {
   return { ...load, settled: offset, written: offset > 0 ? [[0, offset]] : [] };
 }
+
+/** Without its digest and version, the entry continues if the file comes back. */
+export function givenUp(load: FileLoad): FileLoad {
+  return { ...load, isComplete: true, digest: undefined, version: undefined };
+}

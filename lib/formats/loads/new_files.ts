@@ -22,7 +22,7 @@ import { tableNameOf } from "../typing/names.ts";
 import { ArchivedError, pushArchived } from "./archived_files.ts";
 import { findMarks, readContent } from "./content.ts";
 import { addFilePart, encodeMark } from "./file_parts.ts";
-import type { ListedFile } from "./listed_file.ts";
+import { givenUp, type ListedFile } from "./listed_file.ts";
 import { matchFiles } from "./match_files.ts";
 import { planFiles, type PlannedFile } from "./plan_files.ts";
 
@@ -57,7 +57,7 @@ export class NewFiles {
   constructor(
     private readonly options: WholeOptions,
     private readonly context: StepContext,
-    private readonly night: FileIncrement,
+    private readonly increment: FileIncrement,
   ) {
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
     this.#pathColumns = new PathColumns(options.partitions, context.status);
@@ -70,14 +70,14 @@ export class NewFiles {
       this.#pushed = undefined;
     }
     for (const [file, error] of this.#archived) {
-      await pushArchived(file, error, this.night, read);
+      await pushArchived(file, error, this.increment, read);
       this.#archived.delete(file);
     }
   }
 
   async #plan(listing: Listing, signal: AbortSignal): Promise<PlannedFile[]> {
-    const { options, night, context: { status } } = this;
-    const loads = await night.open(listing.convert);
+    const { options, increment, context: { status } } = this;
+    const loads = await increment.open(listing.convert);
     this.#listing = listing;
     if (listing.files.length === 0) listing.onEmpty(loads.length > 0);
     const { empty = [], filled = [] } = Object.groupBy(
@@ -85,10 +85,10 @@ export class NewFiles {
       (it) => it.size ? "filled" : "empty",
     );
     const rules = {
-      hasKey: night.rules.key.length > 0,
-      hasAppend: night.rules.checks === "none",
-      readsReplaced: night.rules.checks === "warn",
-      skipsAll: listing.skipsExisting === true && night.isFirstRun,
+      hasKey: increment.rules.key.length > 0,
+      hasAppend: increment.rules.checks === "none",
+      readsReplaced: increment.rules.checks === "warn",
+      skipsAll: listing.skipsExisting === true && increment.isFirstRun,
       hasFileColumn: Boolean(options.fileColumn),
       scopeOf: (name: string) => scopeOf(name, options),
     };
@@ -110,14 +110,16 @@ export class NewFiles {
       optionsChecksum: listing.optionsChecksum,
       advice: adviceOf(this.context.mode),
     };
-    const planned = await planFiles(facts, night, status);
-    if (rules.skipsAll) { for (const { load } of planned) night.put(load); }
+    const planned = await planFiles(facts, increment, status);
+    if (rules.skipsAll) { for (const { load } of planned) increment.put(load); }
     const due = planned.filter(({ load }) => !load.isComplete);
     for (const { file, load, start } of due) {
       const action = start > 0 ? "continued" : load.rows > 0 ? "reread" : "new";
-      night.addResult({ name: file.path, action });
+      increment.addResult({ name: file.path, action });
     }
-    for (const { path } of this.#archived.keys()) night.addResult({ name: path, action: "failed" });
+    for (const { path } of this.#archived.keys()) {
+      increment.addResult({ name: path, action: "failed" });
+    }
     this.#totalBytes = due.reduce((sum, { file }) => sum + file.size, 0);
     for (const { path } of filled) this.#pathColumns.note(path);
     await this.#declare([...due.map(({ file }) => file), ...empty], signal);
@@ -136,19 +138,21 @@ export class NewFiles {
   }
 
   async #load(planned: PlannedFile, read: PartitionRead): Promise<void> {
-    const { night } = this;
+    const { increment } = this;
     const { file, load } = planned;
     const { id } = load;
-    if (load.isComplete) return void night.addPart({ id, count: 0, onSettled: () => load });
-    if (this.#pushed === undefined) night.put(load, planned.start);
+    if (load.isComplete) return void increment.addPart({ id, count: 0, onSettled: () => load });
+    if (this.#pushed === undefined) increment.put(load, planned.start);
     this.#pushed ??= planned.start;
     try {
       await useFile(file, (content) => this.#push(planned, content, read));
     } catch (error) {
       this.#skip(file, error);
-      if (!this.#archived.has(file)) return;
+      if (!this.#archived.has(file)) {
+        return void increment.addPart({ id, count: 0, onSettled: givenUp });
+      }
     }
-    night.addPart({ id, count: 0, onSettled: (it) => ({ ...it, isComplete: true }) });
+    increment.addPart({ id, count: 0, onSettled: (it) => ({ ...it, isComplete: true }) });
     this.#doneBytes += file.size;
   }
 
@@ -156,7 +160,7 @@ export class NewFiles {
   #skip(file: ListedFile, error: unknown): void {
     if (this.#inputs !== undefined || !(error instanceof UnreadableError)) throw error;
     if (this.#listing?.rejectsFiles) this.#archived.set(file, error.message);
-    else this.night.addError(error.message);
+    else this.increment.addError(error.message);
   }
 
   async #push(
@@ -184,7 +188,7 @@ export class NewFiles {
       const records = extend(found.toSourceRecords(origin));
       const { optionsChecksum = 0 } = this.#listing ?? {};
       const part = { id: load.id, records, start, skipped, detected, optionsChecksum };
-      await push(addFilePart(part, this.night.addPart));
+      await push(addFilePart(part, this.increment.addPart));
       start = this.#pushed = Number(records.at(-1)?.sequence);
       signal.throwIfAborted();
       status.setProgress(0, this.#doneBytes + (isPlain ? mark.offset : 0), this.#totalBytes);

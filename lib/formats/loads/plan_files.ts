@@ -7,7 +7,7 @@ import { reportReadAgain } from "../../steps/read_again.ts";
 import type { FileIncrement, StepStatus } from "../../steps/step.ts";
 import { withoutCompression } from "../compression.ts";
 import { listNames } from "../known_names.ts";
-import { type ListedFile, loadedUpTo } from "./listed_file.ts";
+import { givenUp, type ListedFile, loadedUpTo } from "./listed_file.ts";
 import type { Match } from "./match_files.ts";
 
 export type PlannedFile = {
@@ -28,32 +28,33 @@ export type PlanFacts = {
 /** Returns the files to read, in order. A skipped copy comes last, so that the list never has it without its original. */
 export async function planFiles(
   facts: PlanFacts,
-  night: FileIncrement,
+  increment: FileIncrement,
   status: StepStatus,
 ): Promise<PlannedFile[]> {
   const stored = new Map(facts.loads.map((load) => [load.id, load]));
   const planned: PlannedFile[] = [];
-  const hasKey = night.rules.key.length > 0;
+  const hasKey = increment.rules.key.length > 0;
   // With a key, the last file wins, so the files after a repaired one are read again too.
   const firstRepaired = facts.matches.filter(({ load }) => hasKey && needsRepair(load, facts))
     .reduce((first, { load }) => Math.min(first, load.order), Infinity);
   for (const match of facts.matches) {
     const { file, load, finding } = match;
-    report(match, facts.advice, night, status);
+    report(match, facts.advice, increment, status);
     if (finding.kind === "refused") continue;
-    const repair = !hasKey && needsRepair(load, facts) && await planRepair(match, night, status);
+    const repair = !hasKey && needsRepair(load, facts) &&
+      await planRepair(match, increment, status);
     if (repair) planned.push(repair);
     else if (load.order >= firstRepaired && load.copyOf === undefined) {
       planned.push(planAgain(match, facts, status));
     } else if (!load.isComplete || !stored.has(load.id)) {
       planned.push({ file, load, start: load.settled, skipped: load.written });
-    } else if (load !== stored.get(load.id)) night.put(load);
+    } else if (load !== stored.get(load.id)) increment.put(load);
   }
-  reportUnfinished(facts, night);
-  reportLost(facts, night, status);
+  await reportUnfinished(facts, increment, status);
+  reportLost(facts, increment, status);
   if (hasKey) reportLate(facts, status);
   const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
-  const last = night.listLastFiles();
+  const last = increment.listLastFiles();
   const earlier = new Map(last.map(([, digest], i) => [digest, order + i + 1]));
   // What an earlier run has read keeps its order, also after a restore and a rename.
   const rankOf = ({ load, start }: PlannedFile): number => {
@@ -66,8 +67,12 @@ export async function planFiles(
   };
   const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
-  // If this run is killed, the next one must know of all files that are to be read again.
-  for (const { load } of ordered) if (stored.has(load.id)) night.put(load);
+  // If this run is killed, the next one must know of all files that are to be read again, or that can vanish.
+  for (const { load } of ordered) {
+    if (stored.has(load.id) || (!load.isComplete && increment.rules.checks === "warn")) {
+      increment.put(load);
+    }
+  }
   return ordered;
 }
 
@@ -112,11 +117,11 @@ function planAgain({ file, load }: Match, facts: PlanFacts, status: StepStatus):
 /** Without a key, only the dead letters are read again. */
 async function planRepair(
   { file, load: earlier }: Match,
-  night: FileIncrement,
+  increment: FileIncrement,
   status: StepStatus,
 ): Promise<PlannedFile | undefined> {
   const load = { ...earlier, detected: undefined, isComplete: false };
-  const letters = await night.findDeadLetters(load.id);
+  const letters = await increment.findDeadLetters(load.id);
   // Other options can move the rows of a workbook, but not the bytes of a line.
   if (letters.length > 0 && load.head !== undefined) {
     const skipped = addRanges(load.written, gapsOf(letters, load.settled));
@@ -135,10 +140,10 @@ async function planRepair(
 function report(
   { file: { path }, load, finding }: Match,
   { options }: Advice,
-  night: FileIncrement,
+  increment: FileIncrement,
   status: StepStatus,
 ): void {
-  const hasKey = night.rules.key.length > 0;
+  const hasKey = increment.rules.key.length > 0;
   const other = ("other" in finding && finding.other) || "a loaded file";
   const note = (text: string): void => void status.report({ kind: "note", text });
   const warn = (code: ProblemCode, text: string): void =>
@@ -152,7 +157,7 @@ function report(
       if (!load.isComplete) {
         return note(`${path} starts with the rows of ${other}, which are skipped`);
       }
-      const remedy = load.copyOf === undefined || night.rules.checks === "none"
+      const remedy = load.copyOf === undefined || increment.rules.checks === "none"
         ? ""
         : `; ${options.append} loads it`;
       return note(`${path} has the same content as ${other}, and is skipped${remedy}`);
@@ -175,31 +180,41 @@ function report(
       return reportReadAgain(status, path, { input: path, reason, hasKey });
     }
     case "refused":
-      return night.addError(
+      return increment.addError(
         `${path} was replaced after it was loaded, so its rows could arrive twice; if they are all ` +
           `new, give it another name or add ${options.append}; otherwise move it away`,
       );
   }
 }
 
-/** Such a file fails one run. Without its digest and version, the entry continues if the file comes back. */
-function reportUnfinished({ matches, loads }: PlanFacts, night: FileIncrement): void {
+/** Such a file fails one run. */
+async function reportUnfinished(
+  { matches, loads }: PlanFacts,
+  increment: FileIncrement,
+  status: StepStatus,
+): Promise<void> {
   const listed = new Set(matches.map(({ load }) => load.id));
   const names = new Set(matches.map(({ file }) => file.name));
   for (const load of loads.filter(({ id, isComplete }) => !isComplete && !listed.has(id))) {
-    night.put({ ...load, isComplete: true, digest: undefined, version: undefined });
-    if (names.has(load.name) && load.settled === 0) continue;
-    night.addError(
-      `${load.name || "a file"} was removed or replaced before its end was loaded; put it there ` +
-        "again to load the rest",
-      "input_vanished",
-    );
+    const isReplaced = names.has(load.name);
+    const isCorrected = isReplaced && load.settled === 0 && increment.rules.checks !== "warn";
+    const text =
+      `${load.name || "a file"} was ${
+        isReplaced ? "replaced" : "removed"
+      } before its end was read; ` +
+      "put it there again to load the rest";
+    if (!isCorrected) await status.report({ kind: "vanished", key: load.id, text });
+    increment.put(givenUp(load));
   }
 }
 
 /** A restored target is behind. It catches up only with the files that are still there. */
-function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status: StepStatus): void {
-  const last = night.listLastFiles();
+function reportLost(
+  { matches, loads }: PlanFacts,
+  increment: FileIncrement,
+  status: StepStatus,
+): void {
+  const last = increment.listLastFiles();
   const length = last[0]?.[1].length;
   const digestsOf = (all: readonly FileLoad[]): Set<string | undefined> =>
     new Set(all.flatMap((it) => [it.digest, ...it.otherDigests]).map((it) => it?.slice(0, length)));
@@ -217,7 +232,7 @@ function reportLost({ matches, loads }: PlanFacts, night: FileIncrement, status:
   const problem = `the target has lost rows of files that are gone: ${
     listNames(lost.map(([name]) => name))
   }; put them there again`;
-  if (night.rules.checks !== "refuse") {
+  if (increment.rules.checks !== "refuse") {
     status.report({ kind: "warning", code: "target_lost_rows", key: "lost files", text: problem });
-  } else night.addError(problem, "target_lost_rows");
+  } else increment.addError(problem, "target_lost_rows");
 }

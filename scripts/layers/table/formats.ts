@@ -47,7 +47,7 @@ export const FORMATS: Layers = {
         folders: ["typing", "zip"],
       },
       loads: {
-        purpose: "Which files and lines `copy --data-dir` has yet to load",
+        purpose: "Which files and lines a job has yet to load",
         folders: ["files", "typing"],
       },
       objects: {

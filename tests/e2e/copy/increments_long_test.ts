@@ -24,7 +24,7 @@ Deno.test("with a data directory, the last file by name wins, and repeated keys 
   assert.deepEqual(await run("select month from t"), ["m12"]);
 });
 
-Deno.test("once with a cursor makes no plan, and adds a column that copy would refuse", async () => {
+Deno.test("once with a cursor adds a column that copy would refuse", async () => {
   await using folder = await jobFolder();
   const { run } = sqliteTarget(join(folder.path, "shop.db"));
   await run(`create table a (id int primary key, unitPrice int); insert into a values (1, 5);

@@ -1,4 +1,4 @@
-/** The lines that say what `copy --data-dir` does with each file or table. */
+/** The lines that say what a job with a list of loads does with each file or table. */
 import type { LoadResult } from "../../../steps/mod.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 

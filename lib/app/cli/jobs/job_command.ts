@@ -5,10 +5,12 @@ import {
   type Effect,
   EFFECTS,
   messageOf,
+  toProblemJson,
 } from "../../../base/mod.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
+import { printResult } from "../output/output.ts";
 import { postFailure } from "./job_alert.ts";
 import { ProblemReport } from "./problem_report.ts";
 
@@ -28,11 +30,29 @@ export async function runJobCommand(
     ending = { exitCode: exitCode === EXIT.ok ? applyFailOn(failOn, problems) : exitCode };
   } catch (thrown) {
     problems.add(createProblem("job_failed", { text: messageOf(thrown) }));
+    if (!(thrown instanceof UsageError)) printFailure(invocation, io, messageOf(thrown), problems);
     ending = { exitCode: thrown instanceof UsageError ? EXIT.usage : EXIT.failure, thrown };
   }
   if (ending.exitCode !== EXIT.ok) await postFailure(invocation, io, ending.exitCode, problems.all);
   if ("thrown" in ending) throw ending.thrown;
   return ending.exitCode;
+}
+
+/** A program that reads the result gets one also from a job that has not started. */
+function printFailure(
+  invocation: Invocation,
+  io: Io,
+  error: string,
+  problems: ProblemReport,
+): void {
+  if (invocation.output === "table" || problems.isStdoutTaken) return;
+  const result = {
+    outcome: "failed",
+    errors: [error],
+    problems: problems.all.map(toProblemJson),
+    pipelines: [],
+  };
+  printResult(io, invocation, result, () => "");
 }
 
 function parseFailOn({ flagValues }: Invocation): Effect | undefined {

@@ -15,6 +15,8 @@ export class ProblemReport {
   readonly progress: ProgressLine;
   /** `copy` sets it. Returns "" if no flag sets the options. */
   formatFlags: (named: NamedOptions) => string = () => "";
+  /** Whether standard output is for records, or has the result already. */
+  isStdoutTaken = false;
   /** By their printed line. */
   readonly #problems = new Map<string, Problem>();
   readonly #unprinted: StageProblem[] = [];

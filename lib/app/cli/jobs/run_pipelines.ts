@@ -70,6 +70,7 @@ export async function runPipelines(
   const rejectsPath = chosenPath ??
     (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
   const { flagValues } = invocation;
+  problems.isStdoutTaken = isStdout(rejectsPath) || specs.some(printsRecords);
   checkStdinReaders(flagValues, specs.some(standardInputOf) ? ["the source"] : []);
   const readsAll = !flagValues.has("replay") &&
     (invocation.dataDir === undefined || flagValues.has("from-start"));
@@ -123,6 +124,7 @@ export async function runPipelines(
     for (const problem of dead) problems.add(problem);
     reportErrors(result, problems);
     const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
+    problems.isStdoutTaken = true;
     if (isDryRun) printPlan(result, invocation, io, problems);
     else printOutcome(result, specs, invocation, outcomeIo, runOptions);
     if (result.kind === "interrupted") return signals.signal.reason as number;

@@ -17,7 +17,7 @@ function open(runId = "a") {
   const clock = { wall: () => 0, monotonic: () => 0 };
   const list = new LoadList({ id: "list", runId, target: "t", clock }, new Map(), false);
   list.put({ kind: "table", id: "t", name: "t", rows: 0, cursor: [] });
-  const progress = new LoadProgress((id) => list.get(id));
+  const progress = new LoadProgress(0n, (id) => list.get(id));
   for (const base of [0, 5]) {
     progress.add({
       id: "t",

@@ -18,6 +18,7 @@ import {
   type LoadRules,
   STAMP_KEY,
   type Storage,
+  type TablePlan,
 } from "../../../steps/mod.ts";
 import type { JobNode } from "../job_node.ts";
 import type { PlanGuard, SinkPlan } from "../job_plans.ts";
@@ -80,8 +81,19 @@ export abstract class SourceLoads implements PlanGuard {
     return this.kept.options.job.input.kind === "replay";
   }
 
+  get replaces(): boolean {
+    return this.source.sinks.some(({ config }) => config.get("replace") === "true");
+  }
+
   get asksForData(): boolean {
-    return this.rules.checks === "refuse";
+    return this.rules.checks === "refuse" && !this.replaces;
+  }
+
+  /** Whether all records of this run are finished, and their dead letters are stored. */
+  get isFinished(): boolean {
+    const own = this.#partition;
+    return own === undefined || this.progress.isEmpty ||
+      own.finishedOffset() >= own.nextNumber - 1n;
   }
 
   get committedOffset(): bigint {
@@ -125,14 +137,17 @@ export abstract class SourceLoads implements PlanGuard {
     this.errors.set(text, createProblem(code, { ...place, text }));
   }
 
-  async check(plan: SinkPlan): Promise<SinkPlan> {
-    return await this.targets.get(plan.stageId)?.check(plan) ?? plan;
+  async check(plan: SinkPlan, isNewInput?: (table: TablePlan) => boolean): Promise<SinkPlan> {
+    const targets = this.replaces ? undefined : this.targets.get(plan.stageId);
+    return await targets?.check(plan, isNewInput) ?? plan;
   }
 
   async onPlanned(plans: readonly SinkPlan[]): Promise<void> {
     const isFirst = !this.kept.isStarted;
     await this.kept.start();
-    for (const { stageId, tables } of plans) this.targets.get(stageId)?.start(tables);
+    for (const { stageId, tables } of this.replaces ? [] : plans) {
+      this.targets.get(stageId)?.start(tables);
+    }
     // A list in the target gets later entries with their rows.
     if (isFirst || !this.kept.isInTarget) await this.#save();
   }

@@ -61,8 +61,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     return super.replaysLetters && !TableLoads.readsKeysAgain(this.node, this.source);
   }
 
-  override get asksForData(): boolean {
-    return super.asksForData && !this.#replaces;
+  override get replaces(): boolean {
+    return super.replaces || this.#running[0]?.replaces === true;
   }
 
   /** A refusal then fails only its table. */
@@ -150,10 +150,16 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     if (isStarted) await this.endTargets();
   }
 
-  override async check(plan: SinkPlan): Promise<SinkPlan> {
+  override check(plan: SinkPlan): Promise<SinkPlan> {
+    const { reads, hasChecks } = this.source;
     const isNewInput = (it: TablePlan): boolean => this.#tableOf(it)?.isNew === true;
-    const targets = this.#replaces ? undefined : this.targets.get(plan.stageId);
-    return await targets?.check(plan, isNewInput) ?? plan;
+    if (reads === "tables" || hasChecks) return super.check(plan, isNewInput);
+    // Such a manifest also runs on a node, where each row is judged when it is written.
+    const doubts = plan.refusals.map((it): Warning => ({ ...it, code: "target_differs" }));
+    return super.check(
+      { ...plan, refusals: [], warnings: [...doubts, ...plan.warnings] },
+      isNewInput,
+    );
   }
 
   override async onPlanned(plans: readonly SinkPlan[]): Promise<void> {
@@ -164,7 +170,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
         if (id !== undefined) this.targets.get(stageId)?.assign(id, plan.name);
       }
     }
-    await super.onPlanned(this.#replaces ? [] : plans);
+    await super.onPlanned(plans);
   }
 
   /** Gets the errors of the sinks with their causes. */
@@ -216,10 +222,6 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     const { replay, kept: { options: { job } }, source: { spec } } = this;
     if (replay === undefined) return;
     await job.rejects?.remove(spec.id, (index) => this.#replayed.has(replay.letters[index]));
-  }
-
-  get #replaces(): boolean {
-    return this.#running[0]?.replaces === true;
   }
 
   /** The keys of `dedupe` would hide the dropped rows from the next run. */

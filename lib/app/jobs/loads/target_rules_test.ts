@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { TargetLoad } from "../../../steps/mod.ts";
+import { adviceOf, type TargetLoad } from "../../../steps/mod.ts";
 import { judgeTarget, type SeenTarget, type TargetRules } from "./target_rules.ts";
 
 /** By default, a table without a key is as the last run has left it. */
@@ -13,6 +13,9 @@ function judge(
     { name: "t", isFilled: true, size: 5, kind: "target", id: "t", rows: 0, ...known },
     {
       dataDir: "state",
+      advice: adviceOf({}),
+      refuses: true,
+      hasUnlistedRows: false,
       isDatabase: true,
       hasKey: false,
       readsAgain: false,
@@ -40,4 +43,5 @@ Deno.test("a file that has grown gets a warning", () => {
 Deno.test("an emptied table is refused, unless its source has all rows", () => {
   assert.match(judge({ hasData: false, size: 0 }), /^refusal: table t is missing or empty/);
   assert.equal(judge({ hasData: false, size: 0 }, {}, { readsAgain: true }), "none");
+  assert.match(judge({ hasData: false, size: 0 }, {}, { refuses: false }), /^warning: .* or empty/);
 });

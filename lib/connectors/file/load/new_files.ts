@@ -36,30 +36,30 @@ const HAS_OWN_END = /\.(gz|zst|xlsx|xlsm|parquet|avro|json|jsonl|ndjson)$/i;
 
 export function readNewFiles(
   options: LoadOptions,
-  night: FileIncrement,
+  increment: FileIncrement,
   context: StepContext,
   read: PartitionRead,
 ): Promise<void> {
-  return context.keep("new files", () => new NewFiles(options, context, night))
-    .read(() => listFiles(options, night, context, read.signal), read);
+  return context.keep("new files", () => new NewFiles(options, context, increment))
+    .read(() => listFiles(options, increment, context, read.signal), read);
 }
 
 /** Throws PermanentError. */
 async function listFiles(
   options: LoadOptions,
-  night: FileIncrement,
+  increment: FileIncrement,
   context: StepContext,
   signal: AbortSignal,
 ): Promise<Listing> {
   const pattern = patternOf(options, context);
   const paths = await pattern?.match() ?? [pathOf(options)];
   const skipsExisting = options.since === "latest";
-  const isLenient = night.rules.checks === "warn";
+  const isLenient = increment.rules.checks === "warn";
   const onEmpty = (hasLoaded: boolean): void => {
     const text = `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`;
     const hasFolder = pattern?.changedMs !== undefined;
     if (skipsExisting && hasFolder) return;
-    if (hasLoaded && isLenient) night.addError(text);
+    if (hasLoaded && isLenient) increment.addError(text);
     else if (!hasLoaded || !hasFolder) throw new PermanentError(text);
   };
   await new TableWarnings(context).check(paths);
