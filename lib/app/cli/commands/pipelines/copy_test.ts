@@ -173,11 +173,16 @@ Deno.test("a copy that continues writes no row twice, or says which flag it need
   const table = [URL, "a.db", "--table", "t"];
   const [source] = await stepsOf(...table, "--cursor", "at,ID", "--key", "id,n", ...state);
   assert.partialDeepStrictEqual(source, { postgres: { cursor: ["at", "ID", "n"] } });
+  const flags = "--cursor at --cursor log=id --key n --overlap 1h".split(" ");
+  const cursors = [{ columns: ["at"] }, { table: "log", columns: ["id"] }];
+  assert.partialDeepStrictEqual(await stepsOf(URL, "a.db", ...flags, ...state), [
+    { postgres: { cursors, key: ["n"], overlap: "1h", loadChecks: "refuse" } },
+    { sqlite: { createKey: true } },
+  ]);
   const refusals = [
     [[...table, ...state], /needs --cursor COLUMN/],
-    [[...table, "--cursor", "at", ...state], /needs --key COLUMNS/],
+    [[URL, "a.db", "--query", "select 1", "--cursor", "at", ...state], /needs --key COLUMNS/],
     [[...table, "--cursor", "at"], /needs --data-dir/],
-    [[URL, "a.db", "--cursor", "at", ...state], /continues one table or query/],
     [[URL, "a.csv", "--table", "t", "--cursor", "at", "--overlap", "1h", ...state], /rows twice/],
     [
       [URL, "a.db", "--table", "t*", "--into", "t", "--cursor", "at", ...state],
