@@ -24,7 +24,9 @@ export function encodeMark({ offset, checksum }: Mark, openBytes: number): Uint8
 /** Returns the records to push. */
 export function addFilePart(read: FileRead, addPart: AddPart<FileLoad>): SourceRecords {
   const { records, start, skipped } = read;
-  const endAt = (i: number): number => i < 0 ? start : Number(records.at(i)?.sequence);
+  const numberAt = (i: number) =>
+    records instanceof SourceBatch ? records.sequenceAt(i) : records[i]?.sequence;
+  const endAt = (i: number): number => i < 0 ? start : Number(numberAt(i));
   const rangeOf = ([from, to]: Range): Range => [endAt(from - 1), endAt(to - 1)];
   if (records instanceof SourceBatch && !overlaps(skipped, rangeOf([0, records.length]))) {
     return addPart(toPart(read, records, (indexes) => indexes.map(rangeOf)), records);

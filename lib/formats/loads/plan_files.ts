@@ -124,7 +124,9 @@ async function planRepair(
   const letters = await increment.findDeadLetters(load.id);
   // Other options can move the rows of a workbook, but not the bytes of a line.
   if (letters.length > 0 && load.head !== undefined) {
-    const skipped = addRanges(load.written, gapsOf(letters, load.settled));
+    // A stored record counts as written before its outcome is known.
+    const written = increment.storage === "never" ? load.written : [];
+    const skipped = addRanges(written, gapsOf(letters, load.settled));
     const text = `${file.path}: its dead letters are read again with the new options`;
     status.report({ kind: "note", text });
     return { file, load, start: 0, skipped };

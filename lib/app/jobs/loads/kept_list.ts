@@ -3,13 +3,7 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { createProblem, type ProblemCode } from "../../../base/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
-import {
-  type Advice,
-  type Load,
-  loadIdOf,
-  type LoadTable,
-  PermanentError,
-} from "../../../steps/mod.ts";
+import { type Advice, loadIdOf, type LoadTable, PermanentError } from "../../../steps/mod.ts";
 import type { JobPlans } from "../job_plans.ts";
 import type { JobOptions } from "../run_job.ts";
 import type { EarlierRuns } from "./earlier_runs.ts";
@@ -34,9 +28,6 @@ export type KeptListOptions = {
   /** Whether the directory has records of the source, or their numbers, that this run still needs. */
   readonly needsStore: boolean;
 };
-
-/** The entries as they are with the records that wait in the directory, and the number of the last one. */
-export type Stored = { readonly loads: readonly Load[]; readonly upTo: bigint };
 
 /** So many characters of a digest tell the files of one list apart. */
 const DIGEST_CHARS = 12;
@@ -98,8 +89,8 @@ export class KeptList {
     this.isStarted = true;
   }
 
-  /** `findStored` returns undefined if the engine stores no records. Throws FatalError, and the errors of the sink. */
-  save(findStored: () => Stored | undefined): Promise<void> {
+  /** See `ListState.storedUpTo`. Throws FatalError, and the errors of the sink. */
+  save(findStored: () => bigint | undefined): Promise<void> {
     return this.#saving.run(async () => {
       const { list } = this;
       if (this.isInTarget && !list.isSaved) {
@@ -143,19 +134,18 @@ export class KeptList {
     );
   }
 
-  async #saveState(stored: Stored | undefined): Promise<void> {
+  async #saveState(storedUpTo: bigint | undefined): Promise<void> {
     const { options: { statePath, route }, list } = this;
-    const all = new Map([...list.all(), ...stored?.loads ?? []].map((it) => [it.id, it]));
     const replays = list.all().flatMap((it) => it.replays ? [[it.id, it.replays]] : []);
     const state: ListState = {
       ...route,
       v: 3,
       list: list.options.id,
-      loads: this.isInTarget ? undefined : [...all.values()],
+      loads: this.isInTarget ? undefined : list.all(),
       files: this.lastFiles,
       replays: Object.fromEntries(replays),
       deadCount: this.#deadCount,
-      storedUpTo: stored?.upTo.toString(),
+      storedUpTo: storedUpTo?.toString(),
     };
     const text = JSON.stringify(state);
     if (text !== this.#savedState) await writeState(statePath, state);

@@ -55,6 +55,7 @@ export class ListWrites implements LoadWrites {
     const { kept: { list }, targets, progress, replaysLetters } = this.loads;
     const numberAt = (index: number): number => progress.numberOf(written.recordAt(index));
     return list.write(session, () => {
+      this.loads.catchUp();
       const { loads, onStored } = replaysLetters
         ? this.#fillGaps(written)
         : progress.findChange(toRanges(written.count, numberAt));

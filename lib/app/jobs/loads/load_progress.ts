@@ -19,14 +19,15 @@ type Numbered = { readonly base: number; readonly part: LoadPart };
 export class LoadProgress {
   /** The parts that are not settled as a whole. */
   readonly #parts: Numbered[] = [];
-  /** Where each entry starts. */
-  readonly #starts: { readonly base: number; readonly id: string }[] = [];
+  /** The parts whose records can still become dead letters. */
+  readonly #unfinished: Numbered[] = [];
   /** The last number that a failed entry may reach, by its id. */
   readonly #limits = new Map<string, number>();
   #last = 0;
   #finished = 0;
   /** The records that are in the list, or dead letters. */
   #done: Ranges = [];
+  #dead: Ranges = [];
   #dropped: Ranges = [];
 
   /** The first record has the sequence number after `base`, and the number 1 here. */
@@ -36,7 +37,7 @@ export class LoadProgress {
   add(part: LoadPart): number {
     const base = this.#last;
     this.#parts.push({ base, part });
-    if (this.#starts.at(-1)?.id !== part.id) this.#starts.push({ base, id: part.id });
+    this.#unfinished.push({ base, part });
     this.#last += part.count;
     return base;
   }
@@ -55,7 +56,7 @@ export class LoadProgress {
   }
 
   entryOf(number: number): string | undefined {
-    return this.#starts.findLast(({ base }) => base < number)?.id;
+    return this.#find(number)?.part.id;
   }
 
   hasDone(range: Range): boolean {
@@ -63,15 +64,15 @@ export class LoadProgress {
   }
 
   stampOf(number: number, payload: Uint8Array): string | undefined {
-    const found = this.#parts.find(({ base, part }) =>
-      number > base && number <= base + part.count
-    );
+    const found = this.#find(number);
     return found?.part.stampOf?.(number - found.base - 1, payload);
   }
 
   /** Call it when the dead letters are in their file. */
   addDead(numbers: readonly number[]): void {
-    this.#done = addRanges(this.#done, clip(numbers.map((it) => [it - 1, it]), [0, this.#last]));
+    const dead = clip(numbers.map((it) => [it - 1, it]), [0, this.#last]);
+    this.#dead = addRanges(this.#dead, dead);
+    this.#done = addRanges(this.#done, dead);
   }
 
   /** The entry stops before these records, so the next run reads them again. Returns how many are new. */
@@ -88,29 +89,26 @@ export class LoadProgress {
 
   finishUpTo(number: number): void {
     this.#finished = Math.max(this.#finished, Math.min(number, this.#last));
+    const count = this.#unfinished.findIndex(({ base, part }) =>
+      base + part.count > this.#finished
+    );
+    this.#unfinished.splice(0, count < 0 ? Infinity : count);
   }
 
-  /** Returns the finished records that are neither in the list nor dead letters. */
-  findUnlisted(): Ranges {
-    return gapsOf(this.#done, this.#finished);
-  }
-
-  /** Returns `others`, and the entries with records above `start`, as they will be once `end` is finished. */
-  foresee(start: number, end: number, others: readonly Load[] = []): Load[] {
-    const later = this.#parts.filter(({ base, part }) => base + part.count >= start);
-    const ids = new Set([...others, ...later.map(({ part }) => part)].map(({ id }) => id));
-    const changed = this.findChange(gapsOf(this.#done, end)).loads.filter(({ id }) => ids.has(id));
-    return [...others.filter(({ id }) => !changed.some((it) => it.id === id)), ...changed];
+  /** Returns the change if the finished records, and those up to `number`, are written unless they are dead letters. */
+  findChangeUpTo(number: number): ListChange {
+    return this.findChange(gapsOf(this.#done, Math.max(number, this.#finished)));
   }
 
   /** Returns the entries as they are once these records are written. Finished ones that no sink has noted were filtered. */
   findChange(written: Ranges): ListChange {
-    const passed = addRanges(written, this.findUnlisted());
+    const passed = addRanges(written, gapsOf(this.#dead, this.#finished));
     const [[start, end] = [0, 0]] = addRanges(this.#done, passed);
     const reached = start === 0 ? end : 0;
     const loads = new Map<string, Load>();
     let endedCount = 0;
     for (const { base, part } of this.#parts) {
+      if (base > Math.max(reached, passed.at(-1)?.[1] ?? 0)) break;
       const limit = this.#limits.get(part.id) ?? Infinity;
       const own: Range = [base, Math.min(limit, base + part.count)];
       const indexes = clip(passed, own).map(([from, to]): Range => [from - base, to - base]);
@@ -129,18 +127,25 @@ export class LoadProgress {
     const onStored = (): void => {
       this.#done = addRanges(this.#done, passed);
       this.#parts.splice(0, endedCount);
+      this.#dead = clip(this.#dead, [this.#parts[0]?.base ?? this.#last, Infinity]);
     };
     return { loads: [...loads.values()], onStored };
+  }
+
+  #find(number: number): Numbered | undefined {
+    return this.#unfinished.find(({ base, part }) => number > base && number <= base + part.count);
   }
 }
 
 /** Returns the ranges of rising numbers. It looks at few of them if they are consecutive. */
 export function toRanges(count: number, numberAt: (index: number) => number): Ranges {
-  const between = (first: number, last: number): Range[] => {
-    const range = [numberAt(first) - 1, numberAt(last)] as const;
-    if (range[1] - range[0] === last - first + 1) return [range];
+  const ranges: Range[] = [];
+  const split = (first: number, low: number, last: number, high: number): void => {
+    if (high - low === last - first) return void ranges.push([low - 1, high]);
     const middle = (first + last) >>> 1;
-    return between(first, middle).concat(between(middle + 1, last));
+    split(first, low, middle, middle === first ? low : numberAt(middle));
+    split(middle + 1, middle + 1 === last ? high : numberAt(middle + 1), last, high);
   };
-  return count === 0 ? [] : addRanges([], between(0, count - 1));
+  if (count > 0) split(0, numberAt(0), count - 1, numberAt(count - 1));
+  return addRanges([], ranges);
 }

@@ -22,7 +22,7 @@ import {
 } from "../../../steps/mod.ts";
 import type { JobNode } from "../job_node.ts";
 import type { PlanGuard, SinkPlan } from "../job_plans.ts";
-import type { KeptList, Stored } from "./kept_list.ts";
+import type { KeptList } from "./kept_list.ts";
 import { ListWrites } from "./list_writes.ts";
 import type { ListedSource } from "./listed_source.ts";
 import { LoadProgress } from "./load_progress.ts";
@@ -50,8 +50,8 @@ export abstract class SourceLoads implements PlanGuard {
   protected mayStore: boolean;
   #opened: Promise<void> | undefined;
   #savedAt: Millis = -Infinity;
-  /** The saved list has the records up to this number. */
-  #savedUpTo = 0;
+  /** The list has the stored records up to this number. */
+  #storedUpTo = 0;
 
   constructor(protected readonly node: JobNode, readonly kept: KeptList) {
     const { source, needsStore, job: { clock } } = kept.options;
@@ -98,6 +98,14 @@ export abstract class SourceLoads implements PlanGuard {
 
   get committedOffset(): bigint {
     return this.#partition?.committedOffset ?? 0n;
+  }
+
+  /** Keeps the gaps that a filter leaves in an entry few: the offset follows much later. */
+  catchUp(): void {
+    if (this.node.store.deadLetterCounts().length > 0) return;
+    this.progress.finishUpTo(
+      Number((this.#partition?.finishedOffset() ?? 0n) - this.progress.base),
+    );
   }
 
   /** The numbers are consecutive, so a sink sees which records it has not got. */
@@ -179,9 +187,8 @@ export abstract class SourceLoads implements PlanGuard {
     progress.finishUpTo(Number(offset - progress.base));
     if (!kept.isStarted || kept.isInTarget) return;
     this.#advance();
-    const isSaved = kept.list.isSaved && (this.#findLastStored() ?? 0) <= this.#savedUpTo;
     const isDue = kept.options.job.clock.monotonic() - this.#savedAt >= SAVE_EVERY_MS;
-    if (isDue && !isSaved) await this.#save();
+    if (isDue && !kept.list.isSaved) await this.#save();
   }
 
   /** Stores what the job has done. Call it after the sinks have written their outputs. */
@@ -236,27 +243,21 @@ export abstract class SourceLoads implements PlanGuard {
     return this.node.records.buffer.findPartition(this.sourceId, 0);
   }
 
-  /** Without the list in its transactions, a sink has written what the engine has finished. */
+  /** Without the list in its transactions, a sink has written what the engine has finished, and will get what it has stored. */
   #advance(): void {
     const { kept: { list, isInTarget }, progress } = this;
-    list.apply(progress.findChange(isInTarget ? [] : progress.findUnlisted()));
+    if (this.storage !== "never") this.#storedUpTo = this.#findLastStored();
+    list.apply(isInTarget ? progress.findChange([]) : progress.findChangeUpTo(this.#storedUpTo));
   }
 
   async #save(): Promise<void> {
-    const { kept, progress } = this;
-    let upTo: number | undefined;
-    await kept.save((): Stored | undefined => {
-      upTo = this.#findLastStored();
-      if (upTo === undefined) return undefined;
-      return { loads: progress.foresee(0, upTo), upTo: progress.base + BigInt(upTo) };
-    });
-    this.#savedUpTo = upTo ?? 0;
+    const { kept, progress: { base } } = this;
+    await kept.save(() => this.storage === "never" ? undefined : base + BigInt(this.#storedUpTo));
     this.#savedAt = kept.options.job.clock.monotonic();
   }
 
-  /** Returns the number up to which all records are finished or stored; undefined if none is ever stored. */
-  #findLastStored(): number | undefined {
-    if (this.storage === "never") return undefined;
+  /** Returns the number up to which all records are finished or stored. */
+  #findLastStored(): number {
     const own = this.#partition;
     const unstored = this.node.records.buffer.provisional.entries()
       .find(({ partition, run }) => partition === own && !run.isStored);
@@ -266,8 +267,9 @@ export abstract class SourceLoads implements PlanGuard {
 
   /** A record that is stored first carries what the saved list lacks, so that no crash gives it a second number. */
   #positionAt(number: number): Uint8Array {
-    if (this.storage !== "first" || number <= this.#savedUpTo) return NO_BYTES;
+    if (this.storage !== "first") return NO_BYTES;
     const { kept: { list }, progress } = this;
-    return encodePosition(progress.foresee(this.#savedUpTo, number, list.listUnsaved()));
+    const loads = [...list.listUnsaved(), ...progress.findChangeUpTo(number).loads];
+    return encodePosition([...new Map(loads.map((it) => [it.id, it])).values()]);
   }
 }
