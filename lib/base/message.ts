@@ -1,5 +1,5 @@
 /** Messages as data. Code decides by a message's cause and options; its text is only for people. */
-import type { ProblemCode } from "./problems/mod.ts";
+import type { FailureKind, ProblemCode } from "./problems/mod.ts";
 
 /** An option of a step that a message names as a remedy, with the value that it proposes. */
 export type NamedOption = readonly [name: string, value?: string | undefined];
@@ -19,6 +19,7 @@ export type MessageCause =
 export type Message = {
   readonly text: string;
   readonly cause?: MessageCause | undefined;
+  readonly failureKind?: FailureKind | undefined;
   /** The table, file or field that the message is about. */
   readonly subject?: string | undefined;
   readonly options?: readonly NamedOption[] | undefined;

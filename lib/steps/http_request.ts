@@ -47,13 +47,16 @@ export async function exchange<T>(
       (signal) => client.fetch(target, { ...init, signal }).then(read),
     );
   } catch (error) {
-    if (error instanceof TimeLimitError) throw new NoResponseError(error.message);
+    if (error instanceof TimeLimitError) throw new NoResponseError(error.data);
     if (error instanceof StepUnavailableError) throw error;
     const message = messageOf(error);
     // Deno names all layers, from the request to the system call; the last one is the cause.
     const cause = message.split(": ").at(-1)?.replace(/ \(os error \d+\)$/, "");
     if (!NO_CONNECTION.test(message)) {
-      throw new NoResponseError(`${host} does not answer: ${cause}`);
+      throw new NoResponseError({
+        text: `${host} does not answer: ${cause}`,
+        failureKind: "no_answer",
+      });
     }
     throw new StepUnavailableError(`${describeNoConnection(target)}: ${cause}`, [], origin);
   }
@@ -153,4 +156,9 @@ export async function readStart(
   cancelTimer();
   stop();
   return Buffer.concat(parts).subarray(0, maxBytes).toString();
+}
+
+/** The error for a status with which a server serves no record. */
+export function toStatusError(status: number, text: string): StepUnavailableError {
+  return new StepUnavailableError({ text, failureKind: `http_${status}` });
 }

@@ -66,3 +66,4 @@ export {
   StageProblems,
   type StageWarning,
 } from "./stage_problems.ts";
+export { findFailureKind } from "./step_errors.ts";

@@ -1,4 +1,4 @@
-import type { Clock, Millis } from "../base/mod.ts";
+import type { Clock, FailureKind, Millis } from "../base/mod.ts";
 import type {
   CacheUse,
   LogDistance,
@@ -16,7 +16,11 @@ import {
   type StageWarning,
 } from "./stage_problems.ts";
 
-export type Wait = { readonly reason: string; readonly since: Millis };
+export type Wait = {
+  readonly reason: string;
+  readonly failureKind?: FailureKind | undefined;
+  readonly since: Millis;
+};
 
 export type InputProgress = { readonly readBytes: number; readonly totalBytes: number | undefined };
 
@@ -64,7 +68,7 @@ export class StageNotices implements StepStatus {
     this.listener.onNotice?.(notice);
     switch (notice.kind) {
       case "wait":
-        return this.#setWait(notice.key, notice.text);
+        return this.#setWait(notice);
       case "warning":
         return this.#setWarning(notice);
       case "skipped":
@@ -81,9 +85,10 @@ export class StageNotices implements StepStatus {
     }
   }
 
-  #setWait(key: NoticeKey, reason: string | undefined): void {
+  #setWait({ key, text: reason, failureKind }: Notice & { readonly kind: "wait" }): void {
     if (reason === undefined) return void this.#waits.delete(key);
-    this.#waits.set(key, { reason, since: this.#waits.get(key)?.since ?? this.clock.wall() });
+    const since = this.#waits.get(key)?.since ?? this.clock.wall();
+    this.#waits.set(key, { reason, since, ...failureKind && { failureKind } });
   }
 
   #setWarning(notice: Notice & { readonly kind: "warning" }): void {

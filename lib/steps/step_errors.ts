@@ -1,5 +1,5 @@
 /** The errors with which a step fails as a whole. */
-import { type Message, MessageError } from "../base/mod.ts";
+import { type FailureKind, type Message, MessageError } from "../base/mod.ts";
 import type { StepResult, UnansweredRequest } from "../model/record/mod.ts";
 
 /**
@@ -26,3 +26,12 @@ export class StepUnavailableError extends MessageError {
 
 /** No retry can help: the options or the other system have to change. It ends a job at once. */
 export class PermanentError extends StepUnavailableError {}
+
+/** Returns the first kind that an error or one of its causes states. */
+export function findFailureKind(error: unknown): FailureKind | undefined {
+  for (let it = error; it instanceof Error; it = it.cause) {
+    if (it instanceof MessageError && it.data.failureKind !== undefined) return it.data.failureKind;
+    if (it instanceof StepUnavailableError && it.address !== undefined) return "unreachable";
+  }
+  return error instanceof PermanentError ? "setup" : undefined;
+}

@@ -48,13 +48,15 @@ export async function withTimeLimit<T>(
   };
   const onAbort = () => abort(signal.reason);
   const key = Symbol();
+  const failureKind = "no_answer";
   const cancelNotice = startTimeLimit(
     timers,
     slowMs ?? STEP_LIMITS.slowCallMs,
-    () => status.report({ kind: "wait", key, text: `waiting for ${waitsFor}` }),
+    () => status.report({ kind: "wait", key, text: `waiting for ${waitsFor}`, failureKind }),
   );
   const cancelLimit = limitMs === Infinity ? () => {} : startTimeLimit(timers, limitMs, () => {
-    abort(new TimeLimitError(`no answer from ${waitsFor} within ${limitMs / 1_000} s`));
+    const text = `no answer from ${waitsFor} within ${limitMs / 1_000} s`;
+    abort(new TimeLimitError({ text, failureKind }));
   });
   signal.addEventListener("abort", onAbort);
   try {

@@ -159,7 +159,11 @@ export function toTlsError(
   text: string,
 ): StepUnavailableError {
   const options = REMEDIES.filter(([name]) => remedies.some((it) => it.startsWith(name)));
-  return new (isLasting ? PermanentError : StepUnavailableError)({ text, options });
+  return new (isLasting ? PermanentError : StepUnavailableError)({
+    text,
+    options,
+    failureKind: "tls",
+  });
 }
 
 function isPlainHttp(url: unknown): boolean {

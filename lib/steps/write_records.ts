@@ -199,7 +199,7 @@ class SinkCall {
 
   #throwIfWaiting(targetCount: number): void {
     const [first] = this.#waiting.values();
-    if (this.#waiting.size >= targetCount) throw new StepUnavailableError(first?.error.message);
+    if (this.#waiting.size >= targetCount) throw new StepUnavailableError(first?.error.data);
   }
 
   #joinsWaiting(item: Item): boolean {

@@ -10,7 +10,7 @@ export type CodeDeclaration = {
   readonly meaning: string;
   /** What to do, unless the problem has its own remedy. It is written like an error message. */
   readonly remedy: string;
-  /** Lets an alert have the text of a step's problem. Whatever can quote a record must be in its `detail`. */
+  /** Lets an alert have the text of the problem. Whatever can quote a record must be in its `detail`. */
   readonly quotesNoRecord?: true;
 };
 

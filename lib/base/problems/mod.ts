@@ -7,6 +7,7 @@
  * Never: decides whether something is a problem, or reads the words of a text.
  */
 export { type CodeDeclaration, compareEffects, type Effect, EFFECTS } from "./effect.ts";
+export type { FailureKind } from "./failure_kind.ts";
 export {
   createProblem,
   findCode,
@@ -19,10 +20,4 @@ export {
   textWithDetail,
   toProblemJson,
 } from "./problem.ts";
-export {
-  formatPlace,
-  formatProblem,
-  splitError,
-  splitSourceError,
-  withoutRecordData,
-} from "./problem_text.ts";
+export { formatPlace, formatProblem, splitError, withoutRecordData } from "./problem_text.ts";

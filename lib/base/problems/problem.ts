@@ -28,6 +28,8 @@ export type Problem = {
   readonly text: string;
   /** Follows the text. It can quote a record, so alerts leave it out. */
   readonly detail?: string | undefined;
+  /** The `FailureKind` of a blocked stage, if it is known. */
+  readonly failureKind?: string | undefined;
   readonly remedy: string;
 };
 

@@ -1,4 +1,4 @@
-import { CLUSTER_CODES } from "./cluster_codes.ts";
+import { describeFailureKind } from "./failure_kind.ts";
 import { findCode, type Problem, textWithDetail } from "./problem.ts";
 
 /** For example `pipeline orders, stage sink, node 2`. */
@@ -13,11 +13,13 @@ export function formatProblem(problem: Problem): string {
   return place === "" ? textWithDetail(problem) : `${place}: ${textWithDetail(problem)}`;
 }
 
-/** The warning of a step can give a value as its example, so the meaning of its code replaces its text. */
+/** Errors and warnings can quote a record. Unless the code rules that out, a fixed sentence replaces the text. */
 export function withoutRecordData(problem: Problem): Problem {
-  const { code, text } = problem;
-  const isSafe = Object.hasOwn(CLUSTER_CODES, code) || findCode(code)?.quotesNoRecord;
-  if (!isSafe) return { ...problem, text: findCode(code)?.meaning ?? code, detail: undefined };
+  const { code, text, failureKind = "" } = problem;
+  const { quotesNoRecord, meaning = code } = findCode(code) ?? {};
+  if (!quotesNoRecord) {
+    return { ...problem, text: describeFailureKind(failureKind) ?? meaning, detail: undefined };
+  }
   return {
     ...problem,
     text: problem.detail === undefined ? text : `${text}: …`,
@@ -33,15 +35,6 @@ export function splitError(error: string): Pick<Problem, "text" | "detail"> {
   const start = error.search(/[^:] /);
   // A colon between backticks belongs to an option that the error names.
   const colon = error.matchAll(/`[^`]*`|: /g).find((it) => it[0] === ": " && it.index > start);
-  return splitAt(error, colon?.index);
-}
-
-/** A source has sent no record, so only a quoted value or document in its error can be one. */
-export function splitSourceError(error: string): Pick<Problem, "text" | "detail"> {
-  return splitAt(error, /: ["'[{]/.exec(error)?.index);
-}
-
-function splitAt(error: string, end: number | undefined): Pick<Problem, "text" | "detail"> {
-  if (end === undefined) return { text: error };
-  return { text: error.slice(0, end), detail: error.slice(end + 2) };
+  if (colon === undefined) return { text: error };
+  return { text: error.slice(0, colon.index), detail: error.slice(colon.index + 2) };
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { splitError, splitSourceError } from "./problem_text.ts";
+import { splitError } from "./problem_text.ts";
 
 Deno.test("the answer of another system is split from an error", () => {
   assert.deepEqual(splitError("a:80 responded with 500: x: y"), {
@@ -8,6 +8,4 @@ Deno.test("the answer of another system is split from an error", () => {
   });
   assert.equal(splitError("PostgreSQL: cannot write: x").text, "PostgreSQL: cannot write");
   assert.equal(splitError("no table t; set `create: true`").detail, undefined);
-  assert.equal(splitSourceError('PostgreSQL: invalid integer: "x"').detail, '"x"');
-  assert.equal(splitSourceError('cannot connect: wrong password of "shop"').detail, undefined);
 });

@@ -698,6 +698,7 @@ function problem(): fc.Arbitrary<Problem> {
     lastAt: maybe(fc.nat()),
     text: string,
     detail: maybe(word),
+    failureKind: maybe(word),
     remedy: word,
   });
 }

@@ -25,6 +25,7 @@ const PROBLEM = {
   lastAt: 2,
   text: "t",
   detail: undefined,
+  failureKind: undefined,
   remedy: "r",
 } as const;
 
@@ -281,9 +282,9 @@ const COMMAND_BYTES: Readonly<Record<CommandType, string>> = {
   pause_pipeline: "9425a170a173a172",
   resume_pipeline: "9326a170a0",
   count_repeats: "9432a1700102",
-  keep_losses: "935aa170919ba16300a170a17302a16b0102a174c0a172",
+  keep_losses: "935aa170919ca16300a170a17302a16b0102a174c0c0a172",
   dismiss_losses: "925ba170",
-  update_alerts: "935c9193a1619ba16300a170a17302a16b0102a174c0a172c391a162",
+  update_alerts: "935c9193a1619ca16300a170a17302a16b0102a174c0c0a172c391a162",
   add_notice: "952aa170a173a16ba16d",
   dismiss_notices: "932ba17002",
   create_token: "963ca263690191a76f72646572732aa168cd03e8",

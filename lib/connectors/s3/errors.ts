@@ -101,7 +101,12 @@ export function explain(
         : { text: `${message}; set region`, options: [["region"]] },
     );
   }
-  if (!Object.hasOwn(REMEDIES, name)) return new StepUnavailableError(message);
+  if (!Object.hasOwn(REMEDIES, name)) {
+    return new StepUnavailableError({
+      text: message,
+      failureKind: status === undefined ? "unreachable" : `http_${status}`,
+    });
+  }
   return new PermanentError(`${message}; ${REMEDIES[name]}`);
 }
 

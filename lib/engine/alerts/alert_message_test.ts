@@ -6,7 +6,7 @@ const SENDER = { cluster: "c", node: 1 };
 
 Deno.test("a user's text cannot mention, link or leave the code block", () => {
   const text = "<!channel> @here ```\n[a](https://a.example) www.b.example &lt; \u202e";
-  const problem = createProblem("stage_blocked", { pipelineId: "@all", text, remedy: text });
+  const problem = createProblem("input_vanished", { pipelineId: "@all", text, remedy: text });
   const message = createAlertMessage(SENDER, [problem], [problem]);
   assert.equal(message.text.match(/`/g)?.length, 6);
   assert.doesNotMatch(message.text, /[<>&\u202e]|@\w|:\/\/|\]\(|\.example/);
@@ -18,7 +18,10 @@ Deno.test("a message has no value of a record", () => {
     createProblem("dead_letters", { text: "2 dead letters", detail: "invalid: 4111" }),
     createProblem("values_changed", { key: "4111", text: "rounded, such as 4111" }),
     createProblem("posts_refused", { text: "invalid JSON near 4111" }),
+    createProblem("stage_blocked", { text: "table t_4111 does not exist" }),
+    createProblem("stage_blocked", { text: "no card 4111", failureKind: "http_503" }),
   ], []);
+  assert.match(message.text, /responds with status 503/);
   assert.doesNotMatch(JSON.stringify(message), /4111/);
   assert.match(message.text, /2 dead letters/);
 });
@@ -26,7 +29,7 @@ Deno.test("a message has no value of a record", () => {
 Deno.test("thousands of problems fit a chat, and do not hide a loss", () => {
   const blocked = Array.from(
     { length: 2_000 },
-    (_, i) => createProblem("stage_blocked", { pipelineId: `p${i}`, text: "x".repeat(9_000) }),
+    (_, i) => createProblem("records_held", { pipelineId: `p${i}`, text: "x".repeat(9_000) }),
   );
   const loss = createProblem("input_vanished", { pipelineId: "logs", text: "a.log is gone" });
   const { text, problems, omitted } = createAlertMessage(SENDER, [...blocked, loss], []);

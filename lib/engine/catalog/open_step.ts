@@ -13,6 +13,7 @@ import {
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
 import {
+  findFailureKind,
   type FullContext,
   type HostContext,
   type JobSink,
@@ -308,7 +309,7 @@ class Opener<T extends Step | SourceStep> {
     if (error instanceof StepUnavailableError) {
       const redacted =
         new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
-          message,
+          { text: message, failureKind: findFailureKind(error) },
           error.results.map((it) => it && this.redactResult(it)),
           error.address,
         );

@@ -1,4 +1,4 @@
-import { createProblem, type Millis } from "../../base/mod.ts";
+import { createProblem, type FailureKind, type Millis } from "../../base/mod.ts";
 import type { LedgerCounts, PipelineBacklog, ReplayCounts } from "../buffer/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { DeadLetterCount } from "../../cluster/storage/mod.ts";
@@ -22,6 +22,7 @@ export type StageStats = StageProgress & {
   readonly warnings: readonly string[];
   /** Whether `blockedBy` names a pause. */
   readonly isPaused: boolean;
+  readonly failureKind?: FailureKind | undefined;
 };
 
 export type PipelineStats = {
@@ -187,7 +188,11 @@ export class PipelineStatsReader {
     const { diskProblem, nodeId, copies: { holders } } = this.records;
     const problem = diskProblem ?? (needsCopies ? holders.problem : undefined);
     if (problem === undefined) return {};
-    return { blockedBy: `node ${nodeId}: ${problem.reason}`, blockedSince: problem.since };
+    return {
+      blockedBy: `node ${nodeId}: ${problem.reason}`,
+      blockedSince: problem.since,
+      failureKind: "disk",
+    };
   }
 
   /** What a built-in source reports. */
@@ -196,7 +201,8 @@ export class PipelineStatsReader {
     const notices = this.records.sourceNotices.get(stage.selector.serviceName);
     if (notices === undefined) return {};
     const { wait, skippedCount: skipped, isFinished, lags, retainedBytes, logLag } = notices;
-    const blockage = wait && { blockedBy: wait.reason, blockedSince: wait.since };
+    const blockage = wait &&
+      { blockedBy: wait.reason, blockedSince: wait.since, failureKind: wait.failureKind };
     return { skipped, isFinished, lags, retainedBytes, logLag, ...blockage };
   }
 
@@ -277,6 +283,7 @@ function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStat
     lastErrorAt: health?.lastError?.at,
     blockedBy: blockage?.reason,
     blockedSince: blockage?.since,
+    failureKind: blockage?.failureKind,
     problems: join(ofSteps, ofEngine),
     warnings: NO_PROBLEMS,
     isPaused: status?.blockage?.kind === "paused",

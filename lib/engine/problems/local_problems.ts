@@ -5,8 +5,6 @@ import {
   type Millis,
   type NodeId,
   type Problem,
-  splitError,
-  splitSourceError,
 } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
@@ -51,9 +49,7 @@ export class LocalProblems {
       const place = { pipelineId, stageId, nodeId };
       // The replicated state has the pauses.
       if (blockedBy !== undefined && !isPaused) {
-        const reason = this.#isSource(pipelineId, stageId)
-          ? splitSourceError(blockedBy)
-          : splitError(blockedBy);
+        const reason = { text: blockedBy, failureKind: stage.failureKind };
         found.push(createProblem("stage_blocked", { ...place, since, ...reason }));
       }
       const failures = this.#countFailures(pipelineId, stage);
@@ -99,11 +95,6 @@ export class LocalProblems {
     await Promise.all(writes).catch((error: unknown) => {
       if (!(error instanceof ConveyorError)) throw error;
     });
-  }
-
-  #isSource(pipelineId: string, stageId: string): boolean {
-    const { stages = [] } = this.options.plane.localState.pipelines.get(pipelineId)?.spec ?? {};
-    return stages.some(({ id, stageType }) => id === stageId && stageType === "source");
   }
 
   #hasDlq(pipelineId: string): boolean {

@@ -1,3 +1,4 @@
+import type { FailureKind } from "../../base/mod.ts";
 import { Code } from "./status_code.ts";
 
 /** The service responded, but it can't serve any record. */
@@ -44,6 +45,12 @@ export class ServiceCallError extends Error {
   /** For example `service "mask": UNAVAILABLE: connection refused`. */
   describe(serviceName: string): string {
     return `service ${JSON.stringify(serviceName)}: ${this.description}`;
+  }
+
+  get failureKind(): FailureKind | undefined {
+    if (MISCONFIGURED.has(this.code)) return "setup";
+    if (this.code === Code.DEADLINE_EXCEEDED) return "no_answer";
+    return this.isUnavailable ? "unreachable" : undefined;
   }
 
   /** Whether the same records can succeed later. Otherwise the service has refused one of them. */

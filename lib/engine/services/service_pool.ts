@@ -134,9 +134,12 @@ export class ServicePool implements StageServices {
     // Infinity if the services only wait for calls to end.
     const until = Math.min(...states.map(({ backoffUntil: at }) => at > now ? at : Infinity));
     const outage = states.every(({ outage }) => outage) ? states[0]?.outage : undefined;
-    return outage === undefined
-      ? { kind: "busy", until }
-      : { kind: "unreachable", reason: outage.describe(this.name), until };
+    return outage === undefined ? { kind: "busy", until } : {
+      kind: "unreachable",
+      reason: outage.describe(this.name),
+      failureKind: outage.failureKind,
+      until,
+    };
   }
 
   close(): void {

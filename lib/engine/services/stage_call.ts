@@ -1,7 +1,12 @@
 import { type Clock, messageOf, NO_BYTES } from "../../base/mod.ts";
 import type { CallFailure, CallKind, CallOutcome, Deferral } from "../dispatch/core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
-import { type Mode, type StepResult, StepUnavailableError } from "../../steps/mod.ts";
+import {
+  findFailureKind,
+  type Mode,
+  type StepResult,
+  StepUnavailableError,
+} from "../../steps/mod.ts";
 import type { InFlightRecords } from "./in_flight_records.ts";
 import { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";
@@ -85,6 +90,7 @@ export function failureOf(error: unknown, name: string, { aborted }: AbortSignal
       kind: isUnavailable || aborted ? "unreachable" : "broken",
       error: messageOf(error),
       reason: messageOf(error),
+      failureKind: findFailureKind(error),
       isTooLarge: false,
       isTimeout: false,
       isOfTargets: isUnavailable && error.results.some(isOfTarget),
@@ -94,6 +100,7 @@ export function failureOf(error: unknown, name: string, { aborted }: AbortSignal
     kind: error.isUnavailable || aborted ? "unreachable" : error.isRetryable ? "broken" : "refused",
     error: error.description,
     reason: error.describe(name),
+    failureKind: error.failureKind,
     isTooLarge: error.code === Code.RESOURCE_EXHAUSTED,
     isTimeout: error.code === Code.DEADLINE_EXCEEDED,
   };

@@ -4,6 +4,7 @@ import {
   backoffPause,
   type Clock,
   ConveyorError,
+  type FailureKind,
   messageOf,
   type Millis,
   type Timers,
@@ -13,6 +14,7 @@ import type { Partition } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import {
+  findFailureKind,
   inSlices,
   type Progress,
   type Push,
@@ -129,7 +131,7 @@ export class PartitionRun {
         cancelTimer();
         if (signal.aborted) return;
         const message = messageOf(error);
-        this.#report(message);
+        this.#report(message, findFailureKind(error));
         if (this.options.failsForGood(error)) {
           return void (this.failure = message);
         }
@@ -140,9 +142,9 @@ export class PartitionRun {
     }
   }
 
-  #report(problem: string | undefined): void {
+  #report(text: string | undefined, failureKind?: FailureKind): void {
     if (this.#abort.signal.aborted) return;
-    this.options.status.report({ kind: "wait", key: `run ${this.number}`, text: problem });
+    this.options.status.report({ kind: "wait", key: `run ${this.number}`, text, failureKind });
   }
 
   async #read(onProgress: () => void): Promise<void> {

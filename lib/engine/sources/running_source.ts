@@ -20,6 +20,7 @@ import {
 } from "../catalog/mod.ts";
 import {
   endsWithInput,
+  findFailureKind,
   fromStageConfig,
   incrementOf,
   ONLY_PARTITION,
@@ -273,7 +274,12 @@ export class RunningSource {
     if (this.#abort.signal.aborted) return Infinity;
     const { sourceId: source, logger, status, failsForGood } = this.#options;
     const message = messageOf(error);
-    status.report({ kind: "wait", key: LISTING, text: message });
+    status.report({
+      kind: "wait",
+      key: LISTING,
+      text: message,
+      failureKind: findFailureKind(error),
+    });
     if (failsForGood(error)) this.#listingFailure = message;
     logger.warn("cannot find the partitions of the source; retrying", { source, error: message });
     this.#retryCount++;

@@ -54,7 +54,9 @@ export class ServerLink<Client> {
     if (failure !== undefined) return toTlsError(failure, failure.message);
     const remedy = this.driver.findRemedy(error);
     if (remedy !== undefined) return new PermanentError(`${name}: ${reason}; ${remedy}`);
-    return new StepUnavailableError(`${name}: ${reason}`);
+    const isOpen = this.#client !== undefined && this.driver.isOpen(this.#client);
+    const failureKind = isOpen ? undefined : "unreachable";
+    return new StepUnavailableError({ text: `${name}: ${reason}`, failureKind });
   }
 
   /** Open calls end first, since their outcome would otherwise be unknown. */

@@ -24,6 +24,8 @@ const EXPECTED = [
   "down: stage_blocked",
   "hanging: stage_blocked",
   "login: stage_blocked",
+  "sink-login: stage_blocked",
+  "polled: stage_blocked",
   "refusing: posts_refused",
   "silent: pipeline_silent",
   "dying: dead_letters",
@@ -32,6 +34,14 @@ const EXPECTED = [
   "table: pipeline_behind",
   "cached: cursor_misses_rows",
 ];
+
+const REASONS = {
+  down: /status 503/,
+  hanging: /does not answer/,
+  login: /refuses the login/,
+  "sink-login": /refuses the login/,
+  polled: /status 500/,
+};
 
 /** Each path has its own fault, until the repair. */
 class FaultySink implements AsyncDisposable {
@@ -43,6 +53,7 @@ class FaultySink implements AsyncDisposable {
       const { pathname } = new URL(request.url);
       const body = await request.text();
       if (this.#isRepaired) return new Response();
+      if (pathname === "/api") return new Response(`no ${PAYLOAD}`, { status: 500 });
       if (pathname === "/down") return new Response(body, { status: 503 });
       if (pathname === "/picky" && body.includes("true")) {
         return new Response(body, {
@@ -94,6 +105,8 @@ function specsOf(sink: FaultySink, redis: TestRedis, { url }: TestPostgres) {
       source: { postgres: { ...login, table: "logins", cursor: ["id"] } },
       sink: sink.at("ok"),
     },
+    "sink-login": { source, sink: { postgres: { ...login, table: "cards", create: true } } },
+    polled: { source: { poll: { ...sink.at("api").http, interval: "1s" } }, sink: sink.at("ok") },
     refusing: { source: { http: { token: { env: "SHOP" } } }, sink: sink.at("ok") },
     silent: { source: { http: {} }, sink: sink.at("ok"), alerts: { silence: "3s" } },
     dying: { source, sink: sink.at("picky") },
@@ -147,6 +160,12 @@ export async function stageIncidents(
     await expectProblems(views, EXPECTED);
     assert.ok((await receiver.view()).some((it) => it.node! > 3), "a problem is on the worker");
     assert.ok(!JSON.stringify(receiver.messages).includes(PAYLOAD));
+    for (const [pipeline, reason] of Object.entries(REASONS)) {
+      const alert = receiver.messages.flatMap((it) => it.problems).find((it) =>
+        it.pipeline === pipeline && it.code === "stage_blocked"
+      );
+      assert.match(alert!.text, reason);
+    }
     assert.equal((await cli(node, "status", "--check")).code, 1);
     await pipelineWhen(node, "refusing", ({ state }) => state === "degraded");
     await pipelineWhen(node, "stream", (it) => it.lag_ms >= SIX_HOURS_MS);

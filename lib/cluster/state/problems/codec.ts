@@ -16,6 +16,7 @@ const PROBLEM = c.record<Problem>({
   lastAt: c.nullable(c.number),
   text: c.string,
   detail: c.nullable(c.string),
+  failureKind: c.nullable(c.string),
   remedy: c.string,
 });
 

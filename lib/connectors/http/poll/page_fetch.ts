@@ -40,7 +40,7 @@ export class PageError extends StepUnavailableError {
     readonly status = 200,
     readonly pauseMs: Millis = 0,
   ) {
-    super(message);
+    super({ text: message, failureKind: status === 200 ? undefined : `http_${status}` });
   }
 }
 

@@ -1,4 +1,5 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
+import { findFailureKind } from "../../../steps/step_errors.ts";
 import { backoffPause, type Millis, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
@@ -96,7 +97,8 @@ export class PageReader {
         const retryMs = backoffPause({ initial: MIN_RETRY_MS, max: MAX_RETRY_MS }, attempts);
         const ownMs = Math.min(retryMs, Math.max(this.options.interval, 10 * MIN_RETRY_MS));
         this.#pausedUntil = Math.max(this.#pausedUntil, clock.monotonic() + ownMs);
-        status.report({ kind: "wait", key: "request", text: message });
+        const failureKind = findFailureKind(error);
+        status.report({ kind: "wait", key: "request", text: message, failureKind });
       }
     }
   }

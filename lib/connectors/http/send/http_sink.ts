@@ -1,7 +1,7 @@
 import { Semaphore } from "../../../base/concurrency.ts";
 import { DELIVERY_LIMITS } from "../../../base/mod.ts";
 import type { RecordList, StepRecord, UnansweredRequest } from "../../../model/record/mod.ts";
-import { NoResponseError } from "../../../steps/http_request.ts";
+import { NoResponseError, toStatusError } from "../../../steps/http_request.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
 import { findTargets } from "../../../steps/options/template.ts";
 import {
@@ -219,9 +219,7 @@ export class HttpSink implements Step {
     const rules = this.options.response;
     const verdict = rules && judgeError(rules, status, await reply.text ?? "");
     if (verdict === undefined) return errors.toError(url, status, message);
-    return verdict === "dead"
-      ? new WriteError(message, "record")
-      : new StepUnavailableError(message);
+    return verdict === "dead" ? new WriteError(message, "record") : toStatusError(status, message);
   }
 
   /** The service may have stored a batch before it failed, and would not recognize the keys of its halves. */

@@ -8,6 +8,7 @@ import {
   locationOf,
   rateLimitMs,
   readStart,
+  toStatusError,
 } from "../../../steps/http_request.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { AccessTokens } from "../access_tokens.ts";
@@ -51,7 +52,7 @@ export class PacedHttpClient {
   /** The header for `username` and `password`. The client itself sends the login of a URL. */
   readonly #login: string | undefined;
   /** From `Retry-After` or a rate limit, on the monotonic clock. All instances of a sink share it. */
-  readonly #pause: { until: Millis; reason: string };
+  readonly #pause: { until: Millis; status: number; reason: string };
 
   /** Without `readBody`, a reply has only the start of its body. `waitsForReset`: a rate limit pauses all requests. */
   constructor(
@@ -69,7 +70,7 @@ export class PacedHttpClient {
       kept.tokens = options.oauth2 && new AccessTokens(options.oauth2, api, context);
     }
     this.#tokens = kept.tokens;
-    this.#pause = context.keep("pause", () => ({ until: -Infinity, reason: "" }));
+    this.#pause = context.keep("pause", () => ({ until: -Infinity, status: 0, reason: "" }));
   }
 
   /**
@@ -84,7 +85,7 @@ export class PacedHttpClient {
   ): Promise<Reply> {
     const { clock } = this.context;
     const pause = this.#pause;
-    if (clock.monotonic() < pause.until) throw new StepUnavailableError(pause.reason);
+    if (clock.monotonic() < pause.until) throw toStatusError(pause.status, pause.reason);
     const limit = { signal, limitMs: this.options.timeout };
     const login = init.isForeign ? undefined : this.#login;
     const target = login === undefined ? url : withoutUser(url).href;
@@ -103,8 +104,8 @@ export class PacedHttpClient {
     const until = clock.monotonic() + pauseMs;
     const cause = retryAfterMs > 0 ? "Retry-After" : "rate limit";
     const reason = `${message}; waiting ${Math.ceil(pauseMs / 1_000)} s for its ${cause}`;
-    if (until > pause.until) Object.assign(pause, { until, reason });
-    if (isOutage(status)) throw new StepUnavailableError(reason);
+    if (until > pause.until) Object.assign(pause, { until, status, reason });
+    if (isOutage(status)) throw toStatusError(status, reason);
     return reply;
   }
 
@@ -112,7 +113,7 @@ export class PacedHttpClient {
   async probe(url: string, signal: AbortSignal): Promise<void> {
     const headers = mergeHeaders({}, this.options.headers);
     const { status, message } = await this.request(url, { method: "OPTIONS", headers }, signal);
-    if (status > 501) throw new StepUnavailableError(message);
+    if (status > 501) throw toStatusError(status, message);
   }
 
   /** Returns an error as it is, since its body need not come within the time limit. */

@@ -39,7 +39,10 @@ export class StatusErrors {
     if (!isOutage(status) || isOwnUrl) {
       return new WriteError(message, INVALID.includes(status) ? "record" : "unknown");
     }
-    return new (this.#mayBeOfUrl(url, status) ? TargetError : StepUnavailableError)(message);
+    return new (this.#mayBeOfUrl(url, status) ? TargetError : StepUnavailableError)({
+      text: message,
+      failureKind: `http_${status}`,
+    });
   }
 
   /** An overloaded service fails at random, and a rate limit lets some requests pass. */

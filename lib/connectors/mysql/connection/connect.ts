@@ -63,7 +63,10 @@ export async function connect(target: Target, context: Context, stop: AbortSigna
       errors.push(`cannot connect to ${name}: ${failure?.message ?? explain(message)}`);
     }
   }
-  throw new (isPermanent ? PermanentError : StepUnavailableError)(`MySQL: ${errors.join("; ")}`);
+  throw new (isPermanent ? PermanentError : StepUnavailableError)({
+    text: `MySQL: ${errors.join("; ")}`,
+    failureKind: isPermanent ? "login" : "unreachable",
+  });
 }
 
 function explain(message: string): string {

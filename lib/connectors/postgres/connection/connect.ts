@@ -61,9 +61,10 @@ export async function connect(
       }
     }
   }
-  throw new (isPermanent ? PermanentError : StepUnavailableError)(
-    `PostgreSQL: ${[...errors.values()].join("; ")}`,
-  );
+  throw new (isPermanent ? PermanentError : StepUnavailableError)({
+    text: `PostgreSQL: ${[...errors.values()].join("; ")}`,
+    failureKind: isPermanent ? "login" : "unreachable",
+  });
 }
 
 /** `listener` gets the output of `copy` and of replication, which the library does not see. */

@@ -1,4 +1,5 @@
 /** Ends the block of a sink by the rows of a table that the source has excluded since it read them. */
+import { findFailureKind } from "../../../steps/step_errors.ts";
 import type { RecordList } from "../../../model/record/mod.ts";
 import {
   PermanentError,
@@ -33,7 +34,11 @@ export async function writeUnlessExcluded(
     if (!(error instanceof StepUnavailableError)) throw error;
     adopt(error.results);
     const Kind = error instanceof PermanentError ? PermanentError : StepUnavailableError;
-    throw new Kind(error.message, results, error.address);
+    throw new Kind(
+      { text: error.message, failureKind: findFailureKind(error) },
+      results,
+      error.address,
+    );
   }
 }
 

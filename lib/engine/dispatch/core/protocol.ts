@@ -1,5 +1,5 @@
 /** Inputs and effects of the core. `R` is the type of records. */
-import type { Backoff, Millis } from "../../../base/mod.ts";
+import type { Backoff, FailureKind, Millis } from "../../../base/mod.ts";
 import type { Outcome, Receipt, Status } from "../../buffer/mod.ts";
 import type { Listed, RecordList, Result, UnansweredRequest } from "../../../model/record/mod.ts";
 import type { Doubt } from "./repeat_reasons.ts";
@@ -95,6 +95,7 @@ export type CallFailure = {
   readonly error: string;
   /** `error` with the name of the service. */
   readonly reason: string;
+  readonly failureKind?: FailureKind | undefined;
   /** A smaller call may succeed. */
   readonly isTooLarge: boolean;
   readonly isTimeout: boolean;
@@ -121,7 +122,7 @@ export type Deferral =
   & { readonly until: Millis }
   & (
     | { readonly kind: "busy" | "no_service" | "no_majority" }
-    | { readonly kind: "unreachable"; readonly reason: string }
+    | { readonly kind: "unreachable" } & Pick<CallFailure, "reason" | "failureKind">
   );
 
 export type BatchResult<R> = {

@@ -192,12 +192,17 @@ export class Stage<R extends Item> implements DeliveryStage {
         return health.resume("no_service", "no_majority");
       case "no_service": {
         const reason = `no healthy service ${JSON.stringify(plan.serviceName)} is registered`;
-        return health.block("no_service", reason, now.wall);
+        return health.block("no_service", reason, now.wall, deferral.kind);
       }
       case "no_majority":
-        return health.block("no_majority", "this node has no contact with a majority", now.wall);
+        return health.block(
+          "no_majority",
+          "this node has no contact with a majority",
+          now.wall,
+          deferral.kind,
+        );
       case "unreachable":
-        return health.block("unreachable", deferral.reason, now.wall);
+        return health.block("unreachable", deferral.reason, now.wall, deferral.failureKind);
       default: {
         const rest: never = deferral;
         return rest;
@@ -232,7 +237,7 @@ export class Stage<R extends Item> implements DeliveryStage {
     if (failure !== undefined && (isUnreachable || failure.isTimeout)) {
       // Partial results start the blockage again, unless they are only those of other targets.
       if (!failure.isOfTargets && outcome.verdicts.some(isSuccess)) health.resume("unreachable");
-      health.block("unreachable", failure.reason, now.wall);
+      health.block("unreachable", failure.reason, now.wall, failure.failureKind);
     }
     if (call.trial !== undefined) onTrialEnded(call.trial, outcome, now);
     else this.#onVerdicts(jobs, outcome, isUnreachable, now);

@@ -1,8 +1,12 @@
-import type { Millis } from "../../../base/mod.ts";
+import type { FailureKind, Millis } from "../../../base/mod.ts";
 import { describeRepeat, type RepeatReason } from "./repeat_reasons.ts";
 
 /** Why the records of a stage wait. `since` is on the wall clock. */
-export type Blockage = { readonly reason: string; readonly since: Millis };
+export type Blockage = {
+  readonly reason: string;
+  readonly failureKind?: FailureKind | undefined;
+  readonly since: Millis;
+};
 
 export type StageError = { readonly message: string; readonly at: Millis };
 
@@ -50,10 +54,11 @@ export class StageHealth {
   }
 
   /** Only `resume` ends a pause. */
-  block(kind: BlockedKind, reason: string, wallMs: Millis): void {
+  block(kind: BlockedKind, reason: string, wallMs: Millis, failureKind?: FailureKind): void {
     const state = this.#state;
     if (state.kind === "paused" && kind !== "paused") return;
-    this.#state = { kind, reason, since: state.kind === "flowing" ? wallMs : state.since };
+    const since = state.kind === "flowing" ? wallMs : state.since;
+    this.#state = { kind, reason, since, ...failureKind && { failureKind } };
   }
 
   /** Ends the blockage if it is of one of these kinds. */
@@ -92,6 +97,6 @@ export class StageHealth {
   }
 
   onOutage(error: string, wallMs: Millis): void {
-    this.block("failing", `the service fails on every record: ${error}`, wallMs);
+    this.block("failing", `the service fails on every record: ${error}`, wallMs, "failing");
   }
 }

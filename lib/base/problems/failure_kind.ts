@@ -1,0 +1,21 @@
+const TEXTS = {
+  unreachable: "cannot connect to its server or service",
+  no_answer: "its server or service does not answer",
+  login: "its server refuses the login; check the user, password, database and TLS options",
+  tls: "the TLS handshake with its server fails",
+  setup: "its options, credentials or privileges do not fit its input or target",
+  no_service: "no healthy service is registered",
+  no_majority: "its node has no contact with a majority",
+  failing: "every record fails",
+  disk: "its node cannot store or copy records",
+} as const;
+
+/** Why a stage is blocked. An alert has this in place of the error, which can quote a record. */
+export type FailureKind = keyof typeof TEXTS | `http_${number}`;
+
+/** Returns undefined for a kind that only a later version knows. */
+export function describeFailureKind(kind: string): string | undefined {
+  const status = /^http_(\d{3})$/.exec(kind)?.[1];
+  if (status !== undefined) return `its server responds with status ${status}`;
+  return Object.hasOwn(TEXTS, kind) ? TEXTS[kind as keyof typeof TEXTS] : undefined;
+}
