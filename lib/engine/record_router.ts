@@ -12,7 +12,6 @@ import type { ControlPlane } from "../cluster/node/api.ts";
 import {
   ANNOTATIONS_VERSION,
   mergeReplays,
-  publicSourceOf,
   type ReplicatedState,
   WORKERS_VERSION,
 } from "../cluster/state/mod.ts";
@@ -38,6 +37,7 @@ import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
 import { RepeatReporter } from "./progress/repeat_reporter.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
+import { WaitingAges } from "./progress/waiting_ages.ts";
 import { PipelineView } from "./routing/pipeline_view.ts";
 import { watchChanges } from "./routing/watch_changes.ts";
 import { Audiences } from "./store/audiences.ts";
@@ -107,6 +107,7 @@ export class RecordRouter {
   readonly pushes: PushRouter;
   readonly deadLetters: DeadLetterManager;
   readonly repeats: RepeatReporter;
+  readonly ages: WaitingAges;
   readonly copies: Replicator;
   readonly nodeStart: NodeStart;
   readonly partitions: PartitionControl;
@@ -144,6 +145,7 @@ export class RecordRouter {
     const { plane, nodeId, store, clock, timers, logger, hasLateWrites = true } = options;
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
     this.repeats = new RepeatReporter(node);
+    this.ages = new WaitingAges(node, this.pipelines);
     const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
@@ -367,27 +369,6 @@ export class RecordRouter {
     // Before, its ledgers may have less than the replicated state.
     if (!this.nodeStart.isStarting) this.#committer.add(partition);
     this.#onCapacityReleased();
-  }
-
-  /**
-   * Age of the oldest record that waits for each pipeline, or for one. Records of sources that a pipeline no
-   * longer reads don't count. Costs O(sources).
-   */
-  oldestWaiting(pipelineId?: string): ReadonlyMap<string, Millis> {
-    const now = this.#options.clock.monotonic();
-    const state = this.#options.plane.localState;
-    const ages = new Map<string, Millis>();
-    if (pipelineId !== undefined && this.buffer.peekBacklog(pipelineId).waiting === 0) return ages;
-    for (const source of this.buffer.sources()) {
-      for (const id of this.pipelines.allPipelinesOf(state, publicSourceOf(source.id))) {
-        if (pipelineId !== undefined && id !== pipelineId) continue;
-        for (const partition of source.partitions()) {
-          const age = now - (partition.oldestWaiting(id) ?? now);
-          ages.set(id, Math.max(ages.get(id) ?? 0, age));
-        }
-      }
-    }
-    return ages;
   }
 
   /** Aborted when this node must not deliver records any more. */

@@ -16,7 +16,7 @@ export function isEndUnproven(
   if (pipeline === undefined) return false;
   const activeAt = Math.max(pipeline.updatedAt, state.lastRecordTimes.get(pipelineId) ?? 0);
   if (activeAt >= seenAt - ALERT_LIMITS.checkMs.max) return false;
-  // The age of waiting records starts again, so the lag returns only after its limit.
+  // Stored records do not have their time in the source, so the lag can need its limit to return.
   if (code === "pipeline_behind") {
     return now - seenAt < (pipeline.spec.alerts?.lagMs ?? 0) + ALERT_LIMITS.rediscoveryMs;
   }

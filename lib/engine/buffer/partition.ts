@@ -1,4 +1,4 @@
-import { equalItems, type Millis, type Revision, type Timestamp } from "../../base/mod.ts";
+import { equalItems, type Revision, type Timestamp } from "../../base/mod.ts";
 import { PendingWatermarks } from "./pending_watermarks.ts";
 import { RecordLog, type RunPart, type Slice, type SliceLimits } from "./record_log.ts";
 import type { RecordRun } from "./record_run.ts";
@@ -218,16 +218,6 @@ export class Partition {
       if (to < end) break;
     }
     return parts;
-  }
-
-  /** When the oldest record that waits for the pipeline was stored. */
-  oldestWaiting(pipelineId: string): Millis | undefined {
-    let oldest: Millis | undefined;
-    for (const log of this.logs()) {
-      const time = log.oldestWaiting(pipelineId);
-      if (time !== undefined && (oldest === undefined || time < oldest)) oldest = time;
-    }
-    return oldest;
   }
 
   /**

@@ -1,4 +1,3 @@
-import type { Millis } from "../../base/mod.ts";
 import {
   type Outcome,
   type RecordRun,
@@ -160,13 +159,15 @@ export class RecordLog {
     return finished;
   }
 
-  /** When the first record that waits for the pipeline was stored. */
-  oldestWaiting(pipelineId: string): Millis | undefined {
+  /** Returns the first part with a record that waits for the pipeline. */
+  firstWaiting(pipelineId: string): RunPart | undefined {
     // Without a generator: every status visits all partitions.
     for (let i = this.#start; i < this.#parts.length; i++) {
       const { run, from, to } = this.#parts[i] as RunPart;
       const slot = run.slotOf(pipelineId);
-      if (slot >= 0 && run.isAvailable && run.countWaiting(slot, from, to) > 0) return run.storedAt;
+      if (slot >= 0 && run.isAvailable && run.countWaiting(slot, from, to) > 0) {
+        return this.#parts[i];
+      }
     }
     return undefined;
   }

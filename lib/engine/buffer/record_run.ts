@@ -70,6 +70,8 @@ export function fitInRun(first: bigint, last: bigint): boolean {
 export class RecordRun {
   /** On the monotonic clock; the start of the node for records that it found on disk. */
   storedAt: Millis = 0;
+  /** Whether another node, or an earlier run of this one, has accepted the records. */
+  isInherited = false;
   /** The offset must not pass it: its ack waits for the copy. */
   awaitsCopy = false;
   /** Of records with internal numbers: their idempotency keys, which leave the node with them. */

@@ -55,7 +55,7 @@ export class PipelineStatsReader {
     const { buffer, copies } = this.records;
     const isEmpty = copies.replayed.withOwn.deadLetterCounts().length === 0 &&
       !Iterator.from(buffer.backlogs()).some(hasRecords);
-    const ages = isEmpty ? NONE : this.records.oldestWaiting();
+    const ages = isEmpty ? NONE : this.records.ages.findOldest();
     const dead = Map.groupBy(this.records.deadLetters.counts(), ({ pipelineId }) => pipelineId);
     const heldSources = this.#findHeldSources();
     const uncopied = isEmpty ? NONE : copies.status.countUncopied();
@@ -76,7 +76,7 @@ export class PipelineStatsReader {
   of(pipelineId: string): PipelineStats {
     const counts = this.records.deadLetters.counts();
     const dead = counts.filter((count) => count.pipelineId === pipelineId);
-    const age = this.records.oldestWaiting(pipelineId).get(pipelineId);
+    const age = this.records.ages.findOldest(pipelineId).get(pipelineId);
     const backlog = this.records.buffer.peekBacklog(pipelineId);
     if (this.isEmpty(pipelineId)) {
       return this.#read(backlog, dead, this.#findHeldSources(), NONE, NONE);

@@ -368,6 +368,7 @@ export class Intake {
     let at = 0;
     for (const { partition, run } of runs) {
       run.markStored(positions.slice(at, at += run.count), now);
+      run.isInherited = handedOver !== undefined;
       // Records that are handed over have had their ack, and must drain while no holder has room.
       this.#options.copier.add(partition, run, { ...handedOver, needsAck: !handedOver });
     }

@@ -50,12 +50,9 @@ export class PendingWrite {
   readonly unnumberedSources = new Map<string, string>();
   /** The next record belongs to a partition of another node. */
   isFenced = false;
-  /** Appended to every record. */
-  readonly ingestionTime: Uint8Array;
 
-  constructor(wallMs: Millis) {
-    this.ingestionTime = encodeIngestionTime(wallMs);
-  }
+  /** `ingestionTime` is appended to every record. */
+  constructor(readonly ingestionTime: Uint8Array) {}
 }
 
 /** Enabled pipelines that take a source's records, by source. */
@@ -100,7 +97,8 @@ export class PushAdmitter {
     isHandOver: boolean,
     isDraining = false,
   ): PendingWrite {
-    const write = new PendingWrite(wallMs);
+    // Records that are handed over keep their time, from which their lag counts.
+    const write = new PendingWrite(isHandOver ? new Uint8Array() : encodeIngestionTime(wallMs));
     admission: for (let batch = push.currentBatch; batch !== undefined; batch = push.currentBatch) {
       const { watermark } = batch;
       for (let range = push.currentRange; range !== undefined; range = push.currentRange) {

@@ -296,6 +296,7 @@ function runOf(
     : undefined;
   const run = new RecordRun(audience, { first, distances }, Uint32Array.from(sizes));
   run.markStored(positions, now);
+  run.isInherited = true;
   run.restoreStates(states);
   run.withinTransactions = IndexSet.of(withinTransactions);
   if (keys.length > 0) run.keys = keys;
