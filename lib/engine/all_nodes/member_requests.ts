@@ -154,8 +154,11 @@ export class MemberRequestHandler {
     return (pipelineId) => ({ reliances: reliances?.get(pipelineId), isStarting });
   }
 
-  #summaries({ pipelineId: only, omitsIdle }: SummaryRequest): ResponseOf<"summaries"> {
-    const { stats, clock, findOldestUnfinished } = this.options;
+  async #summaries(
+    { pipelineId: only, omitsIdle }: SummaryRequest,
+  ): Promise<ResponseOf<"summaries">> {
+    const { stats, records, clock, findOldestUnfinished } = this.options;
+    await this.problems.oldestLetters.refresh(records.deadLetters);
     const copiesOf = this.#readCopies(only);
     const oldest = findOldestUnfinished?.();
     const now = clock.wall();

@@ -9,6 +9,7 @@ import {
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
 import { hasDeadLetterSink } from "../../model/pipeline/mod.ts";
+import { OldestLetters } from "../dead_letters/oldest_letters.ts";
 import type { PipelineStats, StageStats } from "../dispatch/pipeline_stats.ts";
 
 export type LocalProblemsOptions = {
@@ -21,8 +22,6 @@ export type LocalProblemsOptions = {
 
 /** The latest series of failed records in a stage. `before` and `total` are counts of the stage. */
 type Failures = {
-  /** Since when the stage has stored dead letters; undefined for those of an earlier run. */
-  readonly firstAt: Millis | undefined;
   readonly before: number;
   readonly total: number;
   readonly since: Millis;
@@ -36,6 +35,7 @@ export function describeDeadLetters(stageId: string | undefined, count: number):
 
 /** Finds the problems of pipelines on this node, and stores their losses in the replicated state. */
 export class LocalProblems {
+  readonly oldestLetters: OldestLetters = new OldestLetters();
   /** By pipeline and stage. */
   readonly #failures = new Map<string, Map<string, Failures>>();
 
@@ -54,11 +54,12 @@ export class LocalProblems {
       }
       const failures = this.#countFailures(pipelineId, stage);
       if (dead > 0) {
+        const oldest = this.oldestLetters.get(place);
         found.push({
           ...describeDeadLetters(stageId, dead),
           ...place,
-          since: failures?.firstAt,
-          detail,
+          since: oldest?.failedAt,
+          detail: detail ?? oldest?.error,
         });
       }
       if (failures !== undefined && this.#hasDlq(pipelineId)) {
@@ -113,11 +114,9 @@ export class LocalProblems {
     }
     const lastAt = this.options.clock.wall();
     const since = stage.lastErrorAt ?? lastAt;
-    const hadLetters = stage.dead > total - (known?.total ?? 0);
-    const firstAt = hadLetters ? known?.firstAt : since;
     const failures = known !== undefined && lastAt - known.lastAt < this.options.quietMs
-      ? { ...known, firstAt, total, lastAt }
-      : { firstAt, before: known?.total ?? 0, total, since, lastAt };
+      ? { ...known, total, lastAt }
+      : { before: known?.total ?? 0, total, since, lastAt };
     const ofPipeline = this.#failures.get(pipelineId) ?? new Map<string, Failures>();
     this.#failures.set(pipelineId, ofPipeline.set(stageId, failures));
     return failures;
