@@ -187,8 +187,9 @@ export async function start(
   };
   const context = { ...lent, ...system, logger };
   const mirrors = new Mirrors({ state: () => plane.localState, nodeId, context });
-  const stepAccess = { ...lent, mirrors };
-  components.trials = new NodeTrials(stepAccess);
+  components.trials = new NodeTrials({ ...lent, mirrors });
+  const onLoss = (pipelineId: string): void => components.clusterRecords?.onLoss(pipelineId);
+  const stepAccess = { ...lent, mirrors, onLoss };
   components.dispatcher = Dispatcher.start({
     stepAccess,
     ...system,

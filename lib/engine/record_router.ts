@@ -371,6 +371,13 @@ export class RecordRouter {
     this.#onCapacityReleased();
   }
 
+  /** See `OffsetCommitter.precede`. */
+  precedeCommit(key: string, write: () => Promise<void>): void {
+    this.#committer.precede(key, write);
+    // During a start, a commit would replace the replicated counts by those of an older disk.
+    if (!this.nodeStart.isStarting) this.#committer.schedule();
+  }
+
   /** Aborted when this node must not deliver records any more. */
   get callSignal(): AbortSignal {
     if (this.#calls.signal.aborted) this.#calls = new AbortController();

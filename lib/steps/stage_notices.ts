@@ -1,4 +1,4 @@
-import type { Clock, FailureKind, Millis } from "../base/mod.ts";
+import { type Clock, type FailureKind, type Millis, PROBLEM_CODES } from "../base/mod.ts";
 import type {
   CacheUse,
   LogDistance,
@@ -32,6 +32,8 @@ export type NoticeListener = {
   readonly onWarning?: (text: string) => void;
   /** Called for every notice. */
   readonly onNotice?: ((notice: Notice) => void) | undefined;
+  /** Called for each report of a warning whose effect is `loss`. */
+  readonly onLoss?: () => void;
   readonly store?: StoreNotice;
 };
 
@@ -126,7 +128,9 @@ export class StageNotices implements StepStatus {
 
   #setProblem(key: string | symbol, warning: StageWarning): boolean {
     this.#problems ??= new StageProblems(this.clock, this.listener.onWarning);
-    return this.#problems.set(key, warning);
+    const isKept = this.#problems.set(key, warning);
+    if (PROBLEM_CODES[warning.code].effect === "loss") this.listener.onLoss?.();
+    return isKept;
   }
 
   setFinished(partition: number, isFinished: boolean): void {

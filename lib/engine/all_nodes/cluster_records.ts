@@ -51,6 +51,12 @@ export class ClusterRecords {
     plane.handleMemberCalls((request) => answerPeer(handlers, request));
   }
 
+  /** Stores a new loss before the offsets pass it, since a restart would not find it again. */
+  onLoss(pipelineId: string): void {
+    const { records, stats } = this.options;
+    records.precedeCommit(pipelineId, () => this.localProblems.keepLosses([stats.of(pipelineId)]));
+  }
+
   /** Call it before a stop, which ends the reports of the steps. */
   keepLosses(): Promise<void> {
     return this.localProblems.keepLosses(this.options.stats.all());

@@ -37,6 +37,7 @@ const RETRY_INTERVAL_MS: Millis = 500;
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions;
   readonly #changed = new Set<Partition>();
+  readonly #preceding = new Map<string, () => Promise<void>>();
   readonly #counts: ReplicatedCounts;
   #running: Promise<void> | undefined;
   /** After a start or a failure, the state can have offsets that this node has not applied. */
@@ -54,6 +55,11 @@ export class OffsetCommitter {
   add(partition: Partition): void {
     this.#changed.add(partition);
     this.schedule();
+  }
+
+  /** Runs `write` before any further offset is committed. It replaces a waiting one with the same key. */
+  precede(key: string, write: () => Promise<void>): void {
+    this.#preceding.set(key, write);
   }
 
   /** Counts or tombstones may have changed. */
@@ -122,6 +128,11 @@ export class OffsetCommitter {
     for (const partition of partitions) {
       const offset = await this.#findOffset(partition);
       if (offset !== undefined) offsets.push(offset);
+    }
+    if (this.#preceding.size > 0) {
+      const writes = [...this.#preceding.values()];
+      this.#preceding.clear();
+      await Promise.all(writes.map((write) => write()));
     }
     // Records without numbers change the counts, but no offset.
     let hasMoreCounts = true;

@@ -21,10 +21,19 @@ import { SinkWitness } from "./sink_witness.ts";
 import type { StageResults, StageService } from "./stage_service.ts";
 
 /** What built-in steps may use on this node. */
-export type StepAccess = Pick<
-  HostContext,
-  "mode" | "files" | "spoolDir" | "env" | "http" | "listenAddresses" | "freeMemoryBytes" | "mirrors"
->;
+export type StepAccess =
+  & Pick<
+    HostContext,
+    | "mode"
+    | "files"
+    | "spoolDir"
+    | "env"
+    | "http"
+    | "listenAddresses"
+    | "freeMemoryBytes"
+    | "mirrors"
+  >
+  & { readonly onLoss?: (pipelineId: string) => void };
 
 export type StepServiceOptions = SharedBackoffOptions & {
   readonly pipelineId: string;
@@ -59,6 +68,7 @@ export class StepService implements StageService {
     this.#backoff = new SharedBackoff(options);
     const status = this.notices = new StageNotices(clock, {
       onWarning: (text) => logger.warn(text, { pipeline: pipelineId, stage: stage.id }),
+      onLoss: () => access.onLoss?.(pipelineId),
       onNotice: (notice) => access.mode.job?.onNotice?.(pipelineId, stage.id, notice),
     });
     const context = {

@@ -128,6 +128,7 @@ export class RunningSource {
     };
     const status = new StageNotices(clock, {
       onWarning: (text) => options.logger.warn(text, { source: sourceId }),
+      onLoss: () => stepAccess.onLoss?.(pipelineId),
       onNotice: (notice) => {
         if (stepAccess.mode.job !== undefined) {
           stepAccess.mode.job.onNotice?.(pipelineId, stage.id, notice);
