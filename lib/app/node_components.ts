@@ -22,7 +22,6 @@ import {
   Dispatcher,
   findMissingRecords,
   handOverHistory,
-  Notifier,
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
@@ -139,7 +138,8 @@ export async function start(
     onDirOpened: () => warning !== undefined && logger.warn(warning),
   });
   components.node = member;
-  const { nodeId } = dir.identity.get();
+  const { nodeId, clusterId = "", isWorker } = dir.identity.get();
+  components.notifier?.attach({ plane: member.controlPlane, clusterId });
   const historyFiles = new HistoryFiles(join(dir.path, FILE_NAMES.history), logger);
   const savedHistory = await historyFiles.load();
   metrics.attach({ node: components.node });
@@ -272,18 +272,9 @@ export async function start(
   }, config.alerts.afterMs);
   components.clusterRecords = clusterRecords;
   const { offsets, problems } = clusterRecords;
-  const { clusterId = "", isWorker } = dir.identity.get();
   const listProblems = async (): Promise<readonly Problem[]> => (await problems.survey()).problems;
   if (!isWorker) metrics.attach({ problems: { clusterId, listProblems } });
-  components.notifier = new Notifier({
-    ...system,
-    ...config.alerts,
-    plane,
-    nodeId,
-    clusterId,
-    listProblems,
-    logger,
-  });
+  components.notifier?.attach({ plane, clusterId, listProblems });
   components.stopDeletingOffsets = deleteAbandonedOffsets({
     ...system,
     nodeId,

@@ -1,4 +1,5 @@
 /** Opens the data directory and the Raft port, and makes the node a member of its cluster. */
+import { Notifier } from "../engine/mod.ts";
 import { WaitingNotice } from "../api/grpc/mod.ts";
 import { type Metrics, timedLogStore } from "../api/metrics/mod.ts";
 import type { Config } from "../base/config/mod.ts";
@@ -119,6 +120,9 @@ async function startWithId(
   options.onDirOpened();
   const port = await openPort(dir.identity.get(), config, options);
   components.port = port;
+  // The start waits for the other nodes, which may never come.
+  components.notifier?.stop();
+  components.notifier = new Notifier({ ...system, ...config.alerts, nodeId: id, logger });
   const notice = new WaitingNotice(node.listenAddr.hostPort, options.access.grpc, systemTimers);
   const member = await startNode({
     ...system,

@@ -65,7 +65,7 @@ function formatTitle(sender: AlertSender, startedCount: number, endedCount: numb
   const counts = ([[startedCount, "started"], [endedCount, "ended"]] as const)
     .filter(([count]) => count > 0)
     .map(([count, verb]) => `${count} ${count === 1 ? "problem" : "problems"} ${verb}`);
-  return `Conveyor cluster ${sender.cluster}: ${counts.join(", ")}${
+  return `Conveyor cluster ${sender.cluster || "(not formed)"}: ${counts.join(", ")}${
     startedCount > 0 ? '; "get problems" has the details' : ""
   }`;
 }

@@ -24,13 +24,18 @@ export type NotifierOptions = {
   readonly url: string | undefined;
   readonly heartbeatUrl: string | undefined;
   readonly afterMs: Millis;
-  readonly plane: Pick<ControlPlane, "localState" | "leadership" | "read" | "propose">;
   readonly nodeId: NodeId;
-  readonly clusterId: string;
-  readonly listProblems: () => Promise<readonly Problem[]>;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+};
+
+/** What a node has once it is a member of a cluster. */
+export type Membership = {
+  readonly plane: Pick<ControlPlane, "localState" | "leadership" | "read" | "propose">;
+  readonly clusterId: string;
+  /** Undefined while the node recovers its records. */
+  readonly listProblems?: () => Promise<readonly Problem[]>;
 };
 
 type Setting = "alerts.url" | "alerts.heartbeat_url";
@@ -41,6 +46,7 @@ type Channel = { readonly schedule: AlertSchedule; readonly store: AlertStore };
 export class Notifier {
   readonly #stopping = new AbortController();
   readonly #own: Channel;
+  #membership: Membership | undefined;
   /** Only while this node is the leader. */
   #cluster: Channel | undefined;
   /** The failure of the latest request, by setting. */
@@ -55,6 +61,10 @@ export class Notifier {
 
   get problems(): Problem[] {
     return [...this.#failures.values()];
+  }
+
+  attach(membership: Membership): void {
+    this.#membership = membership;
   }
 
   stop(): void {
@@ -74,20 +84,23 @@ export class Notifier {
   }
 
   get #pauseMs(): Millis {
-    const { afterMs, plane } = this.options;
+    const { afterMs } = this.options;
+    const pipelineCount = this.#membership?.plane.localState.pipelines.size ?? 0;
     const { checksPerAfter, checkMs: { min, max }, checkMsPerPipeline } = ALERT_LIMITS;
-    const scaledMs = Math.min(plane.localState.pipelines.size * checkMsPerPipeline, afterMs / 3);
+    const scaledMs = Math.min(pipelineCount * checkMsPerPipeline, afterMs / 3);
     return Math.max(min, Math.min(max, afterMs / checksPerAfter), scaledMs);
   }
 
   async #check(): Promise<void> {
-    const { plane, nodeId, url, afterMs, listProblems } = this.options;
-    const { leader } = plane.leadership;
+    const { nodeId, url, afterMs } = this.options;
+    const { plane, listProblems } = this.#membership ?? {};
+    const leader = plane?.leadership.leader;
     if (leader !== nodeId && this.#cluster !== undefined) {
       this.#cluster = undefined;
       this.#failures.clear();
     }
     await this.#announce(this.#own, leader === undefined ? [describeNoMajority(nodeId)] : []);
+    if (plane === undefined || listProblems === undefined) return;
     if (leader !== nodeId || plane.localState.featureVersion < PROBLEMS_VERSION) return;
     this.#cluster ??= { schedule: new AlertSchedule(afterMs), store: replicatedAlerts(plane) };
     if (url !== undefined) {
@@ -98,7 +111,8 @@ export class Notifier {
 
   /** A start is stored before it is sent, so that it outlasts a failing receiver and this leader. */
   async #announce({ schedule, store }: Channel, problems: readonly Problem[]): Promise<void> {
-    const { url, plane, clock, afterMs, clusterId: cluster, nodeId: node } = this.options;
+    const { url, clock, afterMs, nodeId: node } = this.options;
+    const { plane, clusterId: cluster = "" } = this.#membership ?? {};
     if (url === undefined) return;
     const open = await store.read();
     const monotonic = clock.monotonic();
@@ -108,7 +122,8 @@ export class Notifier {
       open,
       monotonic,
       wall,
-      isEndUnproven: (problem, seenAt) => isEndUnproven(plane.localState, problem, seenAt, wall),
+      isEndUnproven: (problem, seenAt) =>
+        plane !== undefined && isEndUnproven(plane.localState, problem, seenAt, wall),
     });
     await store.update(due.started, []);
     const unsent = [...open.values().filter((it) => !it.isSent), ...due.started];
