@@ -20,6 +20,8 @@ export const ALERT_LIMITS = {
   jobRetryMs: [1_000, 4_000],
   /** Time that a stage needs on its new node to find that a system hangs. */
   rediscoveryMs: 180_000,
+  /** Time that the alert of refused webhooks waits for an accepted one. */
+  nextPostMs: 3_600_000,
   /** The end of a problem that keeps returning waits at most this many times `alerts.after`. */
   holdFactor: 60,
   /** Problems that are announced and have not ended. */

@@ -8,13 +8,15 @@ import { findSourceOwner } from "../problems/source_owner.ts";
  */
 export function isEndUnproven(
   state: ReplicatedState,
-  { code, pipelineId = "", nodeId }: Problem,
+  { code, pipelineId = "", nodeId, since = 0 }: Problem,
   seenAt: Millis,
   now: Millis,
 ): boolean {
   const pipeline = state.pipelines.get(pipelineId);
   if (pipeline === undefined) return false;
   const activeAt = Math.max(pipeline.updatedAt, state.lastRecordTimes.get(pipelineId) ?? 0);
+  // A node counts refusals in memory, and a sender can pause for long.
+  if (code === "posts_refused") return activeAt < since && now - seenAt < ALERT_LIMITS.nextPostMs;
   if (activeAt >= seenAt - ALERT_LIMITS.checkMs.max) return false;
   // Stored records do not have their time in the source, so the lag can need its limit to return.
   if (code === "pipeline_behind") {

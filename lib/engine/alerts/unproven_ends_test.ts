@@ -11,7 +11,7 @@ function isUnproven(code: ProblemCode, { owner = 1, lastRecordAt = 0, goneMs = 6
     lastRecordTimes: new Map([["p", lastRecordAt]]),
     offsets: new Map([["s", new Map([[0, { ownership: { owner } }]])]]),
   };
-  const problem = createProblem(code, { pipelineId: "p", nodeId: nodeId(1), text: "" });
+  const problem = createProblem(code, { pipelineId: "p", nodeId: nodeId(1), since: 5, text: "" });
   return isEndUnproven(state as never, problem, SEEN_AT, SEEN_AT + goneMs);
 }
 
@@ -25,4 +25,10 @@ Deno.test("after a move, a blockage ends with a record, or once the new node wou
 Deno.test("a lag that has vanished without a record gets the time to return", () => {
   assert.ok(isUnproven("pipeline_behind", { goneMs: 610_000 }));
   assert.ok(!isUnproven("pipeline_behind", { lastRecordAt: SEEN_AT + 1 }));
+});
+
+Deno.test("refused posts end with a record or after an hour, not with a restart", () => {
+  assert.ok(isUnproven("posts_refused", {}));
+  assert.ok(!isUnproven("posts_refused", { lastRecordAt: 6 }));
+  assert.ok(!isUnproven("posts_refused", { goneMs: 3_600_000 }));
 });

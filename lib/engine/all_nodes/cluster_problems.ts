@@ -1,6 +1,7 @@
 import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "../../base/mod.ts";
 import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
 import type { Pipeline } from "../../cluster/state/mod.ts";
+import { alertIdOf } from "../alerts/alert_schedule.ts";
 import { findNodeProblems } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
@@ -38,7 +39,7 @@ export class ClusterProblems {
       this.progress.summaries({ omitsIdle: true }, nodeIds),
     ]);
     const answers = usage.filter((it) => !report.unreachable.includes(it.nodeId));
-    const problems = findNodeProblems(status, answers);
+    const problems = findNodeProblems(status, answers).map((it) => this.#withFirstStart(it));
     const pipelines = [...plane.localState.pipelines.values()];
     const ofPipelines = pipelines.flatMap((pipeline) => this.ofPipeline(pipeline, report));
     return { status, usage, problems: groupProblems(problems.concat(ofPipelines)).flat() };
@@ -65,7 +66,18 @@ export class ClusterProblems {
       isNodeRemoved: pinned > 0 && state.removedNodes.has(nodeId(pinned)),
       lostWith: missing?.lostWith ?? [],
     };
-    const problems = findPipelineProblems(facts, clock.wall(), quietMs);
+    const problems = findPipelineProblems(facts, clock.wall(), quietMs).map((it) =>
+      this.#withFirstStart(it)
+    );
     return problems.length < 2 ? problems : groupProblems(problems).flat();
+  }
+
+  /** A node forgets the start of a problem with a restart or a move, but an open alert has it. */
+  #withFirstStart(problem: Problem): Problem {
+    // The time of a loss is stored, and identifies it.
+    if (problem.effect === "loss") return problem;
+    const { alerts } = this.options.plane.localState;
+    const { since = Infinity } = alerts.get(alertIdOf(problem))?.problem ?? {};
+    return since < (problem.since ?? Infinity) ? { ...problem, since } : problem;
   }
 }
