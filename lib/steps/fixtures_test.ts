@@ -282,3 +282,21 @@ export async function deliver(
   });
   return await deliver(rest, outputs);
 }
+
+/** Returns since when the first records of a source have waited in it. */
+export async function findWaitingSince(source: SourceStep): Promise<number | undefined> {
+  let since: number | undefined;
+  const pushed = Promise.withResolvers<number | undefined>();
+  const progress: Progress = {
+    usedUpTo: 0n,
+    committed: () => ({ offset: 0n, position: undefined }),
+    rebase() {},
+    mark() {},
+    setWaitingSince: (at) => since = at,
+  };
+  const onPush = () => Promise.resolve(pushed.resolve(since));
+  const run = new SourceRun(source, { progress, onPush });
+  await Promise.race([pushed.promise, run.finished]);
+  await run.stop();
+  return pushed.promise;
+}

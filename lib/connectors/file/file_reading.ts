@@ -1,3 +1,5 @@
+import type { Progress } from "../../steps/source_run.ts";
+import { GrowthTimes } from "./growth_times.ts";
 import type { Clock, Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";
 import {
@@ -22,6 +24,7 @@ export type ReadingOptions = ReadOptions & {
   readonly optionsChecksum: number;
   readonly clock: Clock;
   readonly pathColumns: PathColumns;
+  readonly progress?: Progress | undefined;
   /** For the file as it is now. */
   readonly findTyping?: () => Promise<Typing | undefined>;
   /** For the positions before the end of the file. */
@@ -48,6 +51,7 @@ export class FileReading {
   /** What the format had detected at the position of a resumed reading. */
   #detectedBefore: string | undefined;
   readonly #extend: Extend;
+  readonly #growth = new GrowthTimes();
 
   private constructor(
     private readonly options: ReadingOptions,
@@ -162,7 +166,11 @@ export class FileReading {
     this.#openBytes = records.openBytesAt(records.length - 1);
     this.#isAtOpenEnd = this.#openBytes > 0 && !this.reader.isCompressed;
     if (records.hasErrors) this.#failedOptions = this.options.optionsChecksum;
-    const { position } = this;
+    const { position, state: { size, changedMs } } = this;
+    // A file that was moved or copied here can keep an old time of modification.
+    this.options.progress?.setWaitingSince?.(
+      this.#growth.findTime(position.mark.offset, size, changedMs),
+    );
     // Only the next read finds the end of a file that is not plain.
     const end = this.reader.isPlain ? position.file.size : Infinity;
     const more = this.options.more();

@@ -69,6 +69,8 @@ export class PrefixReader {
   #gatheredBytes = 0;
   #pushedAt: Millis = 0;
   #missedCount = 0;
+  /** The time of the oldest unread object from each listed one on. */
+  readonly #waitingSince = new WeakMap<Listed, Millis>();
   /** Set while no record follows a finished object. Its last record does not say that it is the last. */
   #finishedPosition: (() => Uint8Array) | undefined;
   #bytes = { read: 0, total: 0 };
@@ -237,6 +239,7 @@ export class PrefixReader {
     const queue: ObjectFile[] = [];
     let [room, waitingMs] = [S3_LIMITS.knownObjects - pass.known.size, Infinity];
     for await (const { objects } of pages) {
+      this.#noteWaiting(pass, objects);
       for (const object of objects) {
         const need = this.#isWanted(object) ? needOf(pass, object) : "nothing";
         if (need === "digest" && room-- <= 0) waitingMs = Math.min(waitingMs, object.timeMs);
@@ -248,6 +251,16 @@ export class PrefixReader {
     await this.#push([]);
     this.#mark(pass);
     return waitingMs;
+  }
+
+  /** Objects are read in the order of their keys, so a later one can have waited longer. */
+  #noteWaiting(pass: Pass, objects: readonly Listed[]): void {
+    let oldestMs = Infinity;
+    for (const object of objects.toReversed()) {
+      if (!this.#isWanted(object) || needOf(pass, object) === "nothing") continue;
+      oldestMs = Math.min(oldestMs, object.timeMs);
+      this.#waitingSince.set(object, oldestMs);
+    }
   }
 
   async #readObject(pass: Pass, file: ObjectFile, from: ListingCursor | undefined): Promise<void> {
@@ -279,6 +292,9 @@ export class PrefixReader {
           records.toSourceRecords({ name, metadata, base, detected, positionAt }),
         );
         this.#number = base + BigInt(mark.offset);
+        if (this.#gathered.length === 0) {
+          this.run.progress?.setWaitingSince?.(this.#waitingSince.get(object) ?? object.timeMs);
+        }
         if (object.size < SMALL_BYTES && mark.offset < SMALL_BYTES) this.#gather(read);
         else await this.#push(read);
         this.#reportProgress(file.readUpTo);

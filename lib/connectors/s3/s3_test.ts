@@ -8,6 +8,7 @@ import { systemClock, systemTimers } from "../../base/system.ts";
 import { RecordList } from "../../model/record/mod.ts";
 import {
   call,
+  findWaitingSince,
   readAll,
   record,
   SourceRun,
@@ -340,4 +341,12 @@ Deno.test("s3 source: an object that is overwritten between two runs gets a warn
     assert.match(warnings.join(), /b.jsonl (is read .* it was overwritten|was replaced)/);
     assert.doesNotMatch(warnings.join(), /[acde].jsonl/);
   }
+});
+
+Deno.test("s3 source: the lag counts from the oldest unread object", async () => {
+  await using s3 = new MockS3();
+  const oldest = Date.UTC(2020, 0);
+  s3.put("in/a.jsonl", "{}\n".repeat(20_000), oldest + 60_000);
+  s3.put("in/b.jsonl", "{}\n", oldest);
+  assert.equal(await findWaitingSince(openSource(S3_SOURCE, s3.options, testContext())), oldest);
 });

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { GrowthTimes } from "../growth_times.ts";
 import { NO_BYTES } from "../../../base/mod.ts";
 import { BrokenCompressionError } from "../../../formats/compression.ts";
 import { FileRecords } from "../../../formats/file_records.ts";
@@ -41,6 +42,7 @@ const MARKS_SINCE = 4;
 export class LogPusher {
   /** By the key of their file. */
   readonly #readers = new Map<number, LogReader>();
+  #growth = new GrowthTimes();
   /** The number of the last record. */
   #sequence: bigint;
   #position: Uint8Array;
@@ -150,6 +152,9 @@ export class LogPusher {
       return encode(stateAt(before, task, point), identity, sequence, version) ?? NO_BYTES;
     };
     const read = records.toSourceRecords({ name, base, detected: cursor.detected, positionAt });
+    if (isNewSeries) this.#growth = new GrowthTimes();
+    const { size, modifiedMs } = task.file.info;
+    progress?.setWaitingSince?.(this.#growth.findTime(cursor.mark.offset, size, modifiedMs));
     await push(pathColumns.open(name, batch.pathTypes)(read));
     const { sequence = 0n, position = NO_BYTES } = read.at(-1) ?? {};
     this.#sequence = sequence;
