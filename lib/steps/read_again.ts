@@ -1,3 +1,4 @@
+import type { ProblemCode } from "../base/mod.ts";
 import type { NoticeKey, Reporter } from "./step.ts";
 
 /** The decision of a source to give up its position in an input. */
@@ -10,6 +11,8 @@ export type ReadAgain = {
   readonly hasKey?: boolean | undefined;
   /** Whether the user has asked for it, or the sinks absorb all repeats. */
   readonly isHarmless?: boolean;
+  /** Whether all that the input has is newer than the position. Only its writer can then repeat records. */
+  readonly isAllNew?: boolean;
 };
 
 /**
@@ -24,14 +27,18 @@ export function reportReadAgain(
   // Only a new warning is logged.
   status.report({ kind: "warning", key: `again ${key}`, text: undefined });
   if (decision === undefined) return;
-  const code = decision.isHarmless ? "table_read_again" : "input_read_again";
   const effect = decision.hasKey ? ", and overwrite newer rows with the same key" : "";
   status.report({
     kind: "warning",
-    code,
+    code: codeOf(decision),
     isEvent: true,
     key: `again ${key}`,
     text:
       `${decision.input} is read from its start, since ${decision.reason}; records can arrive again${effect}`,
   });
+}
+
+function codeOf({ isHarmless, isAllNew }: ReadAgain): ProblemCode {
+  if (isHarmless) return "table_read_again";
+  return isAllNew ? "repeats_possible" : "input_read_again";
 }

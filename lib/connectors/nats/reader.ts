@@ -124,7 +124,13 @@ export class StreamReader {
       key: `${stream} ${position.created} ${position.base}`,
       text: `the stream ${stream} ${event}; any unread messages after number ${after} are gone`,
     });
-    if (!isSetBack) reportReadAgain(status, stream, { input: stream, reason: `it ${event}` });
+    // A stream that is restored from a backup keeps the times of its messages.
+    const isAllNew = state.messages === 0 ||
+      (timeNs !== undefined &&
+        Temporal.Instant.from(state.first_ts).epochNanoseconds > BigInt(timeNs));
+    if (!isSetBack) {
+      reportReadAgain(status, stream, { input: stream, reason: `it ${event}`, isAllNew });
+    }
     const start = isSetBack
       ? await this.#findLastBefore(new Temporal.Instant(BigInt(timeNs) + 1n).toString(), info)
       : 0;

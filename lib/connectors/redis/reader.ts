@@ -140,7 +140,7 @@ export class StreamReader {
   async #restart(
     position: Position,
     cause: "set_back" | "replaced",
-    { lastId }: StreamState,
+    { firstId, lastId }: StreamState,
   ): Promise<Position> {
     const { stream, after } = position;
     const { status, clock } = this.context;
@@ -158,7 +158,8 @@ export class StreamReader {
       const start = isBefore(lastId, after) ? lastId : after;
       return this.#mark({ ...next, start, after: start, passedCount: undefined });
     }
-    reportReadAgain(status, stream, { input: stream, reason: `it ${event}` });
+    const isAllNew = firstId === undefined || isBefore(after, firstId);
+    reportReadAgain(status, stream, { input: stream, reason: `it ${event}`, isAllNew });
     return this.#mark({ ...next, start: NO_ID, after: NO_ID, passedCount: 0 });
   }
 

@@ -101,6 +101,7 @@ Deno.test("the nats source", async (t) => {
       await nats.add(stream, payloads);
       assert.deepEqual(await job.read(), payloads);
       assertEachMatches(job.notices, [/was deleted and created again/]);
+      assert.equal(job.hasRepeats, false);
     }
     job.options = { url, stream: await nats.createStream() };
     await assert.rejects(job.read(), /belongs to another stream/);

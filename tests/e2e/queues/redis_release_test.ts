@@ -86,6 +86,7 @@ Deno.test("the redis source", async (t) => {
         for (const payload of payloads) await redis.run("XADD", id, id, "data", payload);
         assert.deepEqual(await job.read(), payloads);
         assertEachMatches(job.notices, round === 0 ? [] : [/was deleted or replaced/]);
+        assert.equal(job.hasRepeats, id !== "*" && round > 0 && payloads.length > 0);
       }
     }
   });

@@ -16,6 +16,8 @@ export class StreamJob {
   records: readonly SourceRecord[] = [];
   notices: string[] = [];
   readonly warnings: string[] = [];
+  /** Whether the last run has reported a problem with the effect `repeat`. */
+  hasRepeats = false;
   from: ResumePoint | undefined;
 
   constructor(private readonly name: string, public options: object) {}
@@ -44,6 +46,7 @@ export class StreamJob {
     );
     const run: SourceRun = new SourceRun(source, { from: this.from, progress });
     await run.finished;
+    this.hasRepeats = status.problems.some(({ effect }) => effect === "repeat");
     const records = this.records = run.records;
     this.from = marked?.count === records.length ? marked : records.at(-1) ?? this.from;
     records.forEach(({ sequence }, i) => assert(sequence > (records[i - 1]?.sequence ?? usedUpTo)));

@@ -67,7 +67,7 @@ export function checkCatalog(
   });
   status.report({
     kind: "warning",
-    code: "database_setup",
+    code: "changes_not_logged",
     key: "filter",
     text: isFiltered
       ? "the binary log lacks `truncate`, `alter table` and the like from a session whose current database it " +
