@@ -24,7 +24,7 @@ import { NodeStart } from "./replication/nodes/node_start.ts";
 import { DeadLetterManager } from "./dead_letters/dead_letter_manager.ts";
 import { DeadLetterReader } from "./dead_letters/dead_letter_reader.ts";
 import { Intake } from "./intake/intake.ts";
-import type { DeliveryState } from "./balance/core/mod.ts";
+import type { RecordsListener } from "./records_listener.ts";
 import { Departures } from "./ownership/departures.ts";
 import { OwnerLease } from "./ownership/owner_lease.ts";
 import { PartitionControl } from "./ownership/partition_control.ts";
@@ -80,23 +80,6 @@ type RecoveredParts = Omit<RecoveredRecords, "count"> & {
   readonly keys: IdempotencyKeyLog;
   readonly deadLetterIndex: DeadLetterIndex;
 };
-
-/** What delivery waits for. */
-export interface RecordsListener {
-  /** The partition has new records for these pipelines, or another owner. */
-  onRecords(partition: Partition, pipelineIds: Iterable<string>): void;
-  /** Sources have to wait, because one of these pipelines or the node is full. */
-  onFull(pipelineIds: Iterable<string>): void;
-  onPipelinesChanged(): void;
-  onServicesChanged(): void;
-  /** This node may call services again. */
-  onResumed(): void;
-  onDeadLetterSpace(): void;
-  hasRunner(pipelineId: string): boolean;
-  deliveryOf(partition: Partition): DeliveryState;
-  /** Called repeatedly while the partition gets ready for another owner. */
-  onDeparting(partition: Partition): void;
-}
 
 /** Composes what accepts, stores, copies and hands over the records of one node. */
 export class RecordRouter {

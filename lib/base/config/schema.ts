@@ -3,91 +3,29 @@
  * config/router.yaml and docs/configuration.md are generated from it.
  */
 import * as z from "zod";
-import { formatDuration, parseDuration, PROBLEM_LIMITS } from "../mod.ts";
-import { type Address, isUnspecified, parseAddress } from "./address.ts";
+import { formatDuration, PROBLEM_LIMITS } from "../mod.ts";
+import { isUnspecified } from "./address.ts";
 import { CONFIG_LIMITS } from "./limits.ts";
-import { type Network, parseNetwork } from "./network.ts";
 import { checkFiles, findOpenAddresses, isDnsOpen } from "./security.ts";
-
-/** Metadata of a setting. Its type has `allowed`, the setting itself the rest. */
-export type SettingMeta = {
-  /** Allowed values, to complete "must be …". */
-  readonly allowed?: string;
-  /** One line for `--help`, without a full stop. */
-  readonly description?: string;
-  /** Further sentences for the documentation. */
-  readonly details?: string;
-  /** Errors and output do not show the value. */
-  readonly isSecret?: boolean;
-};
-
-const allows = <S extends z.ZodType>(schema: S, allowed: string): S => schema.meta({ allowed });
+import {
+  address,
+  allows,
+  directory,
+  duration,
+  file,
+  fraction,
+  integer,
+  isConnectable,
+  listenAddress,
+  network,
+  oneOf,
+  optionalAddress,
+  peers,
+  secret,
+  webhookUrl,
+} from "./setting_types.ts";
 
 export const DEFAULT_HTTP_ADDR = "127.0.0.1:9090";
-
-type Range = { readonly min: number; readonly max: number };
-
-const integer = ({ min, max }: Range) =>
-  allows(z.int().min(min).max(max), `an integer from ${min} to ${max}`);
-
-const oneOf = <const T extends readonly [string, ...string[]]>(values: T) =>
-  allows(z.enum(values), `one of ${values.join(", ")}`);
-
-const fraction = ({ above, max }: { readonly above: number; readonly max: number }) =>
-  allows(z.number().gt(above).max(max), `a number above ${above}, at most ${max}`);
-
-const address = (isAllowed: (address: Address) => boolean) =>
-  z.string().transform((hostPort, context): Address => {
-    const parsed = parseAddress(hostPort);
-    if (parsed && isAllowed(parsed)) return parsed;
-    context.issues.push({ code: "custom", input: hostPort });
-    return z.NEVER;
-  });
-
-const listenAddress = () =>
-  allows(
-    address(() => true),
-    "host:port, such as 127.0.0.1:50051 or [::1]:50051; port 0 selects a free port",
-  );
-
-/** An empty string becomes undefined. */
-const optionalAddress = (isAllowed: (address: Address) => boolean, allowed: string) =>
-  allows(
-    z.string().transform((hostPort, context): Address | undefined => {
-      if (hostPort === "") return undefined;
-      const parsed = parseAddress(hostPort);
-      if (parsed && isAllowed(parsed)) return parsed;
-      context.issues.push({ code: "custom", input: hostPort });
-      return z.NEVER;
-    }),
-    allowed,
-  );
-
-const isConnectable = (address: Address) => address.port > 0 && !isUnspecified(address);
-
-const byteLength = (value: string) => new TextEncoder().encode(value).length;
-
-const directory = () =>
-  allows(
-    z.string().min(1).refine((path) =>
-      byteLength(path) <= CONFIG_LIMITS.dataDirBytes && !path.includes("\0")
-    ),
-    `a path of 1 to ${CONFIG_LIMITS.dataDirBytes} bytes`,
-  );
-
-const file = () =>
-  allows(
-    z.string().refine((path) =>
-      byteLength(path) <= CONFIG_LIMITS.dataDirBytes && !path.includes("\0")
-    ),
-    "empty, or the path of a file",
-  );
-
-const peers = () =>
-  allows(
-    z.array(address(isConnectable)).max(CONFIG_LIMITS.peers),
-    `a list of at most ${CONFIG_LIMITS.peers} addresses host:port, not 0.0.0.0, [::] or port 0`,
-  );
 
 /** Runs a rule on several keys only if each of them is valid. */
 const whenValid = (...keys: string[]) => ({ issues }: { issues: readonly z.core.$ZodRawIssue[] }) =>
@@ -159,14 +97,6 @@ const node = z.strictObject({
 }).describe(
   "Identity and addresses of this node. Usually set by flags, since they differ per node.",
 );
-
-const secret = () => {
-  const { min, max } = CONFIG_LIMITS.clusterSecretLength;
-  return allows(
-    z.string().refine((it) => it === "" || (it.length >= min && it.length <= max)),
-    `empty, or ${min} to ${max} characters`,
-  );
-};
 
 const cluster = z.strictObject({
   election_timeout_ms: integer(CONFIG_LIMITS.electionTimeoutMs).default(300).meta({
@@ -301,14 +231,6 @@ const http = z.strictObject({
   }),
 }).describe("Web page, HTTP API, health checks and metrics.");
 
-const network = () =>
-  z.string().transform((text, context): Network => {
-    const parsed = parseNetwork(text);
-    if (parsed) return parsed;
-    context.issues.push({ code: "custom", input: text });
-    return z.NEVER;
-  });
-
 const dns = z.strictObject({
   listen_addr: optionalAddress(
     () => true,
@@ -427,18 +349,6 @@ const retention = z.strictObject({
     details: "The leader's value applies.",
   }),
 }).describe("Removal of unused state. 0 keeps it.");
-
-const webhookUrl = (): z.ZodString =>
-  allows(
-    z.string().refine((it) => it === "" || /^https?:$/.test(URL.parse(it)?.protocol ?? "")),
-    "empty, or a URL with http:// or https://",
-  );
-
-const duration = ({ min, max }: Range): z.ZodString =>
-  allows(
-    z.string().refine((it) => parseDuration(it) >= min && parseDuration(it) <= max),
-    `a time with its unit, from ${formatDuration(min)} to ${formatDuration(max)}`,
-  );
 
 const alerts = z.strictObject({
   url: webhookUrl().default("").meta({

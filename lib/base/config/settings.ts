@@ -1,6 +1,7 @@
 /** The settings as a flat list, derived from the schema. */
 import type { z } from "zod";
-import { configSchema, type SettingMeta } from "./schema.ts";
+import { configSchema } from "./schema.ts";
+import type { SettingMeta } from "./setting_types.ts";
 
 export type Section = { readonly name: string; readonly description: string };
 
