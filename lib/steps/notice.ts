@@ -18,9 +18,9 @@ export type Notice =
   /** The stage works, but its results may not be what the user expects. */
   | Standing & Coded & {
     readonly kind: "warning";
-    /** A later record can disprove it, so a job does not print it at once. */
+    /** A later record can disprove the warning, so a job does not print it at once. */
     readonly isProvisional?: true;
-    /** It reports something that has happened, not a state. Each report is a new occurrence. */
+    /** The warning describes an event, not a state. Each report is a new occurrence. */
     readonly isEvent?: boolean;
   }
   /** Withdraws a warning. */

@@ -13,9 +13,9 @@ import {
 
 /** What a job needs to know to print a problem. */
 type Traits = Pick<Message, "options"> & {
-  /** A later record can disprove it. */
+  /** A later record can disprove the problem. */
   readonly isProvisional?: boolean | undefined;
-  /** Its text has a count that can still rise. */
+  /** The problem's text has a count that can still rise. */
   readonly isTotal?: boolean | undefined;
 };
 

@@ -11,9 +11,9 @@ export type Suite = {
   /** One line for `--help`. */
   readonly purpose: string;
   readonly files: readonly string[];
-  /** Its tests run last, and no other suite competes with them for a core. */
+  /** The suite's tests run last, and no other suite competes with them for a core. */
   readonly runsAlone: boolean;
-  /** Its tests run in virtual time, so they pass however little CPU time they get. */
+  /** The suite's tests run in virtual time, so they pass however little CPU time they get. */
   readonly isSimulated?: boolean;
   /** What its tests start. The bundle starts in half the time of the source. */
   readonly program: "source" | "bundle" | "binary";

@@ -106,7 +106,8 @@ export const CLUSTER_CODES = {
   },
   manifest_not_applied: {
     effect: "stalled",
-    meaning: "A node cannot apply a file of its `--pipelines`. An earlier version keeps running.",
+    meaning:
+      "A node cannot apply a file of its `--pipelines`. The pipelines of that file stay as they were.",
     remedy: "correct the file; the log of the node has the error",
     quotesNoRecord: true,
   },

@@ -44,7 +44,7 @@ export async function checkNatsBytes(nats: TestNats): Promise<void> {
   assert.deepEqual(records.map(({ payload }) => payload.toHex()), PAYLOADS);
 }
 
-/** One entry decides how its whole page is decoded, so each payload is also read alone. */
+/** Also reads each payload alone, since a single entry can change how the source decodes a whole page. */
 export async function checkRedisBytes(redis: TestRedis): Promise<void> {
   for (const [i, page] of [PAYLOADS, ...PAYLOADS.map((it) => [it])].entries()) {
     const stream = `bytes${i}`;

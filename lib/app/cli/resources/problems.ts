@@ -37,7 +37,7 @@ export async function getProblems(
   };
 }
 
-/** One table per code, the worst first. */
+/** Formats the problems as one table per code, with the worst effect first. */
 export function formatProblemGroups(problems: readonly Problem[], cutsAdvice: boolean): string[] {
   return groupProblems(problems).map((group) => {
     const [{ code, effect }] = group;

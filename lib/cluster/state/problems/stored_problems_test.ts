@@ -14,7 +14,7 @@ Deno.test("a dismissed loss stays dismissed while its step reports it", () => {
   assert.equal(withLosses(DISMISSED, [STANDING, COUNTED]), DISMISSED);
 });
 
-Deno.test("a cause that is found anew is a loss again, and is listed once", () => {
+Deno.test("a cause that is found again is a new loss, and is listed once", () => {
   const found = [8, 9].map((since) => ({ ...STANDING, nodeId: nodeId(2), since }));
   const kept = withLosses(DISMISSED, found);
   assert.deepEqual(kept, [{ problem: found[1], isDismissed: false }, DISMISSED[1]]);
@@ -23,9 +23,9 @@ Deno.test("a cause that is found anew is a loss again, and is listed once", () =
 
 Deno.test("a further loss counts again, and that of a new run replaces no other", () => {
   const more = { ...COUNTED, lastAt: 6, text: "3 dropped" };
-  const anew = { ...COUNTED, since: 9, lastAt: 9 };
-  const open = withLosses(DISMISSED, [more, anew]).filter((it) => !it.isDismissed);
-  assert.deepEqual(open.map((it) => it.problem), [more, anew]);
+  const ofNextRun = { ...COUNTED, since: 9, lastAt: 9 };
+  const open = withLosses(DISMISSED, [more, ofNextRun]).filter((it) => !it.isDismissed);
+  assert.deepEqual(open.map((it) => it.problem), [more, ofNextRun]);
 });
 
 Deno.test("at the limit, a new loss displaces only a dismissed one", () => {

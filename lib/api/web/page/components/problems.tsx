@@ -36,7 +36,7 @@ export function ClusterProblems(): JSX.Element | null {
   );
 }
 
-/** One notice per code. */
+/** Groups the problems by code, so that an outage of many pipelines is one notice. */
 export function ProblemNotices({ problems }: Props): JSX.Element {
   const codes = [...new Set(problems.map(({ code }) => code))];
   return (
