@@ -37,7 +37,7 @@ import { prepareCall } from "./peer_requests.ts";
 import { OffsetCommitter } from "./progress/offset_committer.ts";
 import { RepeatReporter } from "./progress/repeat_reporter.ts";
 import { SourcePositions } from "./progress/source_positions.ts";
-import { WaitingAges } from "./progress/waiting_ages.ts";
+import { WaitingAges } from "./waiting_ages.ts";
 import { PipelineView } from "./routing/pipeline_view.ts";
 import { watchChanges } from "./routing/watch_changes.ts";
 import { Audiences } from "./store/audiences.ts";

@@ -66,4 +66,3 @@ export {
   StageProblems,
   type StageWarning,
 } from "./stage_problems.ts";
-export { findFailureKind } from "./step_errors.ts";

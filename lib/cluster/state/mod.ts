@@ -130,4 +130,4 @@ export {
   isWorker,
 } from "./sources/workers.ts";
 export { updateAlerts } from "./problems/rules.ts";
-export { type Alert, type KeptLoss, withLosses } from "./problems/stored_problems.ts";
+export { type Alert, alertIdOf, type KeptLoss, withLosses } from "./problems/stored_problems.ts";

@@ -1,4 +1,4 @@
-import type { Progress } from "../../steps/source_run.ts";
+import type { Progress } from "../../steps/step.ts";
 import { GrowthTimes } from "./growth_times.ts";
 import type { Clock, Millis } from "../../base/mod.ts";
 import type { SourceRecords } from "../../model/record/mod.ts";

@@ -1,6 +1,6 @@
 /** Decides when the start and the end of a problem are announced. Times are arguments. */
 import { ALERT_LIMITS, type Millis, type Problem } from "../../base/mod.ts";
-import type { Alert } from "../../cluster/state/mod.ts";
+import { type Alert, alertIdOf } from "../../cluster/state/mod.ts";
 
 export type Observation = {
   readonly problems: readonly Problem[];
@@ -26,11 +26,6 @@ type Track = {
 
 /** A change, and the time until it is due; negative if it is overdue. */
 type Candidate = readonly [alert: Alert, dueInMs: Millis];
-
-/** A problem stays the same when its pipeline moves to another node. */
-export function alertIdOf({ code, pipelineId, stageId, nodeId }: Problem): string {
-  return JSON.stringify([code, pipelineId ?? nodeId, stageId]);
-}
 
 export class AlertSchedule {
   readonly #tracks = new Map<string, Track>();

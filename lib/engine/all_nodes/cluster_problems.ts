@@ -1,7 +1,6 @@
 import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "../../base/mod.ts";
 import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
-import type { Pipeline } from "../../cluster/state/mod.ts";
-import { alertIdOf } from "../alerts/alert_schedule.ts";
+import { alertIdOf, type Pipeline } from "../../cluster/state/mod.ts";
 import { findNodeProblems } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";

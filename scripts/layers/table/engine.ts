@@ -95,7 +95,7 @@ export const ENGINE: Layers = {
       },
       problems: {
         purpose: "Decides what is a problem of a pipeline or node",
-        folders: ["balance", "dispatch"],
+        folders: ["balance", "dead_letters", "dispatch"],
       },
       alerts: {
         purpose: "Announces problems to `alerts.url`, and sends the heartbeat",

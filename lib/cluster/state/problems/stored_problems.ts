@@ -43,3 +43,8 @@ function isSameReport(a: Problem, b: Problem): boolean {
   const isSameRun = a.key === b.key && a.nodeId === b.nodeId && a.since === b.since;
   return a.code === b.code && a.stageId === b.stageId && (isSameRun || a.text === b.text);
 }
+
+/** A problem stays the same when its pipeline moves to another node. */
+export function alertIdOf({ code, pipelineId, stageId, nodeId }: Problem): string {
+  return JSON.stringify([code, pipelineId ?? nodeId, stageId]);
+}

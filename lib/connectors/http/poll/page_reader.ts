@@ -1,9 +1,9 @@
 /** Reads pages at the rate that the API allows, and retries what can succeed later. */
-import { findFailureKind } from "../../../steps/step_errors.ts";
 import { backoffPause, type Millis, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import {
   endsWithInput,
+  findFailureKind,
   PermanentError,
   type StepContext,
   StepUnavailableError,

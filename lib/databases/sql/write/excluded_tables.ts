@@ -1,7 +1,7 @@
 /** Ends the block of a sink by the rows of a table that the source has excluded since it read them. */
-import { findFailureKind } from "../../../steps/step_errors.ts";
 import type { RecordList } from "../../../model/record/mod.ts";
 import {
+  findFailureKind,
   PermanentError,
   type SinkContext,
   type StepResult,

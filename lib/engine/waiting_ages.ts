@@ -1,9 +1,9 @@
-import type { Millis } from "../../base/mod.ts";
-import { publicSourceOf } from "../../cluster/state/mod.ts";
-import { splitAnnotation, StepRecord } from "../../model/record/mod.ts";
-import { type Partition, type RunPart, STATUS } from "../buffer/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { PipelineView } from "../routing/pipeline_view.ts";
+import type { Millis } from "../base/mod.ts";
+import { publicSourceOf } from "../cluster/state/mod.ts";
+import { splitAnnotation, StepRecord } from "../model/record/mod.ts";
+import { type Partition, type RunPart, STATUS } from "./buffer/mod.ts";
+import type { NodeParts } from "./node_parts.ts";
+import type { PipelineView } from "./routing/pipeline_view.ts";
 
 /** When the cluster accepted the record at a position of the store, on the monotonic clock. */
 type Acceptance = { position: number; at: Millis };
