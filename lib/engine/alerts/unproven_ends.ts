@@ -18,7 +18,7 @@ export function isEndUnproven(
   // A node counts refusals in memory, and a sender can pause for long.
   if (code === "posts_refused") return activeAt < since && now - seenAt < ALERT_LIMITS.nextPostMs;
   if (activeAt >= seenAt - ALERT_LIMITS.checkMs.max) return false;
-  // Stored records do not have their time in the source, so the lag can need its limit to return.
+  // Stored rows and lines do not have their time in the source, so the lag can need its limit to return.
   if (code === "pipeline_behind") {
     return now - seenAt < (pipeline.spec.alerts?.lagMs ?? 0) + ALERT_LIMITS.rediscoveryMs;
   }

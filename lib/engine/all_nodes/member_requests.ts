@@ -162,12 +162,18 @@ export class MemberRequestHandler {
     const copiesOf = this.#readCopies(only);
     const oldest = findOldestUnfinished?.();
     const now = clock.wall();
-    return (only === undefined ? stats.all() : [stats.of(only)]).flatMap((pipeline) => {
+    const pipelines = only === undefined ? stats.all() : [stats.of(only)];
+    // A source does not know the records that an earlier run has stored.
+    const storedAges = pipelines.some(({ ledger }) => ledger.waiting > 0)
+      ? records.ages.findOldest(only, (sourceId) => !records.copies.placement.isPushed(sourceId))
+      : undefined;
+    return pipelines.flatMap((pipeline) => {
       const { pipelineId, ledger, onOneDisk, stages } = pipeline;
       const problems = this.problems.find(pipeline);
       const copies = copiesOf(pipelineId);
       const logLags = stages.map(({ logLag }) => logLag?.ms ?? 0);
-      const sourceLag = Math.max(0, now - (oldest?.get(pipelineId) ?? now), ...logLags);
+      const storedAge = storedAges?.get(pipelineId) ?? 0;
+      const sourceLag = Math.max(storedAge, now - (oldest?.get(pipelineId) ?? now), ...logLags);
       const isIdle = problems.length + ledger.waiting + onOneDisk + sourceLag === 0;
       if (omitsIdle && isIdle && !copies.isStarting) return [];
       return [[pipelineId, { ...summarize(pipeline), ...copies, problems, sourceLag }] as const];

@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import type { ProblemJson } from "../../../lib/base/mod.ts";
 import { type ClusterNode, withCluster, withNodes } from "../../support/cluster.ts";
+import { TestRedis } from "../../support/servers/redis.ts";
 import { until } from "../../support/until.ts";
 import { applyPipelines, pipelineWhen, post, Receiver, whenFinished } from "../webhooks.ts";
 import { applySpecs } from "./incidents.ts";
 import { AlertReceiver, commandView, expectProblems } from "./views.ts";
+
+const HOUR_MS = 3_600_000;
 
 function findProblem(node: ClusterNode, code: string): Promise<ProblemJson> {
   return until(code, async () => {
@@ -26,6 +29,8 @@ Deno.test("a crash changes no problem", async (t) => {
     { hostname: "127.0.0.1", port: 0, onListen() {} },
     ({ url }) => Response.json({ errors: true, ok: false }, { status: Number(url.slice(-3)) }),
   );
+  await using redis = await TestRedis.start();
+  await redis.run("XADD", "old", `${Date.now() - HOUR_MS}-1`, "n", "1");
   const answering = (status: number) => ({
     source: { http: {} },
     sink: { http: { url: `http://127.0.0.1:${sink.addr.port}/${status}` } },
@@ -58,6 +63,14 @@ Deno.test("a crash changes no problem", async (t) => {
       assert.equal((await findProblem(node, "stage_blocked")).since, blocked.since);
     });
     await t.step("waiting records keep their age", () => expectLagSince(node, postedAt));
+    await t.step("stored entries of a stream keep their time over a restart", async () => {
+      const source = { redis: { url: redis.url, stream: "old" } };
+      await applySpecs(cluster, { stream: { ...answering(503), source } });
+      await pipelineWhen(node, "stream", (it) => it.ledger.waiting === 1);
+      await node.stop();
+      await node.start();
+      await pipelineWhen(node, "stream", (it) => it.lag_ms >= HOUR_MS);
+    });
   });
 });
 
