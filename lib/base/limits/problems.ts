@@ -16,6 +16,8 @@ export const ALERT_LIMITS = {
   /** More pipelines are checked less often. */
   checkMsPerPipeline: 10,
   requestMs: 10_000,
+  /** Time that a starting node gets to find its leader, before `alerts.after` counts. */
+  startMs: 5_000,
   /** Pauses between the attempts of a job. */
   jobRetryMs: [1_000, 4_000],
   /** Time that a stage needs on its new node to find that a system hangs. */

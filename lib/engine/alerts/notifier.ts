@@ -45,6 +45,7 @@ type Channel = { readonly schedule: AlertSchedule; readonly store: AlertStore };
 /** The leader announces the problems of the cluster. Any node announces that it has no majority. */
 export class Notifier {
   readonly #stopping = new AbortController();
+  readonly #startedAt: Millis;
   readonly #own: Channel;
   #membership: Membership | undefined;
   /** Only while this node is the leader. */
@@ -55,6 +56,7 @@ export class Notifier {
   #beatAt = -Infinity;
 
   constructor(private readonly options: NotifierOptions) {
+    this.#startedAt = options.clock.monotonic();
     this.#own = { schedule: new AlertSchedule(options.afterMs), store: alertsInMemory() };
     if ((options.url ?? options.heartbeatUrl) !== undefined) void this.#run();
   }
@@ -92,14 +94,16 @@ export class Notifier {
   }
 
   async #check(): Promise<void> {
-    const { nodeId, url, afterMs } = this.options;
+    const { nodeId, url, afterMs, clock } = this.options;
     const { plane, listProblems } = this.#membership ?? {};
     const leader = plane?.leadership.leader;
     if (leader !== nodeId && this.#cluster !== undefined) {
       this.#cluster = undefined;
       this.#failures.clear();
     }
-    await this.#announce(this.#own, leader === undefined ? [describeNoMajority(nodeId)] : []);
+    const isStarting = clock.monotonic() - this.#startedAt < ALERT_LIMITS.startMs;
+    const lacksMajority = leader === undefined && !isStarting;
+    await this.#announce(this.#own, lacksMajority ? [describeNoMajority(nodeId)] : []);
     if (plane === undefined || listProblems === undefined) return;
     if (leader !== nodeId || plane.localState.featureVersion < PROBLEMS_VERSION) return;
     this.#cluster ??= { schedule: new AlertSchedule(afterMs), store: replicatedAlerts(plane) };
