@@ -9,6 +9,8 @@ import { startPrometheus } from "./prometheus.ts";
 import { AlertReceiver, expectProblems, fromLabels, type Shown } from "./views.ts";
 
 async function readPage(page: Page): Promise<Shown[]> {
+  const folded = page.locator(".problems > .notice details:not([open]) > summary");
+  while (await folded.count() > 0) await folded.first().click();
   const notices = await page.locator(".problems > .notice").allInnerTexts();
   await checkAccessibility(page);
   await checkWidths(page, `problems-${notices.length}`);
