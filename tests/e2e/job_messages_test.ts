@@ -46,3 +46,26 @@ Deno.test("one mistake is printed ten times and counted, unless the output is th
   await job.close();
   assert.equal(printedCount((await job.ended).err), 50);
 });
+
+Deno.test("the alert of a job names the status of a sink, but not its answer", async () => {
+  await using folder = await jobFolder();
+  const alerts: string[] = [];
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => {
+      if (request.url.endsWith("/sink")) return new Response("card 4111", { status: 401 });
+      alerts.push(await request.text());
+      return new Response();
+    },
+  );
+  const url = `http://127.0.0.1:${server.addr.port}`;
+  await writeManifest(
+    folder.path,
+    `source: { generate: { count: 1 } }, sink: { http: { url: "${url}/sink" } }`,
+  );
+  await runProgram(["once", "-f", join(folder.path, "job.yaml")], {
+    env: { CONVEYOR_ALERTS__URL: url },
+  });
+  assert.match(JSON.parse(alerts[0]!).problems[0].text, /401/);
+  assert.doesNotMatch(alerts[0]!, /card/);
+});

@@ -1,7 +1,13 @@
 /** One run of the pipelines of a job, until its sources have ended and its records are finished. */
 
 import { Semaphore } from "../../base/concurrency.ts";
-import { createProblem, messageOf, type Millis, type Problem } from "../../base/mod.ts";
+import {
+  createProblem,
+  type FailureKind,
+  messageOf,
+  type Millis,
+  type Problem,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
@@ -53,6 +59,8 @@ export class Job {
   readonly #permanentErrors = new Map<string, readonly string[]>();
   /** When the table that has blocked a sink was given up, by `PIPELINE/STAGE`. */
   readonly #unblockedAt = new Map<string, Millis>();
+  /** The kind of the last failure of each stage, which an alert has in place of its text. */
+  readonly #failureKinds = new Map<string, FailureKind | undefined>();
   readonly #plans: JobPlans;
   readonly #storing = new Semaphore(1);
   #before: ReadonlyMap<string, Ledger> = new Map();
@@ -121,7 +129,9 @@ export class Job {
     );
     return {
       kind,
-      errors: [...outcome.errors, ...errors],
+      errors: [...outcome.errors, ...errors].map((it) => {
+        return { ...it, failureKind: this.#failureKinds.get(`${it.pipelineId}/${it.stageId}`) };
+      }),
       ledgers,
       discarded,
       repeatedKeys,
@@ -300,7 +310,10 @@ export class Job {
     if (notice.text === undefined) return;
     const { kind, text, cause, options } = notice;
     if (kind === "note") listener.onNote(text, { stageId, options });
-    if (kind === "error" || kind === "wait") listener.onError(stageId, { text, cause, options });
+    if (kind === "error" || kind === "wait") {
+      listener.onError(stageId, { text, cause, options });
+      this.#failureKinds.set(`${pipelineId}/${stageId}`, notice.failureKind);
+    }
     if (kind === "error") this.#loads.tablesOfSink(pipelineId, stageId)?.onError({ text, cause });
     // The statistics are no longer read while the sinks stop and commit.
     if (notice.kind === "warning" && this.#isEnding) {

@@ -140,7 +140,7 @@ export class JobKeys {
     for (const name of unused) await Deno.remove(join(folder, name));
     if (unused.size === 0 || dedupes.length === 0) return;
     const text = "a dedupe step has changed, so duplicates of earlier runs can pass";
-    this.warn(createProblem("repeats_possible", { pipelineId, text }));
+    this.warn(createProblem("duplicates_pass", { pipelineId, text }));
   }
 }
 

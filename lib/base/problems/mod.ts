@@ -20,4 +20,4 @@ export {
   textWithDetail,
   toProblemJson,
 } from "./problem.ts";
-export { formatPlace, formatProblem, splitError, withoutRecordData } from "./problem_text.ts";
+export { formatPlace, formatProblem, withoutRecordData } from "./problem_text.ts";

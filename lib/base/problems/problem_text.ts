@@ -26,15 +26,3 @@ export function withoutRecordData(problem: Problem): Problem {
     detail: undefined,
   };
 }
-
-/**
- * Splits an error after its first clause. What another system has answered follows a colon, and can repeat a record.
- * A single word, such as the name of that system, is no clause.
- */
-export function splitError(error: string): Pick<Problem, "text" | "detail"> {
-  const start = error.search(/[^:] /);
-  // A colon between backticks belongs to an option that the error names.
-  const colon = error.matchAll(/`[^`]*`|: /g).find((it) => it[0] === ": " && it.index > start);
-  if (colon === undefined) return { text: error };
-  return { text: error.slice(0, colon.index), detail: error.slice(colon.index + 2) };
-}

@@ -113,7 +113,6 @@ export const STEP_CODES = {
     remedy: "correct the table, or exclude it",
   },
   job_failed: {
-    quotesNoRecord: true,
     effect: "stalled",
     meaning: "An error or a signal has ended a job, or a part of it.",
     remedy: "correct the cause, then run the job again",

@@ -303,13 +303,14 @@ class Opener<T extends Step | SourceStep> {
   }
 
   #redactError(error: unknown): Error {
-    const data = findMessage(error);
-    if (data !== undefined) this.#context.status.report({ kind: "error", ...data });
+    const failureKind = findFailureKind(error);
+    const data = findMessage(error) ?? (failureKind && { text: messageOf(error) });
+    if (data !== undefined) this.#context.status.report({ kind: "error", ...data, failureKind });
     const message = this.#redactor.redact(messageOf(error));
     if (error instanceof StepUnavailableError) {
       const redacted =
         new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
-          { text: message, failureKind: findFailureKind(error) },
+          { text: message, failureKind },
           error.results.map((it) => it && this.redactResult(it)),
           error.address,
         );

@@ -160,7 +160,7 @@ export class NewFiles {
   #skip(file: ListedFile, error: unknown): void {
     if (this.#inputs !== undefined || !(error instanceof UnreadableError)) throw error;
     if (this.#listing?.rejectsFiles) this.#archived.set(file, error.message);
-    else this.increment.addError(error.message);
+    else this.increment.addError(this.context.redact?.(error.message) ?? error.message);
   }
 
   async #push(

@@ -1,4 +1,4 @@
-import { ALERT_LIMITS, type Problem, splitError } from "../../../base/mod.ts";
+import { ALERT_LIMITS, type Problem } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { callReceiver, createAlertMessage } from "../../../engine/mod.ts";
 import type { Invocation } from "../command.ts";
@@ -16,7 +16,7 @@ export async function postFailure(
   const url = invocation.dryRun ? undefined : findUrl(invocation, io);
   if (url === undefined) return;
   const serious = problems.filter(({ effect }) => effect !== "advice");
-  const shown = (serious.length > 0 ? serious : problems).map(withDetail);
+  const shown = serious.length > 0 ? serious : problems;
   const sender = { job: nameOf(invocation), host: Deno.hostname(), exit_code: exitCode };
   const message = createAlertMessage(sender, shown, []);
   let failure = await callReceiver(url, message, io.timers);
@@ -36,15 +36,6 @@ function findUrl(invocation: Invocation, io: Io): string | undefined {
     if (!(error instanceof UsageError)) throw error;
     return undefined;
   }
-}
-
-function withDetail(problem: Problem): Problem {
-  if (problem.code === "input_vanished") return problem;
-  const { text, detail } = splitError(problem.text);
-  if (problem.code !== "stage_blocked" || detail === undefined) return { ...problem, text, detail };
-  // The first clause only says for how long the stage is blocked.
-  const reason = splitError(detail);
-  return { ...problem, text: `${text}: ${reason.text}`, detail: reason.detail };
 }
 
 /** Any part of a URL can be a secret, so an argument appears only if it is a plain path or a variable. */

@@ -101,7 +101,7 @@ Deno.test("only a job that fails posts its problems, without records or password
     "copy env:SHOP …",
     1,
     "job_failed",
-    "row 3 is invalid: …",
+    "An error or a signal has ended a job, or a part of it.",
   ]);
   assert.doesNotMatch(posts[0]!, /hidden/);
   assert.deepEqual(printed, ["warning: cannot call alerts.url: status 500\n"]);

@@ -59,7 +59,7 @@ async function listFiles(
     const text = `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`;
     const hasFolder = pattern?.changedMs !== undefined;
     if (skipsExisting && hasFolder) return;
-    if (hasLoaded && isLenient) increment.addError(text);
+    if (hasLoaded && isLenient) increment.addError(context.redact?.(text) ?? text);
     else if (!hasLoaded || !hasFolder) throw new PermanentError(text);
   };
   await new TableWarnings(context).check(paths);
