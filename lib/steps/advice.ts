@@ -7,7 +7,7 @@ export type Advice = {
   readonly changeTable: string;
   /** How the user writes these options of a load. */
   readonly options: Readonly<
-    Record<"append" | "key" | "cursor" | "exclude" | "overlap" | "into", string>
+    Record<"append" | "key" | "cursor" | "exclude" | "overlap" | "into" | "query", string>
   >;
   /** Makes a source read all its input again. */
   readonly startAgain: string;
@@ -29,6 +29,7 @@ export const STEP_ADVICE: Advice = {
     cursor: "`cursor`",
     exclude: "`exclude`",
     overlap: "`overlap`",
+    query: "`query`",
     into: "the target",
   },
   startAgain: "delete the source's offsets",

@@ -39,6 +39,8 @@ export type SourceContext<Names = never> =
   & {
     /** Returns the cluster's feature version; by default the newest. Write positions only in formats of that version. */
     readonly featureVersion?: () => number;
+    /** Returns the key of a sink if all sinks update rows by one, so that reading a row again repeats nothing. */
+    readonly sinkKey?: () => readonly string[];
     /** Returns the position at which each partition continues. */
     readonly positions?: () => ReadonlyMap<number, Uint8Array>;
     /** Returns the number of the record before that position. */

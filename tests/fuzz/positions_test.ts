@@ -5,7 +5,7 @@ import * as file from "../../lib/connectors/file/file_position.ts";
 import { decodeLog } from "../../lib/connectors/file/follow/log_position.ts";
 import { PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
-import * as cursor from "../../lib/databases/polling/cursor.ts";
+import * as cursor from "../../lib/databases/tables/cursor.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { PermanentError } from "../../lib/steps/step.ts";

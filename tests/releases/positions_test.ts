@@ -10,7 +10,7 @@ import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
 import { digestOf, findSeen, PollPositions } from "../../lib/connectors/http/poll/poll_position.ts";
 import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
-import * as postgres from "../../lib/databases/polling/cursor.ts";
+import * as postgres from "../../lib/databases/tables/cursor.ts";
 import * as changes from "../../lib/connectors/postgres/replication/position.ts";
 import * as nats from "../../lib/connectors/nats/position.ts";
 import * as redis from "../../lib/connectors/redis/position.ts";

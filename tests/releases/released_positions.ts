@@ -12,7 +12,7 @@ import * as changes from "../../lib/connectors/postgres/replication/position.ts"
 import * as redis from "../../lib/connectors/redis/position.ts";
 import * as s3 from "../../lib/connectors/s3/position.ts";
 import { openPosition } from "../../lib/engine/catalog/position_envelope.ts";
-import * as cursor from "../../lib/databases/polling/cursor.ts";
+import * as cursor from "../../lib/databases/tables/cursor.ts";
 import { decodePosition } from "../../lib/steps/servers/stream_progress.ts";
 import { toCurrent } from "../../lib/model/aliases/mod.ts";
 

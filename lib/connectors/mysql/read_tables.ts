@@ -1,43 +1,294 @@
-import { Database } from "./connection/database.ts";
+/** The SQL of MySQL and MariaDB for the reader of tables. */
+import { CatalogChanged, type Run } from "../../databases/changes/ports.ts";
+import {
+  clausesOf,
+  type Facts,
+  MANY_ROWS,
+  type Order,
+  type OrderedRows,
+  type Scan,
+  type Snapshot,
+  type SnapshotColumn,
+  type SnapshotTable,
+  type TableRules,
+} from "../../databases/tables/snapshot.ts";
+import type { SourceOptions } from "../../databases/tables/options.ts";
+import { PermanentError, type StepStatus } from "../../steps/step.ts";
+import type { Table } from "./binlog/catalog.ts";
+import { MysqlScanner } from "./binlog/logged_database.ts";
+import { formatOf } from "./binlog/logged_tables.ts";
+import { takeSnapshot } from "./binlog/server.ts";
+import { compareKey } from "./columns/key_order.ts";
+import { type NamedColumn, toColumn } from "./columns/result_columns.ts";
+import { textOf } from "./columns/read_values.ts";
+import { toField } from "./columns/types.ts";
+import { whyNoZeroDates, withZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
+import { Client, Database } from "./connection/database.ts";
+import { parseQuery, partsOf, quoteTable, quoteText } from "./connection/quote.ts";
+import { applyServerSettings, passOnWarnings, UTC } from "./connection/session_settings.ts";
+import { MYSQL_LIMITS } from "./limits.ts";
+import {
+  checkRepeatedHours,
+  CLOCKS,
+  explainRepeatedName,
+  factsOfQuery,
+  factsOfTable,
+  readFiles,
+} from "./read/cursor_facts.ts";
+import { columnOf, listOf } from "./read/row_reader.ts";
+import { findTables } from "./find_tables.ts";
+import { readTables } from "../../databases/tables/read_tables.ts";
 import { unavailable } from "./connection/errors.ts";
-import { whyNoZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
-import { MysqlPolled } from "./read/polled.ts";
-import { copyTables } from "../../databases/nightly/copy_tables.ts";
-import { openSnapshot } from "./night_snapshot.ts";
 import { waitForTransactions } from "./connection/open_transactions.ts";
-import { openWhole } from "./whole_read.ts";
-import { readWhole } from "../../databases/whole/read_whole.ts";
-import { checkPolled, type SourceOptions } from "../../databases/polling/options.ts";
-import { Reader } from "../../databases/polling/reader.ts";
-import type { Run } from "../../databases/changes/ports.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { isTable } from "./columns/table.ts";
+import { avoidRepeatedHours, type Result } from "./read/repeated_hours.ts";
+import { refuseQuery, startQuery } from "./whole_query.ts";
 
-export async function readTables(options: SourceOptions & ZeroDates, run: Run): Promise<void> {
-  const { context, signal } = run;
-  using database = new Database(options, 1, context);
-  if (context.mode.kind === "continuing_job") {
-    return await copyTables(
-      {
-        open: (rules, cleanUp) => openSnapshot(options, rules, database, run, cleanUp),
-        waitForTransactions: () =>
-          database.use({ signal }, (client) => waitForTransactions(client, context)),
-        toError: unavailable,
-      },
-      options,
-      run,
-    );
-  }
-  if (context.mode.kind === "whole_job") {
-    const open = (cleanUp: AsyncDisposableStack) => openWhole(options, database, run, cleanUp);
-    return await readWhole({ open, toError: unavailable }, run);
-  }
-  checkPolled(options);
-  const problem = whyNoZeroDates(options);
+type Options = SourceOptions & ZeroDates;
+
+const { readMs } = MYSQL_LIMITS;
+const NOW = "utc_timestamp(6)";
+const LOCAL_TIMES = `${NOW}, ifnull(convert_tz(${NOW}, '${UTC}', @@global.time_zone), ${NOW})`;
+
+export async function read(options: Options, run: Run): Promise<void> {
+  const problem = run.context.mode.job ? undefined : whyNoZeroDates(options);
   if (problem !== undefined) throw new PermanentError(problem);
-  try {
-    const polled = await MysqlPolled.open(options, database, context, signal);
-    await new Reader(options, polled, context, run).poll();
-  } catch (error) {
-    throw signal.aborted ? error : unavailable(error);
+  using database = new Database(options, 1, run.context);
+  const open = (rules: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot> =>
+    openSnapshot(options, rules, database, run, cleanUp);
+  await readTables({ open, toError: unavailable }, options, run);
+}
+
+async function openSnapshot(
+  options: Options,
+  rules: TableRules,
+  database: Database,
+  { signal, context, context: { status } }: Run,
+  cleanUp: AsyncDisposableStack,
+): Promise<Snapshot> {
+  const { form, repeats, timeoutMs } = rules;
+  const link = cleanUp.use(await database.connect(signal));
+  const client = new Client(link, { signal, limitMs: repeats ? timeoutMs : readMs });
+  // The server can compute for long between two rows, which must not end a job.
+  const patient = repeats ? client : new Client(link, { ...client.wait, slowMs: readMs });
+  if (repeats) await client.execute("set session transaction isolation level repeatable read");
+  else if (form !== "whole") {
+    await client.execute(`set lock_wait_timeout = ${Math.ceil(timeoutMs / 1_000) + 1}`);
   }
+  const begin = async (): Promise<void> => {
+    if (repeats) await client.execute("start transaction");
+    // A polled query may lock its rows, which counts as a write.
+    else await takeSnapshot(client, form === "polled");
+  };
+  await begin();
+  const scanner = new MysqlScanner(patient, database);
+  const plain = form === "whole" && !options.cursor?.length
+    ? new MysqlScanner(client, database)
+    : scanner;
+  const session = new Session(scanner, plain, options, rules, status);
+  const { query } = options;
+  const { tables = [], skipped = [] } = query === undefined
+    ? await findTables(form === "whole" ? client : patient, options, status)
+    : {};
+  if (form === "whole") { for (const table of tables) await plain.lock(table); }
+  await client.execute("savepoint conveyor");
+  const opened = new Map<SnapshotTable, Table | undefined>();
+  for (const table of query === undefined ? tables : [undefined]) {
+    opened.set(await session.open(table), table);
+  }
+  return {
+    tables: [...opened.keys()],
+    skipped,
+    select: patient.rows,
+    readFacts: async (columns) =>
+      query === undefined
+        ? await readFacts(
+          client,
+          columns.map(([it, column]) => [{ ...opened.get(it) as Table, ...it.name }, column]),
+        )
+        : [factsOfQuery(client.server, query)],
+    reset: () => session.reset(),
+    begin,
+    end: async () => void await client.execute("commit"),
+    waitForTransactions: (limitMs) =>
+      waitForTransactions(new Client(link, { signal }), context, limitMs),
+  };
+}
+
+class Session {
+  /** The mode of the connection, while it has that of the server. */
+  #ownMode: string | undefined;
+
+  /** `plain` reads tables, and `scanner` views and queries. */
+  constructor(
+    private readonly scanner: MysqlScanner,
+    private readonly plain: MysqlScanner,
+    private readonly options: Options,
+    private readonly rules: TableRules,
+    private readonly status: StepStatus,
+  ) {}
+
+  /** `table` is undefined for the query. */
+  async open(table: Table | undefined): Promise<SnapshotTable> {
+    const { scanner: { client }, options, rules: { form, repeats }, status } = this;
+    if (table === undefined && form === "whole") return await this.#startQuery();
+    const subject = table === undefined
+      ? "the query"
+      : table.facts.isView
+      ? `view ${table.name}`
+      : undefined;
+    const from = `${
+      table ? quoteTable(table.sqlName) : `(${parseQuery(options.query ?? "", client.server).text})`
+    } t`;
+    const isInZone = subject !== undefined && await this.#enter(subject);
+    const describe = async (): Promise<NamedColumn[]> =>
+      (await client.link.describe(`select t.* from ${from}`, client.wait).catch(
+        explainRepeatedName,
+      )).map(toColumn);
+    const described = table === undefined || (subject && repeats) ? await describe() : [];
+    if (subject !== undefined) await this.reset();
+    const isPolled = form === "polled";
+    const key = (isPolled ? table?.facts.primaryKey : table?.key) ?? [];
+    const found: readonly NamedColumn[] = (isPolled ? table?.facts : table)?.columns ?? described;
+    const typed = withZeroDates(found, key, options).map((it) => ({ ...it, isInZone }));
+    const columns = typed.map(toSnapshotColumn);
+    const rowSql = `concat_ws(',', ${
+      columns.map(({ textSql }) => `ifnull(crc32(${textSql}), -1)`)
+    })`;
+    const lock = async (): Promise<void> => {
+      if (subject === undefined) return await this.plain.lock(table as Table);
+      if (repeats && JSON.stringify(await describe()) !== JSON.stringify(described)) {
+        throw new CatalogChanged();
+      }
+    };
+    // A polled position has the name as it is written, also if the server ignores its case.
+    const [name, schema = client.server.database ?? ""] = partsOf(options.table ?? "");
+    return {
+      name: table && isPolled ? { schema, name } : table,
+      columns,
+      key,
+      from,
+      rowSql,
+      checksumSql: `sum(crc32(${rowSql}))`,
+      ...form !== "whole" && { lock },
+      ...subject && { enter: async () => void await this.#enter(subject) },
+      orderBy(given) {
+        const cursor = given.map((it) => typed[columns.indexOf(it)] as NamedColumn);
+        if (isInZone) {
+          checkRepeatedHours({ subject, columns: typed, cursor }, client.server, status);
+        }
+        return Promise.resolve(orderOf(cursor));
+      },
+      prepare: () =>
+        Promise.resolve({
+          format: formatOf(typed, key, undefined),
+          read: (scan) => this.#read(subject, from, typed, scan),
+        }),
+    };
+  }
+
+  async #startQuery(): Promise<SnapshotTable> {
+    const { scanner: { client }, options, status } = this;
+    const { columns, prepared } = await startQuery(client, options.query ?? "", options, status)
+      .catch(refuseQuery);
+    return {
+      name: undefined,
+      columns: columns.map(toSnapshotColumn),
+      key: [],
+      hasOwnOrder: true,
+      from: "",
+      rowSql: "",
+      orderBy: () => Promise.resolve(orderOf(columns)),
+      prepare: () => Promise.resolve(prepared),
+    };
+  }
+
+  /** `subject` is undefined for a table. */
+  async *#read(
+    subject: string | undefined,
+    from: string,
+    columns: readonly NamedColumn[],
+    scan: Scan,
+  ): AsyncGenerator<OrderedRows> {
+    const { scanner, scanner: { client }, status } = this;
+    if (subject !== undefined && this.rules.form === "whole" && columns[0]?.isInZone) {
+      const result: Result = {
+        subject,
+        columns: columns.map((it) => [columnOf({ name: it.name }), it]),
+        selectOf: (list) => `select ${list} from ${from}`,
+      };
+      // The select list gives the same times if this returns the session to UTC.
+      await avoidRepeatedHours(client, result, status);
+    }
+    const select = `select ${listOf(columns)} ${clausesOf({ from }, scan)}`;
+    for await (const rows of (subject ? scanner : this.plain).stream(select)) yield { rows };
+    if (subject !== undefined) await passOnWarnings(client, subject, status);
+  }
+
+  async reset(): Promise<void> {
+    const { execute } = this.scanner.client;
+    await execute("rollback to savepoint conveyor");
+    if (this.#ownMode === undefined) return;
+    await execute(`set sql_mode = ${quoteText(this.#ownMode)}, time_zone = '${UTC}'`);
+    this.#ownMode = undefined;
+  }
+
+  /** Returns whether the session has left UTC. */
+  async #enter(subject: string): Promise<boolean> {
+    const { client } = this.scanner;
+    this.#ownMode ??= String((await client.rows("select @@sql_mode"))[0]?.[0]);
+    return await applyServerSettings(client, this.options, subject, this.status);
+  }
+}
+
+function toSnapshotColumn(column: NamedColumn): SnapshotColumn {
+  const { name, isNotNull } = column;
+  const sql = columnOf(column);
+  const type = JSON.stringify(toField(name, column, true).type);
+  return { name, type, isNullable: !isNotNull, sql, textSql: textOf(sql, column) };
+}
+
+function orderOf(cursor: readonly NamedColumn[]): Order {
+  const first = cursor[0] as NamedColumn;
+  const clock = CLOCKS[first.family];
+  const limits = clock === "instant"
+    ? { possibly: NOW, probably: `${NOW} + interval 1 minute`, certainly: NOW }
+    : {
+      possibly: `least(${LOCAL_TIMES})`,
+      probably: `greatest(${LOCAL_TIMES}) + interval 1 minute`,
+      certainly: `${NOW} + interval 14 hour`,
+    };
+  return {
+    clock,
+    compare: (operator, values) =>
+      compareKey(cursor.map((it) => [columnOf(it), it]), operator, values),
+    isFuture: (certainty, value) =>
+      clock === undefined
+        ? "false"
+        : `${value === undefined ? columnOf(first) : quoteText(value)} > ${limits[certainty]}`,
+  };
+}
+
+async function readFacts(
+  client: Client,
+  columns: readonly (readonly [Table, string])[],
+): Promise<Facts[]> {
+  const rising = columns.filter(([table, name]) =>
+    table.columns.some((it) => it.name === name && it.isAutoIncrement)
+  );
+  const files = await readFiles(client, rising.map(([table]) => table));
+  const facts: Facts[] = [];
+  for (const it of columns) {
+    const [table, column] = it;
+    const counter = rising.includes(it)
+      ? { column, file: files[rising.indexOf(it)] ?? null }
+      : undefined;
+    const hasIndex = table.facts.indexes.some((index) => index.columns[0] === column);
+    const count = `select table_rows from information_schema.tables where ${
+      isTable(table.sqlName)
+    }`;
+    const lacksIndex = !hasIndex && Number((await client.rows(count))[0]?.[0]) > MANY_ROWS;
+    facts.push({ ...factsOfTable(client.server, table, counter), lacksIndex });
+  }
+  return facts;
 }

@@ -2,8 +2,12 @@ import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { URL_DETAILS } from "./connection/url.ts";
 import { WHOLE_ZERO_DATES_OPTION, whyNoZeroDates } from "./columns/zero_dates.ts";
-import { checkInput, loadsOf } from "../../databases/whole/options.ts";
-import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
+import {
+  checkInput,
+  loadsOf,
+  pollingOptions,
+  whyNotPolled,
+} from "../../databases/tables/options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const MYSQL_SOURCE = source({
@@ -35,7 +39,6 @@ ${URL_DETAILS}`,
   input: () => "rereadable",
   loads: loadsOf,
   create: (options, context) => ({
-    run: async (read) =>
-      (await import("./read_tables.ts")).readTables(options, { ...read, context }),
+    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
   }),
 });

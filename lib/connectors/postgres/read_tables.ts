@@ -1,78 +1,302 @@
-import { STEP_LIMITS } from "../../base/mod.ts";
-import { readWhole } from "../../databases/whole/read_whole.ts";
-import { checkPolled, type SourceOptions } from "../../databases/polling/options.ts";
-import { Reader } from "../../databases/polling/reader.ts";
-import { Database, type Query } from "./connection/database.ts";
-import { sqlState, STATEMENT_TIMEOUT, unavailable } from "./connection/errors.ts";
-import { READER_NAME, waitForTransactions } from "./connection/open_transactions.ts";
-import { PostgresPolled } from "./read/polled.ts";
-import { readRelation } from "./read/relation.ts";
-import { needsServerZone } from "./read/zone_of_rows.ts";
-import { copyTables } from "../../databases/nightly/copy_tables.ts";
-import { openSnapshot } from "./night_snapshot.ts";
-import { openWhole } from "./whole_read.ts";
+/** The SQL of PostgreSQL for the reader of tables. */
+import { CatalogChanged, type Run, type Tuple } from "../../databases/changes/ports.ts";
+import {
+  clausesOf,
+  type Order,
+  type PreparedTable,
+  type Scan,
+  type Snapshot,
+  type SnapshotColumn,
+  type SnapshotTable,
+  type TableRules,
+} from "../../databases/tables/snapshot.ts";
+import type { SourceOptions } from "../../databases/tables/options.ts";
+import { quoteName } from "../../databases/sql/column_types.ts";
+import { numberRepeated } from "../../databases/tables/statement.ts";
+import { ENTER_SERVER_ZONE, needsServerZone, SERVER_ZONE } from "./connection/server_zone.ts";
+import type { TypedColumn } from "./read/fields.ts";
+import { warnOfPolicies } from "./read/policies.ts";
+import {
+  columnOf,
+  compareCursor,
+  parseQuery,
+  readFactsOfQuery,
+  readFactsOfTables,
+  readPrimaryKey,
+} from "./read/relation.ts";
+import { Link, type SnapshotSettings, type Wait } from "./replication/link.ts";
+import { loadFormat } from "./replication/published_tables.ts";
+import {
+  copyRows,
+  encodingError,
+  fromOf,
+  isEncodingError,
+  lockTable,
+} from "./replication/snapshot.ts";
+import { quotedNameOf, type Table } from "./replication/tables.ts";
+import { findTables, queryOf } from "./find_tables.ts";
+import { readTables } from "../../databases/tables/read_tables.ts";
+import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
+import { quoteText } from "./connection/database.ts";
+import { waitForTransactions } from "./connection/open_transactions.ts";
+import { PermanentError } from "../../steps/step.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
-import type { Run } from "../../databases/changes/ports.ts";
+import { loadPolledFormat, type RowColumns } from "./polled_format.ts";
 
-export async function readTables(options: SourceOptions, run: Run): Promise<void> {
-  const { context, signal } = run;
-  const connect = (): Database =>
-    new Database({ ...options, connections: 1, applicationName: READER_NAME }, context);
-  if (context.mode.kind === "continuing_job") {
-    return await copyTables(
-      {
-        open: (rules, cleanUp) => openSnapshot(options, rules, run, cleanUp),
-        waitForTransactions() {
-          const database = connect();
-          return waitForTransactions(createQuery(database, signal, false), context, signal).finally(
-            () => database.close(),
-          );
-        },
-        toError: unavailable,
-      },
-      options,
-      run,
-    );
-  }
-  if (context.mode.kind === "whole_job") {
-    const open = (cleanUp: AsyncDisposableStack) => openWhole(options, run, cleanUp);
-    return await readWhole({ open, toError: unavailable }, run);
-  }
-  checkPolled(options);
-  const database = connect();
-  try {
-    const isInZone = await needsServerZone(
-      createQuery(database, signal, false),
-      options,
-      context.status,
-    );
-    const query = createQuery(database, signal, isInZone);
-    const relation = await readRelation(query, options);
-    const polled = new PostgresPolled(options, relation, query, context, signal);
-    await new Reader(options, polled, context, run).poll();
-  } catch (error) {
-    throw signal.aborted ? error : unavailable(error);
-  } finally {
-    await database.close();
-  }
+type Source = {
+  /** Undefined for a query. */
+  readonly table: Table | undefined;
+  readonly from: string;
+  readonly columns: readonly TypedColumn[];
+  readonly isInZone: boolean;
+  readonly key: readonly string[];
+  readonly included?: readonly string[];
+  readonly lock?: () => Promise<void>;
+};
+
+type Reader = {
+  readonly link: Link;
+  readonly options: SourceOptions;
+  readonly rules: TableRules;
+  readonly run: Run;
+  readonly wait: Wait;
+};
+
+/** By the id of the type. */
+const CLOCKS = new Map<number | undefined, Order["clock"]>([[1184, "instant"], [1114, "local"], [
+  1082,
+  "date",
+]]);
+const FIRST_USER_TYPE = 16_384;
+const LOCAL_TIMES = "now() at time zone 'UTC', now() at time zone coalesce(nullif(" + SERVER_ZONE +
+  ", ''), current_setting('TimeZone'))";
+
+/** The snapshot of a standby does not list the open transactions. */
+const VERSION = "select txid_current_snapshot()::text where not pg_is_in_recovery()";
+const { readMs, lockedTables, lockWaitMs } = POSTGRES_LIMITS;
+
+export function read(options: SourceOptions, run: Run): Promise<void> {
+  const open = (rules: TableRules, cleanUp: AsyncDisposableStack): Promise<Snapshot> =>
+    openSnapshot(options, rules, run, cleanUp).catch(explain);
+  return readTables({ open, toError: unavailable }, options, run);
 }
 
-/** Runs each statement in a transaction. A server that works but is too slow gets more time. */
-function createQuery(database: Database, signal: AbortSignal, isInServerZone: boolean): Query {
-  let limitMs: number = STEP_LIMITS.callTimeoutMs;
-  return async <Row>(statement: string, parameters?: readonly string[]) => {
-    for (;;) {
-      try {
-        return await database.transaction(
-          signal,
-          (query) => query<Row>(statement, parameters),
-          { limitMs, isInServerZone },
-        );
-      } catch (error) {
-        const { readMs } = POSTGRES_LIMITS;
-        if (sqlState(error) !== STATEMENT_TIMEOUT || limitMs === readMs) throw error;
-        limitMs = Math.min(2 * limitMs, readMs);
-      }
-    }
+async function openSnapshot(
+  options: SourceOptions,
+  rules: TableRules,
+  run: Run,
+  cleanUp: AsyncDisposableStack,
+): Promise<Snapshot> {
+  const { context, signal } = run;
+  const link = cleanUp.use(await Link.openSnapshot(options, context, signal, settingsOf(rules)));
+  // The server can compute for long between two rows, which must not end a job.
+  const wait = rules.repeats ? { limitMs: rules.timeoutMs } : { limitMs: readMs, slowMs: readMs };
+  const reader = { link, options, rules, run, wait };
+  const { query } = options;
+  const { tables = [], skipped = [] } = query === undefined ? await findTables(link, options) : {};
+  const sources = query === undefined ? [] : [await openQuery(reader, query)];
+  for (const [i, table] of tables.entries()) {
+    sources.push(await openTable(reader, table, rules.form === "whole" && i < lockedTables));
+  }
+  const hasPolicies = sources.some(({ table }) => table === undefined || mayHavePolicy(table));
+  const start = rules.repeats ? "" : `set local row_security = ${hasPolicies}; savepoint tables`;
+  await link.query(start);
+  const select = async (statement: string): Promise<Tuple[]> =>
+    (await link.query<object>(statement, wait)).map(Object.values);
+  return {
+    tables: sources.map((source) => toSnapshotTable(reader, source)),
+    skipped,
+    select,
+    readFacts: async (columns) =>
+      query === undefined
+        ? await readFactsOfTables(
+          queryOf(link),
+          columns.map(([it, column]) => [quotedNameOf(it.name!), column]),
+        )
+        : [await readFactsOfQuery(queryOf(link), query)],
+    reset: async () => void await link.query("rollback to tables"),
+    end: async () => void await link.query("commit"),
+    begin: async () => void await link.query(`${link.beginSql}; ${start}`),
+    readVersion: async () => (await select(VERSION))[0]?.join(),
+    waitForTransactions: (limitMs) => waitForTransactions(queryOf(link), context, signal, limitMs),
   };
+}
+
+/** The server ends what a node has abandoned. A polled query may lock its rows, which counts as a write. */
+function settingsOf({ form, repeats, timeoutMs }: TableRules): SnapshotSettings {
+  const own = repeats
+    ? {
+      lock_timeout: lockWaitMs,
+      statement_timeout: 2 * timeoutMs,
+      idle_in_transaction_session_timeout: timeoutMs,
+      row_security: "on",
+    }
+    : { lock_timeout: form === "whole" ? 0 : Math.min(timeoutMs + 1, 2 ** 31 - 1) };
+  return { mayWrite: form === "polled", own };
+}
+
+function mayHavePolicy({ kind, isHidden }: Table): boolean {
+  return kind === "v" || isHidden;
+}
+
+/** `locksNow`: otherwise a migration before its turn fails the table. */
+async function openTable(
+  { link, options, rules, wait, run: { context: { status } } }: Reader,
+  table: Table,
+  locksNow: boolean,
+): Promise<Source> {
+  const query = queryOf(link);
+  const isView = table.kind === "v";
+  const subject = `${isView ? "view" : "table"} ${table.sqlName}`;
+  if (mayHavePolicy(table) && !rules.repeats) {
+    await warnOfPolicies(query, subject, table.sqlName, status);
+  }
+  const lock = (): Promise<void> => lockTable(link, table, wait.limitMs);
+  if (locksNow) await lock();
+  // A key is not unique across inheriting tables.
+  const key = table.includesChildTables && table.childTables.length > 0 ? [] : keyOf(table);
+  return {
+    table,
+    from: `${fromOf(table)} r`,
+    columns: table.columns,
+    isInZone: isView && await needsServerZone(query, subject, options, status),
+    ...rules.form === "polled" ? await readPrimaryKey(query, table.oid) : { key },
+    ...!locksNow && { lock },
+  };
+}
+
+function keyOf({ key, deferredKey }: Table): readonly string[] {
+  return key.length > 0 ? key : deferredKey;
+}
+
+async function openQuery(
+  { link, options, rules, run: { context: { status } } }: Reader,
+  query: string,
+): Promise<Source> {
+  const from = `(${parseQuery(query).text}) r`;
+  if (!rules.repeats) await warnOfPolicies(queryOf(link), "the query", from, status);
+  const describe = (): Promise<TypedColumn[]> => link.describe(`select * from ${from}`);
+  const found = await describe();
+  const names = numberRepeated(found.map(({ name }) => name));
+  return {
+    table: undefined,
+    from: names.length > 0 ? `${from} (${names.map(quoteName)})` : from,
+    columns: found.map((it, i) => ({ ...it, name: names[i] ?? it.name })),
+    isInZone: await needsServerZone(queryOf(link), "the query", options, status),
+    key: [],
+    async lock() {
+      if (JSON.stringify(await describe()) !== JSON.stringify(found)) throw new CatalogChanged();
+    },
+  };
+}
+
+function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
+  const { link } = reader;
+  const { table, isInZone, ...common } = source;
+  const columns = source.columns.map(
+    ({ name, type, modifier, id = 0, isNullable = true }): SnapshotColumn => {
+      const sql = columnOf(name);
+      return { name, type: `${type} ${modifier} ${id}`, isNullable, sql, textSql: `${sql}::text` };
+    },
+  );
+  const hash = `hashtextextended(row(${columns.map(({ sql }) => sql)})::text, 0)`;
+  return {
+    ...common,
+    name: table,
+    columns,
+    rowSql: `${hash}::text`,
+    checksumSql: `sum(${hash})::text`,
+    ...isInZone && { enter: async () => void await link.query(ENTER_SERVER_ZONE) },
+    orderBy: (cursor) => readOrder(link, source, cursor.map(({ name }) => name)),
+    prepare: () => prepare(reader, source),
+  };
+}
+
+async function prepare(
+  { link, options, rules: { form }, wait }: Reader,
+  source: Source,
+): Promise<PreparedTable> {
+  const { table, columns, key, isInZone } = source;
+  const { query, cursor = [] } = options;
+  const { format, asJson }: RowColumns = form === "polled"
+    ? await loadPolledFormat(queryOf(link), columns, key, [...cursor, ...key])
+    : {
+      format: await loadFormat(queryOf(link), columns, key, undefined, isInZone),
+      asJson: new Set(),
+    };
+  const list = columns.map(({ name }) =>
+    asJson.has(name) ? `to_json(${columnOf(name)})` : columnOf(name)
+  );
+  const selectOf = (scan: Scan): string => {
+    if (form !== "whole") return `select ${list} ${clausesOf(source, scan)}`;
+    const order = [
+      ...scan.order,
+      ...table ? keyOf(table).map((it) => ({ sql: columnOf(it) })) : [],
+    ];
+    const own = query === undefined ? undefined : parseQuery(query);
+    if (own && (own.isOrdered || order.length === 0)) return own.text;
+    return `select ${list} ${clausesOf(source, { ...scan, order })}`;
+  };
+  // A plain scan computes nothing, so a pause is an outage.
+  const isPlain = form === "whole" && table !== undefined && table.kind !== "v" &&
+    cursor.length === 0;
+  return {
+    format,
+    async *read(scan) {
+      try {
+        for await (
+          const rows of copyRows(link, selectOf(scan), isPlain ? { limitMs: readMs } : wait)
+        ) {
+          // A sink would take lines for the text of their types.
+          yield {
+            rows: asJson.size === 0 ? rows : Object.assign(rows, { toLines: () => undefined }),
+          };
+        }
+      } catch (error) {
+        throw table && isEncodingError(error) ? encodingError(table, error) : error;
+      }
+    },
+  };
+}
+
+async function readOrder(
+  link: Link,
+  { from, columns }: Source,
+  names: readonly string[],
+): Promise<Order> {
+  const first = columns.find(({ name }) => name === names[0]) as TypedColumn;
+  const sql = columnOf(first.name);
+  // A result has the base type of a domain.
+  const [described] = first.type < FIRST_USER_TYPE
+    ? [first]
+    : await link.describe(`select ${sql} from ${from}`);
+  const clock = CLOCKS.get(described?.type);
+  const limits = clock === "instant"
+    ? {
+      possibly: "statement_timestamp()",
+      probably: "statement_timestamp() + interval '1 minute'",
+      certainly: "statement_timestamp()",
+    }
+    : {
+      possibly: `least(${LOCAL_TIMES})`,
+      probably: `greatest(${LOCAL_TIMES}) + interval '1 minute'`,
+      certainly: "now() + interval '14 hours'",
+    };
+  return {
+    clock,
+    compare: (operator, cursor) => compareCursor(names, operator, cursor),
+    isFuture: (certainty, value) =>
+      clock === undefined
+        ? "false"
+        : `${value === undefined ? sql : quoteText(value)} > ${limits[certainty]}`,
+  };
+}
+
+/** No retry corrects an invalid value, or fills a materialized view. */
+function explain(error: unknown): never {
+  if (/data-modifying/.test(messageOf(error))) {
+    throw new PermanentError("the query must only read; remove its insert, update or delete");
+  }
+  const isInvalid = /^(22|25|54|55000)/.test(sqlState(error) ?? "");
+  throw isInvalid ? new PermanentError(unavailable(error).message) : error;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import postgres from "postgres";
 import { writeInJob } from "../../../tests/support/job_writes.ts";
 import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
-import { readInJob } from "../../databases/whole/fixtures_test.ts";
+import { readInJob } from "../../databases/tables/fixtures_test.ts";
 import { readAll, testContext } from "../../steps/fixtures_test.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 import { POSTGRES_SOURCE } from "./source.ts";

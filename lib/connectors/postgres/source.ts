@@ -1,6 +1,10 @@
 import { source } from "../../steps/define_step.ts";
-import { checkInput, loadsOf } from "../../databases/whole/options.ts";
-import { pollingOptions, whyNotPolled } from "../../databases/polling/options.ts";
+import {
+  checkInput,
+  loadsOf,
+  pollingOptions,
+  whyNotPolled,
+} from "../../databases/tables/options.ts";
 import { checkOptions, URL_OPTION } from "./connection/checks.ts";
 import { URL_DETAILS } from "./connection/url_details.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
@@ -36,6 +40,16 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 | another \`table\`, other cursor columns                                                      | blocked until they are changed back or the offsets are deleted                              |
 | an edited query, a table of the same name that was created again or is in another database | reading continues at the position; a warning                                                |
 
+A node also notices the following, usually within ten polls. It reads rows again only if all sinks have a \`key\` and there is no \`dedupe\`.
+Jobs have [rules of their own](../nightly-reference.md#tables).
+
+| Change | With a key | Without |
+| --- | --- | --- |
+| a column is added, renamed or retyped | all rows again | a warning |
+| a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again | a warning |
+| a row with the last cursor changes; up to 200 rows have it | those rows again | missed |
+| a row within \`overlap\` is new or changed | the whole overlap again; keep it short | missed |
+
 ${URL_DETAILS}`,
   example: `postgres:
   url: { env: DATABASE_URL }
@@ -48,7 +62,6 @@ ${URL_DETAILS}`,
   input: () => "rereadable",
   loads: loadsOf,
   create: (options, context) => ({
-    run: async (read) =>
-      (await import("./read_tables.ts")).readTables(options, { ...read, context }),
+    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
   }),
 });

@@ -53,7 +53,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
     await run.stop();
     assert.deepEqual(
       run.records.map(({ shape }) => shape?.fields.flatMap(({ literal }) => literal ?? [])),
-      [[], ["null", "null", "[1:1][0:0]={{7}}"], ["null"]],
+      [[], ["null", " null", "[1:1][0:0]={{7}}"], ["null"]],
     );
   });
 
@@ -117,7 +117,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       /several rows have the same n: \["1"\]; add a column to cursor/,
     );
     await assert.rejects(read({ table: "nope" }), /there is no table nope/);
-    await assert.rejects(read({ table: "twice", cursor: ["m"] }), /column r.m does not exist/);
+    await assert.rejects(read({ table: "twice", cursor: ["m"] }), /there is no column "m"/);
   });
 
   /** A source with a status of its own, whose clock makes every wait a long one. */

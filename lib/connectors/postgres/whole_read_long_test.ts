@@ -3,7 +3,7 @@ import postgres from "postgres";
 import { once, read as readFile, writeManifest } from "../../../tests/support/jobs.ts";
 import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
 import { until } from "../../../tests/support/until.ts";
-import { readInJob } from "../../databases/whole/fixtures_test.ts";
+import { readInJob } from "../../databases/tables/fixtures_test.ts";
 import { readAll, testContext } from "../../steps/fixtures_test.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { POSTGRES_CHANGES } from "./changes_source.ts";

@@ -1,10 +1,10 @@
-/** What the readers by a cursor share. The values of a cursor are SQL literals, which keep their types. */
+/** What the catalog says about a cursor. The values of a cursor are SQL literals, which keep their types. */
 import type { DatabaseSync } from "node:sqlite";
 import { crc32 } from "node:zlib";
 import type { Run } from "../../databases/changes/ports.ts";
-import type { Cursor } from "../../databases/polling/cursor.ts";
-import { waitUntilEnded } from "../../databases/polling/open_transactions.ts";
-import type { Facts } from "../../databases/polling/polled.ts";
+import type { Cursor } from "../../databases/tables/cursor.ts";
+import { waitUntilEnded } from "../../databases/tables/open_transactions.ts";
+import type { Facts } from "../../databases/tables/snapshot.ts";
 import { PermanentError } from "../../steps/step.ts";
 import type { ReadOnlyFile } from "./read_only_file.ts";
 import type { SourceTable } from "./source_tables.ts";
@@ -12,7 +12,6 @@ import type { SourceTable } from "./source_tables.ts";
 export function factsOf({ name, select, isLimited }: SourceTable): Facts {
   return {
     name: `main.${name?.name ?? `query ${crc32(select).toString(16)}`}`,
-    table: name && [name.schema, name.name],
     oid: name?.name ?? null,
     files: [null, null],
     isStandby: false,
@@ -37,10 +36,14 @@ export function isPlainRowId(
 }
 
 /** SQLite has one writer at a time, so only a row with the same first column can still arrive before the newest. */
-export function waitForWriter(file: ReadOnlyFile, { context, signal }: Run): Promise<void> {
+export function waitForWriter(
+  file: ReadOnlyFile,
+  { context, signal }: Run,
+  limitMs: number,
+): Promise<string | undefined> {
   const writer = { id: "", name: "the transaction that writes to the file" };
   const list = () => Promise.resolve(file.hasWriter() ? [writer] : []);
-  return waitUntilEnded({ product: "SQLite", step: "sqlite" }, [list], context, signal);
+  return waitUntilEnded({ product: "SQLite", step: "sqlite" }, [list], context, signal, limitMs);
 }
 
 export function compareCursor(

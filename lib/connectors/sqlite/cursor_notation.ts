@@ -1,5 +1,5 @@
 /** SQLite compares times as text, which gives their order only if all have one notation. */
-import type { Relation } from "../../databases/polling/polled.ts";
+import type { Order } from "../../databases/tables/snapshot.ts";
 
 const ISO = /^\d{4}-\d\d-\d\d(?:([ T])[\d:.]+(.*))?$/;
 const YEAR_LAST = /^\d\d?[-/.]\d\d?[-/.]\d{4}\b/;
@@ -10,7 +10,7 @@ export class CursorNotation {
   #hasDates = false;
   #hasTimes = false;
 
-  get clock(): Relation["clock"] {
+  get clock(): Order["clock"] {
     return this.#hasTimes ? "local" : this.#hasDates ? "date" : undefined;
   }
 

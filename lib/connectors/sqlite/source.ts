@@ -8,7 +8,7 @@ import {
   QUERY_OPTION,
   TABLES_OPTIONS,
   WHOLE_SINCE,
-} from "../../databases/whole/options.ts";
+} from "../../databases/tables/options.ts";
 import { source } from "../../steps/define_step.ts";
 import { NEEDS_JOB } from "./errors.ts";
 
@@ -61,7 +61,6 @@ In a column that the sink has created, long numbers are decimals again, and obje
   input: () => "rereadable",
   loads: loadsOf,
   create: (options, context) => ({
-    run: async (read) =>
-      (await import("./read_tables.ts")).readTables(options, { ...read, context }),
+    run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
   }),
 });

@@ -1,10 +1,14 @@
 /** What the source reads of a database, by its options. */
 import type { DatabaseSync } from "node:sqlite";
-import { parentsFirst, select, type TableName } from "../../databases/changes/selection.ts";
+import {
+  parentsFirst,
+  refuseSkipped,
+  select,
+  type TableName,
+} from "../../databases/changes/selection.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
-import type { WholeOptions } from "../../databases/whole/options.ts";
-import { refuseSkipped } from "../../databases/whole/read_whole.ts";
-import { numberRepeated, parseStatement } from "../../databases/whole/statement.ts";
+import type { TableOptions } from "../../databases/tables/options.ts";
+import { numberRepeated, parseStatement } from "../../databases/tables/statement.ts";
 import { PermanentError, type StepStatus } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
 
@@ -29,7 +33,7 @@ const SYNTAX = {
 
 export function findTables(
   database: DatabaseSync,
-  options: WholeOptions,
+  options: TableOptions,
   status: StepStatus,
 ): SourceTable[] {
   const { table, query } = options;

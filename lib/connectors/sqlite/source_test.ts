@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { join } from "@std/path";
-import { readInJob, type WholeResult } from "../../databases/whole/fixtures_test.ts";
+import { readInJob, type WholeResult } from "../../databases/tables/fixtures_test.ts";
 import { call, readAll, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { SQLITE_SINK } from "./sink.ts";
 import { SQLITE_SOURCE } from "./source.ts";

@@ -105,15 +105,6 @@ export class RowFormat {
     );
   }
 
-  /** By field; undefined if the payload has all values exactly. */
-  literalsOf(tuple: Tuple): Record<string, string> | undefined {
-    const { fields } = this.shapeOf(tuple);
-    if (fields === this.shape.fields) return undefined;
-    return Object.fromEntries(
-      fields.flatMap(({ name, literal }) => literal ? [[name, literal]] : []),
-    );
-  }
-
   /** `positions`: as for `payloadOf`. */
   shapeOf(tuple: Tuple, positions?: readonly number[]): Shape {
     const shape = tuple.includes(undefined) ? this.#partial : this.shape;

@@ -2,7 +2,12 @@
 import { crc32 } from "node:zlib";
 import * as z from "zod";
 import { matchesPattern } from "../../steps/names.ts";
-import type { ConfiguredStep, Feature, Finding } from "../../steps/step.ts";
+import {
+  type ConfiguredStep,
+  type Feature,
+  type Finding,
+  PermanentError,
+} from "../../steps/step.ts";
 import { patterns } from "../../steps/options/schema.ts";
 
 export type Selection = {
@@ -144,4 +149,11 @@ export function listNames(tables: readonly { readonly sqlName: string }[]): stri
   const names = tables.slice(0, LISTED_NAMES).map(({ sqlName }) => sqlName).join(", ");
   const restCount = tables.length - LISTED_NAMES;
   return restCount > 0 ? `${names} and ${restCount} more` : names;
+}
+
+/** A job that cannot read all that it was asked to reads nothing. */
+export function refuseSkipped([first, ...others]: readonly SkippedTable[]): void {
+  if (first === undefined) return;
+  const more = others.length > 0 ? ` (${others.length} more cannot be read)` : "";
+  throw new PermanentError(`${first.problem}${more}`);
 }

@@ -38,7 +38,7 @@ import { PartitionRetirement } from "./partition_retirement.ts";
 import type { PartitionRunOptions } from "./partition_run.ts";
 import { PartitionRuns } from "./partition_runs.ts";
 import { findSourceDuty, type SourceDuty } from "./plan_role.ts";
-import type { SourceStage } from "./source_stages.ts";
+import { findSinkKey, type SourceStage } from "./source_stages.ts";
 import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
 export interface SourceListener {
@@ -148,6 +148,8 @@ export class RunningSource {
       status,
       featureVersion: () => options.plane.localState.featureVersion,
       hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
+      sinkKey: () =>
+        findSinkKey(options.plane.localState.pipelines.get(pipelineId)?.spec.stages ?? []),
       positions: () => this.#findPositions(),
       sequenceOf: (partition: number) => this.#findPosition(partition)?.sequence,
       forgottenUpToMs: () => options.plane.localState.retention.forgotten.get(sourceId)?.goneAt,

@@ -11,15 +11,10 @@ export const DATABASES: Layers = {
         purpose: "The SQL sink: records as rows, columns as they are needed",
         folders: ["mirror", "formats/files", "steps/capabilities", "steps/options", "steps/plan"],
       },
-      polling: {
-        purpose: "Reading a table in the order of a cursor",
-        folders: ["whole", "steps/options"],
+      tables: {
+        purpose: "The reader of tables: whole, by a list of loads, or by polling",
+        folders: ["changes", "steps/capabilities", "steps/options"],
       },
-      nightly: {
-        purpose: "Which rows `copy --data-dir` has yet to copy, from one snapshot",
-        folders: ["changes", "polling", "whole"],
-      },
-      whole: { purpose: "Reading tables or a query once, for a job", folders: ["changes"] },
       changes: {
         purpose: "What the sources of changes share: records, first reads, rereads",
         folders: ["mirror", "steps/capabilities", "steps/options"],

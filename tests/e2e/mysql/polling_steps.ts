@@ -7,6 +7,7 @@ import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 import { until } from "../../support/until.ts";
 import { createHardRow, hardValues } from "./values.ts";
+import { testChangedTables } from "../polled_changes.ts";
 
 export async function testPolling(t: Deno.TestContext, server: TestMysql): Promise<void> {
   await server.run("create database polling");
@@ -24,6 +25,8 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
     });
   const read = (options: object, from?: ResumePoint) =>
     readAll(MYSQL_SOURCE, { url, follow: false, ...options }, context, from);
+
+  await testChangedTables(t, MYSQL_SOURCE, url, run);
 
   await t.step("values arrive as they are", async () => {
     const payloadOf = await createHardRow(run, "hard", hardValues(server.flavor));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
-import { readInJob } from "../../../lib/databases/whole/fixtures_test.ts";
+import { readInJob } from "../../../lib/databases/tables/fixtures_test.ts";
 import { readAll, testContext } from "../../../lib/steps/fixtures_test.ts";
 import { writeInJob } from "../../support/job_writes.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";

@@ -31,6 +31,7 @@ export function adviceFor(steps: CopySteps): Advice {
       cursor: "--cursor",
       exclude: "--exclude",
       overlap: "--overlap",
+      query: "--query",
       into: "--into",
     },
     startAgain: "add --from-start",

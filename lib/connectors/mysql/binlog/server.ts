@@ -173,12 +173,12 @@ async function readSnapshotEnd(
   };
 }
 
-export async function takeSnapshot({ execute }: Client): Promise<void> {
+export async function takeSnapshot({ execute }: Client, mayWrite = false): Promise<void> {
   // The connection is idle or blocked for as long as the sink takes no rows.
   await execute(`set wait_timeout = ${PATIENCE_S}, net_write_timeout = ${PATIENCE_S}
     /*M!100300 , idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0 */`);
   await execute("set transaction isolation level repeatable read");
-  await execute("start transaction read only, with consistent snapshot");
+  await execute(`start transaction ${mayWrite ? "" : "read only, "}with consistent snapshot`);
 }
 
 /**

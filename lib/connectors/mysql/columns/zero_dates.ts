@@ -1,6 +1,6 @@
 /** The option `zeroDates`: a date whose year, month or day is 0 can be read as null. */
 import * as z from "zod";
-import { JOB_ONLY } from "../../../databases/whole/options.ts";
+import { JOB_ONLY } from "../../../databases/tables/options.ts";
 import type { NamedColumn } from "./result_columns.ts";
 
 export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {

@@ -1,5 +1,5 @@
 import { sleep } from "../../../base/wait.ts";
-import { type Transaction, waitUntilEnded } from "../../../databases/polling/open_transactions.ts";
+import { type Transaction, waitUntilEnded } from "../../../databases/tables/open_transactions.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import type { Client } from "./database.ts";
 import { DENIED, errorNumber } from "./errors.ts";
@@ -16,16 +16,22 @@ const WRITERS = `
   from information_schema.innodb_trx
   where trx_lock_structs > 0 or trx_rows_modified > 0 or trx_mysql_thread_id = connection_id()`;
 
-export async function waitForTransactions(client: Client, context: StepContext): Promise<void> {
+export async function waitForTransactions(
+  client: Client,
+  context: StepContext,
+  limitMs: number,
+): Promise<string | undefined> {
   const { status } = context;
   try {
-    await waitUntilEnded(
+    const reason = await waitUntilEnded(
       { product: "MySQL", step: "mysql" },
       [() => listWriters(client, context)],
       context,
       client.wait.signal,
+      limitMs,
     );
     status.report({ kind: "warning", key: "process", text: undefined });
+    return reason;
   } catch (error) {
     if (!DENIED.includes(errorNumber(error))) throw error;
     status.report({
@@ -36,6 +42,7 @@ export async function waitForTransactions(client: Client, context: StepContext):
         "the user may not see open transactions, so rows that are committed out of order are not read; " +
         `run \`grant process on *.* to ${client.server.account}\``,
     });
+    return undefined;
   }
 }
 

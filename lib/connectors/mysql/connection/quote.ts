@@ -1,7 +1,7 @@
 /** Names and strings in statements, whatever `sql_mode` is. */
 import { Buffer } from "node:buffer";
 import { DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
-import { parseStatement, type Statement } from "../../../databases/whole/statement.ts";
+import { parseStatement, type Statement } from "../../../databases/tables/statement.ts";
 import type { Server } from "./link.ts";
 
 export function quoteName(name: string): string {

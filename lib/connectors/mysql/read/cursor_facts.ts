@@ -1,7 +1,7 @@
 /** What the catalog says about the cursor of a table or query. */
 import { crc32 } from "node:zlib";
 import type { TableName } from "../../../databases/changes/selection.ts";
-import type { Facts, Relation } from "../../../databases/polling/polled.ts";
+import type { Facts, Order } from "../../../databases/tables/snapshot.ts";
 import { PermanentError, type StepStatus } from "../../../steps/step.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
@@ -10,7 +10,7 @@ import type { Server } from "../connection/link.ts";
 import { parseQuery, quoteText } from "../connection/quote.ts";
 import { losesRepeatedHours, warnOfRepeatedHours } from "./repeated_hours.ts";
 
-export const CLOCKS: Readonly<Record<string, Relation["clock"]>> = {
+export const CLOCKS: Readonly<Record<string, Order["clock"]>> = {
   timestamp: "instant",
   datetime: "local",
   date: "date",
@@ -42,7 +42,6 @@ export function factsOfTable(
     ...PLAIN,
     isStandby: isReadOnly,
     name: `${schema}.${name}`,
-    table: [schema, name],
     oid: name,
     files: [file, file],
     sequence: counter ? { name: counter.column, cache: 1, rises: true } : null,

@@ -5,7 +5,7 @@ import type { Client } from "../connection/database.ts";
 import { errorNumber } from "../connection/errors.ts";
 import { avoidRepeatedHours, type Result } from "./repeated_hours.ts";
 import type { StepStatus } from "../../../steps/step.ts";
-import type { Statement } from "../../../databases/whole/statement.ts";
+import type { Statement } from "../../../databases/tables/statement.ts";
 
 export type UtcQuery = {
   readonly select: string;

@@ -20,7 +20,7 @@ import {
   withSink,
 } from "../../../steps/fixtures_test.ts";
 import { openSource } from "../../../engine/catalog/open_step.ts";
-import { readInJob } from "../../../databases/whole/fixtures_test.ts";
+import { readInJob } from "../../../databases/tables/fixtures_test.ts";
 import { POSTGRES_CHANGES } from "../changes_source.ts";
 import { POSTGRES_SINK } from "../sink.ts";
 import { POSTGRES_SOURCE } from "../source.ts";

@@ -1,4 +1,4 @@
-import { type Transaction, waitUntilEnded } from "../../../databases/polling/open_transactions.ts";
+import { type Transaction, waitUntilEnded } from "../../../databases/tables/open_transactions.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import type { Query } from "./database.ts";
 
@@ -23,8 +23,15 @@ export function waitForTransactions(
   query: Query,
   context: StepContext,
   signal: AbortSignal,
-): Promise<void> {
+  limitMs: number,
+): Promise<string | undefined> {
   // In this order: a running transaction can end by being prepared.
   const lists = [RUNNING, PREPARED].map((statement) => () => query<Transaction>(statement));
-  return waitUntilEnded({ product: "PostgreSQL", step: "postgres" }, lists, context, signal);
+  return waitUntilEnded(
+    { product: "PostgreSQL", step: "postgres" },
+    lists,
+    context,
+    signal,
+    limitMs,
+  );
 }

@@ -16,8 +16,8 @@ import { Database, describe, type Query } from "../connection/database.ts";
 import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { readFields } from "../read/fields.ts";
 import { warnOfPolicies } from "../read/policies.ts";
-import { readFrom } from "../read/relation.ts";
-import { needsServerZone } from "../read/zone_of_rows.ts";
+import { findComputed, readFrom } from "../read/relation.ts";
+import { needsServerZone } from "../connection/server_zone.ts";
 import {
   type FoundRow,
   type KeyColumn,
@@ -132,6 +132,7 @@ export class PostgresRowFinder implements RowFinder {
   }
 
   async #describe(query: Query): Promise<Relation> {
+    const computed = await findComputed(query, this.options);
     const from = await readFrom(query, this.options);
     const described = await describe(query, `select r.* from ${from}`);
     await warnOfPolicies(query, this.options.table ?? "the query", from, this.context.status);
@@ -144,7 +145,8 @@ export class PostgresRowFinder implements RowFinder {
       description: JSON.stringify(described),
       keyColumns: findColumns(this.columns, columns, this.options),
       type: rowTypeOf(fields),
-      isInServerZone: await needsServerZone(query, this.options, this.context.status),
+      isInServerZone: computed !== undefined &&
+        await needsServerZone(query, computed, this.options, this.context.status),
     };
   }
 

@@ -16,6 +16,8 @@ export type TypeFacts = {
   readonly delimiter: string;
   /** Of a composite type. */
   readonly fields: readonly TypedColumn[] | null;
+  /** Whether an extension makes its JSON, as PostGIS does. */
+  readonly hasJsonCast?: boolean;
 };
 
 export type TypedColumn = {
@@ -31,6 +33,8 @@ export type Types = ReadonlyMap<number, TypeFacts>;
 const TYPES = `
   select t.oid, typname as name, typbasetype as base, typtypmod as modifier, typdelim as delimiter,
     case when typlen = -1 then typelem else 0 end as items,
+    exists (select from pg_cast where castsource = t.oid and t.oid >= 16384
+      and casttarget = 'json'::regtype) as "hasJsonCast",
     (select json_agg(json_build_object('name', attname, 'type', atttypid::bigint, 'modifier', atttypmod)
        order by attnum)
      from pg_attribute where attrelid = typrelid and attnum > 0 and not attisdropped) as fields

@@ -1,22 +1,15 @@
 /** The table or query of a source, and what the catalog says about it. */
-import type { Cursor } from "../../../databases/polling/cursor.ts";
-import type { Facts, ReadOptions, Relation } from "../../../databases/polling/polled.ts";
+import type { Cursor } from "../../../databases/tables/cursor.ts";
+import type { Facts } from "../../../databases/tables/snapshot.ts";
 import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
-import { PermanentError } from "../../../steps/step.ts";
-import { lacksCursor } from "../../../databases/polling/options.ts";
+import type { TableOptions } from "../../../databases/tables/options.ts";
 import {
   numberRepeated,
   parseStatement,
   type Statement,
   type Syntax,
-} from "../../../databases/whole/statement.ts";
+} from "../../../databases/tables/statement.ts";
 import { describe, type Query, quoteText } from "../connection/database.ts";
-
-const CLOCKS = new Map<string | undefined, Relation["clock"]>([
-  ["timestamp with time zone", "instant"],
-  ["timestamp without time zone", "local"],
-  ["date", "date"],
-]);
 
 const SYNTAX: Syntax = {
   comment: String.raw`--[^\n\r]*|/\*`,
@@ -27,16 +20,14 @@ const SYNTAX: Syntax = {
 
 const PRIMARY_KEY = `
   select attname as name, position <= indnkeyatts as "isKey"
-  from (select to_regclass($1) as oid) named
-  left join pg_index on indrelid = named.oid and indisprimary
-  left join unnest(indkey) with ordinality keys (number, position) on true
-  left join pg_attribute on attrelid = named.oid and attnum = number
-  where named.oid is not null order by position`;
+  from pg_index cross join unnest(indkey) with ordinality keys (number, position)
+  join pg_attribute on attrelid = indrelid and attnum = number
+  where indrelid = $1 and indisprimary order by position`;
 
 const TABLE_FACTS = `
   select distinct on (position) concat_ws('.', current_database(), nspname, relname) as name, c.oid::text as oid,
     array[pg_relation_filenode(c.oid)::text, pg_relation_filenode(seqrelid)::text] as files,
-    json_build_array(nspname, relname) as table, pg_is_in_recovery() as "isStandby",
+    pg_is_in_recovery() as "isStandby",
     pg_get_expr(adbin, adrelid) ~ 'random|uuid_generate_v4|uuidv4' as "isRandom",
     relpages > 100 and not exists (
       select from pg_index where indrelid = c.oid and indkey[0] = attnum) as "lacksIndex",
@@ -58,55 +49,42 @@ const QUERY_FACTS = `
     null as oid, array[null, null] as files, pg_is_in_recovery() as "isStandby",
     false as "isRandom", false as "lacksIndex", null as sequence`;
 
-export async function readRelation(query: Query, options: ReadOptions): Promise<Relation> {
-  const { table, cursor } = options;
-  type KeyColumn = { readonly name: string | null; readonly isKey: boolean };
-  const key = table === undefined ? [] : await query<KeyColumn>(PRIMARY_KEY, [quoteTable(table)]);
-  if (table !== undefined && key.length === 0) throw noTable(table);
-  const names = (isKey: boolean) => key.flatMap((it) => it.isKey === isKey ? it.name ?? [] : []);
-  const [first, ...rest] = new Set([...cursor, ...names(true)]);
-  if (first === undefined) throw lacksCursor(table);
-  const from = await readFrom(query, options);
-  // `coalesce` turns a domain into its base type.
-  const [column] = await query<{ readonly type: string }>(
-    `select pg_typeof(coalesce((select ${
-      columnOf(first)
-    } from ${from} limit 0), null))::text as type`,
-  );
-  return {
-    from,
-    columns: [first, ...rest],
-    key: names(true),
-    included: names(false),
-    clock: CLOCKS.get(column?.type),
-  };
+export async function readPrimaryKey(
+  query: Query,
+  oid: number,
+): Promise<{ readonly key: string[]; readonly included: string[] }> {
+  const found = await query<{ readonly name: string; readonly isKey: boolean }>(PRIMARY_KEY, [
+    `${oid}`,
+  ]);
+  const names = (isKey: boolean): string[] =>
+    found.flatMap((it) => it.isKey === isKey ? it.name : []);
+  return { key: names(true), included: names(false) };
+}
+
+/** Returns the name of a query or view for messages; undefined for a table. */
+export async function findComputed(
+  query: Query,
+  { table }: Pick<TableOptions, "table">,
+): Promise<string | undefined> {
+  if (table === undefined) return "the query";
+  const isView = "select from pg_class where oid = to_regclass($1) and relkind = 'v'";
+  return (await query(isView, [quoteTable(table)])).length > 0 ? `view ${table}` : undefined;
 }
 
 export function parseQuery(query: string): Statement {
   return parseStatement(query, SYNTAX);
 }
 
-/** For `Relation.from`. It numbers the repeated names of a query. */
+/** Returns a `from` clause with the alias `r`. It numbers the repeated names of a query. */
 export async function readFrom(
   query: Query,
-  { table, query: text = "" }: Pick<ReadOptions, "table" | "query">,
+  { table, query: text = "" }: Pick<TableOptions, "table" | "query">,
 ): Promise<string> {
   if (table !== undefined) return `${quoteTable(table)} r`;
   const from = `(${parseQuery(text).text}) r`;
   const names = (await describe(query, `select r.* from ${from}`)).map(({ name }) => name);
   if (new Set(names).size === names.length) return from;
   return `${from} (${numberRepeated(names).map(quoteName).join()})`;
-}
-
-export async function readFacts(
-  query: Query,
-  { table, query: text = "" }: ReadOptions,
-  { columns }: Relation,
-): Promise<Facts> {
-  if (table === undefined) return await readFactsOfQuery(query, text);
-  const [facts] = await readFactsOfTables(query, [[quoteTable(table), columns[0]]]);
-  if (!facts?.oid) throw noTable(table);
-  return facts;
 }
 
 export async function readFactsOfQuery(query: Query, text: string): Promise<Facts> {
@@ -120,10 +98,6 @@ export function readFactsOfTables(
   columns: readonly (readonly [quotedTable: string, column: string])[],
 ): Promise<readonly Facts[]> {
   return query<Facts>(TABLE_FACTS, [JSON.stringify(columns)]);
-}
-
-function noTable(table: string | undefined): PermanentError {
-  return new PermanentError(`there is no table ${table}`);
 }
 
 /** A column of the table or query, whose alias is `r`. No output column can hide this name. */

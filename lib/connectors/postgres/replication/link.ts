@@ -17,6 +17,11 @@ import type { ServerOptions } from "../../../steps/login_options.ts";
 
 export type Wait = Partial<Pick<TimeLimit, "waitsFor" | "limitMs" | "slowMs">>;
 
+export type SnapshotSettings = {
+  readonly mayWrite?: boolean;
+  readonly own?: Readonly<Record<string, string | number>>;
+};
+
 const SETTINGS = {
   statement_timeout: 0,
   idle_in_transaction_session_timeout: 0,
@@ -35,6 +40,8 @@ const POOLER =
 
 /** A connection that streams the output of statements. */
 export class Link implements Disposable {
+  /** Starts another transaction like that of `openSnapshot`. */
+  beginSql = "";
   #inbox = new Inbox();
   #wake: () => void = NOTHING;
   /** The size of the inbox from which a message calls `#wake`. */
@@ -84,6 +91,7 @@ export class Link implements Disposable {
     server: ServerOptions,
     context: StepContext,
     signal: AbortSignal,
+    { mayWrite = false, own = {} }: SnapshotSettings = {},
   ): Promise<Link> {
     const parsed = parseUrl(server.url, context.env, server);
     const options = new Map([["application_name", READER_NAME], ...parsed.options]);
@@ -91,12 +99,13 @@ export class Link implements Disposable {
     const connection = await connect({ ...parsed, options }, context, signal);
     const link = cleanUp.use(new Link(connection, context, signal));
     // Queries of the catalog look costly, and compiling them takes far longer than running them.
-    const settings = [...setFormats(parsed, true), ...setKnown({ ...SETTINGS, jit: "off" }, true)];
-    await link.query(
-      `begin read only isolation level repeatable read; ${
-        noteServerZone(parsed)
-      }; select ${settings.join()}`,
-    );
+    const settings = [
+      ...setFormats(parsed, true),
+      ...setKnown({ ...SETTINGS, jit: "off", ...own }, true),
+    ];
+    link.beginSql = `begin ${mayWrite ? "" : "read only "}isolation level repeatable read; ` +
+      `${noteServerZone(parsed)}; select ${settings.join()}`;
+    await link.query(link.beginSql);
     cleanUp.move();
     return link;
   }

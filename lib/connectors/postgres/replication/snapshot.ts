@@ -19,8 +19,7 @@ import { POSTGRES_LIMITS } from "../limits.ts";
 const LONG_WAIT = { limitMs: POSTGRES_LIMITS.readMs };
 
 export class PostgresScanner implements Scanner<Table> {
-  /** `wait`: for the rows. */
-  constructor(private readonly link: Link, private readonly wait: Wait = LONG_WAIT) {}
+  constructor(private readonly link: Link) {}
 
   async begin(): Promise<IsVisible> {
     await this.link.query(
@@ -45,7 +44,7 @@ export class PostgresScanner implements Scanner<Table> {
     // An interrupted read can continue only if the next scan has the same order.
     if (table.key.length === 0) await this.link.query("set local synchronize_seqscans = off");
     try {
-      yield* copyRows(this.link, select, this.wait);
+      yield* copyRows(this.link, select, LONG_WAIT);
     } catch (error) {
       throw isEncodingError(error) ? encodingError(table, error) : error;
     }
@@ -88,7 +87,7 @@ export async function checkEncoding(link: Link, table: Table): Promise<void> {
   });
 }
 
-function encodingError({ sqlName }: Table, error: unknown): PermanentError {
+export function encodingError({ sqlName }: Table, error: unknown): PermanentError {
   return new PermanentError(
     `table ${sqlName} has text without a UTF-8 form (${
       messageOf(error)
@@ -96,11 +95,15 @@ function encodingError({ sqlName }: Table, error: unknown): PermanentError {
   );
 }
 
-async function lockTable(link: Link, table: Table): Promise<void> {
+export async function lockTable(
+  link: Link,
+  table: Table,
+  limitMs: number = LONG_WAIT.limitMs,
+): Promise<void> {
   const { oid, sqlName, revision } = table;
   await link.query(`select from ${fromOf(table)} limit 0`, {
     waitsFor: `a lock on table ${sqlName}; see pg_locks`,
-    ...LONG_WAIT,
+    limitMs,
   }).catch((error: unknown) => {
     throw sqlState(error) === "42P01" ? new CatalogChanged() : error;
   });

@@ -1,26 +1,36 @@
 /** The options that say what a source reads of a database. */
 import * as z from "zod";
 import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
-import { duration, keyNames } from "../../steps/options/schema.ts";
+import { duration, durationBetween, isMap, keyNames } from "../../steps/options/schema.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";
+import {
+  SERVER_SETTINGS_OPTION,
+  type ServerSettings,
+} from "../../steps/options/server_settings.ts";
+import { loginOptions, LOGINS_SINCE, type ServerOptions } from "../../steps/login_options.ts";
 
 export type TableCursor = {
   readonly table?: string | undefined;
   readonly columns: readonly string[];
 };
 
-export type WholeOptions = Selection & {
+export type TableOptions = Selection & {
   readonly cursor?: readonly string[] | undefined;
   readonly cursors?: readonly TableCursor[] | undefined;
   readonly key?: readonly string[] | undefined;
   readonly overlap?: number | undefined;
   readonly table?: string | undefined;
   readonly query?: string | undefined;
+  readonly excludeColumns?: readonly string[] | undefined;
+  readonly follow?: boolean;
+  readonly interval?: number;
 };
 
+export type SourceOptions = TableOptions & ServerSettings & ServerOptions;
+
 export const WHOLE_SINCE = 5;
-const CURSORS_SINCE = 8;
+export const CURSORS_SINCE = 8;
 export const JOB_ONLY = "only `once` without --data-dir";
 
 export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
@@ -82,4 +92,44 @@ export function checkInput(written: Written): Finding[] {
   const misplaced = ["exclude", "cursors", "key"].find((name) => written[name] !== undefined);
   if (written.tables !== undefined || misplaced === undefined) return [];
   return refuse(misplaced, "applies only to tables; remove it");
+}
+
+/** `own`: the options that only this database has. */
+export function pollingOptions(
+  url: z.ZodString,
+  tableDescription: string,
+  own: Readonly<Record<string, z.ZodType>> = {},
+): z.ZodType<SourceOptions> {
+  return z.strictObject({
+    url,
+    ...loginOptions(LOGINS_SINCE),
+    table: z.string().min(1).optional().meta({ description: tableDescription }),
+    query: QUERY_OPTION,
+    ...TABLES_OPTIONS,
+    cursor: z.array(z.string().min(1)).default([]).meta({
+      description:
+        "Columns by which new rows are found, such as `[updated_at]`; the primary key by default",
+    }),
+    serverSettings: SERVER_SETTINGS_OPTION,
+    follow: z.boolean().default(true).meta({
+      description: "Whether to wait for more rows when the end is reached",
+    }),
+    interval: durationBetween(100, 86_400_000).prefault("1s").meta({
+      description: "Polling interval",
+    }),
+    ...own,
+  }).refine(hasOneInput, { error: NEEDS_ONE_INPUT, when: isMap });
+}
+
+/** For `whyJobOnly`. */
+export function whyNotPolled(
+  { query, tables, cursor = [] }: Readonly<Record<string, unknown>>,
+): string | undefined {
+  if (tables !== undefined) {
+    return `${JOB_ONLY} can read \`tables\`; to follow them, use a source of changes, or one ` +
+      "pipeline with `table` for each";
+  }
+  if (query === undefined || !Array.isArray(cursor) || cursor.length > 0) return undefined;
+  return `${JOB_ONLY} can read a query without \`cursor\`; set it to columns that identify a row ` +
+    "and rise with every change";
 }

@@ -20,25 +20,40 @@ export type Origin = {
   readonly files: readonly [table: string | null, sequence: string | null];
 };
 
-export type Position = { readonly cursor: Cursor; readonly origin: Origin | undefined };
+/** What a node knows of the rows that it has read. See `TableLoad`. */
+export type Seen = {
+  /** The hashes of names and types, joined. */
+  readonly columns: string;
+  readonly ties?: number | undefined;
+  readonly recent?: readonly string[] | undefined;
+};
+
+export type Position = {
+  readonly cursor: Cursor;
+  readonly origin: Origin | undefined;
+  readonly seen?: Seen;
+};
 
 const ORIGIN_VERSION = 1;
 const ENCODER = new TextEncoder();
 
-/** Returns the encoder of positions. It returns undefined for a cursor above the limit. */
+/** Returns the encoder of positions. It leaves out what does not fit, and returns undefined for a cursor above the limit. */
 export function positionEncoder(
   columns: readonly string[],
   origin: Origin,
+  seen?: Seen,
 ): (cursor: Cursor) => Uint8Array | undefined {
   const names = columns.map((name) => JSON.stringify(name));
-  const first = `${names[0]}:${JSON.stringify({ v: ORIGIN_VERSION, ...origin })},`;
-  const encode = (text: string) => {
-    const position = ENCODER.encode(text);
-    return position.length <= STEP_LIMITS.positionBytes ? position : undefined;
-  };
+  const heads = [seen, seen && { ...seen, recent: undefined }, undefined]
+    .map((it) => `${names[0]}:${JSON.stringify({ v: ORIGIN_VERSION, ...origin, seen: it })},`)
+    .concat("");
   return (cursor) => {
     const fields = names.map((name, i) => `${name}:${JSON.stringify(cursor[i])}`).join(",");
-    return encode(`{${first}${fields}}`) ?? encode(`{${fields}}`);
+    for (const head of heads) {
+      const position = ENCODER.encode(`{${head}${fields}}`);
+      if (position.length <= STEP_LIMITS.positionBytes) return position;
+    }
+    return undefined;
   };
 }
 
@@ -61,15 +76,13 @@ export function decodePosition(
   }
   const stored = new Map(Object.entries<string | null>(JSON.parse(text)));
   const names = [...stored.keys()].filter((it) => columns.includes(it) || !included.includes(it));
-  // An object lists names that are numbers first.
-  const expected = Object.keys(Object.fromEntries(columns.map((name) => [name, ""])));
-  if (JSON.stringify(names) !== JSON.stringify(expected)) {
+  if (JSON.stringify(names) !== JSON.stringify(inObjectOrder(columns))) {
     throw new PermanentError(
       `the cursor columns have changed from ${names.join(", ")} to ${columns.join(", ")}; ` +
         `change them back, or ${readAgainRemedy(advice)}`,
     );
   }
-  const { v, name, oid, files } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
+  const { v, name, oid, files, seen } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
   // Earlier releases stored a null, which sorts last.
   const firstNull = columns.findIndex((column) => stored.get(column) === null);
   return {
@@ -77,7 +90,13 @@ export function decodePosition(
       stored.get(it) ?? ""
     ),
     origin: v === ORIGIN_VERSION ? { name, oid, files } : undefined,
+    ...typeof seen?.columns === "string" && { seen },
   };
+}
+
+/** An object lists names that are numbers first. */
+export function inObjectOrder(names: readonly string[]): string[] {
+  return Object.keys(Object.fromEntries(names.map((name) => [name, ""])));
 }
 
 /** How the table or query differs from the one in which a position was taken. */

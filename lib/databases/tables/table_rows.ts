@@ -1,12 +1,13 @@
 /** Pushes the rows of a table as parts of its load. */
+import { Buffer } from "node:buffer";
+import { NO_BYTES, STEP_LIMITS } from "../../base/mod.ts";
 import { hash } from "node:crypto";
-import type { SourceRecords } from "../../model/record/mod.ts";
+import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import type { AddPart, InputTable, LoadPart, Push } from "../../steps/step.ts";
-import { RecentPages } from "../changes/line_batch.ts";
-import type { Tuple } from "../changes/ports.ts";
-import type { Cursor } from "../polling/cursor.ts";
-import { metadataOf, toRecords } from "../whole/read_whole.ts";
+import { type LineOrigin, linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
+import type { ScannedRows, Tuple } from "../changes/ports.ts";
+import type { Cursor } from "./cursor.ts";
 import type { OrderedRows, PreparedTable, Scan, SnapshotTable } from "./snapshot.ts";
 
 type CursorAt = (index: number) => Cursor;
@@ -25,7 +26,7 @@ export class TableRows {
   readonly #recent = new RecentPages();
   #open: AsyncIterator<OrderedRows> | undefined;
 
-  constructor(private readonly table: SnapshotTable, private readonly prepared: PreparedTable) {
+  constructor(readonly table: SnapshotTable, private readonly prepared: PreparedTable) {
     this.input = {
       metadata: metadataOf(table),
       shape: prepared.format.shape,
@@ -52,8 +53,10 @@ export class TableRows {
     }
   }
 
+  /** With `lastNumber`, the records get the numbers after it and no cursors, and need no list of loads. */
   async *read(
     scan: Scan,
+    lastNumber?: () => bigint,
   ): AsyncGenerator<{ readonly records: SourceRecords; readonly cursorAt: CursorAt }> {
     const places = scan.order.map((column) => this.table.columns.indexOf(column));
     const origin = {
@@ -61,14 +64,13 @@ export class TableRows {
       metadata: this.input.metadata,
       recent: this.#recent,
       hasKeys: false,
-      base: 0n,
       positionAfter: (row: Tuple) =>
-        new TextEncoder().encode(JSON.stringify(places.map((i) => row[i]))),
+        lastNumber ? NO_BYTES : new TextEncoder().encode(JSON.stringify(places.map((i) => row[i]))),
     };
     const open = this.#open = this.prepared.read(scan)[Symbol.asyncIterator]();
     for (let next; !(next = await open.next()).done;) {
       const { rows, cursorAt: ownCursorAt } = next.value;
-      for (const records of toRecords(rows, origin)) {
+      for (const records of toRecords(rows, { ...origin, base: lastNumber?.() ?? 0n })) {
         const cursorAt: CursorAt = (index) => {
           const record = records.at(index);
           return ownCursorAt?.(Number(record?.sequence) - 1) ??
@@ -100,4 +102,35 @@ export function stampOf(payload: Uint8Array): string {
     0,
     16,
   );
+}
+
+/** Rows with a long value become lists, which are checked for the limit of a record. */
+function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceRecords> {
+  const { format, metadata } = origin;
+  const lines = linesOf(rows, format);
+  if (lines !== undefined) return yield toLineBatch(lines, origin);
+  let records: SourceRecord[] = [];
+  let sequence = origin.base;
+  let bytes = 0;
+  for (const row of rows) {
+    const payload = Buffer.from(format.payloadOf(row));
+    const shape = format.shapeOf(row);
+    records.push({
+      sequence: ++sequence,
+      position: origin.positionAfter(row),
+      payload,
+      shape,
+      metadata,
+    });
+    bytes += payload.length;
+    if (bytes < STEP_LIMITS.pushBytes && records.length < STEP_LIMITS.pushRecords) continue;
+    yield records;
+    records = [];
+    bytes = 0;
+  }
+  yield records;
+}
+
+export function metadataOf({ name }: SnapshotTable): ReadonlyMap<string, string> {
+  return new Map(name && [["schema", name.schema], ["table", name.name]]);
 }

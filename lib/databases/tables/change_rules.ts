@@ -1,7 +1,7 @@
 /** Decides which rows of a table with a cursor are read. The caller runs the queries. */
 import type { Millis } from "../../base/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
-import { compareOrigins, type Cursor, type Origin } from "../polling/cursor.ts";
+import { compareOrigins, type Cursor, type Origin } from "./cursor.ts";
 import type { Newest } from "./cursor_queries.ts";
 import { type SnapshotTable, subjectOf } from "./snapshot.ts";
 import { compareColumns, isCoarse, isTime, type Method, subtract } from "./table_rules.ts";
@@ -36,7 +36,7 @@ export type RowRange = {
   readonly hasDoubt: boolean;
 };
 
-type Question = { readonly kind: "ask"; readonly query: keyof Answers };
+export type Question = { readonly kind: "ask"; readonly query: keyof Answers };
 
 export type Decision =
   | { readonly kind: "unchanged" }
@@ -62,7 +62,7 @@ export function decideWithKey(
   const { newest } = answers;
   if (newest === undefined) return ask("newest");
   if (newest?.isReached === false && !hasClock) return readAll("it ends before its last position");
-  const hasDoubt = findDoubt(known, last, overlapMs, answers);
+  const hasDoubt = hasCoarseTies(known, last) || findDoubt(known, last, overlapMs, answers);
   if (typeof hasDoubt !== "boolean") return hasDoubt;
   const refilled = hasDoubt ? whyRefilled(known, last) : undefined;
   if (refilled !== undefined) return readAll(refilled);
@@ -84,6 +84,26 @@ export function decideWithoutKey(
   return { last, newest: isNew ? newest.cursor : undefined, hasDoubt: false };
 }
 
+/**
+ * Decides what a repeated read with a key reads again. It keeps its position if the last row is changed or deleted, and
+ * doubts a day only if its rows differ: otherwise each poll could read the whole table.
+ */
+export function decideInPoll(
+  known: KnownTable,
+  range: RowRange,
+  overlapMs: Millis,
+  answers: Partial<Answers>,
+): Decision | Question {
+  const { last } = range;
+  if (last === undefined) return { kind: "continue", range };
+  const changed = findChangedColumns(known);
+  if (changed.length > 0) return readAll(`it has ${describeChanged(changed)}`);
+  const hasDoubt = findDoubt(known, last, overlapMs, answers);
+  return typeof hasDoubt === "boolean"
+    ? { kind: "continue", range: { ...range, hasDoubt } }
+    : hasDoubt;
+}
+
 function ask(query: keyof Answers): Question {
   return { kind: "ask", query };
 }
@@ -102,9 +122,15 @@ function unlessUnchanged(
   return hasRowsBeyond ? decision : UNCHANGED;
 }
 
+/** An entry without hashes had many rows with its last value, unless it is from 0.6.0. */
+function hasCoarseTies({ earlier, method }: KnownTable, [value = ""]: Cursor): boolean {
+  const isShared = method.cursor.length > 1 && (earlier?.columns !== undefined || isTime(value));
+  return earlier?.recent === undefined && isShared && isCoarse(value);
+}
+
 /** Whether rows up to the position can be new or changed. */
 function findDoubt(
-  { earlier, method }: KnownTable,
+  { earlier }: KnownTable,
   [value = ""]: Cursor,
   overlapMs: Millis,
   { doubtful, lateCount }: Partial<Answers>,
@@ -114,9 +140,6 @@ function findDoubt(
     if (doubtful === undefined) return ask("doubtful");
     return doubtful === null || doubtful.some((it) => !recent.includes(it));
   }
-  // An entry without hashes had many rows with that value, unless it is from 0.6.0.
-  const isShared = method.cursor.length > 1 && (earlier?.columns !== undefined || isTime(value));
-  if (isShared && isCoarse(value)) return true;
   if (overlapMs > 0 && subtract(value, 0) !== undefined) return true;
   return lateCount === undefined ? ask("lateCount") : lateCount > 0;
 }

@@ -1,12 +1,10 @@
 /** Copies what is new in the tables of a database, from one snapshot. A table that fails does not stop the others. */
-import type { WholeOptions } from "../whole/options.ts";
-import { type Advice, adviceOf } from "../../steps/advice.ts";
+import type { Advice } from "../../steps/advice.ts";
 import type { ProblemCode, Warning } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
-  incrementOf,
   PermanentError,
   type Push,
   type TableIncrement,
@@ -14,20 +12,20 @@ import {
   type TableStart,
 } from "../../steps/step.ts";
 import { CatalogChanged, type Run } from "../changes/ports.ts";
-import { type Cursor, decodePosition } from "../polling/cursor.ts";
-import { tickOf } from "../polling/reader.ts";
+import { type Cursor, decodePosition } from "./cursor.ts";
 import { countRows, CursorQueries } from "./cursor_queries.ts";
 import {
-  type NightDatabase,
   type Snapshot,
   type SnapshotTable,
   subjectOf,
+  type TableDatabase,
   type TableRules,
 } from "./snapshot.ts";
-import { type Change, findChange, relationOf, type TableFacts } from "./table_change.ts";
+import { type Change, findChange, type TableFacts } from "./table_change.ts";
 import { TableRows } from "./table_rows.ts";
-import { chooseMethod, findColumns, hasName, keyOf, type Method } from "./table_rules.ts";
+import { chooseMethod, findColumns, hasName, keyOf, type Method, tickOf } from "./table_rules.ts";
 import { cursorTask, replayTask, type TableTask, wholeTask } from "./table_tasks.ts";
+import { alignEntry, toEntry } from "./stored_entry.ts";
 
 /** `change` is set for a table with a cursor that needs a job. */
 type Surveyed = {
@@ -44,81 +42,99 @@ type Prepared = Surveyed & {
 
 /** The id of the entry of a copy that reads one table or query. */
 const ONLY_ID = loadIdOf("table", "");
-const DAY_MS = 86_400_000;
+/** All tables wait so long for open transactions, so that short ones hold no position back. */
+const SHORT_WAIT_MS = 2_000;
+/** The locks of a survey are released after so many tables, since a server has a limited number. */
+const LOCKED_TABLES = 20;
 
 /** Runs a source that has a list of loads. After a lost connection, it is run again for the remaining tables. */
-export async function copyTables(
-  database: NightDatabase,
-  options: WholeOptions,
-  run: Run,
-): Promise<void> {
-  const { tables, cursor = [], cursors = [], key = [], overlap = 0 } = options;
-  const night = incrementOf(run.context) as TableIncrement;
-  const rules: TableRules = {
-    ...night.rules,
-    hasSeveralTables: tables !== undefined,
-    cursors: [...cursor.length > 0 ? [{ columns: cursor }] : [], ...cursors],
-    otherKey: key,
-    overlapMs: overlap,
-    timeoutMs: night.timeoutMs,
-    advice: adviceOf(run.context.mode),
-  };
-  if (overlap > 0 && !rules.updates) {
-    throw new PermanentError("overlap would write rows twice; give each sink a key, or remove it");
-  }
-  await new TablesCopy(database, night, rules, run).copy().catch((error: unknown) => {
-    throw run.signal.aborted ? error : database.toError(error);
-  });
-}
-
-class TablesCopy {
+export class TablesLoad {
+  #snapshot!: Snapshot;
+  #connection = new AsyncDisposableStack();
+  #attemptCount = 0;
   #loads: ReadonlyMap<string, TableLoad> = new Map();
   #targets: ReadonlyMap<string, "empty" | "changed"> = new Map();
-  /** The ids of the tables that have their result. */
+  /** The ids of the tables that have their result, and the names of skipped ones. */
   readonly #ended: Set<string>;
 
   constructor(
-    private readonly database: NightDatabase,
-    private readonly night: TableIncrement,
+    private readonly database: TableDatabase,
+    private readonly list: TableIncrement,
     private readonly rules: TableRules,
     private readonly run: Run,
   ) {
     this.#ended = run.context.keep("ended tables", () => new Set());
   }
 
-  /** A row with a lower cursor can be committed after a higher one. So positions come from an earlier snapshot than rows. */
-  async copy(): Promise<void> {
-    const { database, night, run: { context, signal } } = this;
-    const advice = adviceOf(this.run.context.mode);
-    const loads = await night.open((earlier) => convert(earlier, advice));
+  async load(): Promise<void> {
+    const { list, rules: { advice, overlapMs, updates } } = this;
+    if (overlapMs > 0 && !updates) {
+      throw new PermanentError(
+        `${advice.options.overlap} would write rows twice; give each sink a key, or remove it`,
+      );
+    }
+    const loads = await list.open((earlier) => convert(earlier, advice));
     this.#loads = new Map(loads.map((load) => [load.id, load]));
-    this.#targets = await night.findChangedTargets();
-    await using cleanUp = new AsyncDisposableStack();
-    const first = await database.open(this.rules, cleanUp);
-    const surveyed = await this.#survey(first);
-    const moving = surveyed.flatMap(({ change }) =>
+    this.#targets = await list.findChangedTargets();
+    await this.#loadAll().finally(() => this.#connection.disposeAsync());
+  }
+
+  /** A row with a lower cursor can be committed after a higher one. So positions come from an earlier snapshot than rows. */
+  async #loadAll(): Promise<void> {
+    const { rules, run: { context: { mode, clock, timers }, signal } } = this;
+    const first = await this.#open();
+    const moving = first.flatMap(({ change }) =>
       change?.newest ? { ...change, newest: change.newest } : []
     );
     const safe = new Map(moving.map((it) => [signatureOf(it), it.newest]));
-    if (moving.length === 0 || context.mode.job?.isDryRun) {
-      return await this.#load(first, surveyed, safe);
+    if (moving.length === 0 || mode.job?.isDryRun) return await this.#load(first, safe);
+    const version = await this.#snapshot.readVersion?.();
+    await this.#snapshot.end();
+    const ticks = moving.map((it) => tickOf(it.known.queries.order, it.newest, clock.wall()));
+    await sleep(timers, Math.max(...ticks), signal);
+    const hasTies = moving.some(({ newest }) => newest.length > 1);
+    // A single table waits until the job's own timeout.
+    const limitMs = rules.hasSeveralTables || !first.every(needsWait) ? SHORT_WAIT_MS : Infinity;
+    const reason = await this.#snapshot.waitForTransactions(limitMs, hasTies);
+    const second = await this.#renew(version) ? first : await this.#open();
+    if (reason === undefined) return await this.#load(second, safe);
+    const others = second.filter((it) => !needsWait(it));
+    if (others.some(({ change }) => change?.newest)) {
+      const text =
+        "a transaction is still open in the source, so the next run reads the new rows again";
+      this.run.context.status.report({ kind: "note", text });
     }
-    await cleanUp.disposeAsync();
-    await sleep(
-      context.timers,
-      Math.max(...moving.map((it) => tickFor(it, context.clock.wall()))),
-      signal,
-    );
-    await database.waitForTransactions(moving.some(({ newest }) => newest.length > 1));
-    await using later = new AsyncDisposableStack();
-    const second = await database.open(this.rules, later);
-    await this.#load(second, await this.#survey(second), safe);
+    await this.#load(others, new Map());
+    if (others.length === second.length) return;
+    // A table that has failed can leave its rows in the connection.
+    await this.#connect();
+    await this.#snapshot.end();
+    const text = await this.#snapshot.waitForTransactions(rules.timeoutMs, hasTies);
+    if (text === undefined) return await this.#load(await this.#open(), safe);
+    for (const { table } of second.filter(needsWait)) {
+      this.#fail(table, [{ code: "job_failed", text }]);
+    }
   }
 
-  async #survey(snapshot: Snapshot): Promise<Surveyed[]> {
-    const { night, run: { context } } = this;
+  async #connect(): Promise<Snapshot> {
+    await this.#connection.disposeAsync();
+    this.#connection = new AsyncDisposableStack();
+    return this.#snapshot = await this.database.open(this.rules, this.#connection);
+  }
+
+  /** Returns whether a new snapshot equals the one with this version, so that its survey holds. */
+  async #renew(version: string | undefined): Promise<boolean> {
+    if (version === undefined) return false;
+    await this.#snapshot.begin();
+    return await this.#snapshot.readVersion?.() === version;
+  }
+
+  /** Takes a snapshot, and surveys the tables that have no result yet. */
+  async #open(): Promise<Surveyed[]> {
+    const { list, rules, run: { context: { status } } } = this;
+    const snapshot = await this.#connect();
     const chosen = this.#chooseMethods(snapshot);
-    if (night.replay !== undefined) return chosen.map(withoutReplace);
+    if (list.replay !== undefined) return chosen.map(withoutReplace);
     const ordered = chosen.flatMap(({ table, method }) =>
       method.kind === "cursor" ? { table, method } : []
     );
@@ -127,20 +143,15 @@ class TablesCopy {
     );
     const changes = new Map<SnapshotTable, Pick<Surveyed, "change">>();
     for (const [i, { table, method }] of ordered.entries()) {
-      const earlier = this.#loads.get(this.#idOf(table));
+      const stored = this.#loads.get(this.#idOf(table));
+      const earlier = stored && alignEntry(stored, method.cursor, table.included);
       const { target = "", columns } = earlier ?? {};
       const targetColumns = target && columns === undefined
-        ? await night.readTargetColumns(target)
+        ? await list.readTargetColumns(target)
         : undefined;
       await this.#attempt(snapshot, table, async () => {
         const order = await table.orderBy(method.cursor);
-        const queries = new CursorQueries(
-          snapshot,
-          table,
-          method.cursor,
-          order,
-          this.rules.overlapMs,
-        );
+        const queries = new CursorQueries(snapshot, table, method.cursor, order, rules);
         const known = {
           table,
           method,
@@ -149,8 +160,10 @@ class TablesCopy {
           earlier,
           target: this.#targets.get(this.#idOf(table)),
           targetColumns,
+          rules,
+          status,
         };
-        const change = await findChange(known, this.rules, context);
+        const change = await findChange(known);
         if (change !== undefined) changes.set(table, { change: { ...change, known } });
       });
     }
@@ -186,12 +199,14 @@ class TablesCopy {
 
   /** After a typo in `--cursor`, all tables would be replaced. Throws PermanentError. */
   #checkSelection({ tables, skipped }: Pick<Snapshot, "tables" | "skipped">): void {
-    const { night, run: { context: { status } } } = this;
+    const { list, run: { context: { status } } } = this;
     const warn = (code: ProblemCode, text: string): void =>
       void status.report({ kind: "warning", code, key: text, text });
     for (const { sqlName: name, problem } of skipped) {
-      night.addError(problem);
-      night.addResult({ name, action: "failed" });
+      if (this.#ended.has(name)) continue;
+      this.#ended.add(name);
+      list.addError(problem);
+      list.addResult({ name, action: "failed" });
     }
     if (skipped.length > 0) return;
     for (const { table: name, columns } of this.rules.cursors) {
@@ -213,17 +228,15 @@ class TablesCopy {
     }
   }
 
-  async #load(
-    snapshot: Snapshot,
-    surveyed: readonly Surveyed[],
-    safe: ReadonlyMap<string, Cursor>,
-  ): Promise<void> {
-    const { night, run: { context } } = this;
+  async #load(surveyed: readonly Surveyed[], safe: ReadonlyMap<string, Cursor>): Promise<void> {
+    const { list, run: { context } } = this;
+    const snapshot = this.#snapshot;
     const prepared: Prepared[] = [];
     for (const it of surveyed) {
       const { table, method, change } = it;
-      if (method.kind === "cursor" && change === undefined && night.replay === undefined) {
-        night.addResult({ name: this.#nameOf(table), action: "unchanged", rows: 0, dead: 0 });
+      if (method.kind === "cursor" && change === undefined && list.replay === undefined) {
+        this.#ended.add(this.#idOf(table));
+        list.addResult({ name: this.#nameOf(table), action: "unchanged", rows: 0, dead: 0 });
         continue;
       }
       await this.#attempt(snapshot, table, async () => {
@@ -241,9 +254,10 @@ class TablesCopy {
         });
       });
     }
+    await snapshot.reset();
     snapshot.release?.();
     while (prepared.length > 0) {
-      const outcomes = await night.startTables(prepared.map((it) => this.#startOf(it)));
+      const outcomes = await list.startTables(prepared.map((it) => this.#startOf(it)));
       const started = prepared.splice(0, outcomes.length);
       let readCount = 0;
       try {
@@ -253,7 +267,7 @@ class TablesCopy {
         }
       } finally {
         this.run.signal.throwIfAborted();
-        await night.endTables();
+        await list.endTables();
         for (const [i, it] of started.slice(0, readCount).entries()) {
           const canUpdate = this.rules.updates && it.table.key.length > 0;
           if (outcomes[i]?.isReferred && canUpdate) prepared.unshift(asUpdate(it));
@@ -276,7 +290,7 @@ class TablesCopy {
       ...this.#loads.get(id),
       name: this.#nameOf(table),
     };
-    if (this.night.replay !== undefined) return replayTask(table, method, entry, this.night.replay);
+    if (this.list.replay !== undefined) return replayTask(table, method, entry, this.list.replay);
     if (method.kind !== "cursor") return wholeTask(table, method, entry);
     return change && await cursorTask(change.known, change, safe, entry);
   }
@@ -294,7 +308,7 @@ class TablesCopy {
     { errors }: TableOutcome,
     isLast: boolean,
   ): Promise<void> {
-    const { night: { addPart }, run } = this;
+    const { list: { addPart }, run } = this;
     if (errors.length > 0 || run.context.mode.job?.isDryRun) return;
     const push: Push = async (records) => {
       await run.push(records);
@@ -302,6 +316,7 @@ class TablesCopy {
     };
     try {
       await table.enter?.();
+      await table.lock?.();
       await task.push(rows, { id: task.load.id, push, addPart });
     } catch (error) {
       run.signal.throwIfAborted();
@@ -325,7 +340,7 @@ class TablesCopy {
     }
     if (errors.length > 0) return this.#fail(table, errors, { rows, dead });
     this.#ended.add(id);
-    this.night.addResult({ name, action, rows: count ?? rows, dead });
+    this.list.addResult({ name, action, rows: count ?? rows, dead });
   }
 
   /** An error is that of the table if the snapshot survives it. */
@@ -342,13 +357,13 @@ class TablesCopy {
       await snapshot.reset().catch(() => Promise.reject(error));
       return this.#fail(table, [this.#describe(error)]);
     }
-    await snapshot.reset();
+    if (table.enter || ++this.#attemptCount % LOCKED_TABLES === 0) await snapshot.reset();
   }
 
   #fail(table: SnapshotTable, errors: readonly Warning[], counts = { rows: 0, dead: 0 }): void {
     this.#ended.add(this.#idOf(table));
-    for (const { code, text } of errors) this.night.addError(`${subjectOf(table)}: ${text}`, code);
-    this.night.addResult({ name: this.#nameOf(table), action: "failed", ...counts });
+    for (const { code, text } of errors) this.list.addError(`${subjectOf(table)}: ${text}`, code);
+    this.list.addResult({ name: this.#nameOf(table), action: "failed", ...counts });
   }
 
   #describe(error: unknown): Warning {
@@ -396,28 +411,15 @@ function signatureOf(
   return JSON.stringify([name, oid, files, method.cursor, last]);
 }
 
-/** No row still gets a time of the day before yesterday from the clock. */
-function tickFor(
-  { known, newest }: { readonly known: TableFacts; readonly newest: Cursor },
-  nowMs: number,
-): number {
-  const dayMs = Date.parse(/\d{4}-\d\d-\d\d/.exec(newest[0] ?? "")?.[0] ?? "");
-  return nowMs - dayMs > 2 * DAY_MS ? 0 : tickOf(relationOf(known), newest);
+/** Without a key, only the rows before a safe position can be copied. */
+function needsWait({ method, change }: Surveyed): boolean {
+  return method.key.length === 0 && change?.newest !== undefined;
 }
 
-/** 0.6.0 has the position of one table or query. */
+/** A directory without a list has the position of one table or query. */
 function convert({ points }: EarlierProgress, advice: Advice): TableLoad[] {
   const stored = points.get(0)?.position;
   if (!stored?.length) return [];
   const columns = Object.keys(JSON.parse(new TextDecoder().decode(stored)));
-  const { cursor: position, origin } = decodePosition(stored, columns, [], advice);
-  return [{
-    kind: "table",
-    id: ONLY_ID,
-    name: origin?.name ?? "",
-    rows: 0,
-    cursor: columns,
-    position,
-    origin,
-  }];
+  return [{ ...toEntry(decodePosition(stored, columns, [], advice), columns), id: ONLY_ID }];
 }

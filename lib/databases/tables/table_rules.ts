@@ -3,7 +3,10 @@ import type { Millis } from "../../base/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { PermanentError } from "../../steps/step.ts";
-import type { SnapshotColumn, SnapshotTable, TableRules } from "./snapshot.ts";
+import type { Order, SnapshotColumn, SnapshotTable, TableRules } from "./snapshot.ts";
+import type { Cursor } from "./cursor.ts";
+import { JOB_ONLY } from "./options.ts";
+import type { Advice } from "../../steps/advice.ts";
 
 type Table = Pick<SnapshotTable, "name" | "columns" | "key">;
 
@@ -23,6 +26,7 @@ export type Method =
     readonly reason: string;
   };
 
+const DAY_MS = 86_400_000;
 const TIME = /^('?)(\d{4}-\d\d-\d\d)(?:([ T])(\d\d:\d\d(?::\d\d)?))?/;
 /** Seconds since 1970, or their thousandths, millionths or billionths. */
 const EPOCH = /^[12]\d{9}((?:\d{3}){0,3})(\.\d+)?$/;
@@ -59,7 +63,7 @@ export function chooseMethod(
     const cursor = [...new Set([...given, ...findColumns(table, own) ?? []])];
     if (cursor.length > 0) return { kind: "cursor", key, given, cursor };
     throw new PermanentError(
-      `there is no primary key; set ${options.cursor}, or run without --data-dir`,
+      `table ${table.name?.name} has no primary key; name its cursor columns, since ${JOB_ONLY} needs none`,
     );
   }
   if (!hasSeveralTables) {
@@ -97,9 +101,17 @@ function chooseCursor(
     return cursors.filter((it) => it.table === undefined)
       .map(({ columns }) => findColumns(table, columns)).find((it) => it !== undefined);
   }
-  const names = named.flatMap(({ columns }) => columns);
+  return requireColumns(table, named.flatMap(({ columns }) => columns), advice);
+}
+
+/** Returns the columns of a cursor. Throws PermanentError. */
+export function requireColumns(
+  table: Table,
+  names: readonly string[],
+  advice: Advice,
+): SnapshotColumn[] {
   const missing = names.find((name) => findColumns(table, [name]) === undefined);
-  if (missing === undefined) return findColumns(table, names);
+  if (missing === undefined) return findColumns(table, names) ?? [];
   throw new PermanentError(`there is no column "${missing}"; correct ${advice.options.cursor}`);
 }
 
@@ -136,4 +148,17 @@ export function subtract(value: string, durationMs: Millis): string | undefined 
   const earlier = new Date(Math.max(timeMs, Date.parse("0001-01-01"))).toISOString();
   const clock = earlier.slice(11, 11 + time.length);
   return `${quote}${earlier.slice(0, 10)}${separator}${clock}${value.slice(found.length)}`;
+}
+
+/**
+ * How long other rows can still get the time in `cursor`. Its digits tell, since writers also round
+ * times themselves. Ten digits are taken for seconds since 1970.
+ */
+export function tickOf({ clock }: Order, [first = "", ...rest]: Cursor, nowMs: Millis): Millis {
+  // No row still gets a time of the day before yesterday from the clock.
+  if (nowMs - Date.parse(TIME.exec(first)?.[2] ?? "") > 2 * DAY_MS) return 0;
+  if (clock === undefined) return rest.length > 0 && /^[12]\d{9}$/.test(first) ? 1_000 : 0;
+  if (clock === "date") return 0;
+  const digits = /\.(\d+)/.exec(first)?.[1]?.length ?? 0;
+  return digits > 3 ? 0 : 10 ** (3 - digits);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { TableLoad } from "../../steps/loads.ts";
-import type { Origin } from "../polling/cursor.ts";
+import type { Origin } from "./cursor.ts";
 import {
   type Answers,
   type CursorTraits,

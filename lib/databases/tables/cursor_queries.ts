@@ -1,9 +1,7 @@
 /** The conditions and queries on the cursor of one table. */
 import { hash } from "node:crypto";
-import type { Millis } from "../../base/mod.ts";
-import type { Cursor } from "../polling/cursor.ts";
-import type { Inspection } from "../polling/polled.ts";
-import type { Order, Snapshot, SnapshotColumn, SnapshotTable } from "./snapshot.ts";
+import type { Cursor } from "./cursor.ts";
+import type { Order, Snapshot, SnapshotColumn, SnapshotTable, TableRules } from "./snapshot.ts";
 import { subtract } from "./table_rules.ts";
 
 export type Newest = {
@@ -12,8 +10,18 @@ export type Newest = {
   readonly isReached: boolean;
 };
 
+export type Inspection = {
+  readonly nullCount: number;
+  /** Rows have times in the future. */
+  readonly isHeld: boolean;
+  /** The position is in the future. */
+  readonly isAhead: boolean;
+};
+
 /** Up to this many rows around a position are known by their hashes. */
 const RECENT_ROWS = 200;
+/** A repeated read counts ties too often to count more. */
+const POLLED_TIES = 100_000;
 
 export class CursorQueries {
   /** SQL for whether a row has null in the cursor. */
@@ -25,7 +33,7 @@ export class CursorQueries {
     private readonly table: SnapshotTable,
     private readonly columns: readonly SnapshotColumn[],
     readonly order: Order,
-    private readonly overlapMs: Millis,
+    private readonly rules: TableRules,
   ) {
     const nullable = columns.filter(({ isNullable }) => isNullable);
     this.hasNull = `(${nullable.map(({ sql }) => `${sql} is null`).join(" or ") || "false"})`;
@@ -38,8 +46,14 @@ export class CursorQueries {
 
   /** Returns SQL for the rows from the last value on, or from `--overlap` before it. */
   sinceDoubt([value = ""]: Cursor): string {
-    const start = this.overlapMs > 0 ? subtract(value, this.overlapMs) : undefined;
+    const start = this.rules.overlapMs > 0 ? subtract(value, this.rules.overlapMs) : undefined;
     return this.order.compare(">=", [start ?? value]);
+  }
+
+  /** Returns SQL for the rows after `last`, or from those in doubt, up to `end`. */
+  between(last: Cursor | undefined, hasDoubt: boolean, end: Cursor): string {
+    const start = hasDoubt && last !== undefined ? this.sinceDoubt(last) : this.after(last);
+    return `${this.hasCursor} and ${start} and ${this.order.compare("<=", end)}`;
   }
 
   /** Returns SQL for the rows that a position does not cover. */
@@ -60,10 +74,9 @@ export class CursorQueries {
     );
     // A query can be much faster with a lower bound.
     const bound = this.after(name === undefined ? last : undefined);
+    const isHeld = future === "possibly" || this.rules.follows ? order.isFuture(future) : "false";
     const [row] = await this.snapshot.select(
-      `select ${list} from ${from} where ${this.hasCursor} and not (${
-        order.isFuture(future)
-      }) and ${bound}
+      `select ${list} from ${from} where ${this.hasCursor} and not (${isHeld}) and ${bound}
        order by ${columns.map(({ sql }) => `${sql} desc`)} limit 1`,
     );
     if (row === undefined) return undefined;
@@ -76,17 +89,37 @@ export class CursorQueries {
     return this.#readHashes(`${this.sinceDoubt(position)} or ${this.hasNull}`);
   }
 
-  readDoubtful(position: Cursor): Promise<string[] | undefined> {
-    return this.#readHashes(
-      `${this.sinceDoubt(position)} and ${this.order.compare("<=", position)}`,
+  /** Many rows get one checksum in a repeated read, which would otherwise deliver its overlap at every poll. */
+  async readDoubtful(position: Cursor): Promise<string[] | undefined> {
+    const { table: { from, checksumSql }, rules: { repeats, overlapMs } } = this;
+    const where = `${this.sinceDoubt(position)} and ${this.order.compare("<=", position)}`;
+    const hashes = await this.#readHashes(where);
+    if (hashes !== undefined || !repeats || overlapMs === 0) return hashes;
+    return (await this.snapshot.select(`select ${checksumSql} from ${from} where ${where}`)).map(
+      String,
     );
+  }
+
+  /** Returns a cursor that several of these rows have. */
+  async findRepeated(where: string): Promise<Cursor | undefined> {
+    const { columns, table: { from } } = this;
+    const [row] = await this.snapshot.select(
+      `select ${
+        columns.map(({ textSql }, i) => `min(${textSql}) as v${i}`)
+      } from ${from} where ${where}
+       group by ${columns.map(({ sql }) => sql)} having count(*) > 1 limit 1`,
+    );
+    return row?.map(String);
   }
 
   /** Counts the rows up to a position that have its first value. */
   countTies(position: Cursor): Promise<number> {
     const { order, snapshot, table } = this;
     const since = order.compare(">=", position.slice(0, 1));
-    return countRows(snapshot, table, `${since} and ${order.compare("<=", position)}`);
+    const where = `${since} and ${order.compare("<=", position)}`;
+    if (!this.rules.repeats) return countRows(snapshot, table, where);
+    const from = `(select 1 from ${table.from} where ${where} limit ${POLLED_TIES}) ties`;
+    return countRows(snapshot, { from }, "true");
   }
 
   async exists(where: string): Promise<boolean> {
@@ -95,14 +128,18 @@ export class CursorQueries {
   }
 
   async inspect(last: Cursor | undefined): Promise<Inspection> {
-    const { order, snapshot, table } = this;
-    const hasClock = order.clock !== undefined;
-    return {
-      nullCount: await countRows(snapshot, table, this.hasNull),
-      isHeld: hasClock && await this.exists(order.isFuture("certainly")),
-      isAhead: hasClock && last !== undefined &&
-        await this.exists(`${order.isFuture("probably")} and ${order.compare("<=", last)}`),
-    };
+    const { order, snapshot, table: { from }, rules: { follows } } = this;
+    const isHeld = follows
+      ? `${order.isFuture("certainly")} and ${order.isFuture("probably")}`
+      : "false";
+    const isAhead = last?.[0] === undefined ? "false" : order.isFuture("probably", last[0]);
+    const [row = []] = await snapshot.select(
+      `select (select count(*) from ${from} where ${this.hasNull}) as v0,
+         case when exists (select 1 from ${from} where ${isHeld}) then 1 else 0 end as v1,
+         case when ${isAhead} then 1 else 0 end as v2`,
+    );
+    const [nullCount = 0, held, ahead] = row.map(Number);
+    return { nullCount, isHeld: held === 1, isAhead: ahead === 1 };
   }
 
   async #readHashes(where: string): Promise<string[] | undefined> {
@@ -117,7 +154,7 @@ export class CursorQueries {
 
 export async function countRows(
   snapshot: Snapshot,
-  { from }: SnapshotTable,
+  { from }: Pick<SnapshotTable, "from">,
   where: string,
 ): Promise<number> {
   const [[count] = []] = await snapshot.select(`select count(*) from ${from} where ${where}`);

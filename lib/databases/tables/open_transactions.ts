@@ -2,7 +2,7 @@
  * Transactions that can still add rows before those that are visible: a row with id 6 can be committed
  * before the one with id 5.
  */
-import { backoffPause, STEP_LIMITS } from "../../base/mod.ts";
+import { backoffPause, type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { StepContext } from "../../steps/step.ts";
 
@@ -13,21 +13,18 @@ export type Transaction = { readonly id: string; readonly name: string };
 
 type SystemNames = { readonly product: string; readonly step: string };
 
-/** Waits for the transactions that each of `lists` has at first. `system` is for messages. */
+/** Waits for the transactions that each of `lists` has at first. Returns the reason if some outlast the limit. */
 export async function waitUntilEnded(
   system: SystemNames,
   lists: readonly (() => Promise<readonly Transaction[]>)[],
   { clock, timers, logger, status, pipelineId, stageId }: StepContext,
   signal: AbortSignal,
-): Promise<void> {
+  limitMs: Millis,
+): Promise<string | undefined> {
   const startMs = clock.monotonic();
   let hasWarned = false;
-  const report = (open: readonly Transaction[]) => {
-    const waitedMs = clock.monotonic() - startMs;
+  const report = (reason: string, waitedMs: Millis): void => {
     if (waitedMs < STEP_LIMITS.slowCallMs) return;
-    const reason =
-      `new rows wait for open transactions in ${system.product}, which may add rows before ` +
-      `them; commit or end ${open.map(({ name }) => name).join(", ")}`;
     status.report({ kind: "wait", key: "transactions", text: reason });
     if (hasWarned || waitedMs < WARN_AFTER_MS) return;
     hasWarned = true;
@@ -40,12 +37,18 @@ export async function waitUntilEnded(
       let open = await list();
       for (let attempts = 1; open.length > 0; attempts++) {
         const ms = backoffPause({ initial: MIN_POLL_MS, max: MAX_POLL_MS }, attempts);
-        report(open);
-        await sleep(timers, ms, signal);
+        const reason =
+          `new rows wait for open transactions in ${system.product}, which may add rows before ` +
+          `them; commit or end ${open.map(({ name }) => name).join(", ")}`;
+        const waitedMs = clock.monotonic() - startMs;
+        if (waitedMs >= limitMs) return reason;
+        report(reason, waitedMs);
+        await sleep(timers, Math.min(ms, limitMs - waitedMs), signal);
         const ids = new Set((await list()).map(({ id }) => id));
         open = open.filter(({ id }) => ids.has(id));
       }
     }
+    return undefined;
   } finally {
     status.report({ kind: "wait", key: "transactions", text: undefined });
   }

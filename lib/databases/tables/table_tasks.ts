@@ -1,11 +1,11 @@
 /** What a run does with one table: its scans, and how they change its entry. */
 import type { StepRecord } from "../../model/record/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
-import type { LoadResult, TableIncrement } from "../../steps/step.ts";
-import type { Cursor } from "../polling/cursor.ts";
+import { type LoadResult, PermanentError, type TableIncrement } from "../../steps/step.ts";
+import type { Cursor, Origin } from "./cursor.ts";
 import { ReplayedKeys } from "./replayed_keys.ts";
 import { type Scan, type SnapshotTable, subjectOf } from "./snapshot.ts";
-import type { Change, TableFacts } from "./table_change.ts";
+import { type Change, refuseRepeated, type TableFacts } from "./table_change.ts";
 import type { Output, TableRows } from "./table_rows.ts";
 import { findColumns, type Method } from "./table_rules.ts";
 
@@ -25,21 +25,20 @@ export type TableTask = {
  * that all tables are those of one snapshot; the next run reads them again.
  */
 export async function cursorTask(
-  { table, method: { key, cursor }, queries, facts: { name, oid, files }, earlier }: TableFacts,
-  { last, hasDoubt, notes, check }: Change,
+  known: TableFacts,
+  { last, hasDoubt, notes, error }: Change,
   safe: Cursor | undefined,
   entry: TableLoad,
 ): Promise<TableTask> {
+  const { table, method: { key, cursor }, queries, earlier, rules } = known;
   const hasKey = key.length > 0;
   const isUnique = table.key.length > 0 ||
     (hasKey && findColumns(table, key)?.every((it) => cursor.includes(it)) === true);
   const end = safe ?? last;
-  const start = hasDoubt && last !== undefined ? queries.sinceDoubt(last) : queries.after(last);
-  const ordered = end &&
-    {
-      where: `${queries.hasCursor} and ${start} and ${queries.order.compare("<=", end)}`,
-      order: cursor,
-    };
+  const ordered = end && { where: queries.between(last, hasDoubt, end), order: cursor };
+  if (ordered && rules.form === "polled" && !hasKey && !isUnique) {
+    refuseRepeated(known, await queries.findRepeated(ordered.where));
+  }
   const rest = hasKey ? { where: queries.beyond(end), order: cursor } : undefined;
   const recent = hasKey && end !== undefined ? await queries.readRecent(end) : undefined;
   const ties = end !== undefined && recent === undefined
@@ -48,14 +47,7 @@ export async function cursorTask(
   return {
     action: last !== undefined ? "continued" : earlier?.rows ? "reread" : "new",
     notes,
-    load: {
-      ...entry,
-      columns: table.columns.map(({ name, type }) => [name, type]),
-      cursor: cursor.map(({ name }) => name),
-      position: last,
-      origin: { name, oid, files },
-      recent: last && entry.recent,
-    },
+    load: { ...entry, ...describeTable(known), position: last, recent: last && entry.recent },
     scans: [ordered ?? [], rest ?? []].flat(),
     async push(rows, output) {
       if (ordered) await rows.push(ordered, { isUnique }, output);
@@ -66,7 +58,20 @@ export async function cursorTask(
         onSettled: (it) => ({ ...it, position: end, recent, ties }),
       });
     },
-    onEnded: check,
+    onEnded() {
+      if (error !== undefined) throw new PermanentError(error);
+    },
+  };
+}
+
+/** Returns what an entry says about the definition of its table. */
+export function describeTable(
+  { table, method, facts: { name, oid, files } }: TableFacts,
+): Pick<TableLoad, "columns" | "cursor"> & { readonly origin: Origin } {
+  return {
+    columns: table.columns.map(({ name, type }) => [name, type]),
+    cursor: method.cursor.map(({ name }) => name),
+    origin: { name, oid, files },
   };
 }
 

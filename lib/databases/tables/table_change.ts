@@ -1,0 +1,219 @@
+/** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
+import type { ProblemCode } from "../../base/mod.ts";
+import { PermanentError, type Reporter } from "../../steps/step.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
+import { compareOrigins, type Cursor, readAgainRemedy } from "./cursor.ts";
+import { setWarnings, warnByCatalog, warnByRows } from "./cursor_warnings.ts";
+import {
+  type Answers,
+  decideInPoll,
+  decideWithKey,
+  decideWithoutKey,
+  type Decision,
+  describeChanged,
+  describeDropped,
+  findChangedColumns,
+  hasSameCursor,
+  type KnownTable,
+  type Question,
+  type RowRange,
+} from "./change_rules.ts";
+import type { CursorQueries, Newest } from "./cursor_queries.ts";
+import { type Facts, type SnapshotTable, subjectOf, type TableRules } from "./snapshot.ts";
+import { isCoarse, isTime, subtract } from "./table_rules.ts";
+
+export type TableFacts = KnownTable & {
+  readonly table: SnapshotTable;
+  readonly queries: CursorQueries;
+  readonly facts: Facts;
+  readonly rules: TableRules;
+  readonly status: Reporter;
+};
+
+export type Change = RowRange & {
+  readonly notes: readonly string[];
+  /** Says which rows no run can read. The job fails after the others. */
+  readonly error?: string | undefined;
+};
+
+/** Returns undefined if there is nothing to do. Throws PermanentError. */
+export async function findChange(known: TableFacts): Promise<Change | undefined> {
+  const { method: { key, given }, table, queries, earlier, rules, status } = known;
+  const { overlapMs, advice: { options } } = rules;
+  const { clock } = queries.order;
+  setWarnings(
+    status,
+    known,
+    warnByCatalog(known, clock, rules.follows || earlier?.position !== undefined),
+  );
+  const traits = { overlapMs, hasClock: clock !== undefined };
+  const change = key.length > 0 && !rules.repeats
+    ? await decide(known, (answers) => decideWithKey(known, traits, answers))
+    : await findAfterPosition(known);
+  const values = (change?.newest ?? earlier?.position ?? []).slice(0, given.length);
+  const [value = ""] = values;
+  const names = given.map(({ name }) => name);
+  setWarnings(status, known, {
+    times: values.length > 1 && values.every(isTime) && !isCoarse(value)
+      ? `${subjectOf(table)} is read in the order of "${names[0]}", so a row is missed if only ` +
+        `"${names[1]}" changes; make greatest(${
+          names.join(", ")
+        }) the cursor, with ${options.query}`
+      : undefined,
+    overlap: !rules.hasSeveralTables && overlapMs > 0 && value && subtract(value, 0) === undefined
+      ? `${options.overlap} has no effect, since the cursor of ${subjectOf(table)} is no time`
+      : undefined,
+  });
+  return change;
+}
+
+async function decide(
+  known: TableFacts,
+  rule: (answers: Partial<Answers>) => Decision | Question,
+): Promise<Change | undefined> {
+  const { table, queries } = known;
+  const answers: Partial<Answers> = {};
+  let decision = rule(answers);
+  while (decision.kind === "ask") {
+    Object.assign(answers, await runQuery(known, decision.query));
+    decision = rule(answers);
+  }
+  if (decision.kind === "unchanged") return undefined;
+  const notes = describeDropped(known);
+  if (decision.kind === "continue") return { ...decision.range, notes };
+  const { reason } = decision;
+  if (reason !== undefined) notes.push(`${subjectOf(table)} is read again, since ${reason}`);
+  const newest = await queries.findNewest(undefined, "possibly");
+  return { last: undefined, newest: newest?.cursor, hasDoubt: false, notes };
+}
+
+async function runQuery(known: TableFacts, query: keyof Answers): Promise<Partial<Answers>> {
+  const { queries, earlier } = known;
+  const last = earlier?.position;
+  switch (query) {
+    case "recent":
+      return { recent: (last && await queries.readRecent(last)) ?? null };
+    case "doubtful":
+      return { doubtful: (last && await queries.readDoubtful(last)) ?? null };
+    case "newest":
+      return { newest: await queries.findNewest(last, "possibly") ?? null };
+    case "lateCount":
+      return { lateCount: await countLateRows(known) };
+    case "hasRowsBeyond":
+      return { hasRowsBeyond: await queries.exists(queries.beyond(last)) };
+  }
+}
+
+/** Reads only rows that a position can cover: those with a cursor that is neither null nor in the future. */
+async function findAfterPosition(known: TableFacts): Promise<Change | undefined> {
+  const { queries, earlier, method, rules } = known;
+  if (earlier !== undefined && !hasSameCursor(known)) {
+    throw new PermanentError(
+      `the cursor columns have changed from ${earlier.cursor.join(", ") || "none"} to ` +
+        `${listCursor(known)}; change them back, or ${rules.advice.startAgain}`,
+    );
+  }
+  const newest = await queries.findNewest(earlier?.position, "certainly");
+  const last = checkPosition(known, newest) ? earlier?.position : undefined;
+  const range = decideWithoutKey(known, last !== undefined, newest);
+  if (method.key.length > 0) {
+    const next = range ?? { last, newest: undefined, hasDoubt: false };
+    return await decide(known, (answers) => decideInPoll(known, next, rules.overlapMs, answers));
+  }
+  if (last !== undefined) await warnOfEarlierRows(known, last);
+  const error = rules.repeats ? undefined : await inspectRows(known, last);
+  if (range === undefined && error !== undefined) throw new PermanentError(error);
+  return range && { ...range, notes: describeDropped(known), error };
+}
+
+/** Returns whether the position is still valid. Throws PermanentError for a position in another table. */
+function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
+  const { table, queries, earlier, facts, rules, status } = known;
+  const readAgain = readAgainRemedy(rules.advice);
+  const change = compareOrigins(earlier?.position && earlier.origin, facts);
+  if (change === "other") {
+    throw new PermanentError(
+      `the position belongs to table ${earlier?.origin?.name}, not ${facts.name}; change \`table\` back, or ${readAgain}`,
+    );
+  }
+  const name = subjectOf(table);
+  if (change === "restarted" && !newest?.isReached) {
+    reportReadAgain(status, name, { input: name, reason: "it was truncated" });
+    return false;
+  }
+  const remedy = `rows before the position are not read; if they are new, ${readAgain}`;
+  const cause = change === "restarted"
+    ? "was truncated or rewritten, and its sequence set"
+    : "or its database has changed since it was read";
+  if (change !== "none") setWarnings(status, known, { origin: `${name} ${cause}; ${remedy}` });
+  if (earlier?.position === undefined) setWarnings(status, known, { origin: undefined });
+  // The last row of a query, or by time, often goes away.
+  const isBehind = newest?.isReached === false && table.name !== undefined && !queries.order.clock;
+  setWarnings(status, known, {
+    behind: isBehind ? `${name} ends before the position; ${remedy}` : undefined,
+  });
+  return true;
+}
+
+/** Reports the rows that are not read, which can scan the table. Returns the error of a job. */
+export async function inspectRows(
+  known: TableFacts,
+  last: Cursor | undefined,
+): Promise<string | undefined> {
+  const { table, queries, rules, status } = known;
+  const found = await queries.inspect(last);
+  setWarnings(status, known, warnByRows(known, found, readAgainRemedy(rules.advice)));
+  const count = found.nullCount;
+  const text = `rows of ${subjectOf(table)} with null in a cursor column (${listCursor(known)}) ` +
+    "are not read; give them a value";
+  if (rules.repeats) {
+    status.report({ kind: "skipped", code: "cursor_misses_rows", key: "null cursor", count, text });
+  }
+  if (count === 0) return undefined;
+  return `${count} ${text}, leave them out with a query, or run without --data-dir`;
+}
+
+/** A sink without a key would get rows twice, so a doubt can only be reported. */
+async function warnOfEarlierRows(known: TableFacts, [value]: Cursor): Promise<void> {
+  const { table, status, rules: { advice } } = known;
+  const warn = (code: ProblemCode, problem: string): void => {
+    const text = `${subjectOf(table)} has ${problem}; to copy them again, empty the target and ` +
+      `${advice.startAgain}, or write to a database with a key`;
+    status.report({
+      kind: "warning",
+      code,
+      isEvent: true,
+      key: `${code} ${known.facts.name}`,
+      text,
+    });
+  };
+  const changed = findChangedColumns(known);
+  if (changed.length > 0) {
+    warn("values_missing", `${describeChanged(changed)}, which the rows of earlier runs lack`);
+  }
+  const lateCount = await countLateRows(known);
+  if (lateCount <= 0) return;
+  warn(
+    "cursor_misses_rows",
+    `rows that got the cursor ${value} after a run had passed it, and are not copied: ${lateCount}`,
+  );
+}
+
+/** Counts the rows that got the last value of the cursor after the last run, and sort before its position. */
+async function countLateRows({ earlier, queries }: TableFacts): Promise<number> {
+  const { ties, position } = earlier ?? {};
+  if (ties === undefined || `${ties.position}` !== `${position}`) return 0;
+  return await queries.countTies(ties.position) - ties.count;
+}
+
+export function refuseRepeated(known: TableFacts, cursor: Cursor | undefined): void {
+  if (cursor === undefined) return;
+  throw new PermanentError(
+    `several rows have the same ${listCursor(known)}: ${JSON.stringify(cursor)}; ` +
+      "add a column to cursor that tells them apart",
+  );
+}
+
+function listCursor({ method }: TableFacts): string {
+  return method.cursor.map(({ name }) => name).join(", ");
+}

@@ -1,0 +1,53 @@
+// What a node that polls a table notices, and what it costs the server.
+
+import assert from "node:assert/strict";
+import { systemClock } from "../../lib/base/system.ts";
+import { POSTGRES_SOURCE } from "../../lib/connectors/postgres/source.ts";
+import { openSource } from "../../lib/engine/catalog/mod.ts";
+import { readAll, SourceRun, testContext } from "../../lib/steps/fixtures_test.ts";
+import { ON_NODE, StageNotices } from "../../lib/steps/mod.ts";
+import { until } from "../support/until.ts";
+import { openTarget } from "./copy/postgres_target.ts";
+import { testChangedTables } from "./polled_changes.ts";
+
+Deno.test("a node polls PostgreSQL", async (t) => {
+  await using database = await openTarget();
+  const { location: url, run } = database;
+  await testChangedTables(t, POSTGRES_SOURCE, url, run);
+
+  await t.step("payloads are those of row_to_json", async () => {
+    await run(`create type pair as (a int, b text); create type level as enum ('low');
+      create function wrap(level) returns json language sql as 'select json_build_array($1::text)';
+      create cast (level as json) with function wrap`);
+    const query = "select 1 as id, row(1, 'x') as r, array[(1, 'y')::pair] as p, 'low'::level as l";
+    assert.deepEqual(
+      await readAll(POSTGRES_SOURCE, { url, query, cursor: ["id"] }, testContext()),
+      await run(`select row_to_json(q)::text from (${query}) q`),
+    );
+  });
+
+  await t.step("no transaction waits for a sink, and a warning ends with its cause", async () => {
+    await run(`create table paged (id int generated always as identity (cache 5) primary key);
+      insert into paged select from generate_series(1, 60)`);
+    const sessions = new Set<string>();
+    const onPush = async (): Promise<void> => {
+      const found = await run(
+        "select pid, state from pg_stat_activity where application_name = 'paged'",
+      );
+      sessions.add(found.join(" "));
+    };
+    const status = new StageNotices(systemClock);
+    const options = { url: `${url}?application_name=paged`, table: "paged", interval: "100ms" };
+    const source = new SourceRun(
+      openSource(POSTGRES_SOURCE, options, testContext({ status, mode: ON_NODE })),
+      { onPush },
+    );
+    await source.waitFor(60);
+    assert.match(status.warnings.join(), /has cache 5/);
+    await run("alter sequence paged_id_seq cache 1; insert into paged default values");
+    await source.waitFor(61);
+    await until("no warning", () => status.warnings.length === 0 || undefined);
+    await source.stop();
+    assert.match([...sessions].join(" "), /^\d+,idle$/);
+  });
+});
