@@ -7,7 +7,10 @@ export type Advice = {
   readonly changeTable: string;
   /** How the user writes these options of a load. */
   readonly options: Readonly<
-    Record<"append" | "key" | "cursor" | "exclude" | "overlap" | "into" | "query", string>
+    Record<
+      "append" | "key" | "cursor" | "exclude" | "excludeColumns" | "overlap" | "into" | "query",
+      string
+    >
   >;
   /** Makes a source read all its input again. */
   readonly startAgain: string;
@@ -28,6 +31,7 @@ export const STEP_ADVICE: Advice = {
     key: "`key`",
     cursor: "`cursor`",
     exclude: "`exclude`",
+    excludeColumns: "`excludeColumns`",
     overlap: "`overlap`",
     query: "`query`",
     into: "the target",

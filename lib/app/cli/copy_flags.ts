@@ -13,6 +13,12 @@ export const COPY_FLAGS = {
     isRepeatable: true,
     help: "Table, sheet or pattern to leave out; can be repeated",
   },
+  "exclude-column": {
+    name: "exclude-column",
+    value: "NAME",
+    isRepeatable: true,
+    help: "TABLE.COLUMN or pattern to leave out; can be repeated",
+  },
   query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
   cursor: {
     name: "cursor",

@@ -1,10 +1,12 @@
 /** Finds the tables that the options of the source select. */
 import { listNames, parentsFirst, refuseSkipped } from "../../databases/changes/selection.ts";
 import type { SourceOptions } from "../../databases/tables/options.ts";
-import { PermanentError, type StepStatus } from "../../steps/step.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { type Catalog, readCatalog, type Table } from "./binlog/catalog.ts";
 import { Client } from "./connection/database.ts";
 import type { Link } from "./connection/link.ts";
+import { applyExclusions, namesTable } from "../../databases/tables/exclusions.ts";
+import { PARTIAL } from "./columns/table.ts";
 
 const NAME = /`(?:[^`]|``)*`|"(?:[^"]|"")*"/g;
 const REFERENCE = new RegExp(` REFERENCES ((?:${NAME.source})(?:\\.(?:${NAME.source}))?)`, "g");
@@ -13,11 +15,14 @@ const REFERENCE = new RegExp(` REFERENCES ((?:${NAME.source})(?:\\.(?:${NAME.sou
 export async function findTables(
   client: Client,
   options: SourceOptions,
-  status: StepStatus,
+  context: StepContext,
 ): Promise<Pick<Catalog, "tables" | "skipped">> {
-  const { table } = options;
+  const { table, excludeColumns = [] } = options;
+  const { status } = context;
+  const isNarrowed = (sqlName: string): boolean =>
+    excludeColumns.some((it) => namesTable(it, sqlName));
   const selection = table === undefined ? options : { tables: [table] };
-  const catalog = await readCatalog(client, selection, [], undefined, "rows");
+  const catalog = await readCatalog(client, selection, [], undefined, "rows", isNarrowed);
   // `table` takes no pattern.
   const isMissing = table?.includes("*")
     ? !catalog.tables.some(({ name }) => name.includes("*"))
@@ -45,7 +50,17 @@ export async function findTables(
       text: `no transactions in ${names}: rows can be newer than the snapshot`,
     });
   }
-  return { tables: inOrder(catalog.tables, client.link), skipped: catalog.skipped };
+  const partial = catalog.tables.filter(({ facts }) => facts.version === PARTIAL);
+  const text = partial.length === 0
+    ? undefined
+    : `columns of ${listNames(partial)} without a privilege are hidden, and not read`;
+  status.report({ kind: "warning", code: "input_left_out", key: "hidden columns", text });
+  const tables = applyExclusions(
+    options,
+    { ...catalog, skipped: [...catalog.skipped, ...partial] },
+    context,
+  );
+  return { tables: inOrder(tables, client.link), skipped: catalog.skipped };
 }
 
 /** The catalog of foreign keys needs more than `select` in MariaDB, so this reads the definitions. */

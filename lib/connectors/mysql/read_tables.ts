@@ -88,9 +88,9 @@ async function openSnapshot(
   const session = new Session(scanner, plain, options, rules, status);
   const { query } = options;
   const { tables = [], skipped = [] } = query === undefined
-    ? await findTables(form === "whole" ? client : patient, options, status)
+    ? await findTables(form === "whole" ? client : patient, options, context)
     : {};
-  if (form === "whole") { for (const table of tables) await plain.lock(table); }
+  if (form === "whole") { for (const table of tables) await session.lock(table); }
   await client.execute("savepoint conveyor");
   const opened = new Map<SnapshotTable, Table | undefined>();
   for (const table of query === undefined ? tables : [undefined]) {
@@ -141,22 +141,24 @@ class Session {
       table ? quoteTable(table.sqlName) : `(${parseQuery(options.query ?? "", client.server).text})`
     } t`;
     const isInZone = subject !== undefined && await this.#enter(subject);
+    const list = table && options.excludeColumns ? table.columns.map(columnOf) : "t.*";
     const describe = async (): Promise<NamedColumn[]> =>
-      (await client.link.describe(`select t.* from ${from}`, client.wait).catch(
+      (await client.link.describe(`select ${list} from ${from}`, client.wait).catch(
         explainRepeatedName,
       )).map(toColumn);
     const described = table === undefined || (subject && repeats) ? await describe() : [];
     if (subject !== undefined) await this.reset();
     const isPolled = form === "polled";
     const key = (isPolled ? table?.facts.primaryKey : table?.key) ?? [];
-    const found: readonly NamedColumn[] = (isPolled ? table?.facts : table)?.columns ?? described;
+    const found: readonly NamedColumn[] =
+      table?.columns.map((it) => isPolled ? { ...it, id: undefined } : it) ?? described;
     const typed = withZeroDates(found, key, options).map((it) => ({ ...it, isInZone }));
     const columns = typed.map(toSnapshotColumn);
     const rowSql = `concat_ws(',', ${
       columns.map(({ textSql }) => `ifnull(crc32(${textSql}), -1)`)
     })`;
     const lock = async (): Promise<void> => {
-      if (subject === undefined) return await this.plain.lock(table as Table);
+      if (subject === undefined) return await this.lock(table as Table);
       if (repeats && JSON.stringify(await describe()) !== JSON.stringify(described)) {
         throw new CatalogChanged();
       }
@@ -185,6 +187,10 @@ class Session {
           read: (scan) => this.#read(subject, from, typed, scan),
         }),
     };
+  }
+
+  lock(table: Table): Promise<void> {
+    return this.plain.lock(table, this.options.excludeColumns ? "1" : "*");
   }
 
   async #startQuery(): Promise<SnapshotTable> {

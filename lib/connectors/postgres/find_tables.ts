@@ -9,7 +9,7 @@ import {
 } from "../../databases/changes/selection.ts";
 import type { SourceOptions } from "../../databases/tables/options.ts";
 import { quoteTable } from "../../databases/sql/column_types.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import type { Query } from "./connection/database.ts";
 import { Link } from "./replication/link.ts";
 import {
@@ -18,27 +18,39 @@ import {
   quotedNameOf,
   type Table,
   whyRowsAreHidden,
+  whySchemaIsClosed,
 } from "./replication/tables.ts";
+import { applyExclusions } from "../../databases/tables/exclusions.ts";
+import { adviceOf } from "../../steps/advice.ts";
 
-type FoundTables = { readonly tables: readonly Table[]; readonly skipped: readonly SkippedTable[] };
+type FoundTables = {
+  readonly tables: readonly Table[];
+  readonly skipped: readonly SkippedTable[];
+  readonly unusedExcludes?: readonly string[];
+};
 
 /** Returns the tables that the options select, and those of them that cannot be read. */
-export async function findTables(link: Link, options: SourceOptions): Promise<FoundTables> {
+export async function findTables(
+  link: Link,
+  options: SourceOptions,
+  context: StepContext,
+): Promise<FoundTables> {
   const { table } = options;
   const found = table === undefined ? await findSelected(queryOf(link), options) : {
     tables: [{ ...await findNamed(queryOf(link), table), includesChildTables: true }],
     skipped: [],
   };
-  const unreadable = found.tables.flatMap((it) => {
+  const tables = applyExclusions(options, found, context);
+  const unreadable = tables.flatMap((it) => {
     const problem = whyUnreadable(it, table === undefined);
     return problem === undefined ? [] : { sqlName: it.sqlName, problem, isNamed: true };
   });
   const without = (skipped: readonly SkippedTable[]): Table[] =>
-    found.tables.filter(({ sqlName }) => !skipped.some((it) => it.sqlName === sqlName));
+    tables.filter(({ sqlName }) => !skipped.some((it) => it.sqlName === sqlName));
   const skipped = [
     ...found.skipped,
     ...unreadable,
-    ...await findHiddenColumns(link, without(unreadable)),
+    ...await findHiddenColumns(link, without(unreadable), context),
   ];
   if (table !== undefined) refuseSkipped(skipped);
   return { tables: without(skipped), skipped };
@@ -48,26 +60,31 @@ export function queryOf(link: Link): Query {
   return (statement, parameters) => link.query(statement, {}, parameters);
 }
 
-/** The role may read some columns of each table, as `isReadable` says. It needs all. */
-async function findHiddenColumns(link: Link, tables: readonly Table[]): Promise<SkippedTable[]> {
-  const hidden = await link.query<{ readonly oid: number; readonly names: string }>(
-    `select attrelid as oid, string_agg(quote_ident(attname), ', ' order by attnum) as names from pg_attribute
+/** The role may read some columns of each table, as `isReadable` says. It needs all that are not excluded. */
+async function findHiddenColumns(
+  link: Link,
+  tables: readonly Table[],
+  { mode }: StepContext,
+): Promise<SkippedTable[]> {
+  const hidden = await link.query<{ readonly oid: number; readonly names: readonly string[] }>(
+    `select attrelid as oid, array_agg(attname::text) as names from pg_attribute
     where attrelid = any('{${tables.map(({ oid }) => oid)}}') and attnum > 0 and not attisdropped
       and not has_column_privilege(attrelid, attnum, 'select') group by 1`,
   );
-  return tables.flatMap(({ oid, sqlName, role }) => {
-    const names = hidden.find((it) => it.oid === oid)?.names;
+  return tables.flatMap(({ oid, sqlName, role, columns }) => {
+    const own = hidden.find((it) => it.oid === oid)?.names;
+    const names = columns.flatMap(({ name }) => own?.includes(name) ? name : []).join(", ");
     const problem =
       `the role may not read ${names} of table ${sqlName}; run \`grant select on ${sqlName} to ${role}\`, ` +
-      "or select the other columns with a query";
-    return names === undefined ? [] : { sqlName, problem, isNamed: true };
+      `or leave them out with ${adviceOf(mode).options.excludeColumns}`;
+    return names === "" ? [] : { sqlName, problem, isNamed: true };
   });
 }
 
 function whyUnreadable(table: Table, isListed: boolean): string | undefined {
   if (!/[rpvmfu]/.test(table.kind)) return `${table.sqlName} is not a table or view`;
-  if (!isListed) return whyRowsAreHidden({ ...table, isHidden: false });
-  const problem = whyRowsAreHidden(table);
+  if (!isListed) return whySchemaIsClosed(table) ?? whyRowsAreHidden({ ...table, isHidden: false });
+  const problem = whySchemaIsClosed(table) ?? whyRowsAreHidden(table);
   return problem && `${problem}, or add it to exclude`;
 }
 
@@ -79,7 +96,7 @@ async function findNamed(query: Query, name: string): Promise<Table> {
 
 async function findSelected(query: Query, selection: Selection): Promise<FoundTables> {
   const all = needsListing(selection) ? await listTables(query) : [];
-  const { names, matched, unmatched, isExcluded } = select(selection, all);
+  const { names, matched, unmatched, isExcluded, findUnusedExcludes } = select(selection, all);
   const quoted = [...names.map(quoteTable), ...matched.map(quotedNameOf)];
   const found = await lookUp(query, quoted, "all");
   const missing = names.filter((_, i) => found[i] === undefined).map((sqlName) => {
@@ -108,7 +125,7 @@ async function findSelected(query: Query, selection: Selection): Promise<FoundTa
     }
     tables.push({ ...table, includesChildTables });
   }
-  return { tables, skipped };
+  return { tables, skipped, unusedExcludes: findUnusedExcludes() };
 }
 
 /** Of all generations. */

@@ -93,7 +93,9 @@ async function openSnapshot(
   const wait = rules.repeats ? { limitMs: rules.timeoutMs } : { limitMs: readMs, slowMs: readMs };
   const reader = { link, options, rules, run, wait };
   const { query } = options;
-  const { tables = [], skipped = [] } = query === undefined ? await findTables(link, options) : {};
+  const { tables = [], skipped = [] } = query === undefined
+    ? await findTables(link, options, context)
+    : {};
   const sources = query === undefined ? [] : [await openQuery(reader, query)];
   for (const [i, table] of tables.entries()) {
     sources.push(await openTable(reader, table, rules.form === "whole" && i < lockedTables));

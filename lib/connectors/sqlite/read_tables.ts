@@ -52,7 +52,7 @@ async function openSnapshot(
   const { database } = file;
   const spool = cleanUp.use(new RowSpool(database, run));
   await beginReading(database, run.context, run.signal);
-  const found = findTables(database, options, run.context.status);
+  const found = findTables(database, options, run.context);
   const tables = new Map(found.map((it) => [toSnapshotTable(it, { database, spool, run }), it]));
   return {
     tables: [...tables.keys()],

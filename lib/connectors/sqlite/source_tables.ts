@@ -9,8 +9,9 @@ import {
 import { quoteName } from "../../databases/sql/column_types.ts";
 import type { TableOptions } from "../../databases/tables/options.ts";
 import { numberRepeated, parseStatement } from "../../databases/tables/statement.ts";
-import { PermanentError, type StepStatus } from "../../steps/step.ts";
+import { PermanentError, type StepContext } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
+import { applyExclusions } from "../../databases/tables/exclusions.ts";
 
 export type SourceColumn = Pick<SqliteColumn, "name" | "type" | "isNotNull" | "isCreated">;
 
@@ -34,7 +35,7 @@ const SYNTAX = {
 export function findTables(
   database: DatabaseSync,
   options: TableOptions,
-  status: StepStatus,
+  context: StepContext,
 ): SourceTable[] {
   const { table, query } = options;
   if (query !== undefined) return [describeQuery(database, query)];
@@ -47,10 +48,23 @@ export function findTables(
     if (found === undefined) throw new PermanentError(`there is no table ${name}`);
     return found;
   };
-  if (table !== undefined) return [describeTable(database, find(table))];
+  const describe = (
+    names: readonly TableName[],
+    unusedExcludes: readonly string[],
+  ): SourceTable[] => {
+    const tables = names.map((it) => describeTable(database, it));
+    return applyExclusions(options, { tables, skipped: [], unusedExcludes }, context).map((
+      { schema, name, ...rest },
+    ) => ({
+      ...rest,
+      name: { schema, name },
+      select: `select ${rest.columns.map((it) => quoteName(it.name))} from main.${quoteName(name)}`,
+    }));
+  };
+  if (table !== undefined) return describe([find(table)], []);
   // A virtual table, such as a search index, is read as a view is: when it is named.
   const ordinary = all.filter(({ name, type }) => type === "table" && !/^sqlite_/i.test(name));
-  const { names, matched, unmatched, isExcluded } = select(options, ordinary, {
+  const { names, matched, unmatched, isExcluded, findUnusedExcludes } = select(options, ordinary, {
     ignoresCase: true,
   });
   const virtual = select(options, all.filter(({ type }) => type === "virtual"), {
@@ -58,7 +72,7 @@ export function findTables(
   });
   for (const { name } of virtual.matched.filter((it) => !isExcluded(it))) {
     if (names.some((it) => foldCase(it) === foldCase(name))) continue;
-    status.report({
+    context.status.report({
       kind: "warning",
       code: "input_left_out",
       key: `virtual ${name}`,
@@ -72,22 +86,29 @@ export function findTables(
   if (selected.length === 0) throw new PermanentError("exclude leaves no table; correct it");
   const folded = selected.map(({ name }) => foldCase(name));
   const references = database.prepare(`select "table" from pragma_foreign_key_list(?)`);
-  return parentsFirst(selected.map((it, oid) => {
+  const ordered = parentsFirst(selected.map((it, oid) => {
     const parents = references.all(it.name).map((row) =>
       folded.indexOf(foldCase(String(row.table)))
     );
     return { ...it, oid, parents };
-  })).map((it) => describeTable(database, it));
+  }));
+  return describe(
+    ordered,
+    findUnusedExcludes().filter((it) => virtual.findUnusedExcludes().includes(it)),
+  );
 }
 
-function describeTable(database: DatabaseSync, name: TableName): SourceTable {
+function describeTable(
+  database: DatabaseSync,
+  name: TableName,
+): TableName & Omit<SourceTable, "name" | "select"> {
   const from = `select * from main.${quoteName(name.name)}`;
   // `*` leaves out the hidden columns of a virtual table.
   const shown = database.prepare(from).columns().map((it) => it.name);
   const columns = columnsOf(database, name.name).filter((it) => shown.includes(it.name));
   const key = database.prepare("select name from pragma_table_info(?) where pk > 0 order by pk")
     .all(name.name).map((it) => String(it.name));
-  return { name, select: from, columns, key, lastId: readLastId(database, name.name) };
+  return { ...name, columns, key, lastId: readLastId(database, name.name) };
 }
 
 function readLastId(database: DatabaseSync, table: string): bigint | undefined {

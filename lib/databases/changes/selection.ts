@@ -36,6 +36,8 @@ export type Selected = {
   /** The patterns without a table. */
   readonly unmatched: readonly SkippedTable[];
   readonly isExcluded: (table: TableName) => boolean;
+  /** Returns the entries of `exclude` that match neither a listed table nor one that `isExcluded` has got. */
+  readonly findUnusedExcludes: () => string[];
 };
 
 /** The first feature version with patterns, `exclude`, and positions for thousands of tables. */
@@ -84,7 +86,11 @@ export function select(
   } = {},
 ): Selected {
   const excluded = exclude.map((it) => matcherOf(it, ignoresCase, () => true));
-  const isExcluded = (table: TableName): boolean => excluded.some((matches) => matches(table));
+  const seen = new Set(all);
+  const isExcluded = (table: TableName): boolean => {
+    seen.add(table);
+    return excluded.some((matches) => matches(table));
+  };
   // A name can have a star.
   const isPattern = (entry: string): boolean =>
     entry.includes("*") &&
@@ -104,6 +110,7 @@ export function select(
       isNamed: false,
     })),
     isExcluded,
+    findUnusedExcludes: () => exclude.filter((_, i) => !seen.values().some(excluded[i]!)),
   };
 }
 

@@ -39,6 +39,7 @@ export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).option
 
 export const TABLES_OPTIONS: {
   readonly tables: z.ZodOptional<z.ZodArray<z.ZodString>>;
+  readonly excludeColumns: z.ZodOptional<z.ZodArray<z.ZodString>>;
   readonly exclude: typeof EXCLUDE_OPTION;
   readonly cursors: z.ZodOptional<z.ZodType<readonly TableCursor[]>>;
   readonly key: ReturnType<typeof keyNames>;
@@ -51,6 +52,12 @@ export const TABLES_OPTIONS: {
       'For a job: names such as `orders`, or patterns such as `order*`; `["*"]` is all tables',
   }),
   exclude: EXCLUDE_OPTION,
+  excludeColumns: z.array(z.string().regex(/.\../, "must be TABLE.COLUMN, such as users.password"))
+    .optional().meta({
+      since: CURSORS_SINCE,
+      description:
+        "[Columns that are never read](../export.md#leaving-out-columns), such as `users.password` or `*.token`",
+    }),
   cursors: z.array(z.strictObject({
     table: z.string().min(1).optional().meta({
       description: "Its name; by default each table that has the columns",
@@ -89,6 +96,12 @@ export function checkInput(written: Written): Finding[] {
     { severity: "error", path, message },
   ];
   if (!hasOneInput(written)) return refuse("table", `the source ${NEEDS_ONE_INPUT}`);
+  if (written.query !== undefined && written.excludeColumns !== undefined) {
+    return refuse(
+      "excludeColumns",
+      "does not apply to a query; remove the columns from its `select`",
+    );
+  }
   const misplaced = ["exclude", "cursors", "key"].find((name) => written[name] !== undefined);
   if (written.tables !== undefined || misplaced === undefined) return [];
   return refuse(misplaced, "applies only to tables; remove it");

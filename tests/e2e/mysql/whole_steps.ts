@@ -84,6 +84,20 @@ export async function testWholeReads(t: Deno.TestContext, server: TestMysql): Pr
     await refuses(open({ table: "mysql.db" }), /may not read table mysql.db/);
   });
 
+  await t.step("an excluded column needs no privilege", async () => {
+    await run("create user narrow; grant select (id, state) on invoice to narrow");
+    const options = {
+      url: server.urlOf("whole", "narrow"),
+      table: "invoice",
+      excludeColumns: ["invoice.total", "*.at"],
+    };
+    const first = '{"id":1,"state":"b"}';
+    assert.equal((await read({ ...options, url }))[0], first);
+    assert.equal((await read(options))[0], first);
+    assert.equal((await readAll(MYSQL_SOURCE, options, testContext()))[0], first);
+    await refuses(open({ ...options, table: "hard" }), /may not read table whole.hard/);
+  });
+
   await t.step("the server waits for a slow sink", async () => {
     const query = "select least(@@wait_timeout, @@net_write_timeout) > 86400 as waits";
     assert.deepEqual(await read({ query }), ['{"waits":1}']);

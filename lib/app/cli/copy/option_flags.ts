@@ -17,6 +17,7 @@ const OWN_FLAGS = {
     ["table", ["--table", "NAME"]],
     ["tables", ["--table", "PATTERN"]],
     ["exclude", ["--exclude", "PATTERN"]],
+    ["excludeColumns", ["--exclude-column", "TABLE.COLUMN"]],
     ["query", ["--query", "SQL"]],
     ["cursor", ["--cursor", "COLUMNS"]],
     ["sheets", ["--sheet", "'*'"]],

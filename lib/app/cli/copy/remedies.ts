@@ -30,6 +30,7 @@ export function adviceFor(steps: CopySteps): Advice {
       key: "--key COLUMNS",
       cursor: "--cursor",
       exclude: "--exclude",
+      excludeColumns: "--exclude-column",
       overlap: "--overlap",
       query: "--query",
       into: "--into",

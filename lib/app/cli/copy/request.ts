@@ -29,6 +29,7 @@ export type CopyRequest = {
 /** Flags for a source that is a database, and for one that is files. */
 export const DATABASE_FLAGS: readonly FlagName[] = [
   "table",
+  "exclude-column",
   "query",
   "cursor",
   "overlap",
@@ -62,6 +63,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   refuseSeveral(flagValues, ["dry-run", "print"]);
   refuseSeveral(flagValues, ["table", "query"]);
   refuseSeveral(flagValues, ["exclude", "query"]);
+  refuseSeveral(flagValues, ["exclude-column", "query"]);
   for (const name of ["into", "query", "file-column"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
@@ -88,6 +90,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     read: {
       ...sheetOptionsOf(all("sheet"), all("exclude")),
       types: types.length > 0 ? Object.fromEntries(types) : undefined,
+      excludeColumns: flagValues.get("exclude-column"),
       nulls: flagValues.get("null"),
       snakeCase: flagValues.has("snake-case") || undefined,
       flatten: flagValues.has("flatten") || undefined,

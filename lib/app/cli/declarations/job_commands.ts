@@ -21,6 +21,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     flags: [
       "table",
       "exclude",
+      "exclude-column",
       "query",
       "into",
       "append",

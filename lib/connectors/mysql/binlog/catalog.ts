@@ -30,6 +30,7 @@ export type Catalog = TableCatalog<Table> & {
   readonly sequences: readonly { readonly sqlName: string }[];
   /** Lets the user see all tables of the databases in which they are selected; empty if it does. */
   readonly missingGrants: readonly string[];
+  readonly unusedExcludes?: readonly string[];
 };
 
 /** What saves statements. `names`: the tables that can have changed, in lower case; all by default. */
@@ -49,6 +50,7 @@ export async function readCatalog(
   aliases: Aliases,
   earlier: Earlier = { tables: [] },
   needs: Needs = "changes",
+  mayBePartial?: (sqlName: string) => boolean,
 ): Promise<Catalog> {
   const { server } = client;
   const all = needsListing(selection) ? await listTables(client, selection) : [];
@@ -61,12 +63,14 @@ export async function readCatalog(
     const before = known.get(sqlName);
     const isUnchanged = before !== undefined &&
       earlier.names?.has(name.name.toLowerCase()) === false;
-    const facts = isUnchanged ? before : await readTable(client, sqlName, before).catch(
-      (error: unknown) => {
-        if (!DENIED.includes(errorNumber(error))) throw error;
-        return undefined;
-      },
-    );
+    const facts = isUnchanged
+      ? before
+      : await readTable(client, sqlName, before, mayBePartial?.(sqlName)).catch(
+        (error: unknown) => {
+          if (!DENIED.includes(errorNumber(error))) throw error;
+          return undefined;
+        },
+      );
     // It was dropped just now.
     if (facts?.columns.length === 0 && !isNamed) continue;
     const problem = facts ? whyUnreadable(sqlName, facts, needs) : whyDenied(server, sqlName);
@@ -79,6 +83,7 @@ export async function readCatalog(
     tables: found.map((it) => toTable(it, aliases, byHash.get(tableHash(it))?.length === 1, needs)),
     skipped: [...skipped, ...selected.unmatched],
     sequences: sequences.map((it) => ({ sqlName: sqlNameOf(it) })),
+    unusedExcludes: selected.findUnusedExcludes(),
     missingGrants: await findMissingGrants(client, selection, selected),
   };
 }

@@ -128,13 +128,15 @@ export class MysqlScanner implements Scanner<Table> {
     return (await readEnd(holder)).lsn;
   }
 
-  async lock({ sqlName, facts }: Table): Promise<void> {
+  async lock({ sqlName, facts }: Table, list = "*"): Promise<void> {
     const { client } = this;
     if (!this.#isLocking) await client.execute("savepoint copy");
-    await client.rows(`select * from ${quoteTable(sqlName)} limit 0`).catch((error: unknown) => {
-      if ([NO_TABLE, DEFINITION_CHANGED].includes(errorNumber(error))) throw new CatalogChanged();
-      explainUnreadable(client, sqlName)(error);
-    });
+    await client.rows(`select ${list} from ${quoteTable(sqlName)} limit 0`).catch(
+      (error: unknown) => {
+        if ([NO_TABLE, DEFINITION_CHANGED].includes(errorNumber(error))) throw new CatalogChanged();
+        explainUnreadable(client, sqlName)(error);
+      },
+    );
     if ((await readTable(client, sqlName, facts)).version !== facts.version) {
       throw new CatalogChanged();
     }

@@ -51,13 +51,21 @@ const NO_SUCH_TABLE: MysqlTable = {
   ...{ hasTransactions: true, hasTriggers: false, hasForeignKeys: false, hasChecks: false },
 };
 
+/** The version of a table of which the user may read only some columns. The server hides the others, and its definition. */
+export const PARTIAL = "partial";
+
 /** Returns `known` if nothing has changed. */
 export async function readTable(
   client: Client,
   table: string,
   known?: MysqlTable,
+  mayBePartial: boolean = known?.version === PARTIAL,
 ): Promise<MysqlTable> {
-  const version = await readDefinition(client, table);
+  const version = await readDefinition(client, table).catch(async (error: unknown) => {
+    if (!mayBePartial || !DENIED.includes(errorNumber(error))) throw error;
+    await client.rows(`select 1 from ${quoteTable(table)} limit 0`);
+    return PARTIAL;
+  });
   if (version === undefined) return NO_SUCH_TABLE;
   if (version === known?.version) return known;
   const columns = (await client.rows(`

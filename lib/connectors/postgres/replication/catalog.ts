@@ -20,6 +20,7 @@ import {
   type Table,
   whyChangesFail,
   whyRowsAreHidden,
+  whySchemaIsClosed,
   whyUnpublishable,
 } from "./tables.ts";
 
@@ -125,6 +126,11 @@ function whyUnreadable(
   names: Names,
   needs: Needs,
 ): string | undefined {
+  const closed = whySchemaIsClosed(table);
+  // The log has the changes of a published table, whatever the role may see.
+  if (closed !== undefined && (table.membership === "" || needs.rows(table))) {
+    return `${closed}, or add it to exclude`;
+  }
   const ofChanges = needs.changes
     ? whyChangesFail(table) ?? whyUnpublished(table, publication, names)
     : undefined;

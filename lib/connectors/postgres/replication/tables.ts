@@ -27,6 +27,8 @@ export type Table = {
   readonly withOtherIdentity: string | null;
   readonly hasGeneratedKey: boolean;
   readonly isReadable: boolean;
+  /** Its quoted schema, if the role lacks `usage` on it. */
+  readonly closedSchema?: string | null;
   /** The role may publish it. */
   readonly isOwned: boolean;
   /** Quoted. */
@@ -77,6 +79,7 @@ export function treeOf(oid: string): string {
   return `(${oid} || array(select relid::oid from pg_partition_tree(${oid}::regclass) where level > 0))`;
 }
 
+/** `to_regclass` fails for a name in a schema without `usage`. */
 const TABLES = `
   select c.oid, nspname as schema, relname as name, quote_ident(nspname) || '.' || quote_ident(relname) as "sqlName",
     case relpersistence when 'p' then relkind::text else 'u' end as kind,
@@ -124,9 +127,15 @@ const TABLES = `
     (select min(leaf.oid::regclass::text) from ${LEAVES} and leaf.relreplident = 'f' and ${IS_18} and exists (
       select from pg_attribute where attrelid = leaf.oid and attgenerated <> '' and not attisdropped
     )) as "withGeneratedIdentity",
-    row_security_active(c.oid) as "isHidden"
+    row_security_active(c.oid) as "isHidden", closed.name as "closedSchema"
   from json_array_elements_text($1) with ordinality listed (name, position)
-  left join pg_class c on c.oid = to_regclass(listed.name)
+  cross join parse_ident(listed.name) parts
+  left join lateral (
+    select oid, quote_ident(nspname) as name from pg_namespace
+    where cardinality(parts) = 2 and nspname = parts[1]::name and not has_schema_privilege(oid, 'usage')
+    limit 1) closed on true
+  left join pg_class c on c.oid = case when closed.oid is null then to_regclass(listed.name)::oid
+    else (select oid from pg_class where relnamespace = closed.oid and relname = parts[2]::name) end
   left join pg_namespace n on n.oid = relnamespace
   left join lateral (
     select ${KEY_COLUMNS} as columns from pg_index
@@ -199,6 +208,11 @@ export function whyWritesFail(table: Table): string | undefined {
       table.deferredKey.length > 0 ? "make its key not deferrable" : "add a primary key"
     }, or run \`alter table ${withoutIdentity} replica identity full\``;
   return `table ${withoutIdentity} has no replica identity, ${refuses}; ${remedy}`;
+}
+
+export function whySchemaIsClosed({ sqlName, closedSchema, role }: Table): string | undefined {
+  if (!closedSchema) return undefined;
+  return `the role may not use the schema of table ${sqlName}; run \`grant usage on schema ${closedSchema} to ${role}\``;
 }
 
 export function whyRowsAreHidden(

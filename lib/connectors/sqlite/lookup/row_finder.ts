@@ -56,7 +56,7 @@ export class SqliteRowFinder implements RowFinder {
   }
 
   #select(database: DatabaseSync, keys: readonly TableKey[]): ReadonlyMap<number, Rows> {
-    const [table] = findTables(database, this.options, this.context.status) as [SourceTable];
+    const [table] = findTables(database, this.options, this.context) as [SourceTable];
     // SQLite takes a parameter without a value for null, so every key would be a miss.
     const { sourceSQL, expandedSQL } = database.prepare(table.select);
     if (sourceSQL !== expandedSQL) throw new PermanentError(NO_PARAMETERS);
