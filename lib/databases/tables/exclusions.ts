@@ -102,7 +102,10 @@ function warnOfUnused(
       `${exclude}: ${entry} matches no table, so it leaves nothing out; correct it${remedy}`;
     status.report({ kind: "warning", code: "option_doubtful", key: text, text });
   }
-  // A note also makes a job print its warnings now, before the first write.
+  // A job prints a note at once, but a warning possibly after the first write.
   const names = listNames(tables.map(({ name }) => ({ sqlName: name })));
-  status.report({ kind: "note", text: `these tables are read: ${names}` });
+  status.report({
+    kind: "note",
+    text: `${exclude} matches nothing with ${entries.join(", ")}; the selected tables are ${names}`,
+  });
 }

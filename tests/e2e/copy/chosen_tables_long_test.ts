@@ -62,9 +62,10 @@ Deno.test("a closed schema and an unused exclude are named, and an excluded colu
   const closed = /schema of table closed.t; run `grant usage on schema closed to/;
   assert.equal(code, 1);
   assert.match(err, closed);
+  assert.match(err, /^--exclude matches nothing with words.x;/);
   assert.match(
     err,
-    /^[^\n]*--exclude: words.x matches no table.* --exclude-column to leave out a column/,
+    /warning: .*--exclude: words.x matches no table.* --exclude-column to leave out a column/,
   );
   const lake = sqliteTarget(join(folder.path, "lake.db"));
   assert.deepEqual(await lake.run("select * from users, words"), ["2,2,1"]);
