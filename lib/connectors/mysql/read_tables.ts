@@ -75,17 +75,12 @@ async function openSnapshot(
   else if (form !== "whole") {
     await client.execute(`set lock_wait_timeout = ${Math.ceil(timeoutMs / 1_000) + 1}`);
   }
-  const begin = async (): Promise<void> => {
-    if (repeats) await client.execute("start transaction");
-    // A polled query may lock its rows, which counts as a write.
-    else await takeSnapshot(client, form === "polled");
-  };
-  await begin();
   const scanner = new MysqlScanner(patient, database);
   const plain = form === "whole" && !options.cursor?.length
     ? new MysqlScanner(client, database)
     : scanner;
   const session = new Session(scanner, plain, options, rules, status);
+  await session.start();
   const { query } = options;
   const { tables = [], skipped = [] } = query === undefined
     ? await findTables(form === "whole" ? client : patient, options, context)
@@ -108,8 +103,12 @@ async function openSnapshot(
         )
         : [factsOfQuery(client.server, query)],
     reset: () => session.reset(),
-    begin,
-    end: async () => void await client.execute("commit"),
+    async begin() {
+      if (!link.isOpen) throw new Error("the server has closed the connection");
+      // The one statement of an idle poll needs no transaction, so that starts with the lock.
+      if (!repeats) await session.start();
+    },
+    end: () => session.end(),
     waitForTransactions: (limitMs) =>
       waitForTransactions(new Client(link, { signal }), context, limitMs),
   };
@@ -118,6 +117,7 @@ async function openSnapshot(
 class Session {
   /** The mode of the connection, while it has that of the server. */
   #ownMode: string | undefined;
+  #isStarted = false;
 
   /** `plain` reads tables, and `scanner` views and queries. */
   constructor(
@@ -158,6 +158,7 @@ class Session {
       columns.map(({ textSql }) => `ifnull(crc32(${textSql}), -1)`)
     })`;
     const lock = async (): Promise<void> => {
+      if (!this.#isStarted) await this.start();
       if (subject === undefined) return await this.lock(table as Table);
       if (repeats && JSON.stringify(await describe()) !== JSON.stringify(described)) {
         throw new CatalogChanged();
@@ -187,6 +188,18 @@ class Session {
           read: (scan) => this.#read(subject, from, typed, scan),
         }),
     };
+  }
+
+  /** A polled query may lock its rows, which counts as a write. */
+  async start(): Promise<void> {
+    const { plain: { client }, rules: { repeats, form } } = this;
+    await (repeats ? client.execute("start transaction") : takeSnapshot(client, form === "polled"));
+    this.#isStarted = true;
+  }
+
+  async end(): Promise<void> {
+    if (this.#isStarted) await this.plain.client.execute("commit");
+    this.#isStarted = false;
   }
 
   lock(table: Table): Promise<void> {
