@@ -113,13 +113,12 @@ export function compareOrigins(stored: Origin | undefined, current: Origin): Ori
   if (stored === undefined) return "none";
   const isRenamed = stored.name !== current.name;
   if (stored.oid === null || current.oid === null) return isRenamed ? "replaced" : "none";
-  const [[oldDatabase, ...oldTable], [database, ...table]] = [
-    stored.name.split("."),
-    current.name.split("."),
-  ];
+  const [oldDatabase, ...oldTable] = stored.name.split(".");
+  const [database, ...table] = current.name.split(".");
   if (stored.oid !== current.oid) return oldTable.join() === table.join() ? "replaced" : "other";
   if (oldDatabase !== database) return "replaced";
-  const [[oldFile, oldSequence], [file, sequence]] = [stored.files, current.files];
+  const [oldFile, oldSequence] = stored.files;
+  const [file, sequence] = current.files;
   // A partitioned table has no file.
   const isRewritten = file === null || file !== oldFile;
   return isRewritten && oldSequence !== null && sequence !== oldSequence ? "restarted" : "none";

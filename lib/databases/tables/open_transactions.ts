@@ -2,11 +2,11 @@
  * Transactions that can still add rows before those that are visible: a row with id 6 can be committed
  * before the one with id 5.
  */
-import { backoffPause, type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { type Backoff, backoffPause, type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { StepContext } from "../../steps/step.ts";
 
-const [MIN_POLL_MS, MAX_POLL_MS] = [20, 1_000];
+const PAUSES: Backoff = { initial: 20, max: 1_000 };
 const WARN_AFTER_MS = 60_000;
 
 export type Transaction = { readonly id: string; readonly name: string };
@@ -36,7 +36,7 @@ export async function waitUntilEnded(
     for (const list of lists) {
       let open = await list();
       for (let attempts = 1; open.length > 0; attempts++) {
-        const ms = backoffPause({ initial: MIN_POLL_MS, max: MAX_POLL_MS }, attempts);
+        const ms = backoffPause(PAUSES, attempts);
         const reason =
           `new rows wait for open transactions in ${system.product}, which may add rows before ` +
           `them; commit or end ${open.map(({ name }) => name).join(", ")}`;

@@ -50,7 +50,7 @@ export async function readCatalog(
   aliases: Aliases,
   earlier: Earlier = { tables: [] },
   needs: Needs = "changes",
-  mayBePartial?: (sqlName: string) => boolean,
+  mayBePartial: (sqlName: string) => boolean = () => false,
 ): Promise<Catalog> {
   const { server } = client;
   const all = needsListing(selection) ? await listTables(client, selection) : [];
@@ -65,7 +65,7 @@ export async function readCatalog(
       earlier.names?.has(name.name.toLowerCase()) === false;
     const facts = isUnchanged
       ? before
-      : await readTable(client, sqlName, before, mayBePartial?.(sqlName)).catch(
+      : await readTable(client, sqlName, before, mayBePartial(sqlName)).catch(
         (error: unknown) => {
           if (!DENIED.includes(errorNumber(error))) throw error;
           return undefined;
