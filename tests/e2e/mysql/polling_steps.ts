@@ -36,6 +36,13 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
     ]);
   });
 
+  await t.step("a large table gets a warning if its cursor has no index", async () => {
+    await run("create table unindexed (n int) engine MyISAM; insert into unindexed values (null)");
+    await run("insert into unindexed select n from unindexed;".repeat(14));
+    await read({ table: "unindexed", cursor: ["n"] });
+    assert.match(warnings.join(), /"n" of table unindexed has no index/);
+  });
+
   await t.step("JSON null differs from no value", async () => {
     await run(
       `create table docs (id int primary key, j json); insert into docs values (1, 'null'), (2, null)`,
