@@ -26,6 +26,15 @@ Deno.test("a node polls PostgreSQL", async (t) => {
     );
   });
 
+  await t.step("ctid can be the cursor", async () => {
+    await run("create table heap (n int); insert into heap values (2), (1)");
+    const options = { url, table: "heap", cursor: ["ctid"] };
+    assert.deepEqual(await readAll(POSTGRES_SOURCE, options, testContext()), [
+      '{"n":2}',
+      '{"n":1}',
+    ]);
+  });
+
   await t.step("no transaction waits for a sink, and a warning ends with its cause", async () => {
     await run(`create table paged (id int generated always as identity (cache 5) primary key);
       insert into paged select from generate_series(1, 60)`);

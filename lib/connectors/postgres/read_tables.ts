@@ -67,6 +67,8 @@ const CLOCKS = new Map<number | undefined, Order["clock"]>([[1184, "instant"], [
   1082,
   "date",
 ]]);
+/** The place of a row can be its cursor, but is no field. */
+const CTID: TypedColumn = { name: "ctid", type: 27, modifier: -1, isNullable: false };
 const FIRST_USER_TYPE = 16_384;
 const LOCAL_TIMES = "now() at time zone 'UTC', now() at time zone coalesce(nullif(" + SERVER_ZONE +
   ", ''), current_setting('TimeZone'))";
@@ -195,7 +197,8 @@ async function openQuery(
 function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
   const { link } = reader;
   const { table, isInZone, ...common } = source;
-  const columns = source.columns.map(
+  const all = [...source.columns, ...hasCtid(reader.options) ? [CTID] : []];
+  const columns = all.map(
     ({ name, type, modifier, id = 0, isNullable = true }): SnapshotColumn => {
       const sql = columnOf(name);
       return { name, type: `${type} ${modifier} ${id}`, isNullable, sql, textSql: `${sql}::text` };
@@ -209,9 +212,14 @@ function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
     rowSql: `${hash}::text`,
     checksumSql: `sum(${hash})::text`,
     ...isInZone && { enter: async () => void await link.query(ENTER_SERVER_ZONE) },
-    orderBy: (cursor) => readOrder(link, source, cursor.map(({ name }) => name)),
+    orderBy: (cursor) =>
+      readOrder(link, { ...source, columns: all }, cursor.map(({ name }) => name)),
     prepare: () => prepare(reader, source),
   };
+}
+
+function hasCtid({ table, cursor }: SourceOptions): boolean {
+  return table !== undefined && cursor?.includes(CTID.name) === true;
 }
 
 async function prepare(
@@ -229,6 +237,8 @@ async function prepare(
   const list = columns.map(({ name }) =>
     asJson.has(name) ? `to_json(${columnOf(name)})` : columnOf(name)
   );
+  if (hasCtid(options)) list.push(columnOf(CTID.name));
+  const hasLines = asJson.size === 0 && list.length === columns.length;
   const selectOf = (scan: Scan): string => {
     if (form !== "whole") return `select ${list} ${clausesOf(source, scan)}`;
     const order = [
@@ -251,7 +261,7 @@ async function prepare(
         ) {
           // A sink would take lines for the text of their types.
           yield {
-            rows: asJson.size === 0 ? rows : Object.assign(rows, { toLines: () => undefined }),
+            rows: hasLines ? rows : Object.assign(rows, { toLines: () => undefined }),
           };
         }
       } catch (error) {
