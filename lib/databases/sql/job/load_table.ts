@@ -78,10 +78,9 @@ export class SqlLoadTable<C extends Column> implements LoadTable {
     limit: number = STEP_LIMITS.countedRows,
   ): Promise<number | undefined> {
     try {
-      return await this.#inspect(async (session) =>
-        (await columnsOf(session, name)).length === 0 ? 0 : await session.countRows(name, limit)
-      );
+      return await this.#inspect((session) => session.countRows(name, limit));
     } catch (error) {
+      if ((await this.readColumns(name).catch(() => undefined))?.length === 0) return 0;
       const text = `rows that table ${name} loses would not be noticed: ${messageOf(error)}`;
       this.target.context.status.report({
         kind: "warning",
