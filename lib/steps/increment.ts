@@ -2,7 +2,7 @@
 
 import type { Millis, ProblemCode, Warning } from "../base/mod.ts";
 import type { RecordList, SourceRecords, StepRecord, StepResult } from "../model/record/mod.ts";
-import type { LoadChecks } from "./capabilities/loads.ts";
+import type { LoadChecks } from "./options/load_checks.ts";
 import type { LoadSession } from "./capabilities/target.ts";
 import type { FileLoad, Load, TableLoad } from "./loads.ts";
 import type { InputTable } from "./plan/facts.ts";

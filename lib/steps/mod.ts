@@ -46,6 +46,7 @@ export {
   withShorthand,
   writtenOptions,
 } from "./options/parse_options.ts";
+export type { LoadChecks } from "./options/load_checks.ts";
 export { literalPasswords } from "./options/literal_secrets.ts";
 export { findMisplacedLists } from "./options/misplaced_lists.ts";
 export { Redactor } from "./options/redactor.ts";

@@ -25,7 +25,7 @@ import { JobLoads } from "./loads/job_loads.ts";
 import { openLoads } from "./loads/open_loads.ts";
 import type { Origin } from "./origin.ts";
 import type { Replay } from "./replay.ts";
-import type { JobOptions, JobResult } from "./run_job.ts";
+import type { JobOptions, JobResult } from "./job_options.ts";
 import { describeVanished, findVanished } from "./vanished_input.ts";
 
 type Outcome = Pick<JobResult, "kind" | "errors">;

@@ -1,6 +1,13 @@
 /** Has the sinks of a job make their plans, and lets them start only if none refuses. */
-import { type Backoff, backoffPause } from "../../base/backoff.ts";
-import { type Clock, type Message, messageOf, type Millis, type Timers } from "../../base/mod.ts";
+import {
+  type Backoff,
+  backoffPause,
+  type Clock,
+  type Message,
+  messageOf,
+  type Millis,
+  type Timers,
+} from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { traceTables } from "../../engine/catalog/mod.ts";
@@ -161,18 +168,20 @@ export class JobPlans {
     const stage = `${pipelineId}/${stageId}`;
     const sink = await this.#sinkOf(stage).promise;
     if (signal.aborted) return await task(sink, new AbortController().signal).finally(sink.close);
-    using cleanUp = new DisposableStack();
-    cleanUp.defer(() => void this.#blockages.delete(stage));
-    for (;; await sleep(timers, RETRY_MS, signal)) {
-      try {
-        return await task(sink, signal);
-      } catch (error) {
-        if (error instanceof PermanentError) {
-          this.#refuse([new Refusal(pipelineId, stageId, [error.data])]);
+    try {
+      for (;; await sleep(timers, RETRY_MS, signal)) {
+        try {
+          return await task(sink, signal);
+        } catch (error) {
+          if (error instanceof PermanentError) {
+            this.#refuse([new Refusal(pipelineId, stageId, [error.data])]);
+          }
+          const since = this.#blockages.get(stage)?.since ?? clock.wall();
+          this.#blockages.set(stage, { stage, reason: messageOf(error), since });
         }
-        const since = this.#blockages.get(stage)?.since ?? clock.wall();
-        this.#blockages.set(stage, { stage, reason: messageOf(error), since });
       }
+    } finally {
+      this.#blockages.delete(stage);
     }
   }
 

@@ -1,23 +1,14 @@
 /** Runs a job: opens its node, takes over what earlier runs have left, and ends a replay. */
 
 import { cp } from "node:fs/promises";
-import {
-  type Clock,
-  createProblem,
-  type Millis,
-  type Problem,
-  type Timers,
-} from "../../base/mod.ts";
-import type { PipelineNotices } from "../../cluster/state/mod.ts";
+import { createProblem } from "../../base/mod.ts";
 import { findReplayWarning } from "../../engine/catalog/mod.ts";
-import type { Advice, LoadResult } from "../../steps/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
 import { Job } from "./job.ts";
 import { JobKeys } from "./job_keys.ts";
-import type { JobListener } from "./job_listener.ts";
 import {
   createJobMemory,
   hasStores,
@@ -25,67 +16,14 @@ import {
   type JobNodeOptions,
   openJobNode,
 } from "./job_node.ts";
-import type { SinkPlan } from "./job_plans.ts";
+import type { JobOptions, JobResult } from "./job_options.ts";
 import type { Warn } from "./job_problems.ts";
-import type { Ledger } from "./job_state.ts";
 import { openKeptTypes } from "./kept_types.ts";
 import { findListedSource } from "./loads/listed_source.ts";
 import { readState, statePathOf } from "./loads/state_file.ts";
 import { TableLoads } from "./loads/table_loads.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
 import { findChainWarnings } from "./shared_files.ts";
-
-/** What a run reads. */
-export type JobInput =
-  | { readonly kind: "sources" }
-  /** Only as much as the plans need. Nothing is written. */
-  | { readonly kind: "dry_run" }
-  /** In place of the sources. `remove` gets the number of those that need not be kept any more. */
-  | {
-    readonly kind: "replay";
-    readonly read: ReadRejects;
-    readonly remove: (count: number) => Promise<void>;
-  };
-
-/** The dead letters that their file had before this run. */
-export type Rejects = {
-  /** Returns the metadata `load` of each. */
-  readStamps(pipelineId: string): Promise<readonly (string | undefined)[]>;
-  remove(pipelineId: string, isRemoved: (index: number) => boolean): Promise<void>;
-};
-
-export type JobOptions = Omit<JobNodeOptions, "storage"> & {
-  readonly dataDir: string | undefined;
-  readonly input: JobInput;
-  readonly isFromStart: boolean;
-  readonly rejects: Rejects | undefined;
-  /** For how long a stage may be blocked. */
-  readonly timeoutMs: Millis;
-  readonly listener: JobListener;
-  readonly advice?: Advice | undefined;
-  /** Ends the job early. */
-  readonly signal: AbortSignal;
-  readonly clock: Clock;
-  readonly timers: Timers;
-};
-
-export type JobResult = {
-  readonly kind: "finished" | "interrupted" | "failed";
-  readonly errors: readonly Problem[];
-  /** Of this run, by pipeline. */
-  readonly ledgers: ReadonlyMap<string, Ledger>;
-  /** The number of delivered records that are in no target, since nothing was committed; by pipeline. */
-  readonly discarded: ReadonlyMap<string, number>;
-  /** The number of rows that had the key of an earlier row, by pipeline. */
-  readonly repeatedKeys: ReadonlyMap<string, number>;
-  readonly plans: readonly SinkPlan[];
-  /** The files or tables of the sources with a list of loads. */
-  readonly loads?: readonly LoadResult[] | undefined;
-  /** Whether such a source reads several tables. */
-  readonly hasTables?: boolean;
-  /** They are among the errors, also of later runs until they are dismissed. */
-  readonly vanished: readonly PipelineNotices[];
-};
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(given: JobOptions): Promise<JobResult> {

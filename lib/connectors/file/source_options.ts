@@ -1,6 +1,6 @@
 /** The options of the `file` source. */
 import * as z from "zod";
-import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
+import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import {
   FILE_DIALECT,
   FORMAT_DESCRIPTION,

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import * as z from "zod";
-import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
+import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import { groupDigits } from "../../base/mod.ts";
 import { source } from "../../steps/define_step.ts";
 import { restartRemedy } from "../../steps/job.ts";

@@ -362,7 +362,10 @@ export class TablesLoad {
 
   #fail(table: SnapshotTable, errors: readonly Warning[], counts = { rows: 0, dead: 0 }): void {
     this.#ended.add(this.#idOf(table));
-    for (const { code, text } of errors) this.list.addError(`${subjectOf(table)}: ${text}`, code);
+    const { redact = String } = this.run.context;
+    for (const { code, text } of errors) {
+      this.list.addError(redact(`${subjectOf(table)}: ${text}`), code);
+    }
     this.list.addResult({ name: this.#nameOf(table), action: "failed", ...counts });
   }
 

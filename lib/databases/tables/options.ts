@@ -1,6 +1,6 @@
 /** The options that say what a source reads of a database. */
 import * as z from "zod";
-import { LOAD_CHECKS_OPTION } from "../../steps/capabilities/loads.ts";
+import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import { duration, durationBetween, isMap, keyNames } from "../../steps/options/schema.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { EXCLUDE_OPTION, type Selection } from "../changes/selection.ts";

@@ -21,7 +21,6 @@ import type { Target } from "./target.ts";
 export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
 export type { Backlog, KeptKeys } from "./keys.ts";
-export type { LoadChecks } from "./loads.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse, HttpRoutes } from "./push.ts";
 export type { RequestScope } from "./requests.ts";

@@ -36,7 +36,7 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
     ],
-    packages: ["@std/path", "zod"],
+    packages: ["@std/path"],
   }),
   "app/jobs": impure({
     purpose: "Runs pipelines on a node without ports until their sources end",
@@ -59,7 +59,18 @@ export const APP: Layers = {
       "base/memory",
       "app/migration",
     ],
-    packages: ["@std/path"],
+    packages: ["@std/path", "zod"],
+    subfolders: {
+      loads: { purpose: "The lists of loads, by which files and tables continue", folders: [] },
+    },
+    shared: [
+      "dead_letters.ts",
+      "from_start.ts",
+      "job_node.ts",
+      "job_options.ts",
+      "job_plans.ts",
+      "kept_types.ts",
+    ],
   }),
   "app/cli": impure({
     purpose: "Subcommands for operators, clients of the public gRPC interface",

@@ -2,7 +2,7 @@
 
 import { StepRecord } from "../../../model/record/mod.ts";
 import type { JobDeadLetter } from "../dead_letters.ts";
-import type { JobResult } from "../run_job.ts";
+import type { JobResult } from "../job_options.ts";
 import type { Loads } from "./open_loads.ts";
 import type { TableLoads } from "./table_loads.ts";
 

@@ -4,6 +4,7 @@ import {
   addRanges,
   DONE,
   type FileLoad,
+  type Increment,
   type LoadSession,
   type LoadWrites,
   overlaps,
@@ -14,8 +15,17 @@ import {
   type WrittenRecords,
 } from "../../../steps/mod.ts";
 import type { ListChange } from "./load_list.ts";
-import { toRanges } from "./load_progress.ts";
-import type { SourceLoads } from "./source_loads.ts";
+import { type LoadProgress, toRanges } from "./load_progress.ts";
+import type { KeptList } from "./kept_list.ts";
+import type { Targets } from "./targets.ts";
+
+type Loads = Pick<Increment, "kind" | "rules" | "storage"> & {
+  readonly kept: KeptList;
+  readonly progress: LoadProgress;
+  readonly targets: ReadonlyMap<string, Targets>;
+  readonly replaysLetters: boolean;
+  catchUp(): void;
+};
 
 const NOT_LISTED = rejected(
   "the list of loads lacks its file, as after a restore; run the job without --replay first, or " +
@@ -23,7 +33,7 @@ const NOT_LISTED = rejected(
 );
 
 export class ListWrites implements LoadWrites {
-  constructor(private readonly loads: SourceLoads) {}
+  constructor(private readonly loads: Loads) {}
 
   get kind(): LoadWrites["kind"] {
     return this.loads.kind;
