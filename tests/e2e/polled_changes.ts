@@ -64,6 +64,17 @@ export async function testChangedTables(
     assert.deepEqual((await keyed()).ids, [1, 2, 3]);
   });
 
+  await t.step("a changed row with the last cursor is reported without a key", async () => {
+    await create("edited", 2);
+    const read = restarts({ table: "edited" }, []);
+    await read();
+    assert.equal((await read()).warnings, "");
+    await run("update edited set n = 1 where id = 2");
+    const { ids, warnings } = await read();
+    assert.deepEqual(ids, []);
+    assert.match(warnings, /rows that have changed but kept the cursor .*: 1;/);
+  });
+
   await t.step("an overlap is read again only if it has changed", async () => {
     await create("lapped", 300);
     const read = restarts({ table: "lapped", overlap: "1h" }, ["id"]);

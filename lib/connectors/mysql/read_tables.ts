@@ -103,12 +103,9 @@ async function openSnapshot(
         )
         : [factsOfQuery(client.server, query)],
     reset: () => session.reset(),
-    async begin() {
-      if (!link.isOpen) throw new Error("the server has closed the connection");
-      // The one statement of an idle poll needs no transaction, so that starts with the lock.
-      if (!repeats) await session.start();
-    },
-    end: () => session.end(),
+    isClosed: () => !link.isOpen,
+    begin: () => session.start(),
+    end: async () => void await client.execute("commit"),
     waitForTransactions: (limitMs) =>
       waitForTransactions(new Client(link, { signal }), context, limitMs),
   };
@@ -117,7 +114,6 @@ async function openSnapshot(
 class Session {
   /** The mode of the connection, while it has that of the server. */
   #ownMode: string | undefined;
-  #isStarted = false;
 
   /** `plain` reads tables, and `scanner` views and queries. */
   constructor(
@@ -158,7 +154,6 @@ class Session {
       columns.map(({ textSql }) => `ifnull(crc32(${textSql}), -1)`)
     })`;
     const lock = async (): Promise<void> => {
-      if (!this.#isStarted) await this.start();
       if (subject === undefined) return await this.lock(table as Table);
       if (repeats && JSON.stringify(await describe()) !== JSON.stringify(described)) {
         throw new CatalogChanged();
@@ -194,12 +189,6 @@ class Session {
   async start(): Promise<void> {
     const { plain: { client }, rules: { repeats, form } } = this;
     await (repeats ? client.execute("start transaction") : takeSnapshot(client, form === "polled"));
-    this.#isStarted = true;
-  }
-
-  async end(): Promise<void> {
-    if (this.#isStarted) await this.plain.client.execute("commit");
-    this.#isStarted = false;
   }
 
   lock(table: Table): Promise<void> {

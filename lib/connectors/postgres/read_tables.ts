@@ -105,8 +105,14 @@ async function openSnapshot(
   const hasPolicies = sources.some(({ table }) => table === undefined || mayHavePolicy(table));
   const start = rules.repeats ? "" : `set local row_security = ${hasPolicies}; savepoint tables`;
   await link.query(start);
-  const select = async (statement: string): Promise<Tuple[]> =>
-    (await link.query<object>(statement, wait)).map(Object.values);
+  const zone = sources.some(({ isInZone }) => isInZone) ? [ENTER_SERVER_ZONE] : [];
+  let isInSnapshot = true;
+  const select = async (statement: string): Promise<Tuple[]> => {
+    const rows = isInSnapshot
+      ? await link.query<object>(statement, wait)
+      : await link.queryAlone<object>([...zone, statement], wait);
+    return rows.map(Object.values);
+  };
   return {
     tables: sources.map((source) => toSnapshotTable(reader, source)),
     skipped,
@@ -119,8 +125,15 @@ async function openSnapshot(
         )
         : [await readFactsOfQuery(queryOf(link), query)],
     reset: async () => void await link.query("rollback to tables"),
-    end: async () => void await link.query("commit"),
-    begin: async () => void await link.query(`${link.beginSql}; ${start}`),
+    isClosed: () => link.isClosed,
+    async end() {
+      isInSnapshot = false;
+      await link.query("commit");
+    },
+    async begin() {
+      isInSnapshot = true;
+      await link.query(`${link.beginSql}; ${start}`);
+    },
     readVersion: async () => (await select(VERSION))[0]?.join(),
     waitForTransactions: (limitMs) => waitForTransactions(queryOf(link), context, signal, limitMs),
   };

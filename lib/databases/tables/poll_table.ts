@@ -90,10 +90,8 @@ export class TablePoll {
     const { snapshot, queries } = opened;
     await this.#read(opened, undefined);
     for (let wasReached = true;;) {
-      const newest = await this.#inSnapshot(
-        opened,
-        () => queries.findNewest(this.#entry?.position, "certainly"),
-      );
+      this.#checkOpened(opened);
+      const newest = await queries.findNewest(this.#entry?.position, "certainly");
       const safe = newest?.isNew ? newest.cursor : undefined;
       if (safe !== undefined) {
         const tickMs = tickOf(queries.order, safe, clock.wall());
@@ -140,12 +138,17 @@ export class TablePoll {
     return { snapshot, table, method, queries, rules, prepared };
   }
 
+  /** An edit of a sink does not restart the source. A server that is down fails the next connection. */
+  #checkOpened({ snapshot, rules }: Opened): void {
+    const hasOtherKey = `${this.run.context.sinkKey?.() ?? []}` !== `${rules.key}`;
+    if (hasOtherKey || snapshot.isClosed?.()) throw new CatalogChanged();
+  }
+
   /** After an error, the connection is closed with its snapshot. */
-  async #inSnapshot<T>({ snapshot, table, rules }: Opened, read: () => Promise<T>): Promise<T> {
-    // An edit of a sink does not restart the source.
-    if (`${this.run.context.sinkKey?.() ?? []}` !== `${rules.key}`) throw new CatalogChanged();
-    // The server may have closed the idle connection. If it is down, the next one says so.
-    await snapshot.begin().catch(() => Promise.reject(new CatalogChanged()));
+  async #inSnapshot<T>(opened: Opened, read: () => Promise<T>): Promise<T> {
+    const { snapshot, table } = opened;
+    this.#checkOpened(opened);
+    await snapshot.begin();
     await table.enter?.();
     const result = await read();
     await snapshot.end();
@@ -191,6 +194,11 @@ export class TablePoll {
       { last: earlier?.position };
     for (const text of notes) status.report({ kind: "note", text });
     const entry: Entry = { kind: "table", id: "", name: "", rows: 0, ...describeTable(known) };
+    // The first rows of an empty table must still show that it was truncated.
+    const isRewritten = last !== undefined && earlier?.origin?.files[0] !== entry.origin.files[0];
+    if (isRewritten && earlier?.origin && !await queries.exists("true")) {
+      return { known, last, hasDoubt: false, end: { ...earlier, origin: earlier.origin } };
+    }
     // After a `truncate`, `safe` can be a cursor of the old rows.
     const isSame = last === earlier?.position &&
       `${earlier?.origin?.files}` === `${entry.origin.files}`;
@@ -199,7 +207,9 @@ export class TablePoll {
     const ties = position?.length && canTie
       ? { position, count: await queries.countTies(position) }
       : undefined;
-    const recent = ties && rules.updates ? await queries.readDoubtful(ties.position) : undefined;
+    const recent = ties && (rules.updates || cursor.length > 1)
+      ? await queries.readDoubtful(ties.position)
+      : undefined;
     if (startMs >= this.#checkAtMs) {
       await inspectRows(known, last);
       const pauseMs = Math.min(CHECK.polls * this.intervalMs, CHECK.maxMs);

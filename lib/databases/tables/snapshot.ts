@@ -40,7 +40,10 @@ export interface Snapshot {
   readonly tables: readonly SnapshotTable[];
   /** The tables that are selected, but cannot be read. */
   readonly skipped: readonly SkippedTable[];
+  /** Between `end` and `begin` of a repeated read, it takes one round trip, with the settings of the table. */
   select(statement: string): Promise<readonly Tuple[]>;
+  /** Whether the server has closed the connection. */
+  isClosed?(): boolean;
   /** Returns the facts of the first cursor column of each table. */
   readFacts(columns: readonly (readonly [SnapshotTable, string])[]): Promise<readonly Facts[]>;
   /** Ends the work on a table, also after an error. Throws if the snapshot is lost. */

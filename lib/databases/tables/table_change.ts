@@ -128,17 +128,21 @@ async function findAfterPosition(known: TableFacts): Promise<Change | undefined>
 
 /** Returns whether the position is still valid. Throws PermanentError for a position in another table. */
 function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
-  const { table, queries, earlier, facts, rules, status } = known;
+  const { table, method, queries, earlier, facts, rules, status } = known;
   const readAgain = readAgainRemedy(rules.advice);
-  const change = compareOrigins(earlier?.position && earlier.origin, facts);
+  const origin = earlier?.position && earlier.origin;
+  const change = compareOrigins(origin, facts);
   if (change === "other") {
     throw new PermanentError(
       `the position belongs to table ${earlier?.origin?.name}, not ${facts.name}; change \`table\` back, or ${readAgain}`,
     );
   }
   const name = subjectOf(table);
-  if (change === "restarted" && !newest?.isReached) {
-    reportReadAgain(status, name, { input: name, reason: "it was truncated" });
+  const isRewritten = change === "none" && origin !== undefined &&
+    origin.files[0] !== facts.files[0];
+  const isHarmless = isRewritten && method.key.length > 0;
+  if ((change === "restarted" || isHarmless) && !newest?.isReached) {
+    reportReadAgain(status, name, { input: name, reason: "it was truncated", isHarmless });
     return false;
   }
   const remedy = `rows before the position are not read; if they are new, ${readAgain}`;
@@ -146,6 +150,11 @@ function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
     ? "was truncated or rewritten, and its sequence set"
     : "or its database has changed since it was read";
   if (change !== "none") setWarnings(status, known, { origin: `${name} ${cause}; ${remedy}` });
+  if (isRewritten && newest?.isReached === false) {
+    setWarnings(status, known, {
+      origin: `${name} was truncated or rewritten, and ends before the position; ${remedy}`,
+    });
+  }
   if (earlier?.position === undefined) setWarnings(status, known, { origin: undefined });
   // The last row of a query, or by time, often goes away.
   const isBehind = newest?.isReached === false && table.name !== undefined && !queries.order.clock;
@@ -174,11 +183,12 @@ export async function inspectRows(
 }
 
 /** A sink without a key would get rows twice, so a doubt can only be reported. */
-async function warnOfEarlierRows(known: TableFacts, [value]: Cursor): Promise<void> {
-  const { table, status, rules: { advice } } = known;
+async function warnOfEarlierRows(known: TableFacts, last: Cursor): Promise<void> {
+  const { table, queries, earlier, status, rules: { advice } } = known;
+  const [value] = last;
   const warn = (code: ProblemCode, problem: string): void => {
-    const text = `${subjectOf(table)} has ${problem}; to copy them again, empty the target and ` +
-      `${advice.startAgain}, or write to a database with a key`;
+    const text = `${subjectOf(table)} has ${problem}; to copy them again, empty the target or ` +
+      `give the sink a key, then ${advice.startAgain}`;
     status.report({
       kind: "warning",
       code,
@@ -192,10 +202,21 @@ async function warnOfEarlierRows(known: TableFacts, [value]: Cursor): Promise<vo
     warn("values_missing", `${describeChanged(changed)}, which the rows of earlier runs lack`);
   }
   const lateCount = await countLateRows(known);
-  if (lateCount <= 0) return;
+  if (lateCount > 0) {
+    warn(
+      "cursor_misses_rows",
+      `rows that got the cursor ${value} after a run had passed it, and are not copied: ${lateCount}`,
+    );
+  }
+  const recent = earlier?.recent;
+  // Other columns change the hashes of all rows.
+  if (recent === undefined || changed.length + describeDropped(known).length > 0) return;
+  const hashes = await queries.readDoubtful(last) ?? [];
+  const changedCount = hashes.filter((it) => !recent.includes(it)).length - Math.max(0, lateCount);
+  if (changedCount <= 0) return;
   warn(
-    "cursor_misses_rows",
-    `rows that got the cursor ${value} after a run had passed it, and are not copied: ${lateCount}`,
+    "cursor_doubtful",
+    `rows that have changed but kept the cursor ${value}, so the target has their old values: ${changedCount}`,
   );
 }
 

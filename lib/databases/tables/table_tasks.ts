@@ -40,8 +40,12 @@ export async function cursorTask(
     refuseRepeated(known, await queries.findRepeated(ordered.where));
   }
   const rest = hasKey ? { where: queries.beyond(end), order: cursor } : undefined;
-  const recent = hasKey && end !== undefined ? await queries.readRecent(end) : undefined;
-  const ties = end !== undefined && recent === undefined
+  const recent = end && hasKey
+    ? await queries.readRecent(end)
+    : end && cursor.length > 1
+    ? await queries.readDoubtful(end)
+    : undefined;
+  const ties = end !== undefined && (recent === undefined || !hasKey)
     ? { position: end, count: await queries.countTies(end) }
     : undefined;
   return {

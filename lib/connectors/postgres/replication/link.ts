@@ -42,6 +42,8 @@ const POOLER =
 export class Link implements Disposable {
   /** Starts another transaction like that of `openSnapshot`. */
   beginSql = "";
+  /** Gives a transaction the settings of `openSnapshot`. */
+  #settingsSql = "";
   #inbox = new Inbox();
   #wake: () => void = NOTHING;
   /** The size of the inbox from which a message calls `#wake`. */
@@ -103,8 +105,9 @@ export class Link implements Disposable {
       ...setFormats(parsed, true),
       ...setKnown({ ...SETTINGS, jit: "off", ...own }, true),
     ];
+    link.#settingsSql = `${noteServerZone(parsed)}; select ${settings.join()}`;
     link.beginSql = `begin ${mayWrite ? "" : "read only "}isolation level repeatable read; ` +
-      `${noteServerZone(parsed)}; select ${settings.join()}`;
+      link.#settingsSql;
     await link.query(link.beginSql);
     cleanUp.move();
     return link;
@@ -117,6 +120,17 @@ export class Link implements Disposable {
   ): Promise<readonly Row[]> {
     const { client } = this.connection;
     return (await this.#wait(wait, () => client.query(statement, [...parameters]))).rows;
+  }
+
+  /** Sends the statements as one implicit transaction with the settings of `openSnapshot`, and returns the rows of the last. */
+  async queryAlone<Row>(statements: readonly string[], wait: Wait): Promise<readonly Row[]> {
+    const text = [this.#settingsSql, ...statements].join("; ");
+    const results = await this.#wait(wait, () => this.connection.client.query(text));
+    return [results].flat().at(-1)?.rows ?? [];
+  }
+
+  get isClosed(): boolean {
+    return this.connection.client.connection.stream.destroyed;
   }
 
   /** The columns of a `select`, which does not run. */
