@@ -35,6 +35,21 @@ function select(database: DatabaseSync, sql: string): unknown[][] {
   return statement.all().map((row) => Object.values(row));
 }
 
+Deno.test("a table that is dropped while the sink runs is created again, with a warning", () =>
+  withFolder(async (folder) => {
+    const path = `${folder}/orders.db`;
+    const context = testContext({ folder });
+    const warnings = () => (context.status as StageNotices).warnings.join();
+    await withSink(SQLITE_SINK, { path, table: "orders", create: true }, context, async (sink) => {
+      await call(sink, [record({ id: 1 })]);
+      assert.equal(warnings(), "");
+      using database = new DatabaseSync(path);
+      database.exec("drop table orders");
+      assert.deepEqual(await call(sink, [record({ id: 2 })]), ["done"]);
+      assert.match(warnings(), /table orders was dropped or renamed/);
+    });
+  }));
+
 Deno.test("the table is created, and integers keep their digits", () =>
   withDatabase({ key: ["id"], create: true }, async (sink, database) => {
     const results = await call(sink, [

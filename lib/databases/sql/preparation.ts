@@ -108,11 +108,27 @@ export class Preparation<C extends Column> {
       // Other connections may be adding the same columns.
       await session.lock(name);
       await this.read();
+      if (definition === undefined) this.#warnIfDropped();
       await this.#addMissing();
     }
     await widening?.apply(session, name, () => this.read("altered").then(() => this.#table));
     if (this.#table !== this.known?.shape || !isCurrent) this.#checkMeanings();
     return { shape: this.#table, definition: definition ?? this.known?.definition, hasLostRows };
+  }
+
+  /** Only a mirror can ask its source for the rows again. */
+  #warnIfDropped(): void {
+    const { name, status, advice } = this.target;
+    if (this.#table.columns.length > 0 || !this.known?.shape.columns.length) return;
+    status.report({
+      kind: "warning",
+      code: "target_lost_rows",
+      isEvent: true,
+      key: `dropped ${name}`,
+      text:
+        `table ${name} was dropped or renamed, and is created again without its earlier rows; ` +
+        `if you need them, ${advice.startAgain}`,
+    });
   }
 
   get #route(): Route {
