@@ -144,6 +144,8 @@ export interface LoadWrites {
   readonly kind: Increment["kind"];
   /** False if the list is kept in the data directory. */
   readonly isInTarget: boolean;
+  /** Whether a sink counts the rows that repeat a key. The rows of a table do so only after a step. */
+  readonly countsKeys: boolean;
   /** Whether `exactlyOnce` applies. It cannot if records are read again under new numbers. */
   readonly keepsNumbers: boolean;
   /** Returns results for the records of a call that must not be written; undefined if there are none. */

@@ -55,6 +55,8 @@ const TABLE = z.object({
   target: z.string().optional(),
   /** The targets of further sinks. Only a list in the data directory has them. */
   otherTargets: z.record(z.string(), z.string()).optional(),
+  /** By sink: the targets that the last run has replaced with rows. */
+  replaced: z.record(z.string(), z.array(z.string()).readonly()).optional(),
   /** Names and types. A directory of 0.6.0 has none. */
   columns: z.array(z.tuple([z.string(), z.string()]).readonly()).readonly().optional(),
   /** The columns that order the rows; none if the table is replaced. */
@@ -77,10 +79,12 @@ const TARGET = z.object({
   kind: z.literal("target"),
   /** Whether the table or file is known to have had rows. */
   isFilled: z.boolean(),
-  /** The last result of `JobSink.measure`. */
+  /** The rows of a table, or the bytes of files, as last measured. */
   size: z.number().optional(),
   /** Set while the target can have rows that a list in the data directory lacks. */
   isRunning: z.literal(true).optional(),
+  /** Set if only records have named the target. */
+  isUnplanned: z.literal(true).optional(),
 });
 
 const TYPES = z.object({ ...COMMON, kind: z.literal("types"), text: z.string() });

@@ -287,7 +287,10 @@ export class Job {
         this.#plans.addSink(pipelineId, stageId, sink);
         return sink;
       },
-      addOutput: (...it) => outputs.add(...it),
+      addOutput: (pipelineId, stageId, output) => {
+        outputs.add(pipelineId, stageId, output);
+        loads.ofSink(pipelineId, stageId)?.targets.get(stageId)?.addOutput(output);
+      },
       declare: (pipelineId, stageId, input) => {
         outputs.onDeclared(pipelineId, input);
         return this.#plans.declare(pipelineId, stageId, input, loads.of(pipelineId, stageId));

@@ -4,7 +4,7 @@ import { cp } from "node:fs/promises";
 import { createProblem } from "../../base/mod.ts";
 import { findReplayWarning } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
-import { findChangeWarnings } from "./change_warnings.ts";
+import { findChangeWarnings, findLoadedWarnings } from "./change_warnings.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
 import { Job } from "./job.ts";
@@ -35,6 +35,7 @@ export async function runJob(given: JobOptions): Promise<JobResult> {
     const { dataDir } = node;
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, warn);
     if (!isFromStart) findChangeWarnings(node).forEach(warn);
+    if (!isFromStart && input.kind !== "replay") findLoadedWarnings(node).forEach(warn);
     for (const text of input.kind === "replay" ? [] : findChainWarnings(node.specs)) {
       // The next run of a job with a data directory reads the rest.
       warn(createProblem(dataDir === undefined ? "input_missed" : "input_left_out", { text }));

@@ -207,7 +207,7 @@ export interface Session<C extends Column> {
   attempt<T>(body: (session: Session<C>) => Promise<T>): Promise<T>;
   /** The table must exist. Throws PermanentError if rows can be hidden from the role. */
   hasRows(name: string): Promise<boolean>;
-  /** Counts the rows that the role sees, up to `limit`. The table must exist. */
+  /** Counts the rows that the role sees, up to `limit`. The table must exist. It waits for a lock for a second. */
   countRows(name: string, limit: number): Promise<number>;
   /** Returns any value of the column as text: null if it has only nulls, undefined if the role cannot know. */
   findValue(table: string, column: string): Promise<string | null | undefined>;
@@ -271,6 +271,6 @@ export function cannotAlter(table: string, statement: string, cause: unknown): P
 }
 
 /** The statement of `Session.countRows`, with the column `total`. */
-export function selectCount(sqlName: string, limit: number): string {
-  return `select count(*) as total from (select 1 from ${sqlName} limit ${limit}) counted`;
+export function selectCount(sqlName: string, limit: number, hint = ""): string {
+  return `select ${hint} count(*) as total from (select 1 from ${sqlName} limit ${limit}) counted`;
 }

@@ -121,12 +121,6 @@ export class SqlSink<C extends Column> implements Step {
     for (const table of tables) await this.#target.job?.addColumns(table, signal);
   }
 
-  measure(name: string, signal: AbortSignal): Promise<number | undefined> {
-    return this.#target.connection.inTurn(() =>
-      new SqlLoadTable(this.#target, signal).countRows(name)
-    );
-  }
-
   withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#target.connection.inTurn(() => task(new SqlLoadTable(this.#target, signal)));
   }

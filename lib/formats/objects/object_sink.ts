@@ -160,10 +160,12 @@ class ObjectSink implements JobOutput {
     }
   }
 
+  get filledTargets(): string[] {
+    return [...this.#ofJob?.byKey.values() ?? []].flatMap((it) => it.bytes > 0 ? it.target : []);
+  }
+
   get unwrittenTargets(): string[] {
-    return [...this.#ofJob?.byKey.values() ?? []]
-      .filter(({ target, bytes }) => bytes > 0 && !this.#committed.has(target))
-      .map(({ target }) => target);
+    return this.filledTargets.filter((it) => !this.#committed.has(it));
   }
 
   async close(): Promise<void> {

@@ -119,9 +119,10 @@ class WorkbookSink implements JobOutput {
     return Promise.try(() => {
       for (const table of tables) {
         const place = this.#planned.get(table.name);
+        const workbook = this.#workbookOf(place?.target ?? table.name);
         if (place === undefined) continue;
         const names = shapeOfPlan(table)?.fields.map(({ name }) => name) ?? [];
-        this.#declared.set(this.#workbookOf(place.target).sheet(place.sheet), names);
+        this.#declared.set(workbook.sheet(place.sheet), names);
       }
     }).catch((error) => this.#refuse(error));
   }
@@ -143,9 +144,12 @@ class WorkbookSink implements JobOutput {
     }
   }
 
+  get filledTargets(): string[] {
+    return [...this.#workbooks].flatMap(([target, it]) => it.hasRows ? target : []);
+  }
+
   get unwrittenTargets(): string[] {
-    return [...this.#workbooks].filter(([target, it]) => it.hasRows && !this.#committed.has(target))
-      .map(([target]) => target);
+    return this.filledTargets.filter((it) => !this.#committed.has(it));
   }
 
   async close(): Promise<void> {

@@ -48,8 +48,8 @@ export interface LoadTable {
   create(): Promise<void>;
   transaction(body: (session: LoadSession) => Promise<void>): Promise<void>;
   readColumns(table: string): Promise<readonly string[]>;
-  /** Returns those of the tables that are missing or have no rows. */
-  findEmpty(tables: readonly string[]): Promise<readonly string[]>;
+  /** Returns the rows of each table, up to `limit`: 0 if it is missing, and undefined if they cannot be counted. */
+  countRows(tables: readonly string[], limit?: number): Promise<readonly (number | undefined)[]>;
 }
 
 /** Opens the sink of a stage once more, with other options. Its output goes to `addOutput`, not to the job. */
@@ -63,7 +63,7 @@ export interface JobSink {
   plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan>;
   /** Prepares the targets of a plan, and a fixed target in any case. Fails as `call` does. */
   expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void>;
-  /** Returns the rows of a table, or the bytes of files; undefined if the sink cannot tell. Fails as `call` does. */
+  /** Returns the bytes of a file and of those that were added to it; undefined if the sink cannot tell. Fails as `call` does. */
   measure(name: string, signal: AbortSignal): Promise<number | undefined>;
   /** Returns undefined, without running the task, if the target is no database. */
   withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T | undefined>;
@@ -74,6 +74,8 @@ export interface JobSink {
 export interface JobOutput {
   /** The files or objects whose records count as delivered, but are lost without `commit`. */
   readonly unwrittenTargets?: readonly string[];
+  /** The tables, files or objects that have got rows. `JobSink.expect` takes these names. */
+  readonly filledTargets?: readonly string[];
   /** After `prepare`: the rows that had the key of an earlier row of the job. */
   readonly repeatedKeys?: { readonly count: number; readonly example?: string | undefined };
   /** Does all that can take long or fail, without changing the old output. */

@@ -60,16 +60,23 @@ Deno.test("exactlyOnce holds behind a split, although the list is saved later th
     (_, i) => [`in/${i}.jsonl`, `{"l":[{"id":${i}},{"id":${~i}}]}\n`],
   );
   await using job = await openJob(Object.fromEntries(files));
-  const sink = "{ sqlite: { path: lake.db, table: t, create: true, exactlyOnce: true } }";
-  await writeManifest(job.path, `source: { file: "in/*" }, steps: [{ split: l }], sink: ${sink}`);
+  const sink = "sqlite: { path: lake.db, table: t, create: true, exactlyOnce: true }";
+  const writeWith = (limit: string) =>
+    writeManifest(
+      job.path,
+      `source: { file: "in/*" }, steps: [{ split: l }], sink: { ${sink}${limit} }`,
+    );
+  await writeWith(", maxRecordsPerSecond: 2");
   const running = start(job.path, STATE);
   await running.close();
   await until(
     "a row is written",
     () => job.lake("select id from t").then(([it]) => it, () => undefined),
   );
-  await Promise.try(() => running.child.kill("SIGKILL")).catch(() => {});
+  running.child.kill("SIGKILL");
   await running.ended;
+  assert.ok((await job.lake("select id from t")).length < 2 * count);
+  await writeWith("");
   await job.run();
   assert.deepEqual(await job.lake("select count(*), count(distinct id) from t"), [
     `${2 * count},${2 * count}`,
@@ -112,4 +119,101 @@ Deno.test("a table that a step keeps from the sink does not empty its target", a
   await job.run();
   assert.deepEqual(await job.lake("select x from b"), ["own"]);
   assert.match((await copy(job.path, args)).out, /^a: unchanged\nb: replaced, 1 row\n/);
+});
+
+/** Copies the tables of shop.db, of which those with a column `v` have a cursor. */
+function tablesSpec(steps: string, sinks = lakeSink()): string {
+  const source =
+    `{ sqlite: { path: shop.db, tables: ["*"], cursors: [{ columns: [v] }], loadChecks: refuse } }`;
+  return `source: ${source}, steps: [${steps}], sinks: [${sinks}]`;
+}
+
+function lakeSink(suffix = "", more = ""): string {
+  const table = `'\${record.metadata.table}${suffix}'`;
+  return `{ sqlite: { path: lake.db, table: ${table}, create: true, createKey: true }${more} }`;
+}
+
+Deno.test("a replaced table empties the targets that get no row this time", async (t) => {
+  const filter = `{ filter: "record.metadata.table == 'b'" }`;
+  const cases = {
+    "behind a route": [tablesSpec("", lakeSink("", ", when: record.json.id == 1")), "b"],
+    "behind a filter on its name": [tablesSpec(filter), "b"],
+    "with a computed name": [tablesSpec("", lakeSink("_${record.json.id}")), "b_1"],
+  } as const;
+  for (const [name, [spec, target]] of Object.entries(cases)) {
+    await t.step(name, async () => {
+      await using job = await openJob();
+      await job.shop("create table a (v int primary key); create table b (id int)");
+      await job.shop("insert into b values (1)");
+      await writeManifest(job.path, spec);
+      await job.run();
+      assert.deepEqual(await job.lake(`select id from ${target}`), ["1"]);
+      await job.shop("delete from b");
+      await job.run();
+      assert.deepEqual(await job.lake(`select id from ${target}`), []);
+      // The table is then free for others.
+      await job.lake(`insert into ${target} values (7)`);
+      await job.run();
+      assert.deepEqual(await job.lake(`select id from ${target}`), ["7"]);
+    });
+  }
+
+  for (const format of ["jsonl", "xlsx"]) {
+    await t.step(`in a file of the format ${format}`, async () => {
+      await using job = await openJob();
+      await job.shop("create table a (v int primary key); create table b (id int)");
+      await job.shop("insert into b values (41)");
+      const sink = `{ file: "\${record.metadata.table}.${format}" }`;
+      await writeManifest(job.path, tablesSpec(filter, sink));
+      await job.run();
+      assert.match((await copy(job.path, [`b.${format}`, "-"])).out, /41/);
+      await job.shop("delete from b");
+      await job.run();
+      assert.equal((await copy(job.path, [`b.${format}`, "-"])).out, "");
+    });
+  }
+});
+
+Deno.test("a dropped table whose name records give is reported", async () => {
+  await using job = await openJob();
+  await job.shop("create table a (v int primary key); insert into a values (1), (2)");
+  await writeManifest(job.path, tablesSpec("", lakeSink("_${record.json.v}")));
+  await job.run();
+  await job.run(0, "--fail-on", "loss");
+  await job.lake("drop table a_1");
+  assert.match((await job.run(4, "--fail-on", "loss")).err, /table a_1 is missing or empty/);
+});
+
+Deno.test("a step that gives two rows one key is reported, and one that keeps keys apart is not", async () => {
+  await using job = await openJob();
+  await job.shop("create table a (mail text primary key, v int)");
+  await job.shop("insert into a values ('a@x', 1), ('b@x', 1)");
+  await writeManifest(job.path, tablesSpec(`{ set: { mail: "record.json.mail + '.org'" } }`));
+  await job.run(0, "--fail-on", "loss");
+  await writeManifest(job.path, tablesSpec("{ mask: [mail] }"));
+  const { err } = await job.run(4, "--fail-on", "loss", "--from-start");
+  assert.match(err, /the steps give several rows the same key.* 1 of them/);
+});
+
+Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async () => {
+  await using job = await openJob();
+  await job.shop("create table a (v int primary key, mail text); insert into a values (1, 'a@x')");
+  const runWith = async (spec: string) => {
+    await writeManifest(job.path, spec);
+    return (await job.run()).err;
+  };
+  const mask = "{ mask: [mail] }";
+  assert.doesNotMatch(await runWith(tablesSpec("")), /warning/);
+  assert.match(await runWith(tablesSpec(mask)), /the steps have changed/);
+  assert.doesNotMatch(await runWith(tablesSpec(mask)), /warning/);
+  const sinks = `${lakeSink()}, ${lakeSink("_second")}`;
+  assert.match(await runWith(tablesSpec(mask, sinks)), /this sink was not in the last run/);
+});
+
+Deno.test("the tables of several sources count their rows", async () => {
+  await using job = await openJob({ "more.jsonl": rows(3, 3) });
+  await job.shop("create table a (id int primary key); insert into a values (1), (2)");
+  const sources = "{ sqlite: { path: shop.db, tables: [a], cursor: [id] } }, { file: more.jsonl }";
+  await writeManifest(job.path, `sources: [${sources}], sink: { file: out.jsonl }`);
+  assert.match((await job.run()).out, /^a: new, 2 rows\n/m);
 });

@@ -259,3 +259,31 @@ Deno.test("a late file gets a warning, and a write ignores the isolation level o
   assert.match(await load("2.csv"), /2.csv has arrived after 3.csv/);
   assert.deepEqual(await shop.run("select v, level from t"), ["2.csv,read committed"]);
 });
+
+Deno.test("a locked table of the target fails alone, and catches up", async () => {
+  await using folder = await jobFolder();
+  await using target = await openTarget();
+  await using stack = new AsyncDisposableStack();
+  const shop = sqliteTarget(join(folder.path, "shop.db")).run;
+  const load = (...flags: string[]) =>
+    copy(folder.path, [
+      "shop.db",
+      target.location,
+      "--cursor",
+      "v",
+      "--data-dir",
+      "state",
+      ...flags,
+    ]);
+  await shop("create table a (v int primary key); create table b (v int primary key)");
+  await shop("insert into a values (1); insert into b values (1)");
+  assert.equal((await load()).code, 0);
+  await shop("insert into a values (2); insert into b values (2)");
+  const other = stack.adopt(postgres(target.location, { max: 1 }), (it) => it.end());
+  await other.unsafe("begin; lock a");
+  const { code, out, err } = await load("--timeout", "5s");
+  assert.equal(code, 1);
+  assert.match(out, /^a: failed\nb: continued, 1 row\n/, err);
+  await other.unsafe("commit");
+  assert.match((await load()).out, /^a: continued, 1 row\nb: unchanged\n/);
+});

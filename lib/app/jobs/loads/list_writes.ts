@@ -24,6 +24,7 @@ type Loads = Pick<Increment, "kind" | "rules" | "storage"> & {
   readonly progress: LoadProgress;
   readonly targets: ReadonlyMap<string, Targets>;
   readonly replaysLetters: boolean;
+  readonly countsKeys: boolean;
   catchUp(): void;
 };
 
@@ -41,6 +42,10 @@ export class ListWrites implements LoadWrites {
 
   get isInTarget(): boolean {
     return this.loads.kept.isInTarget;
+  }
+
+  get countsKeys(): boolean {
+    return this.loads.countsKeys;
   }
 
   get keepsNumbers(): boolean {

@@ -57,9 +57,9 @@ async function compareWithDirectory(kept: KeptList): Promise<void> {
   }
   if (state !== undefined || earlier !== undefined) return;
   const names = list.ofKind("target").map(({ name }) => name);
-  const empty = await kept.withTable((table) => table.findEmpty(names));
+  const counts = await kept.withTable((table) => table.countRows(names, 1));
   // Removing both the directory and the rows is a way to start over.
-  if (empty?.length === names.length) list.clear();
+  if (counts?.every((it) => it === 0)) list.clear();
   else {listener.onNote(
       `${dataDir} is new; the copy continues with the list of loads in the target`,
     );}

@@ -85,6 +85,11 @@ export abstract class SourceLoads implements PlanGuard {
     return this.source.sinks.some(({ config }) => config.get("replace") === "true");
   }
 
+  /** See `LoadWrites.countsKeys`. */
+  get countsKeys(): boolean {
+    return true;
+  }
+
   get asksForData(): boolean {
     return this.rules.checks === "refuse" && !this.replaces;
   }
@@ -217,6 +222,7 @@ export abstract class SourceLoads implements PlanGuard {
   protected openList(convert: Convert): Promise<void> {
     const { options: { earlier, plans, source } } = this.kept;
     return this.#opened ??= openList(this.kept, convert).then(async () => {
+      for (const targets of this.targets.values()) await targets.checkUnplanned();
       // The records that wait under earlier positions have other partitions, and must come first.
       if (earlier !== undefined) await plans.settle(source.spec.id);
     });

@@ -8,6 +8,7 @@ import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
 import {
   fromStageConfig,
+  type JobOutput,
   type JobSink,
   type OpenSink,
   type TableIncrement,
@@ -23,6 +24,7 @@ import { type ListedSource, takesSourceKey } from "./listed_source.ts";
 import type { Convert } from "./open_list.ts";
 import { SourceLoads } from "./source_loads.ts";
 import { TableSink, type TableSlice } from "./table_sink.ts";
+import type { Targets } from "./targets.ts";
 
 type RunningTable = TableStart & {
   readonly isNew: boolean;
@@ -49,6 +51,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   #running: readonly RunningTable[] = [];
   #planned: readonly RunningTable[] = [];
   #keys: Record<string, readonly string[]> = {};
+  /** Whether a step can give two rows of the running tables one key. */
+  #mayChangeKey = false;
   /** The ledger at the start of the running tables. */
   #before = { delivered: 0, dead: 0, discarded: 0 };
 
@@ -63,6 +67,10 @@ export class TableLoads extends SourceLoads implements TableIncrement {
 
   override get replaces(): boolean {
     return super.replaces || this.#running[0]?.replaces === true;
+  }
+
+  override get countsKeys(): boolean {
+    return this.#mayChangeKey;
   }
 
   /** A refusal then fails only its table. */
@@ -136,7 +144,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   }
 
   async endTables(): Promise<void> {
-    const { kept: { isStarted, options: { plans, job } }, progress } = this;
+    const { kept: { list, isStarted, options: { plans, job } }, progress } = this;
     await plans.settle(this.source.spec.id);
     progress.finishUpTo(Infinity);
     const first = this.#running[0] as RunningTable;
@@ -147,7 +155,10 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       addError(first, `it is not replaced, since ${dead} of its rows were refused: ${reason}`);
     }
     await this.#commit(job.input.kind !== "dry_run");
-    if (isStarted) await this.endTargets();
+    if (!isStarted) return;
+    await this.endTargets();
+    // A service, or a sink of several sources, does not count the rows of a table.
+    if (this.#sinks.size === 0) first.rows = (list.get(first.load.id)?.rows ?? 0) - first.load.rows;
   }
 
   override check(plan: SinkPlan): Promise<SinkPlan> {
@@ -236,11 +247,13 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   /** Returns the key of the table as each sink without a key of its own gets it. */
   async #findKeys({ input, replaces }: TableStart): Promise<Record<string, readonly string[]>> {
     const { spec, stage, sinks, lendsKeys } = this.source;
+    this.#mayChangeKey = false;
     if (!lendsKeys || replaces || input.shape.key.length === 0) return {};
     const traced = await traceTables(spec, stage.id, [input]);
     return Object.fromEntries(
       sinks.filter(takesSourceKey).map(({ id }) => {
         const key = traced.get(id)?.[0]?.shape.key;
+        this.#mayChangeKey ||= !key?.length;
         return [id, key?.length ? key : input.shape.key];
       }),
     );
@@ -248,11 +261,14 @@ export class TableLoads extends SourceLoads implements TableIncrement {
 
   /** After a refusal, the tables are planned one by one to find its cause. */
   async #plan(tables: readonly RunningTable[]): Promise<void> {
-    const { kept: { options: { plans } }, source: { spec, stage } } = this;
+    const { kept: { options: { plans, job } }, source: { spec, stage } } = this;
     const earlierCount = plans.plans.length;
     try {
       this.#planned = tables;
       await plans.declare(spec.id, stage.id, { tables: tables.map(({ input }) => input) }, this);
+      if (tables[0]?.replaces && job.input.kind !== "dry_run") {
+        await this.#expectReplaced(tables[0]!);
+      }
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       if (tables.length === 1) {
@@ -269,6 +285,16 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     }
   }
 
+  /** Behind a route, a `split` or a computed name, a target of the last run can get no row, and must still be emptied. */
+  async #expectReplaced({ load }: RunningTable): Promise<void> {
+    const { kept: { options: { plans } }, source: { spec } } = this;
+    for (const [stageId, targets] of this.targets) {
+      const tables = targets.listReplaced(load.id);
+      if (tables.length === 0) continue;
+      await plans.use(spec.id, stageId, (sink, signal) => sink.expect(tables, signal));
+    }
+  }
+
   #tableOf({ input }: TablePlan): RunningTable | undefined {
     return this.#planned.find((it) => input === undefined || it.input.metadata === input.metadata);
   }
@@ -279,16 +305,34 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     const replaced = tables.find(({ replaces }) => replaces);
     const commits = (): boolean => isComplete && !replaced?.errors.length;
     for (const [{ id }, sink] of this.#sinks) {
-      await sink.end(commits()).catch((error: unknown) => {
+      try {
+        const output = await sink.end(commits());
+        if (output !== undefined) this.#onCommitted(id, output, replaced);
+      } catch (error) {
         const text = `${this.source.spec.id}/${id}: ${messageOf(error)}`;
         if (replaced === undefined) this.addError(text);
         else addError(replaced, text);
-      });
+      }
     }
     this.#running = [];
     if (replaced === undefined || commits()) return;
     replaced.rows = 0;
     this.discardedCount = this.#before.discarded + this.#ledger.delivered - this.#before.delivered;
+  }
+
+  #onCommitted(stageId: string, output: JobOutput, replaced: RunningTable | undefined): void {
+    const targets = this.targets.get(stageId) as Targets;
+    if (replaced !== undefined) {
+      return targets.noteReplaced(replaced.load.id, output.filledTargets ?? []);
+    }
+    targets.addOutput(output);
+    const { count = 0, example = "" } = output.repeatedKeys ?? {};
+    if (count === 0) return;
+    this.kept.warn(
+      "target_lost_rows",
+      `${this.source.spec.id}/${stageId}: the steps give several rows the same key, such as ${example}, so ` +
+        `${count} of them are overwritten; keep keys distinct, as a mask with a hash does, or give the sink a key`,
+    );
   }
 
   #findRunning(record: StepRecord): RunningTable | undefined {

@@ -40,7 +40,7 @@ export class TableSink implements JobSink {
     this.#current = plain;
   }
 
-  /** Later calls use these options; undefined stands for those of the manifest. No call may be open. */
+  /** Later calls use these options, or else those of the manifest. No call may be open. */
   async use(options: Written | undefined): Promise<void> {
     if (JSON.stringify(options) === this.#options) return;
     await this.end(true);
@@ -48,8 +48,8 @@ export class TableSink implements JobSink {
     if (options !== undefined) this.#current = this.open(options, (it) => this.#output = it);
   }
 
-  /** Returns to the options of the manifest. Throws the errors of the commit. */
-  async end(commits: boolean): Promise<void> {
+  /** Returns to the options of the manifest, and returns the output that it has committed. Throws the errors of the commit. */
+  async end(commits: boolean): Promise<JobOutput | undefined> {
     await using cleanUp = new AsyncDisposableStack();
     const sink = this.#current;
     const output = this.#output;
@@ -57,9 +57,10 @@ export class TableSink implements JobSink {
     this.#options = this.#output = undefined;
     cleanUp.defer(() => output?.close());
     if (sink !== this.plain) cleanUp.defer(() => sink.close().catch(() => {}));
-    if (!commits) return;
+    if (!commits) return undefined;
     await output?.prepare();
     await output?.commit();
+    return output;
   }
 
   /** Fails the open or next operation. */

@@ -58,8 +58,9 @@ function judgeKnown(seen: SeenTarget, known: TargetLoad, rules: TargetRules): Ve
   if (known.isFilled && seen.hasData === false) {
     if (rules.readsAgain) return undefined;
     const problem = "is missing or empty, although earlier runs have written to it";
-    const text = `${problem}; add ${startOrAppend(rules)}`;
-    return rules.refuses ? refuse(text) : warn("target_lost_rows", text);
+    return rules.refuses
+      ? refuse(`${problem}; add ${startOrAppend(rules)}`)
+      : warn("target_lost_rows", `${problem}; add --from-start to copy everything again`);
   }
   return rules.isDatabase ? judgeTable(seen, known, rules) : judgeFile(seen, known, rules);
 }

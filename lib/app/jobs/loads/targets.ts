@@ -2,6 +2,7 @@
 
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import {
+  type JobOutput,
   loadIdOf,
   NO_PLAN,
   type TableLoad,
@@ -19,6 +20,7 @@ export class Targets {
   readonly #sizes = new Map<string, number | undefined>();
   /** The targets between `start` and `end`. */
   readonly #started = new Set<string>();
+  readonly #outputs: JobOutput[] = [];
   /** Tells the entries of a further sink from those of the first. */
   readonly #sink: string | undefined;
   readonly #isChecked: boolean;
@@ -38,16 +40,52 @@ export class Targets {
       const target = this.#get(name ?? "");
       return target?.isFilled ? { ...target, id: table.id } : [];
     });
-    const empty = kept.options.source.reads === "tables"
-      ? await kept.withTable((table) => table.findEmpty(filled.map(({ name }) => name)), stage)
+    const names = filled.map(({ name }) => name);
+    const hasRows = kept.options.source.reads === "tables"
+      ? await kept.withTable((table) => table.countRows(names, 1), stage)
       : undefined;
+    const sizes = hasRows ?? await this.#measure(names);
     const changed = new Map<string, "empty" | "changed">();
-    for (const { id, name, size: before } of filled) {
-      if (empty?.includes(name) === false) continue;
-      const size = empty === undefined ? await this.#measure(name) : 0;
-      if (size === 0 || size !== before) changed.set(id, size === 0 ? "empty" : "changed");
+    for (const [i, { id, size: before }] of filled.entries()) {
+      if (sizes[i] === 0) changed.set(id, "empty");
+      else if (hasRows === undefined && sizes[i] !== before) changed.set(id, "changed");
     }
     return changed;
+  }
+
+  /** Warns of the emptied tables that no plan names. Reading everything again would undo their retention. */
+  async checkUnplanned(): Promise<void> {
+    const { kept, stage } = this;
+    const own = this.#listOwn().filter(({ isUnplanned, isFilled }) => isUnplanned && isFilled);
+    if (!this.#isChecked || own.length === 0) return;
+    const counts = await kept.withTable(
+      (it) => it.countRows(own.map(({ name }) => name), 1),
+      stage,
+    );
+    for (const target of own.filter((_, i) => counts?.[i] === 0)) {
+      kept.list.put({ ...target, isFilled: false });
+      kept.warn(
+        "target_lost_rows",
+        `table ${target.name} is missing or empty, although earlier runs have written to it; add ` +
+          "--from-start to copy everything again",
+      );
+    }
+  }
+
+  addOutput(output: JobOutput): void {
+    this.#outputs.push(output);
+  }
+
+  /** Returns the targets that have rows of the table with this entry, if the last run has replaced it. */
+  listReplaced(id: string): TablePlan[] {
+    const { replaced } = this.kept.list.get(id) as TableLoad | undefined ?? {};
+    return replaced?.[describeStep(this.stage)]?.map((name) => planOf(name, "replace")) ?? [];
+  }
+
+  noteReplaced(id: string, names: readonly string[]): void {
+    const table = this.kept.list.get(id) as TableLoad;
+    const replaced = { ...table.replaced, [describeStep(this.stage)]: names };
+    this.kept.list.put({ ...table, replaced });
   }
 
   /** Notes the target of the table with this entry. */
@@ -60,11 +98,8 @@ export class Targets {
 
   /** Returns the checked targets of earlier runs. */
   planReplay(): Promise<SinkPlan> {
-    const { list, options: { source } } = this.kept;
-    const own = list.ofKind("target").filter((it) => it === this.#get(it.name));
-    const tables = own.map(({ name }): TablePlan => {
-      return { input: undefined, name, requestedName: name, action: "append", columns: [] };
-    });
+    const { source } = this.kept.options;
+    const tables = this.#listOwn().flatMap((it) => it.isUnplanned ? [] : planOf(it.name, "append"));
     return this.check({ ...NO_PLAN, tables, pipelineId: source.spec.id, stageId: this.stage.id });
   }
 
@@ -72,10 +107,14 @@ export class Targets {
   async check(plan: SinkPlan, isNewInput?: (table: TablePlan) => boolean): Promise<SinkPlan> {
     const refusals = [...plan.refusals];
     const warnings = [...plan.warnings];
-    for (const table of this.#isChecked ? plan.tables : []) {
+    const tables = this.#isChecked ? plan.tables : [];
+    for (const { name, hasData, action } of tables) {
+      if (hasData === false || action === "create") this.#sizes.set(name, 0);
+    }
+    const sizes = await this.#measure(tables.map(({ name }) => name));
+    for (const [i, table] of tables.entries()) {
       const { name } = table;
-      if (table.hasData === false || table.action === "create") this.#sizes.set(name, 0);
-      const size = await this.#measure(name);
+      const size = sizes[i];
       const hasData = table.hasData ?? (size === undefined ? undefined : size > 0);
       const known = isNewInput?.(table) ? undefined : this.#get(name);
       const verdict = judgeTarget({ name, hasData, size }, known, this.#rulesFor(table));
@@ -93,7 +132,8 @@ export class Targets {
       const size = this.#sizes.get(name);
       const isFilled = hasData ?? (size === undefined ? known.isFilled : size > 0);
       this.#started.add(name);
-      list.put({ ...known, isFilled, size, isRunning: isInTarget ? undefined : true });
+      const isRunning = isInTarget ? undefined : true;
+      list.put({ ...known, isFilled, size, isRunning, isUnplanned: undefined });
     }
   }
 
@@ -106,13 +146,19 @@ export class Targets {
 
   /** Call it if the list has all rows that were written. */
   async end(hasWritten: boolean): Promise<void> {
-    for (const name of this.#started) {
-      if (hasWritten) this.#sizes.delete(name);
-      const size = await this.#measure(name);
-      const known = this.#get(name) as TargetLoad;
-      const isFilled = known.isFilled || Boolean(size);
-      this.kept.list.put({ ...known, isFilled, size, isRunning: undefined });
-      this.#started.delete(name);
+    const { list } = this.kept;
+    const names = [...this.#started];
+    for (const name of hasWritten ? names : []) this.#sizes.delete(name);
+    for (const [i, size] of (await this.#measure(names)).entries()) {
+      const known = this.#get(names[i]!) as TargetLoad;
+      list.put({ ...known, isFilled: known.isFilled || Boolean(size), size, isRunning: undefined });
+    }
+    this.#started.clear();
+    const outputs = this.#isChecked && isDatabase(this.stage) ? this.#outputs : [];
+    for (const name of outputs.flatMap(({ filledTargets = [] }) => filledTargets)) {
+      const known: TargetLoad = this.#get(name) ??
+        { ...newTarget(name, this.#sink), isUnplanned: true };
+      if (known.isUnplanned) list.put({ ...known, isFilled: true });
     }
   }
 
@@ -132,22 +178,32 @@ export class Targets {
   }
 
   /** Without checks, the role need not be able to read the target. */
-  async #measure(name: string): Promise<number | undefined> {
-    const { plans, source: { spec } } = this.kept.options;
-    if (this.#isChecked && !this.#sizes.has(name)) {
-      const size = await plans.use(
-        spec.id,
-        this.stage.id,
-        (it, signal) => it.measure(name, signal),
-      );
-      this.#sizes.set(name, size);
+  async #measure(names: readonly string[]): Promise<(number | undefined)[]> {
+    const { kept, kept: { options: { plans, source: { spec } } }, stage } = this;
+    const unknown = this.#isChecked ? names.filter((it) => !this.#sizes.has(it)) : [];
+    if (unknown.length > 0) {
+      const sizes = await kept.withTable((table) => table.countRows(unknown), stage) ??
+        await plans.use(
+          spec.id,
+          stage.id,
+          (sink, signal) => Array.fromAsync(unknown, (name) => sink.measure(name, signal)),
+        );
+      for (const [i, name] of unknown.entries()) this.#sizes.set(name, sizes[i]);
     }
-    return this.#sizes.get(name);
+    return names.map((it) => this.#sizes.get(it));
+  }
+
+  #listOwn(): TargetLoad[] {
+    return this.kept.list.ofKind("target").filter((it) => it === this.#get(it.name));
   }
 
   #get(name: string): TargetLoad | undefined {
     return this.kept.list.get(newTarget(name, this.#sink).id) as TargetLoad | undefined;
   }
+}
+
+function planOf(name: string, action: TablePlan["action"]): TablePlan {
+  return { input: undefined, name, requestedName: name, action, columns: [] };
 }
 
 export function newTarget(name: string, sink?: string): TargetLoad {

@@ -237,7 +237,11 @@ class MysqlSession implements Session<MysqlColumn> {
   }
 
   async countRows(name: string, limit: number): Promise<number> {
-    const [row] = await this.client.rows(selectCount(quoteTable(name), limit));
+    // MariaDB reads the first comment, and MySQL the hint.
+    const select = selectCount(quoteTable(name), limit, "/*+ set_var(lock_wait_timeout = 1) */");
+    const [row] = await this.client.rows(
+      `/*M! set statement lock_wait_timeout = 1 for */ ${select}`,
+    );
     return Number(row?.[0]);
   }
 

@@ -110,7 +110,10 @@ export class PostgresSession implements Session<PostgresColumn> {
   }
 
   async countRows(name: string, limit: number): Promise<number> {
-    const [row] = await this.query<TextRow>(selectCount(quoteTable(name), limit));
+    const [, [row]] = await Promise.all([
+      this.query("set local lock_timeout = '1s'"),
+      this.query<TextRow>(selectCount(quoteTable(name), limit)),
+    ]);
     return Number(row?.total);
   }
 

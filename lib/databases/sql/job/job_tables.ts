@@ -187,6 +187,10 @@ export class JobTables<C extends Column> implements JobOutput {
     for (const name of names) this.#written.add(name);
   }
 
+  get filledTargets(): string[] {
+    return [...this.#written];
+  }
+
   async prepare(): Promise<void> {
     const { signal } = new AbortController();
     const count = await this.#keys?.count() ?? 0;
@@ -349,7 +353,7 @@ export function openJob<C extends Column>(
   const isInJob = isWhole(options, context) || mode.job !== undefined;
   if (!isInJob || context.stage === undefined) return undefined;
   // Only a source that reads each row once shows which keys the input repeats.
-  const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.kind === "files";
+  const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.countsKeys === true;
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
   const tables = new JobTables(dialect, connect(), options, context.status, adviceOf(mode), keys);

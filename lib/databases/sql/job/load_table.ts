@@ -59,27 +59,25 @@ export class SqlLoadTable<C extends Column> implements LoadTable {
     return this.#inspect((session) => columnsOf(session, name));
   }
 
-  /** The first attempt asks no catalog, and fails if a table is missing. */
-  async findEmpty(names: readonly string[]): Promise<readonly string[]> {
-    const among = async (
-      count: (name: string) => Promise<number | undefined>,
-    ): Promise<string[]> => {
-      const empty: string[] = [];
-      for (const name of names) if (await count(name) === 0) empty.push(name);
-      return empty;
-    };
-    return await this.#inspect((session) => among((name) => session.countRows(name, 1)))
-      .catch(() => among((name) => this.countRows(name, 1)));
+  /** The first attempt is one transaction, which fails if a table is missing or locked. */
+  async countRows(
+    names: readonly string[],
+    limit: number = STEP_LIMITS.countedRows,
+  ): Promise<readonly (number | undefined)[]> {
+    const countEach = <T>(count: (name: string) => Promise<T>): Promise<T[]> =>
+      Array.fromAsync(names, count);
+    const countAlone = () => countEach((name) => this.#countAlone(name, limit));
+    if (names.length < 2) return await countAlone();
+    return await this.#inspect((session) => countEach((name) => session.countRows(name, limit)))
+      .catch(countAlone);
   }
 
   /** Returns undefined, with a warning, after any error: a `statement_timeout` must not stop the load. */
-  async countRows(
-    name: string,
-    limit: number = STEP_LIMITS.countedRows,
-  ): Promise<number | undefined> {
+  async #countAlone(name: string, limit: number): Promise<number | undefined> {
     try {
       return await this.#inspect((session) => session.countRows(name, limit));
     } catch (error) {
+      this.signal.throwIfAborted();
       if ((await this.readColumns(name).catch(() => undefined))?.length === 0) return 0;
       const text = `rows that table ${name} loses would not be noticed: ${messageOf(error)}`;
       this.target.context.status.report({
