@@ -47,7 +47,8 @@ Jobs have [rules of their own](../nightly-reference.md#tables).
 | ----------------------------------------------------------------------------------------- | -------------------------------------- | --------- |
 | a column is added, renamed or retyped                                                     | all rows again                         | a warning |
 | a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                       | a warning |
-| a row with the last cursor changes; up to 200 rows have it                                | those rows again                       | missed    |
+| a row with the last cursor changes; up to 200 rows have it                                | those rows again                       | a warning |
+| PostgreSQL's table is truncated, and ends before the position | all rows again | a warning |
 | a row within \`overlap\` is new or changed                                                  | the whole overlap again; keep it short | missed    |
 
 ${URL_DETAILS}`,
