@@ -4,7 +4,7 @@ import { cp } from "node:fs/promises";
 import { createProblem } from "../../base/mod.ts";
 import { findReplayWarning } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
-import { findChangeWarnings, findLoadedWarnings } from "./change_warnings.ts";
+import { findChangeWarnings } from "./change_warnings.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
 import { Job } from "./job.ts";
@@ -19,6 +19,7 @@ import {
 import type { JobOptions, JobResult } from "./job_options.ts";
 import type { Warn } from "./job_problems.ts";
 import { openKeptTypes } from "./kept_types.ts";
+import { findLoadedWarnings } from "./loads/edit_warnings.ts";
 import { findListedSource } from "./loads/listed_source.ts";
 import { readState, statePathOf } from "./loads/state_file.ts";
 import { TableLoads } from "./loads/table_loads.ts";

@@ -208,6 +208,10 @@ Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async
   assert.doesNotMatch(await runWith(tablesSpec(mask)), /warning/);
   const sinks = `${lakeSink()}, ${lakeSink("_second")}`;
   assert.match(await runWith(tablesSpec(mask, sinks)), /this sink was not in the last run/);
+  const other = tablesSpec(mask, lakeSink("_third"));
+  assert.match(await runWith(other), /this sink was not in the last run/);
+  await writeManifest(job.path, other, "renamed");
+  assert.match((await once(job.path, STATE, "renamed")).err, /set metadata.name to job/);
 });
 
 Deno.test("the tables of several sources count their rows", async () => {
