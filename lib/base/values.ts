@@ -10,6 +10,21 @@ export function appendTo<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
   else list.push(item);
 }
 
+/** Returns the first index from `start` on for which `isBelow` is false, or `end`. Those below must come first. */
+export function lowerBound(
+  start: number,
+  end: number,
+  isBelow: (index: number) => boolean,
+): number {
+  let low = start;
+  for (let high = end; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (isBelow(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 /** C0, DEL and C1. */
 export function hasControlCharacter(value: string): boolean {
   for (let i = 0; i < value.length; i++) {

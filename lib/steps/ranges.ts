@@ -1,4 +1,5 @@
 /** Sets of numbers, as ranges. */
+import { lowerBound } from "../base/mod.ts";
 
 /** The numbers above `start`, up to and including `end`. */
 export type Range = readonly [start: number, end: number];
@@ -17,13 +18,8 @@ export function addRanges(ranges: Ranges, added: readonly Range[]): Ranges {
 }
 
 export function overlaps(ranges: Ranges, [start, end]: Range): boolean {
-  let low = 0;
-  for (let high = ranges.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (ranges[middle]![1] <= start) low = middle + 1;
-    else high = middle;
-  }
-  return (ranges[low]?.[0] ?? Infinity) < end;
+  const next = lowerBound(0, ranges.length, (i) => ranges[i]![1] <= start);
+  return (ranges[next]?.[0] ?? Infinity) < end;
 }
 
 /** Returns the numbers up to `limit` that the ranges lack. */

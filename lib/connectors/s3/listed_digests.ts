@@ -1,3 +1,4 @@
+import { lowerBound } from "../../base/mod.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 /** The digests of one listing, in 8 bytes each. */
@@ -15,12 +16,6 @@ export class ListedDigests {
   /** Call it after the last `add`. */
   has(digest: number): boolean {
     const sorted = this.#sorted ??= Float64Array.from(this.#added.splice(0)).sort();
-    let low = 0;
-    for (let high = sorted.length; low < high;) {
-      const middle = (low + high) >>> 1;
-      if (sorted[middle]! < digest) low = middle + 1;
-      else high = middle;
-    }
-    return sorted[low] === digest;
+    return sorted[lowerBound(0, sorted.length, (i) => sorted[i]! < digest)] === digest;
   }
 }

@@ -1,4 +1,4 @@
-import type { Revision } from "../../../base/mod.ts";
+import { lowerBound, type Revision } from "../../../base/mod.ts";
 
 export type HistoryLimits<T> = {
   readonly events: number;
@@ -107,12 +107,6 @@ export class ChangeHistory<T extends { readonly revision: Revision }> {
 
   /** Position of the first change after `revision`, by binary search. */
   #firstAfter(revision: Revision): number {
-    let [low, high] = [this.#first, this.#end];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#at(middle).revision <= revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return lowerBound(this.#first, this.#end, (i) => this.#at(i).revision <= revision);
   }
 }

@@ -1,3 +1,5 @@
+import { lowerBound } from "../../../base/mod.ts";
+
 /** Blocks are split at this length: short enough to shift cheaply, long enough to be few. */
 const BLOCK_RECORDS = 512;
 
@@ -118,15 +120,15 @@ export class SortedRecords<T, K = string> {
 
   /** The index of the first block whose last key is not less than `key`. */
   #findBlock(key: K): number {
-    return lowerBound(this.#blocks, (block) => {
-      const last = block[block.length - 1];
+    return lowerBound(0, this.#blocks.length, (i) => {
+      const last = this.#blocks[i]!.at(-1);
       return last !== undefined && this.#isLess(this.#keyOf(last), key);
     });
   }
 
   /** The index of the first record whose key is not less than `key`. */
   #findIndex(block: readonly T[], key: K): number {
-    return lowerBound(block, (record) => this.#isLess(this.#keyOf(record), key));
+    return lowerBound(0, block.length, (i) => this.#isLess(this.#keyOf(block[i]!), key));
   }
 
   /** `index` must come from `#findIndex`: the record there has `key` or a greater one. */
@@ -138,16 +140,4 @@ export class SortedRecords<T, K = string> {
 
 function* iterateBlocks<T>(blocks: Iterable<readonly T[]>): Generator<T> {
   for (const block of blocks) yield* block;
-}
-
-/** The index of the first item for which `isBelow` is false. Items must be partitioned by it. */
-function lowerBound<T>(items: readonly T[], isBelow: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const item = items[middle];
-    if (item !== undefined && isBelow(item)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,4 +1,4 @@
-import type { Millis, Revision } from "../../../base/mod.ts";
+import { lowerBound, type Millis, type Revision } from "../../../base/mod.ts";
 
 /** The revision at which the group was planned last. */
 export type Generation = Revision;
@@ -92,13 +92,7 @@ export function removeMember(group: ConsumerGroup, serviceId: string): ConsumerG
 
 /** Binary search for the first member whose id is not less than `serviceId`. */
 function findIndex(members: readonly ConsumerGroupMember[], serviceId: string): number {
-  let [low, high] = [0, members.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (members[middle]!.serviceId < serviceId) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return lowerBound(0, members.length, (i) => members[i]!.serviceId < serviceId);
 }
 
 /** True while the member may still work on a partition, so that no other member may get it. */

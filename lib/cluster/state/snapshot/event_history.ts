@@ -1,5 +1,5 @@
 /** The latest service events in a snapshot. They are not part of the state: watches resume from them. */
-import type { Revision } from "../../../base/mod.ts";
+import { lowerBound, type Revision } from "../../../base/mod.ts";
 import { packed } from "../encoding/codec.ts";
 import {
   DecodeError,
@@ -158,13 +158,7 @@ function checkFound(service: Service | undefined): Service {
 
 /** Binary search by id. */
 function findService(services: readonly Service[], serviceId: string): Service | undefined {
-  let [low, high] = [0, services.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (services[middle]!.serviceId < serviceId) low = middle + 1;
-    else high = middle;
-  }
-  const found = services[low];
+  const found = services[lowerBound(0, services.length, (i) => services[i]!.serviceId < serviceId)];
   return found?.serviceId === serviceId ? found : undefined;
 }
 
