@@ -3,6 +3,11 @@ export function equalItems<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((item, i) => item === b[i]));
 }
 
+/** Whether the value is an object other than an array, as a map of JSON or YAML is. */
+export function isMap(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
 /** Appends `item` to the list of `key`, which it creates if there is none. */
 export function appendTo<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
   const list = lists.get(key);

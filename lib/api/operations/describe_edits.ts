@@ -1,7 +1,8 @@
 /** The difference between two versions of a pipeline, in the words of their manifests. */
 import { isDeepStrictEqual } from "node:util";
+import { isMap } from "../../base/mod.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
-import { type ManifestStep, type Value, wordsOf } from "./format_manifest.ts";
+import { type ManifestStep, wordsOf } from "./format_manifest.ts";
 
 const MAX_SHOWN = 200;
 
@@ -43,10 +44,6 @@ function compare(path: string, before: unknown, after: unknown): string[] {
   return Object.keys({ ...before, ...after }).flatMap((key) =>
     compare(path === "" ? key : `${path}.${key}`, before[key], after[key])
   );
-}
-
-function isMap(value: unknown): value is Value {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function formatValue(value: unknown): string {

@@ -1,5 +1,6 @@
 /** The settings file: YAML with one map per section. */
 import { parse } from "@std/yaml";
+import { isMap } from "../mod.ts";
 import { closestMatch, didYouMean } from "./closest_match.ts";
 import { type ConfigError, formatName, formatValue, type Source } from "./config_error.ts";
 import { CONFIG_LIMITS } from "./limits.ts";
@@ -35,10 +36,6 @@ function parseYaml(content: string): { ok: true; value: unknown } | { ok: false;
     const firstLine = reason.replace(/^\w*Error: /, "").split("\n")[0]?.replace(/:$/, "");
     return { ok: false, error: `invalid YAML: ${firstLine ?? reason}` };
   }
-}
-
-function isMap(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function readSections(name: string, root: Record<string, unknown>): RawSettings {

@@ -1,5 +1,5 @@
 /** The ways in which two spellings of an option differ. */
-import { formatDuration, parseDuration } from "../../base/mod.ts";
+import { formatDuration, isMap, parseDuration } from "../../base/mod.ts";
 
 export type Options = Readonly<Record<string, unknown>>;
 
@@ -30,10 +30,6 @@ export function decode(value: unknown): unknown {
   } catch {
     return value;
   }
-}
-
-export function isMap(value: unknown): value is Options {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 export function renamed(old: string, name: string): Conversion {

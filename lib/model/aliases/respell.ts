@@ -1,5 +1,6 @@
 /** Applies the table of aliases to the options of one scope. */
-import { decode, isMap, type Options } from "./conversions.ts";
+import { isMap } from "../../base/mod.ts";
+import { decode, type Options } from "./conversions.ts";
 import { type Alias, ALIASES } from "./table.ts";
 
 /** `within` is the option whose map has the alias. */

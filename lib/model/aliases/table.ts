@@ -1,9 +1,9 @@
 /** Every option that has an older spelling. A row is never removed: stored pipelines have it. */
+import { isMap } from "../../base/mod.ts";
 import {
   type Conversion,
   decode,
   extended,
-  isMap,
   milliseconds,
   renamed,
   ungrouped,

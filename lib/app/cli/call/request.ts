@@ -1,5 +1,6 @@
 /** Reads a request from JSON. protobufjs alone would ignore unknown fields. */
 import protobuf from "protobufjs";
+import { isMap } from "../../../base/mod.ts";
 import { closestMatch, didYouMean } from "../../../base/config/mod.ts";
 import { UsageError } from "../errors.ts";
 import { readScalar, readTime } from "./scalars.ts";
@@ -32,7 +33,7 @@ function readMessage(
   errors: string[],
 ): Record<string, unknown> {
   const fields: Record<string, unknown> = {};
-  if (!isObject(value)) {
+  if (!isMap(value)) {
     errors.push(`${path || "request"}: must be an object`);
     return fields;
   }
@@ -54,7 +55,7 @@ function readMessage(
 
 function readField(field: protobuf.Field, value: unknown, path: string, errors: string[]): unknown {
   if (field instanceof protobuf.MapField) {
-    if (!isObject(value)) return void errors.push(`${path}: must be an object`);
+    if (!isMap(value)) return void errors.push(`${path}: must be an object`);
     return Object.fromEntries(
       Object.entries(value).map(([key, item]) => {
         const read = readScalar(field.keyType, key);
@@ -83,7 +84,7 @@ function readItem(
       `${path}: unknown value${suggest(String(value), resolvedType.name, names)}`,
     );
   }
-  const time = isObject(value) ? undefined : readTime(type, String(value));
+  const time = isMap(value) ? undefined : readTime(type, String(value));
   if (resolvedType !== null && time === undefined) {
     return readMessage(resolvedType, value, path, errors);
   }
@@ -95,8 +96,4 @@ function suggest(name: string, typeName: string, names: readonly string[]): stri
   const containing = names.filter((one) => one.toLowerCase().includes(name.toLowerCase()));
   const match = containing.length === 1 ? containing[0] : closestMatch(name, names);
   return didYouMean(match) || `; ${typeName} has ${names.join(", ") || "no fields"}`;
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,5 @@
 import protobuf from "protobufjs";
-import { isObject } from "./request.ts";
+import { isMap } from "../../../base/mod.ts";
 
 /**
  * The message as a plain value with its fields in the order of the .proto file; 64-bit numbers are
@@ -20,14 +20,14 @@ export function plainValue(type: protobuf.Type, bytes: Uint8Array): unknown {
 }
 
 function inOrder(type: protobuf.Type | protobuf.Enum | null, value: unknown): unknown {
-  if (!(type instanceof protobuf.Type) || !isObject(value)) return value;
+  if (!(type instanceof protobuf.Type) || !isMap(value)) return value;
   return Object.fromEntries(
     type.fieldsArray.filter(({ name }) => Object.hasOwn(value, name)).map((field) => {
       const member = value[field.name];
       if (Array.isArray(member)) {
         return [field.name, member.map((item) => inOrder(field.resolvedType, item))];
       }
-      if (!(field instanceof protobuf.MapField) || !isObject(member)) {
+      if (!(field instanceof protobuf.MapField) || !isMap(member)) {
         return [field.name, inOrder(field.resolvedType, member)];
       }
       const entries = Object.entries(member);
