@@ -35,6 +35,7 @@ export type {
   StageProgress,
 } from "./all_nodes/pipeline_progress.ts";
 export { findMissingRecords, lagOf, type MissingRecords } from "./all_nodes/pipeline_summary.ts";
+export type { HeldPartition } from "./all_nodes/stranded_partitions.ts";
 export { handOverHistory } from "./all_nodes/history_hand_over.ts";
 export { Balancer } from "./balance/balancer.ts";
 export { encodeDeadRecord } from "./dead_letters/dead_letter_reader.ts";

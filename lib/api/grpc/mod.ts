@@ -12,12 +12,7 @@
 export type { GrpcAccess } from "./access/grpc_access.ts";
 export type { DeadRecordAccess } from "./records/dead_records.ts";
 export type { TapAccess } from "./records/tap.ts";
-export type {
-  CallReport,
-  HeldPartition,
-  MetricValues,
-  PipelineProgress,
-} from "./rpc/handler_context.ts";
+export type { CallReport, MetricValues, PipelineProgress } from "./rpc/handler_context.ts";
 export type { ClientMethod, GrpcCaller, LocalCallOptions, LocalCalls } from "./rpc/local_calls.ts";
 export { type GrpcServer, startGrpcServer } from "./server.ts";
 export { WaitingNotice } from "./waiting_notice.ts";

@@ -5,6 +5,7 @@ export type PageFile = {
   readonly type: string;
   readonly bytes: Uint8Array;
   readonly gzip: Uint8Array;
+  /** Changes with the content. */
   readonly etag: string;
 };
 

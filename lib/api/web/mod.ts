@@ -7,5 +7,4 @@
  *       `manual/` renders the manual as HTML.
  * Never: handles requests, or imports what runs in the browser.
  */
-export type { PageFile } from "./page_file.ts";
 export { PageFiles } from "./page_files.ts";

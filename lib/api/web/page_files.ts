@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
+import type { PageFile } from "../http/mod.ts";
 import { PACKAGE_DIR } from "../../base/mod.ts";
 import type { ManualFiles } from "./manual/manual_files.ts";
-import { HTML, type PageFile, toPageFile } from "./page_file.ts";
+import { HTML, toPageFile } from "./page_file.ts";
 
 /** Where the files are, in the source tree and in a compiled binary. */
 const FOLDER = `${PACKAGE_DIR}/lib/api/web/files`;

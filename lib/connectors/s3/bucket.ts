@@ -8,6 +8,7 @@ import {
   type PutObjectCommandInput,
   type S3Client,
 } from "@aws-sdk/client-s3";
+import type { Content } from "../../formats/objects/content.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { withTimeLimit } from "../../steps/time_limit.ts";
@@ -28,12 +29,6 @@ export type ListPage = {
   readonly objects: readonly Listed[];
   /** On the clock of the store, before it has answered. */
   readonly nowMs: Millis;
-};
-
-export type Upload = {
-  readonly size: number;
-  readonly md5: string;
-  read(): AsyncIterable<Uint8Array>;
 };
 
 /** A transfer that is slower than this counts as stalled. */
@@ -151,7 +146,7 @@ export class Bucket {
   /** One request, so that a crash leaves no part of an upload. False if the key is taken. */
   async create(
     key: string,
-    content: Upload,
+    content: Content,
     type: string,
     signal: AbortSignal,
     overwrites = false,

@@ -6,7 +6,7 @@ import type { Ledger } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts
 import type { PipelineStatus } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import type { VanishedInput } from "../../../../proto/gen/conveyor_etl/router/VanishedInput.ts";
-import type { RecordLedger, StageDetails } from "../rpc/handler_context.ts";
+import type { RecordLedger } from "../rpc/handler_context.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import type { Hosting } from "./hosting.ts";
 import { isErrorPast } from "./past_errors.ts";
@@ -15,7 +15,7 @@ import { toTimestamp } from "../rpc/encoding/time.ts";
 /** `progress` is keyed by stage id and omits stages without any records. */
 export function toPipelineStatus(
   pipeline: Pipeline,
-  progress: ReadonlyMap<string, StageProgress & StageDetails>,
+  progress: ReadonlyMap<string, StageProgress>,
   ledger: RecordLedger | undefined,
   hosting: Hosting,
   notices: PipelineNotices,
@@ -89,7 +89,7 @@ function toLedger(ledger: RecordLedger): Ledger {
   };
 }
 
-function toStageStatus(progress: StageProgress & StageDetails | undefined): StageStatus {
+function toStageStatus(progress: StageProgress | undefined): StageStatus {
   if (progress === undefined) return {};
   const { lastErrorAt, blockedSince, logLag } = progress;
   return {

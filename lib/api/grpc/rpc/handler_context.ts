@@ -1,7 +1,8 @@
 import type { AuditRecorder } from "../../../base/audit/mod.ts";
-import type { Clock, Millis, NodeId, Timers } from "../../../base/mod.ts";
+import type { Clock, NodeId, Timers } from "../../../base/mod.ts";
 import type {
   ClusterProblems,
+  HeldPartition,
   PendingRecords,
   StageProgress,
   SummaryReport,
@@ -36,29 +37,6 @@ export interface CallObserver {
 /** Returns this node's metrics; keys are series in Prometheus notation: `name{label="value"}`. */
 export type MetricValues = () => Promise<ReadonlyMap<string, number>>;
 
-/** What a status contains besides the counts. Each part is omitted if there is nothing to report. */
-export type StageDetails = {
-  /** The most recent error of all nodes. */
-  readonly lastError?: string | undefined;
-  readonly lastErrorAt?: Millis | undefined;
-  /** Why the stage processes no records: `paused`, or the unreachable service and its error. */
-  readonly blockedBy?: string | undefined;
-  readonly blockedSince?: Millis | undefined;
-  /** A built-in source has read its input to the end. */
-  readonly isFinished?: boolean | undefined;
-  /** Records sent to each next stage, by stage id. */
-  readonly recordsSent?: Readonly<Record<string, number>> | undefined;
-};
-
-/** Records of a source partition that are on another node only. */
-export type HeldPartition = {
-  readonly sourceId: string;
-  readonly partition: number;
-  readonly nodeId: NodeId;
-  /** The records follow this offset. */
-  readonly afterOffset: bigint;
-};
-
 /** Accounts for every record that a pipeline accepted exactly once. */
 export type RecordLedger = {
   readonly accepted: number;
@@ -88,7 +66,7 @@ export type RecordLedger = {
 export interface PipelineProgress {
   report(pipelineId: string): Promise<{
     /** By id; stages without any records are omitted. */
-    readonly stages: ReadonlyMap<string, StageProgress & StageDetails>;
+    readonly stages: ReadonlyMap<string, StageProgress>;
     /** Undefined if the pipeline has no records. */
     readonly ledger?: RecordLedger | undefined;
     readonly manifestFiles?: readonly string[];

@@ -1,5 +1,5 @@
 import type { HeldPartition as WireHeldPartition } from "../../../../proto/gen/conveyor_etl/router/HeldPartition.ts";
-import type { HeldPartition } from "./handler_context.ts";
+import type { HeldPartition } from "../../../engine/mod.ts";
 
 export function toHeldPartition(
   { sourceId, partition, nodeId, afterOffset }: HeldPartition,

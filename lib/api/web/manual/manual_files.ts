@@ -1,5 +1,6 @@
 /** The documents and pictures below `/manual`. A request only selects from lists; it names no file. */
 import { readFile } from "node:fs/promises";
+import type { PageFile } from "../../http/mod.ts";
 import { PACKAGE_DIR } from "../../../base/mod.ts";
 import {
   buildIndex,
@@ -12,7 +13,7 @@ import {
   type SearchIndex,
   type Topic,
 } from "../../manual/mod.ts";
-import { HTML, type PageFile, toPageFile } from "../page_file.ts";
+import { HTML, toPageFile } from "../page_file.ts";
 import { renderExample } from "./example_html.ts";
 import { type Content, toDocument } from "./html.ts";
 import { renderPage } from "./page_html.ts";
