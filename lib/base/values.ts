@@ -8,6 +8,15 @@ export function isMap(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** Returns undefined if the text, or the bytes in UTF-8, are not JSON. */
+export function tryParseJson(json: string | Uint8Array): unknown {
+  try {
+    return JSON.parse(typeof json === "string" ? json : new TextDecoder().decode(json));
+  } catch {
+    return undefined;
+  }
+}
+
 /** Appends `item` to the list of `key`, which it creates if there is none. */
 export function appendTo<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
   const list = lists.get(key);

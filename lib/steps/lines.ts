@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { CellRows, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
+import { CellRows, isJson, type Lines, type RecordList, toJsonLines } from "../model/record/mod.ts";
 import { DONE, rejected, type StepResult, type StepStatus } from "./step.ts";
 import { warnOfTombstone } from "./tombstone.ts";
 
@@ -46,10 +46,6 @@ function encode(parts: Lines): Buffer {
 export function toLine(payload: Uint8Array): Uint8Array | undefined {
   if (!payload.includes(NEWLINE)) return payload;
   const text = Buffer.from(payload).toString();
-  try {
-    JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  if (!isJson(text)) return undefined;
   return Buffer.from(text.replaceAll(/\s*[\r\n]\s*/g, ""));
 }

@@ -1,6 +1,6 @@
 /** Parsers that make a JSON object of a line of a log. */
 import { Buffer, isUtf8 } from "node:buffer";
-import { PIPELINE_LIMITS, STEP_LIMITS } from "../base/mod.ts";
+import { PIPELINE_LIMITS, STEP_LIMITS, tryParseJson } from "../base/mod.ts";
 import { formatValue } from "../base/config/mod.ts";
 import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
 import { quoteString, RecordError } from "../model/record/mod.ts";
@@ -158,9 +158,5 @@ export function parseLogfmt(text: string): string {
 
 function unquote(text: string): string {
   if (!text.includes("\\")) return text;
-  try {
-    return JSON.parse(`"${text}"`);
-  } catch {
-    return unescape(text);
-  }
+  return tryParseJson(`"${text}"`) as string | undefined ?? unescape(text);
 }

@@ -1,5 +1,5 @@
 import { formatValue } from "../base/config/mod.ts";
-import { RecordError } from "../model/record/mod.ts";
+import { isJson, RecordError } from "../model/record/mod.ts";
 
 const BOOLEANS: ReadonlyMap<string, string> = new Map([
   ...["true", "t", "yes", "y", "on", "1"].map((text) => [text, "true"] as const),
@@ -22,12 +22,8 @@ let currencyCodes: readonly string[] | undefined;
 export type DecimalMark = "." | ",";
 
 export function parseJson(text: string): string {
-  try {
-    JSON.parse(text);
-    return text;
-  } catch {
-    throw notA("JSON", text);
-  }
+  if (isJson(text)) return text;
+  throw notA("JSON", text);
 }
 
 /** All digits are kept. */

@@ -1,5 +1,6 @@
 /** Writes the manifest of a stored pipeline, so that it can be edited and applied again. */
 import { isDeepStrictEqual } from "node:util";
+import { tryParseJson } from "../../base/mod.ts";
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { changedOptions, nestValues } from "../../model/pipeline/mod.ts";
@@ -215,12 +216,8 @@ function valuesOf(config: Readonly<Record<string, string>>): Value | undefined {
 }
 
 function valueOf(text: string): unknown {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value !== "string" && JSON.stringify(value) === text ? value : text;
-  } catch {
-    return text;
-  }
+  const value = tryParseJson(text);
+  return typeof value !== "string" && JSON.stringify(value) === text ? value : text;
 }
 
 function withoutUndefined(value: Value): Value {

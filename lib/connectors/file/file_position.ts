@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { Millis } from "../../base/mod.ts";
+import { type Millis, tryParseJson } from "../../base/mod.ts";
 import { timeOfBase } from "../../steps/numbering.ts";
 import type { Mark } from "../../formats/input.ts";
 import type { ResumePoint } from "../../steps/step.ts";
@@ -74,7 +74,7 @@ export const TRAILING_BYTES = 4;
 
 /** Returns no fields for version 1, or for a position of another kind of source. */
 export function parsePosition(position: Uint8Array): z.output<typeof FIELDS> {
-  return FIELDS.safeParse(parseJson(position)).data ?? {};
+  return FIELDS.safeParse(tryParseJson(position)).data ?? {};
 }
 
 export function encodeFilePosition(position: FilePosition, more?: More): Uint8Array {
@@ -117,7 +117,7 @@ export function decodeFilePosition(
 }
 
 function decodeHeadPosition({ sequence, position }: ResumePoint): HeadPosition | undefined {
-  const fields = VERSION_1.safeParse(parseJson(position)).data;
+  const fields = VERSION_1.safeParse(tryParseJson(position)).data;
   if (fields === undefined) return undefined;
   const [inode, headBytes, head, base] = fields;
   return { base, offset: Number(sequence - base), inode, headBytes, head };
@@ -132,7 +132,7 @@ export function withPending(
   pending: ResumePoint,
   more?: More,
 ): Uint8Array {
-  const json = before && parseJson(before);
+  const json = before && tryParseJson(before);
   if (before !== undefined && Array.isArray(json)) return before;
   const point = [String(pending.sequence), new TextDecoder().decode(pending.position)];
   return new TextEncoder().encode(JSON.stringify({ ...json ?? {}, pending: point, more }));
@@ -152,7 +152,7 @@ export function decodePending(from: ResumePoint): FilePosition | HeadPosition | 
 
 /** Whether the file is known to have had records after the position. */
 export function isUnfinished(position: Uint8Array): boolean {
-  const { more, pending } = Object(parseJson(position)) as Record<string, unknown>;
+  const { more, pending } = Object(tryParseJson(position)) as Record<string, unknown>;
   return (more ?? pending) !== undefined;
 }
 
@@ -203,7 +203,7 @@ export function decodeUnread(position: Uint8Array): Unread {
 
 /** The same place, with nothing left to read after it. */
 export function withoutUnread(position: Uint8Array, isReported: boolean): Uint8Array {
-  const json = parseJson(position);
+  const json = tryParseJson(position);
   if (Array.isArray(json)) return position;
   const rest = {
     ...json ?? {},
@@ -212,12 +212,4 @@ export function withoutUnread(position: Uint8Array, isReported: boolean): Uint8A
     reported: isReported || undefined,
   };
   return new TextEncoder().encode(JSON.stringify(rest));
-}
-
-function parseJson(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    return undefined;
-  }
 }

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
-import type { Millis } from "../../base/mod.ts";
+import { type Millis, tryParseJson } from "../../base/mod.ts";
 import { duration } from "../../steps/options/schema.ts";
 import { type Finding, type HttpRequest, PermanentError } from "../../steps/step.ts";
 import { RequestError } from "./body.ts";
@@ -108,12 +108,8 @@ export function challengeOf({ scheme }: SignatureOptions, body: Uint8Array): str
   if (scheme !== "slack") return undefined;
   const text = Buffer.from(body).toString();
   if (!text.includes('"url_verification"')) return undefined;
-  try {
-    const { type, challenge } = JSON.parse(text);
-    return type === "url_verification" && typeof challenge === "string" ? challenge : undefined;
-  } catch {
-    return undefined;
-  }
+  const { type, challenge } = Object(tryParseJson(text));
+  return type === "url_verification" && typeof challenge === "string" ? challenge : undefined;
 }
 
 /** Whether the body is the form with which Slack checks the certificate of a URL. It need not be signed. */

@@ -1,6 +1,7 @@
 /** The position of an `s3` source. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
+import { tryParseJson } from "../../base/mod.ts";
 import type { Listed } from "./bucket.ts";
 import { CELLS, type Digest, emptySketch, needOf, type Pass, type Sketch } from "./finished.ts";
 import type { KeySums } from "./read_keys.ts";
@@ -69,7 +70,7 @@ export function encodePosition(
 
 /** Undefined for the position of another kind of source. */
 export function decodePosition(bytes: Uint8Array): Position | undefined {
-  const stored = STORED.safeParse(parseJson(bytes)).data;
+  const stored = STORED.safeParse(tryParseJson(bytes)).data;
   if (stored === undefined) return undefined;
   const { scope, times: [fromMs, upToMs], counts, place, match, excluded } = stored;
   const [known, aging, late, sums = []] = stored.lists.map(unpack);
@@ -108,12 +109,4 @@ function unpack(text: string): Digest[] {
   const bytes = Buffer.from(text, "base64");
   const length = Math.floor(bytes.length / DIGEST_BYTES);
   return Array.from({ length }, (_, i) => bytes.readUIntLE(DIGEST_BYTES * i, DIGEST_BYTES));
-}
-
-function parseJson(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { tryParseJson } from "../../base/mod.ts";
 import type { MirrorSource, ReadRequest } from "../../steps/capabilities/mirror_ports.ts";
 
 const REQUEST = z.object({
@@ -10,11 +11,7 @@ const REQUEST_KEYS = 1_000;
 
 /** Undefined for what no node has written. */
 export function parseRequest(text: string): ReadRequest | undefined {
-  try {
-    return REQUEST.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return REQUEST.safeParse(tryParseJson(text)).data;
 }
 
 /** Merges the requests for one table, and splits large ones. */

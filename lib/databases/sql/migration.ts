@@ -1,5 +1,6 @@
 /** What a table of a sink needs in order to follow the table of its source. */
 import * as z from "zod";
+import { tryParseJson } from "../../base/mod.ts";
 import { cachedByShape, type Field, mapFields, type Shape } from "../../model/record/mod.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import type { Alteration, Dialect, Note } from "./dialect.ts";
@@ -44,11 +45,7 @@ export function asRead(shape: Shape): Shape {
 }
 
 export function parseDefinition(text: string | undefined): Definition | undefined {
-  try {
-    return DEFINITION.parse(JSON.parse(text ?? ""));
-  } catch {
-    return undefined;
-  }
+  return DEFINITION.safeParse(tryParseJson(text ?? "")).data;
 }
 
 /** Whether the note is of the table of `shape`, from before a rename. */

@@ -1,6 +1,6 @@
 /** Pages of dead letters, as nodes exchange them and as clients get them. */
 import { Buffer } from "node:buffer";
-import { ConveyorError } from "../../base/mod.ts";
+import { ConveyorError, tryParseJson } from "../../base/mod.ts";
 import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../base/protobuf/mod.ts";
 import type { DeadLetterKey } from "../../cluster/storage/mod.ts";
 import type { DeadLetterPage } from "../dead_letters/dead_letter_manager.ts";
@@ -76,12 +76,8 @@ export function encodeCursor(cursor: DeadLetterCursor): string {
 
 /** Throws ConveyorError `invalid_argument`. */
 export function decodeCursor(encoded: string): DeadLetterCursor {
-  try {
-    const cursor: unknown = JSON.parse(Buffer.from(encoded, "base64url").toString());
-    if (isCursor(cursor)) return cursor;
-  } catch {
-    // Malformed JSON.
-  }
+  const cursor = tryParseJson(Buffer.from(encoded, "base64url").toString());
+  if (isCursor(cursor)) return cursor;
   throw new ConveyorError("invalid_argument", "after: must be the `next` of an earlier response");
 }
 

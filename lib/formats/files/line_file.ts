@@ -1,5 +1,6 @@
 /** A file of lines that a sink appends to. */
 import { basename, dirname, extname, join } from "@std/path";
+import { isJson } from "../../model/record/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { MIB, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { withoutCompression } from "../compression.ts";
@@ -132,12 +133,7 @@ export async function readFrom(
 function stateOf(line: Uint8Array): LastLine["state"] {
   const text = new TextDecoder().decode(line);
   if (!/^\[?\{("|$)/.test(text)) return "unknown";
-  try {
-    JSON.parse(text);
-    return "whole";
-  } catch {
-    return "cut";
-  }
+  return isJson(text) ? "whole" : "cut";
 }
 
 export async function append(file: Deno.FsFile, bytes: Uint8Array): Promise<void> {

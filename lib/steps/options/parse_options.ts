@@ -2,7 +2,7 @@
  * Validates the options of a step. Any option can be a reference instead of a value; what the schema
  * does not accept and looks like a reference is one.
  */
-import { type FieldError } from "../../base/mod.ts";
+import { type FieldError, tryParseJson } from "../../base/mod.ts";
 import {
   closestMatch,
   didYouMean,
@@ -146,12 +146,8 @@ function withinUnion(issue: z.core.$ZodIssue, value: unknown): z.core.$ZodIssue[
 
 function parseJson(text: unknown): unknown {
   if (typeof text !== "string") return undefined;
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "string" ? undefined : value;
-  } catch {
-    return undefined;
-  }
+  const value = tryParseJson(text);
+  return typeof value === "string" ? undefined : value;
 }
 
 function referencesIn({ issues, value }: Parsed & { readonly ok: false }): Located[] {

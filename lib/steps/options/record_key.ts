@@ -1,6 +1,6 @@
 /** The option `key` of `dedupe` and `lookup`: a field or an expression, or a list of them. */
 import * as z from "zod";
-import { PIPELINE_LIMITS } from "../../base/mod.ts";
+import { PIPELINE_LIMITS, tryParseJson } from "../../base/mod.ts";
 import {
   compileJson,
   type ConditionRecord,
@@ -80,11 +80,7 @@ export function newerKeyValues(written: unknown): Feature[] {
 export function itemsOf(written: unknown): readonly unknown[] | undefined {
   if (Array.isArray(written)) return written;
   if (typeof written !== "string" || !written.startsWith("[")) return undefined;
-  try {
-    return JSON.parse(written) as unknown[];
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(written) as unknown[] | undefined;
 }
 
 function expressionsOf(written: unknown): readonly unknown[] | undefined {

@@ -1,4 +1,5 @@
 /** Options in the config of a stage, whose values are strings. */
+import { tryParseJson } from "../../base/mod.ts";
 import { asReference } from "./reference.ts";
 
 /** Values that are not strings become JSON. */
@@ -23,9 +24,5 @@ export function fromStageConfig(config: ReadonlyMap<string, string>): Record<str
 
 function referenceIn(text: string): unknown {
   if (!text.startsWith("{")) return undefined;
-  try {
-    return asReference(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  return asReference(tryParseJson(text));
 }

@@ -1,6 +1,7 @@
 /** A line of `--rejects`: as one of `dead export`, with all that a replay without a node needs. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
+import { tryParseJson } from "../../../base/mod.ts";
 import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { JobDeadLetter, RejectedRecord } from "../../jobs/mod.ts";
 import { ID_FORMAT, parseDeadLetterId } from "../../../api/operations/dead_letter_ids.ts";
@@ -54,7 +55,7 @@ export function formatReject(
 export function parseReject(text: string, location: string): RejectedRecord {
   const refuse = (problem: string) =>
     new CommandError(`${location}: ${problem}; correct or remove the line; nothing was replayed`);
-  const parsed = LINE.safeParse(parseOrUndefined(text));
+  const parsed = LINE.safeParse(tryParseJson(text));
   if (!parsed.success) {
     const [{ path = [], message = "" } = {}] = parsed.error.issues;
     throw refuse(path.length === 0 ? "is not a JSON object" : `${path.join(".")}: ${message}`);
@@ -98,12 +99,4 @@ function writeTime(writer: ProtobufWriter, time: string): void {
     writer.numberOrZero(1, BigInt.asUintN(64, BigInt(Math.floor(Date.parse(time) / 1_000))));
     writer.numberOrZero(2, Number(fraction.padEnd(9, "0")));
   });
-}
-
-export function parseOrUndefined(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

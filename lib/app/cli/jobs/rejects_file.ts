@@ -1,11 +1,12 @@
 /** The file in which a job keeps its dead letters. */
 import { Buffer } from "node:buffer";
 import { type FileHandle, open, stat } from "node:fs/promises";
+import { tryParseJson } from "../../../base/mod.ts";
 import type { RejectedRecord } from "../../jobs/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
 import type { Io } from "../io.ts";
-import { parseOrUndefined, parseReject } from "./reject_line.ts";
+import { parseReject } from "./reject_line.ts";
 
 const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
 
@@ -79,7 +80,7 @@ export class RejectsFile implements Disposable {
   ): Promise<(string | undefined)[]> {
     const values: (string | undefined)[] = [];
     for await (const { text, isOld } of this.oldBytes > 0 ? this.#lines() : []) {
-      const { pipeline_id: id, metadata } = Object(parseOrUndefined(text));
+      const { pipeline_id: id, metadata } = Object(tryParseJson(text));
       if (isOld && pipelineIds.has(id)) values.push(metadata?.[name]);
     }
     return values;
@@ -96,7 +97,7 @@ export class RejectsFile implements Disposable {
     async function* keptLines(): AsyncGenerator<Uint8Array> {
       let chunk = "";
       for await (const { text, isOld } of lines) {
-        const isOwn = pipelineIds.has(Object(parseOrUndefined(text)).pipeline_id);
+        const isOwn = pipelineIds.has(Object(tryParseJson(text)).pipeline_id);
         if (isOwn && isRemoved(index++)) continue;
         if (isOld) oldBytes += Buffer.byteLength(text) + 1;
         [chunk, keptCount] = [`${chunk}${text}\n`, keptCount + 1];

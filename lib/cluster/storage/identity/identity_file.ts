@@ -1,4 +1,4 @@
-import { FatalError } from "../../../base/mod.ts";
+import { FatalError, tryParseJson } from "../../../base/mod.ts";
 import type { Incarnation, NodeId, Term } from "../../../base/mod.ts";
 import {
   decodeVersioned,
@@ -37,7 +37,8 @@ export class IdentityFile implements IdentityStore {
     }
     const { format, value } = decodeVersioned<Identity>(
       "identity",
-      parse(content),
+      // The checksum check rejects a file that is not JSON.
+      tryParseJson(content),
       path,
       DIRECTORY_FORMAT,
     );
@@ -101,12 +102,4 @@ export class IdentityFile implements IdentityStore {
 
 function encode(identity: Identity, format: number): string {
   return `${JSON.stringify(encodeChecksummed("identity", identity, format))}\n`;
-}
-
-function parse(content: string): unknown {
-  try {
-    return JSON.parse(content);
-  } catch {
-    return undefined; // The checksum check rejects it.
-  }
 }

@@ -1,5 +1,6 @@
 /** The lines of a container's log file. Each is an _entry_: a line of the program's output, or a part of a long one. */
 import { Buffer } from "node:buffer";
+import { tryParseJson } from "../../../base/mod.ts";
 
 export type Entry = {
   /** RFC 3339, as the runtime has written it. */
@@ -43,9 +44,5 @@ function parseDocker(line: Buffer): Entry | undefined {
 
 /** Returns no fields for invalid JSON. The message of the parser would quote the text. */
 export function parseObject(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
+  return Object(tryParseJson(text));
 }

@@ -1,7 +1,7 @@
 /** The REST API of Confluent's schema registry, which others offer too. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { STEP_LIMITS } from "../../../base/mod.ts";
+import { STEP_LIMITS, tryParseJson } from "../../../base/mod.ts";
 import { HttpClient } from "../../../steps/http_client.ts";
 import { exchange } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
@@ -188,9 +188,5 @@ async function readJson(response: Response): Promise<{ status: number; json: unk
     }
     parts.push(part);
   }
-  try {
-    return { status: response.status, json: JSON.parse(Buffer.concat(parts).toString()) };
-  } catch {
-    return { status: response.status, json: undefined };
-  }
+  return { status: response.status, json: tryParseJson(Buffer.concat(parts).toString()) };
 }
