@@ -8,7 +8,7 @@
  *
  * Connectors import the parts that they need directly, so that large ones are loaded on first use.
  */
-export { AllowedFiles, type AllowedFolders } from "./files/allowed_files.ts";
+export { AllowedFiles } from "./files/allowed_files.ts";
 export { isStandardInput, StandardInput } from "./files/standard_input.ts";
 export { wouldRead } from "./files/would_read.ts";
 export { isReadByName } from "./known_names.ts";

@@ -58,7 +58,7 @@ export type { TargetRules } from "./options/value_rule.ts";
 export * from "./places/place.ts";
 export { NO_PLAN } from "./plan/plan.ts";
 export { MissingFields } from "./missing_fields.ts";
-export { StageNotices, type Wait } from "./stage_notices.ts";
+export { StageNotices } from "./stage_notices.ts";
 export {
   listWarnings,
   NO_PROBLEMS,

@@ -6,6 +6,6 @@
  * Owns: the keys of `dedupe`, and the caches of `lookup`.
  * Never: knows a connector.
  */
-export { type PassCounts, type PassOptions, runPass } from "./pass.ts";
+export { type PassOptions, runPass } from "./pass.ts";
 export { declareLookup } from "./lookup.ts";
 export { TRANSFORMS } from "./transforms.ts";

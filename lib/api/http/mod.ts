@@ -9,7 +9,7 @@
  */
 export { HttpApi } from "./api/http_api.ts";
 export { BrowserSessions } from "./browser_sessions.ts";
-export type { HttpAccess, Refusal } from "./client_identity.ts";
+export type { HttpAccess } from "./client_identity.ts";
 export { NodeUrls } from "./node_urls.ts";
 export type { PageFile } from "./page.ts";
 export { PostRoutes } from "./post_routes.ts";

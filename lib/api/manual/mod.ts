@@ -7,8 +7,8 @@
  * Never: formats a page, or is loaded at the start of a job or node.
  */
 export { DEPLOYMENT_FILES, findExampleFiles, listExamples } from "./examples.ts";
-export { type LinkTarget, resolveLink } from "./links.ts";
+export { resolveLink } from "./links.ts";
 export { type Page, parsePage, readPage, type Section, selectSection } from "./page.ts";
 export { buildIndex, type Match, search, type SearchIndex } from "./search.ts";
-export { asBuiltIn, fileNameOf, toPlainText } from "./tokens.ts";
+export { asBuiltIn, fileNameOf } from "./tokens.ts";
 export { CONTENTS, findTopic, listPictures, listTopics, type Topic } from "./topics.ts";

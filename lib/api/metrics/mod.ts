@@ -10,5 +10,5 @@
  */
 export { collectStartupGarbage } from "./startup_gc.ts";
 export { Metrics } from "./metrics.ts";
-export { type NodeUsage, readNodeUsage } from "./node_usage.ts";
+export { readNodeUsage } from "./node_usage.ts";
 export { timedLogStore } from "./timed_log_store.ts";

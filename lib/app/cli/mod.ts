@@ -10,7 +10,7 @@ export { EXIT } from "./errors.ts";
 export { versionText } from "./command.ts";
 export { programHelp } from "./help.ts";
 export type { Io, VersionInfo } from "./io.ts";
-export { type Program, selectProgram } from "./program.ts";
+export { selectProgram } from "./program.ts";
 export { prepareQuickstart } from "./starters/quickstart.ts";
 export { runCommand } from "./run.ts";
 export { isStdin, readStdinText } from "./standard_streams.ts";

@@ -10,7 +10,7 @@ export { findNodeNeeds, standardInputOf } from "./check_pipelines.ts";
 export type { JobDeadLetter } from "./dead_letters.ts";
 export type { JobListener } from "./job_listener.ts";
 export { formatProblem, type NamedOptions } from "./job_problems.ts";
-export type { JobProgress, Ledger } from "./job_state.ts";
+export type { JobProgress } from "./job_state.ts";
 export type { RejectedRecord } from "./replay.ts";
 export type { JobInput, JobOptions, JobResult, Rejects } from "./job_options.ts";
 export { runJob } from "./run_job.ts";

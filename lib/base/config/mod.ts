@@ -6,7 +6,7 @@
  */
 export { type Address, isHostName, isLoopback, isUnspecified, parseAddress } from "./address.ts";
 export { closestMatch, didYouMean } from "./closest_match.ts";
-export type { Config, DnsConfig, LogFormat, LogLevel } from "./config.ts";
+export type { Config, DnsConfig } from "./config.ts";
 export {
   type ConfigError,
   formatConfigError,

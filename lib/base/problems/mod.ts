@@ -6,7 +6,7 @@
  * Owns: the codes, and the effect of each.
  * Never: decides whether something is a problem, or reads the words of a text.
  */
-export { type CodeDeclaration, compareEffects, type Effect, EFFECTS } from "./effect.ts";
+export { compareEffects, type Effect, EFFECTS } from "./effect.ts";
 export type { FailureKind } from "./failure_kind.ts";
 export {
   createProblem,
@@ -15,7 +15,6 @@ export {
   type Problem,
   PROBLEM_CODES,
   type ProblemCode,
-  type ProblemDetails,
   type ProblemJson,
   textWithDetail,
   toProblemJson,

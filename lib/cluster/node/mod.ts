@@ -13,7 +13,7 @@ export * from "./api.ts";
 export { ClockMonitor } from "./clock_monitor.ts";
 export type { Node } from "./node.ts";
 export type { ClusterSettings, NodeOptions } from "./node_options.ts";
-export { applyUncommitted, type RecoveredNode, recoverNode } from "./recovery.ts";
+export { applyUncommitted, recoverNode } from "./recovery.ts";
 export { startNode } from "./start_node.ts";
 export * from "./state_warnings.ts";
 export type * from "./stats.ts";

@@ -53,17 +53,10 @@ export {
 } from "./features/feature_version.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
-export { planPartitions } from "./groups/partition_plan.ts";
 export * from "./groups/queries.ts";
 export type { TimedRevoke } from "./groups/timed_revokes.ts";
 export type * from "./pipelines/commands.ts";
-export {
-  getPause,
-  type Pause,
-  type Pauses,
-  type Pipeline,
-  WHOLE_PIPELINE,
-} from "./pipelines/pipeline.ts";
+export { getPause, type Pipeline, WHOLE_PIPELINE } from "./pipelines/pipeline.ts";
 export { checkPipelineCommand, findUnchanged, type StoreCommand } from "./pipelines/rules.ts";
 export type * from "./retention/commands.ts";
 export { findExpiredTokens, findIdleGroups } from "./retention/rules.ts";

@@ -7,16 +7,10 @@
  * Never: interprets messages or requests.
  */
 export * from "./transport.ts";
-export type { Refusal, RefusalReason } from "./frames/frame.ts";
-export { type FrameCodec, loadFrameCodec } from "./frames/frame_codec.ts";
+export type { Refusal } from "./frames/frame.ts";
+export { loadFrameCodec } from "./frames/frame_codec.ts";
 export type { RejectReason, TransportMetrics } from "./tcp/observer.ts";
 export { secretSockets } from "./tcp/secret_sockets.ts";
-export {
-  type HostPort,
-  type Listener,
-  plainSockets,
-  type Socket,
-  type Sockets,
-} from "./tcp/sockets.ts";
+export { plainSockets, type Sockets } from "./tcp/sockets.ts";
 export { openRaftPort } from "./tcp/tcp_port.ts";
 export { tlsSockets } from "./tcp/tls_sockets.ts";

@@ -24,7 +24,6 @@ export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {
   checkSteps,
   localSteps,
-  sourceIdOf,
   stageWarnings,
   validateForNodes,
   validateNode,

@@ -6,7 +6,6 @@
  * Owns: the folder `history` of the data directory.
  * Never: writes to the Raft log, or stops a node. A file that cannot be read or written is a warning.
  */
-export type { HistoryEvent } from "./events.ts";
 export { History, type Reading } from "./history.ts";
 export { HistoryFiles } from "./history_files.ts";
 export { HistoryRecorder } from "./history_recorder.ts";

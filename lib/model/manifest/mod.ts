@@ -8,5 +8,4 @@ export * from "./compile.ts";
 export { toManifestSchema } from "./json_schema.ts";
 export * from "./load.ts";
 export * from "./manifest_error.ts";
-export type { Kind } from "./schema.ts";
 export { keepStageIds } from "./keep_stage_ids.ts";

@@ -7,7 +7,7 @@
 
 export { compileCondition } from "./conditions.ts";
 export { describeBatch } from "./describe_batch.ts";
-export { type Graph, reachableFrom, reversed, topologicalPositions } from "./graph.ts";
+export { reachableFrom, reversed, topologicalPositions } from "./graph.ts";
 export * from "./spec.ts";
 export {
   findPlacement,

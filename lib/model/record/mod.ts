@@ -14,7 +14,7 @@ export * from "./cells/cell_reader.ts";
 export * from "./cells/cell_rows.ts";
 export { JsonCells } from "./cells/json_cells.ts";
 export { measureJson, toJsonLines } from "./cells/json_lines.ts";
-export type { Change, ChangeOp } from "./change.ts";
+export type { ChangeOp } from "./change.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
@@ -31,7 +31,7 @@ export {
   MAX_MATCHED_CHARS,
   valuePattern,
 } from "./json/layout.ts";
-export { type Row, TextRow } from "./json/row.ts";
+export type { Row } from "./json/row.ts";
 export * from "./json/scan.ts";
 export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
@@ -55,5 +55,5 @@ export {
   type SourceRecords,
   toSourceBatch,
 } from "./source_batch.ts";
-export { sourceErrorMetadata, sourceErrorOf } from "./source_error.ts";
+export { sourceErrorOf } from "./source_error.ts";
 export * from "./timestamp.ts";

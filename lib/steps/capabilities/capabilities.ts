@@ -22,7 +22,7 @@ export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
 export type { Backlog, KeptKeys } from "./keys.ts";
 export type { ReplicaOptions } from "./mirror.ts";
-export type { HttpHandler, HttpRequest, HttpResponse, HttpRoutes } from "./push.ts";
+export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
 export type { RequestScope } from "./requests.ts";
 export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable, OpenSink } from "./target.ts";
 

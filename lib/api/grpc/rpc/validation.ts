@@ -173,17 +173,6 @@ export function checkTimestamp(
   if (!isValid) errors.add(path, "is not a valid Timestamp");
 }
 
-/** Returns wall-clock time; undefined if the field is not set. */
-export function parseTimestamp(
-  errors: RequestErrors,
-  path: string,
-  timestamp: Timestamp__Output | null,
-): Millis | undefined {
-  if (timestamp === null) return undefined;
-  checkTimestamp(errors, path, timestamp);
-  return Number(timestamp.seconds) * 1_000 + timestamp.nanos / 1e6;
-}
-
 /** Throws `invalid_argument` for a revision above 2^53 - 1, which no cluster reaches. */
 export function parseRevision(path: string, value: string): number {
   const revision = Number(value);

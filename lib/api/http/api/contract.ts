@@ -38,7 +38,6 @@ export type ApiRecord = z.output<typeof common.record>;
 export type ApiBytes = z.output<typeof common.bytes>;
 export type DeadLetter = z.output<typeof letters.deadLetter>;
 export type DeadLetterReason = z.output<typeof letters.deadLetterReason>;
-export type ManifestError = z.output<typeof manifests.manifestError>;
 export type PipelineChange = z.output<typeof manifests.pipelineChange>;
 export type Cluster = z.output<typeof cluster.cluster>;
 export type ClusterNode = z.output<typeof cluster.node>;

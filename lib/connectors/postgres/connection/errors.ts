@@ -2,7 +2,6 @@ import { NO_UNIQUE_KEY } from "../../../databases/sql/column_types.ts";
 import { PermanentError, StepUnavailableError } from "../../../steps/step.ts";
 import { type ErrorCause, TargetError, WriteError } from "../../../steps/write_records.ts";
 
-export const STATEMENT_TIMEOUT = "57014";
 const LOCK_TIMEOUT = "55P03";
 const NO_SUCH_REFERENCE = "42P10";
 

@@ -22,7 +22,7 @@ export {
   type NodeLoad,
 } from "./load_window.ts";
 export { countNeededNodes } from "./needed_nodes.ts";
-export { type Plan, planCluster } from "./plan.ts";
+export { planCluster } from "./plan.ts";
 export type { Placement, PlannedNode, PlannedPartition } from "./shares.ts";
 export {
   afterCrashes,

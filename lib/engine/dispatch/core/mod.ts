@@ -9,5 +9,4 @@
 export { PipelineCore } from "./pipeline_core.ts";
 export * from "./protocol.ts";
 export { describeRepeat, type Doubt } from "./repeat_reasons.ts";
-export type { Blockage } from "./stage_health.ts";
 export type { StageStatus } from "./stage_status.ts";

@@ -4,8 +4,8 @@
  * In: what the driver has seen in the folder, and the position of each read. Out: the next state, notices, and the next read.
  * It owns the identity and the order of the files. It never opens a file or reads a clock.
  */
-export type { Need, Outcome, Report } from "./effects.ts";
-export { type Fingerprint, fingerprintOf, HEAD_BYTES, startsWith } from "./fingerprint.ts";
+export type { Need, Report } from "./effects.ts";
+export { fingerprintOf, HEAD_BYTES, startsWith } from "./fingerprint.ts";
 export { LOG_LIMITS } from "./limits.ts";
 export * from "./observation.ts";
 export { nextRead, type ReadTask } from "./reading.ts";
