@@ -80,7 +80,6 @@ export function reshapeEach(
   context: StepContext,
   reshape: Reshape,
   transform: Transform,
-  around?: Around,
 ): PassStep {
   const shapeOf = cachedByShape(reshape);
   return transformEach(context, (record, missing, values) => {
@@ -90,7 +89,7 @@ export function reshapeEach(
     if ("next" in outputs) return withShape(outputs, record, shapeOf(shape));
     if (outputs[0] !== record) outputs[0]?.adoptShape(shapeOf(shape));
     return outputs;
-  }, around);
+  });
 }
 
 /** Wraps a transform with expressions, which cannot pause: a large payload is parsed before they run. */

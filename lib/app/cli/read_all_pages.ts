@@ -1,8 +1,7 @@
-/** Reads pages of a list until the last one, or until there are at least `limit` items. */
+/** Reads pages of a list until the last one. */
 export async function readAllPages<Page extends { readonly next: string }, Item>(
   readPage: (after: string) => Promise<Page>,
   itemsOf: (page: Page) => readonly Item[],
-  limit: number = Infinity,
 ): Promise<Item[]> {
   const items: Item[] = [];
   let after = "";
@@ -10,6 +9,6 @@ export async function readAllPages<Page extends { readonly next: string }, Item>
     const page = await readPage(after);
     items.push(...itemsOf(page));
     after = page.next;
-  } while (after !== "" && items.length < limit);
+  } while (after !== "");
   return items;
 }

@@ -65,8 +65,6 @@ export type Unread = {
   readonly name: string | undefined;
   /** Of the whole file. */
   readonly size: number;
-  /** Whether its loss has been reported. */
-  readonly isReported: boolean;
 };
 
 /** Empty lines or a closing bracket after the last record of a file. */
@@ -197,7 +195,6 @@ export function decodeUnread(position: Uint8Array): Unread {
     key: `${newest.base} ${newest.file}`,
     name: typeof own.more === "string" ? own.more : undefined,
     size: newest.file?.[1] ?? 0,
-    isReported: own.reported ?? false,
   };
 }
 

@@ -50,11 +50,11 @@ export class StoreRepair {
     return this.#waitFor("repair", error.message, () => true);
   }
 
-  /** Resolves with true once the disk has space for `bytes`, with false when the node stops. */
-  waitForDiskSpace(use: DiskUse, bytes = 0): Promise<boolean> {
+  /** Resolves with true once the disk has space, with false when the node stops. */
+  waitForDiskSpace(use: DiskUse): Promise<boolean> {
     const { store } = this.#options;
     const problem = store.failed && this.problem?.reason || "the disk is nearly full";
-    return this.#waitFor(use, problem, () => store.hasDiskSpace(use, bytes));
+    return this.#waitFor(use, problem, () => store.hasDiskSpace(use, 0));
   }
 
   stop(): void {

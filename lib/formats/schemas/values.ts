@@ -26,10 +26,9 @@ const NOTATION: Notation = {
 
 export function valueParser<Type extends ScalarType>(
   type: Type,
-  expected: string = describe(type),
 ): (json: string) => Value<Type> {
   const parse = parserOf(type, NOTATION);
-  return (json) => parse(json) ?? fail(json, expected);
+  return (json) => parse(json) ?? fail(json, describe(type));
 }
 
 export function valuePrinter<Type extends ScalarType>(type: Type): Printer<Type> {

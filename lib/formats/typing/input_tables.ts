@@ -110,7 +110,6 @@ export class InputTables {
         new TypedTable(key || undefined, undefined, this.options);
     };
     const typing: Typing = {
-      needsRows: true,
       rows: (header) => tableOf(header).rows(header),
       objects: (shape) => tableOf().objects(shape),
       note: () => {},
@@ -210,7 +209,6 @@ export class InputTables {
     let readsOn = needsRows;
     let isEmpty = needsRows;
     const typing: Typing = {
-      needsRows,
       rows: (header) => {
         isEmpty = false;
         const survey = this.#surveyOf(name, header);

@@ -105,8 +105,6 @@ export interface ObjectTyping {
 
 /** For one file. Its methods throw FileError. */
 export interface Typing {
-  /** False in a first pass that needs only the header. */
-  readonly needsRows: boolean;
   readonly headerRules?: HeaderRules;
   rows(header: Header): RowTyping;
   /** `shape`: that of the file, if it has one. */

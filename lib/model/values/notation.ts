@@ -35,8 +35,6 @@ export type Notation = {
   readonly acceptsDates?: boolean;
   /** A timestamp without an offset fits a type with a zone. */
   readonly assumesUtc?: boolean;
-  /** A timestamp with an offset fits a type without a zone, in UTC. */
-  readonly convertsToUtc?: boolean;
   /** A time can be negative, or longer than a day. */
   readonly hasDurations?: boolean;
   /** A number is a count of days or units. Dates outside the years 1 to 9999 have only this form. */

@@ -73,7 +73,7 @@ export function parseTime(text: string, type: TimeType, notation: Notation): Int
     ? notation.acceptsDates
     : offsetSeconds === undefined
     ? !type.hasZone || notation.assumesUtc
-    : type.hasZone || notation.convertsToUtc;
+    : type.hasZone;
   if (!isAccepted) return undefined;
   const seconds = days * DAY_SECONDS + (clock?.seconds ?? 0) - (offsetSeconds ?? 0);
   return countOf(seconds, clock?.fraction ?? "", type.precision);

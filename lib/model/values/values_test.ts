@@ -26,7 +26,6 @@ Deno.test("no notation takes a value that its type does not have", () => {
     acceptsStrings: true,
     acceptsDates: true,
     assumesUtc: true,
-    convertsToUtc: true,
   };
   const cases = {
     timestamp: [
@@ -63,13 +62,6 @@ Deno.test("each notation is one difference", () => {
     ["acceptsStrings", "int32", '"7"', undefined, "7"],
     ["acceptsDates", "timestamp", '"2026-03-01"', undefined, '"2026-03-01T00:00:00Z"'],
     ["assumesUtc", "timestamp", '"2026-03-01 12:00"', undefined, '"2026-03-01T12:00:00Z"'],
-    [
-      "convertsToUtc",
-      "local_timestamp",
-      '"2026-03-01T00:30+01"',
-      undefined,
-      '"2026-02-28T23:30:00"',
-    ],
     ["hasDurations", "time", '"-100:00:00"', undefined, '"-100:00:00"'],
     ["hasCounts", "date", "2932897", undefined, "2932897"],
     ["padsFractions", "time", '"12:00:00.5"', '"12:00:00.5"', '"12:00:00.500"'],

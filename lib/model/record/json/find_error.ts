@@ -24,8 +24,8 @@ export function* isJsonYielding(text: string): Work<boolean> {
 }
 
 /** The first error of a text that is not JSON, such as `unexpected "}" in line 4, column 1`. */
-export function describeJsonError(text: string, firstLine = 1): string {
-  return finish(describeJsonErrorYielding(text, firstLine));
+export function describeJsonError(text: string): string {
+  return finish(describeJsonErrorYielding(text));
 }
 
 export function* describeJsonErrorYielding(text: string, firstLine = 1): Work<string> {
