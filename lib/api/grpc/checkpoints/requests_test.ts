@@ -1,35 +1,15 @@
 import { Buffer } from "node:buffer";
 import assert from "node:assert/strict";
-import { ConveyorError, NODE_LIMITS, REQUEST_LIMITS } from "../../../base/mod.ts";
+import { errorsOf, transmit } from "../rpc/fixtures_test.ts";
+import { NODE_LIMITS, REQUEST_LIMITS } from "../../../base/mod.ts";
 import { type Command, encodeCommand } from "../../../cluster/state/mod.ts";
 import * as requests from "./requests.ts";
-import { decodeRequest, type Method } from "../rpc/encoding/codec.ts";
 import { loadProtos } from "../rpc/protos.ts";
 
 const { checkpoint } = loadProtos();
 const LONGEST = "x".repeat(256);
 const MAX_UINT64 = 2n ** 64n - 1n;
 const TIMES = [{ nanos: -1 }, { nanos: 1e9 }, { seconds: "253402300800" }];
-
-/** Encodes and decodes a request, as between client and server. */
-function transmit<In, Out>(
-  method: Method<Out, never> & {
-    requestSerialize: (request: In) => Parameters<typeof decodeRequest>[1];
-  },
-  request: In,
-): Out {
-  return decodeRequest(method, method.requestSerialize(request));
-}
-
-function errorsOf(work: () => unknown): string[] {
-  try {
-    work();
-  } catch (error) {
-    assert.ok(error instanceof ConveyorError && error.code === "invalid_argument", String(error));
-    return error.message.split("; ");
-  }
-  return [];
-}
 
 Deno.test("an offset and its timestamp are exact", () => {
   const commit = (request: Parameters<typeof checkpoint.CommitOffset.requestSerialize>[0]) =>

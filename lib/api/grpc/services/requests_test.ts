@@ -1,33 +1,14 @@
 import assert from "node:assert/strict";
-import { ConveyorError, REQUEST_LIMITS } from "../../../base/mod.ts";
+import { errorsOf, transmit } from "../rpc/fixtures_test.ts";
+import { REQUEST_LIMITS } from "../../../base/mod.ts";
 import { registerRequest } from "../../../../tests/support/requests.ts";
 import type { RegisterRequest } from "../../../../proto/gen/conveyor_etl/registry/RegisterRequest.ts";
-import { decodeRequest, type Method } from "../rpc/encoding/codec.ts";
+import { decodeRequest } from "../rpc/encoding/codec.ts";
 import { loadProtos } from "../rpc/protos.ts";
 import { parseServiceSpec } from "./registration.ts";
 import * as requests from "./requests.ts";
 
 const { registry } = loadProtos();
-
-/** Encodes and decodes a request, as between client and server. */
-function transmit<In, Out>(
-  method: Method<Out, never> & {
-    requestSerialize: (request: In) => Parameters<typeof decodeRequest>[1];
-  },
-  request: In,
-): Out {
-  return decodeRequest(method, method.requestSerialize(request));
-}
-
-function errorsOf(work: () => unknown): string[] {
-  try {
-    work();
-  } catch (error) {
-    assert.ok(error instanceof ConveyorError && error.code === "invalid_argument", String(error));
-    return error.message.split("; ");
-  }
-  return [];
-}
 
 function register(request: RegisterRequest): string[] {
   const bytes = registry.Register.requestSerialize(request);
