@@ -65,3 +65,18 @@ export function throwFetchCause(error: unknown): never {
   const isWrapped = error instanceof TypeError && error.message === "fetch failed";
   throw isWrapped && error.cause ? new TypeError(messageOf(error.cause)) : error;
 }
+
+/** The error of a port that cannot be opened. `flag` sets its address. */
+export function cannotListen(
+  address: string,
+  flag: string,
+  error: Error,
+  codeIfInUse: ErrorCode = "unavailable",
+): ConveyorError {
+  const isInUse = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message);
+  const reason = isInUse
+    ? `the port is in use; stop the other process, or set another ${flag}`
+    : error.message;
+  const code = isInUse ? codeIfInUse : "unavailable";
+  return new ConveyorError(code, `cannot listen on ${address}: ${reason}`);
+}

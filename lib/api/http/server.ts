@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { Server as TcpServer } from "node:net";
-import { ConveyorError, HTTP_LIMITS } from "../../base/mod.ts";
+import { cannotListen, HTTP_LIMITS } from "../../base/mod.ts";
 import { systemClock, systemTimers } from "../../base/system.ts";
 import {
   superviseTls,
@@ -109,7 +109,8 @@ function createHttpServer(options: HttpServerOptions): Server {
 
 function listen(server: Server, { host, port, portShare }: HttpServerOptions): Promise<number> {
   return new Promise((resolve, reject) => {
-    const onError = (error: Error) => reject(listenError(`${host}:${port}`, error));
+    const onError = (error: Error) =>
+      reject(cannotListen(`${host}:${port}`, "--http-addr", error, "already_exists"));
     server.once("error", onError);
     server.listen({ host, port, backlog: portShare?.backlog }, () => {
       server.off("error", onError);
@@ -117,15 +118,6 @@ function listen(server: Server, { host, port, portShare }: HttpServerOptions): P
       resolve(typeof address === "object" && address !== null ? address.port : port);
     });
   });
-}
-
-function listenError(address: string, error: Error): ConveyorError {
-  const isInUse = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message);
-  const reason = isInUse
-    ? "the port is in use; stop the other process, or set another --http-addr"
-    : error.message;
-  const code = isInUse ? "already_exists" : "unavailable";
-  return new ConveyorError(code, `cannot listen on ${address}: ${reason}`);
 }
 
 async function handle(

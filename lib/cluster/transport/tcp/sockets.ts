@@ -1,6 +1,6 @@
 /** Opens and accepts connections. An implementation with encryption can replace the plain one. */
 import net from "node:net";
-import { ConveyorError } from "../../../base/mod.ts";
+import { cannotListen, ConveyorError } from "../../../base/mod.ts";
 import type { PortShare } from "../../../base/ports/mod.ts";
 
 export type Socket = net.Socket;
@@ -44,7 +44,8 @@ export const plainSockets: Sockets = {
       else accept(socket.setNoDelay());
     });
     return new Promise((resolve, reject) => {
-      const refuse = (error: Error) => reject(cannotListen({ host, port }, error));
+      const refuse = (error: Error) =>
+        reject(cannotListen(formatAddress({ host, port }), "--raft-addr", error));
       server.once("error", refuse);
       server.listen({ host, port, backlog: share?.backlog }, () => {
         server.off("error", refuse);
@@ -81,16 +82,6 @@ function resetIfSelfConnected(socket: Socket): boolean {
     localAddress === remoteAddress;
   if (isSelf) socket.resetAndDestroy();
   return isSelf;
-}
-
-function cannotListen({ host, port }: HostPort, error: Error): ConveyorError {
-  const reason = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message)
-    ? "the port is in use; stop the other process, or set another --raft-addr"
-    : error.message;
-  return new ConveyorError(
-    "unavailable",
-    `cannot listen on ${formatAddress({ host, port })}: ${reason}`,
-  );
 }
 
 /** Formats `host:port`, with brackets around an IPv6 address. */

@@ -1,6 +1,6 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { setImmediate } from "node:timers";
-import { ConveyorError, GRPC_LIMITS, type Timers } from "../../../../base/mod.ts";
+import { cannotListen, GRPC_LIMITS, type Timers } from "../../../../base/mod.ts";
 import { acceptTls, type TlsServerOptions } from "../../../../base/credentials/mod.ts";
 import type { PortShare } from "../../../../base/ports/mod.ts";
 
@@ -96,7 +96,7 @@ export class ConnectionListener {
     const colon = address.lastIndexOf(":");
     const host = address.slice(0, colon).replace(/^\[|\]$/g, "");
     return new Promise((resolve, reject) => {
-      const onError = (error: Error) => reject(listenError(address, error));
+      const onError = (error: Error) => reject(cannotListen(address, "--listen-addr", error));
       this.#server.once("error", onError);
       const port = Number(address.slice(colon + 1));
       this.#server.listen({ host, port, backlog: this.share?.backlog }, () => {
@@ -148,11 +148,4 @@ function coalesceWrites(socket: Socket): void {
     }
     return write(...args as Parameters<Socket["write"]>);
   };
-}
-
-function listenError(address: string, error: Error): ConveyorError {
-  const reason = /EADDRINUSE|AddrInUse|address already in use/i.test(error.message)
-    ? "the port is in use; stop the other process, or set another --listen-addr"
-    : error.message;
-  return new ConveyorError("unavailable", `cannot listen on ${address}: ${reason}`);
 }
