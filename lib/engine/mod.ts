@@ -20,6 +20,7 @@ export {
 export type { ClusterDeadLetters } from "./all_nodes/cluster_dead_letters.ts";
 export type { ClusterOffsets } from "./all_nodes/cluster_offsets.ts";
 export type {
+  LedgerReport,
   PendingRecords,
   PipelineReport,
   SummaryReport,

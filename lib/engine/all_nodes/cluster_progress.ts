@@ -58,6 +58,7 @@ export type SummaryReport = {
   readonly unreachable: readonly NodeId[];
 };
 
+/** Accounts for every record that a pipeline accepted exactly once. */
 export type LedgerReport = LedgerCounts & {
   readonly replays: ReplayCounts;
   /** Waiting records that have no copy. */
@@ -68,6 +69,8 @@ export type LedgerReport = LedgerCounts & {
   readonly lost: readonly HeldPartition[];
   /** The only node that may run the pipeline, if it does not respond. */
   readonly awaitedNode?: NodeId | undefined;
+  /** Nodes that did not respond in time. */
+  readonly unreachable?: readonly NodeId[];
 };
 
 export type ClusterProgressOptions = {

@@ -4,9 +4,13 @@ import { type Outcome, type RecordRun, STATUS, type Status } from "./record_run.
 
 export type LedgerCounts = {
   readonly accepted: number;
+  /** Written by a sink. */
   readonly delivered: number;
+  /** Finished without reaching a sink. */
   readonly filtered: number;
+  /** Became a dead letter in at least one branch. */
   readonly dead: number;
+  /** Not finished in every branch. */
   readonly waiting: number;
 };
 

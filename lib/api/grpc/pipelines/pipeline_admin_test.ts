@@ -208,7 +208,7 @@ Deno.test("status and pending records come from the record delivery", () => {
     recordsSent: { out: 6 },
   };
   const held = { sourceId: "shop", partition: 1, nodeId: nodeId(3), afterOffset: 2n ** 64n - 1n };
-  const counts = { accepted: 10, delivered: 4, filtered: 1, dead: 3, waiting: 2 };
+  const counts = { accepted: 10, delivered: 4, filtered: 1, dead: 3, waiting: 2, onOneDisk: 0 };
   const progress = {
     ...NO_PROGRESS,
     report: () =>

@@ -1,12 +1,11 @@
 import { mapFigures, type Millis } from "../../../base/mod.ts";
-import { findRepeats, type StageProgress } from "../../../engine/mod.ts";
+import { findRepeats, type LedgerReport, type StageProgress } from "../../../engine/mod.ts";
 import { getPause, type Pipeline, type PipelineNotices } from "../../../cluster/state/mod.ts";
 import { stageWarnings } from "../../../engine/catalog/mod.ts";
 import type { Ledger } from "../../../../proto/gen/conveyor_etl/router/Ledger.ts";
 import type { PipelineStatus } from "../../../../proto/gen/conveyor_etl/router/PipelineStatus.ts";
 import type { StageStatus } from "../../../../proto/gen/conveyor_etl/router/StageStatus.ts";
 import type { VanishedInput } from "../../../../proto/gen/conveyor_etl/router/VanishedInput.ts";
-import type { RecordLedger } from "../rpc/handler_context.ts";
 import { toHeldPartition } from "../rpc/held_partition.ts";
 import type { Hosting } from "./hosting.ts";
 import { isErrorPast } from "./past_errors.ts";
@@ -16,7 +15,7 @@ import { toTimestamp } from "../rpc/encoding/time.ts";
 export function toPipelineStatus(
   pipeline: Pipeline,
   progress: ReadonlyMap<string, StageProgress>,
-  ledger: RecordLedger | undefined,
+  ledger: LedgerReport | undefined,
   hosting: Hosting,
   notices: PipelineNotices,
   wallMs: Millis,
@@ -75,7 +74,7 @@ function toVanishedInput({ listed, count, lastNumber }: PipelineNotices): Vanish
   };
 }
 
-function toLedger(ledger: RecordLedger): Ledger {
+function toLedger(ledger: LedgerReport): Ledger {
   const { accepted, delivered, filtered, dead, waiting, replays, held, lost } = ledger;
   return {
     ...{ accepted, delivered, filtered, dead, waiting },
@@ -83,7 +82,7 @@ function toLedger(ledger: RecordLedger): Ledger {
     lost: lost.map(toHeldPartition),
     replays_waiting: replays.waiting,
     replays_failed: replays.failed,
-    on_one_disk: ledger.onOneDisk ?? 0,
+    on_one_disk: ledger.onOneDisk,
     awaited_node: ledger.awaitedNode ?? 0,
     unreachable_nodes: [...ledger.unreachable ?? []],
   };

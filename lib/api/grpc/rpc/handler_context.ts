@@ -1,8 +1,8 @@
 import type { AuditRecorder } from "../../../base/audit/mod.ts";
-import type { Clock, NodeId, Timers } from "../../../base/mod.ts";
+import type { Clock, Timers } from "../../../base/mod.ts";
 import type {
   ClusterProblems,
-  HeldPartition,
+  LedgerReport,
   PendingRecords,
   StageProgress,
   SummaryReport,
@@ -37,38 +37,13 @@ export interface CallObserver {
 /** Returns this node's metrics; keys are series in Prometheus notation: `name{label="value"}`. */
 export type MetricValues = () => Promise<ReadonlyMap<string, number>>;
 
-/** Accounts for every record that a pipeline accepted exactly once. */
-export type RecordLedger = {
-  readonly accepted: number;
-  /** Written by a sink. */
-  readonly delivered: number;
-  /** Finished without reaching a sink. */
-  readonly filtered: number;
-  /** Became a dead letter in at least one branch. */
-  readonly dead: number;
-  /** Not finished in every branch. */
-  readonly waiting: number;
-  /** Replayed dead letters: those that wait, and those that failed again since the start of their node. */
-  readonly replays: { readonly waiting: number; readonly failed: number };
-  /** Partitions with records that wait for an absent node; one entry per node. */
-  readonly held: readonly HeldPartition[];
-  /** Partitions with records that only a removed node had, and that were not sent again. */
-  readonly lost: readonly HeldPartition[];
-  /** The only node that may run the pipeline, if it does not respond. */
-  readonly awaitedNode?: NodeId | undefined;
-  /** Waiting records that were pushed and have no copy. */
-  readonly onOneDisk?: number;
-  /** Nodes that did not respond in time. */
-  readonly unreachable?: readonly NodeId[];
-};
-
 /** Progress of records in pipelines, over all nodes. */
 export interface PipelineProgress {
   report(pipelineId: string): Promise<{
     /** By id; stages without any records are omitted. */
     readonly stages: ReadonlyMap<string, StageProgress>;
     /** Undefined if the pipeline has no records. */
-    readonly ledger?: RecordLedger | undefined;
+    readonly ledger?: LedgerReport | undefined;
     readonly manifestFiles?: readonly string[];
     readonly nodeIds?: readonly number[];
   }>;
