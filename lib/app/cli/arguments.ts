@@ -72,7 +72,6 @@ export function parseArguments(
     config: lastValue("config"),
     dataDir: lastValue("data-dir"),
     scratch: lastValue("scratch") || DEFAULT_SCRATCH,
-    stage: lastValue("stage"),
     partition: lastValue("partition"),
     to: lastValue("to"),
     help,

@@ -47,7 +47,6 @@ export type Invocation = {
   readonly input: string | undefined;
   readonly reason: string | undefined;
   readonly from: string | undefined;
-  readonly stage: string | undefined;
   readonly partition: string | undefined;
   readonly to: string | undefined;
   readonly help: boolean;
