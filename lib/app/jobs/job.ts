@@ -341,7 +341,7 @@ export class Job {
     });
   }
 
-  /** As of now. An offset is committed only after the dead letters below it are stored. */
+  /** Returns a test for the records that are finished now. An offset is committed only after the dead letters below it are stored. */
   #findFinished(isLast: boolean): (origin: Origin) => boolean {
     if (isLast && this.#readLedgers().values().every(({ waiting }) => waiting === 0)) {
       return () => true;

@@ -46,7 +46,7 @@ export type JobOptions = Omit<JobNodeOptions, "storage"> & {
 export type JobResult = {
   readonly kind: "finished" | "interrupted" | "failed";
   readonly errors: readonly Problem[];
-  /** Of this run, by pipeline. */
+  /** The counts of this run, by pipeline. */
   readonly ledgers: ReadonlyMap<string, Ledger>;
   /** The number of delivered records that are in no target, since nothing was committed; by pipeline. */
   readonly discarded: ReadonlyMap<string, number>;
@@ -57,6 +57,6 @@ export type JobResult = {
   readonly loads?: readonly LoadResult[] | undefined;
   /** Whether such a source reads several tables. */
   readonly hasTables?: boolean;
-  /** They are among the errors, also of later runs until they are dismissed. */
+  /** Vanished input is among the errors, also in later runs until it is dismissed. */
   readonly vanished: readonly PipelineNotices[];
 };

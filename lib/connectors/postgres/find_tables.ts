@@ -128,7 +128,7 @@ async function findSelected(query: Query, selection: Selection): Promise<FoundTa
   return { tables, skipped, unusedExcludes: findUnusedExcludes() };
 }
 
-/** Of all generations. */
+/** Returns the tables that inherit from this one, directly or not. */
 async function findDescendants(query: Query, table: Table): Promise<Table[]> {
   if (table.childTables.length === 0) return [];
   const found = await lookUp(query, table.childTables.map(({ name }) => name));

@@ -18,7 +18,7 @@ export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from ".
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
-export { sinksOf, withCurrentNames } from "./sinks.ts";
+export { keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {

@@ -1,6 +1,12 @@
 import { aliasScopeOf, toCurrent } from "../../model/aliases/mod.ts";
-import type { PipelineSpec } from "../../model/pipeline/mod.ts";
-import { type ConfiguredStep, fromStageConfig, toStageConfig } from "../../steps/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import {
+  type ConfiguredStep,
+  fromStageConfig,
+  toStageConfig,
+  writtenOptions,
+} from "../../steps/mod.ts";
+import { findStep } from "./steps.ts";
 
 /** The sinks of a pipeline, with the built-in one for its dead letters. Options have their current names. */
 export function sinksOf({ stages, deadLetter }: PipelineSpec): ConfiguredStep[] {
@@ -13,4 +19,11 @@ export function sinksOf({ stages, deadLetter }: PipelineSpec): ConfiguredStep[] 
 export function withCurrentNames({ builtin, config }: ConfiguredStep): ConfiguredStep {
   const options = toCurrent(aliasScopeOf({ role: "sink", name: builtin }), fromStageConfig(config));
   return { builtin, config: toStageConfig(options) };
+}
+
+/** Returns the columns by which a database updates rows; none for other sinks. */
+export function keyOfSink({ builtin, config }: Stage): string[] {
+  const kind = findStep("sink", builtin);
+  if (kind?.replica === undefined) return [];
+  return [writtenOptions(kind, config).key ?? []].flat().map(String);
 }

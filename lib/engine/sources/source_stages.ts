@@ -1,8 +1,7 @@
 import type { Pipeline, ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, localSteps } from "../catalog/mod.ts";
+import { findStep, keyOfSink, localSteps } from "../catalog/mod.ts";
 import { PipelineChanges } from "../routing/watch_changes.ts";
-import { writtenOptions } from "../../steps/mod.ts";
 
 /** A stage with a built-in source. */
 export type SourceStage = {
@@ -64,9 +63,6 @@ export function isSameSource(a: SourceStage, b: SourceStage): boolean {
 /** See `SourceContext.sinkKey`. A step that remembers keys would filter the rows that are read again. */
 export function findSinkKey(stages: readonly Stage[]): readonly string[] {
   if (stages.some(({ builtin }) => findStep("transform", builtin)?.keys)) return [];
-  const keys = stages.filter(({ stageType }) => stageType === "sink").map(({ builtin, config }) => {
-    const kind = findStep("sink", builtin);
-    return kind?.replica ? [writtenOptions(kind, config).key ?? []].flat().map(String) : [];
-  });
+  const keys = stages.filter(({ stageType }) => stageType === "sink").map(keyOfSink);
   return keys.find(({ length }) => length === 0) ?? keys[0] ?? [];
 }

@@ -1,6 +1,6 @@
 /** What its pipeline says about a source that has a list of loads. */
 
-import { findStep, withCurrentNames } from "../../../engine/catalog/mod.ts";
+import { findStep, keyOfSink, withCurrentNames } from "../../../engine/catalog/mod.ts";
 import { isExactlyOnce, type PipelineSpec, type Stage } from "../../../model/pipeline/mod.ts";
 import { type LoadChecks, type LoadRules, writtenOptions } from "../../../steps/mod.ts";
 
@@ -38,7 +38,7 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
   const splits = steps.some((it) => it === undefined || it.splitsRecords);
   const isOnly = sources.length === 1;
   const lendsKeys = reads !== "files" && isOnly && !splits && all.some(takesSourceKey);
-  const hasKey = all.every((it) => keyOf(it).length > 0);
+  const hasKey = all.every((it) => keyOfSink(it).length > 0);
   const targets = all.map(targetOf);
   return {
     spec,
@@ -54,10 +54,10 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
       (reads === "files" && (steps.includes(undefined) || !all.every(writesRows))),
     rules: {
       checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "warn",
-      key: hasKey ? all.slice(0, 1).flatMap(keyOf) : [],
+      key: hasKey ? all.slice(0, 1).flatMap(keyOfSink) : [],
       // The keys of earlier runs would filter the rows that are read again.
       updates: !keepsKeys &&
-        all.every((it) => keyOf(it).length > 0 || (lendsKeys && takesSourceKey(it))),
+        all.every((it) => keyOfSink(it).length > 0 || (lendsKeys && takesSourceKey(it))),
       canReplace: isOnly && !keepsKeys && all.every(writesRows) &&
         targets.every((it) => it.includes("record.metadata.table")),
       namesSchemas: targets.every((it) => it.includes("record.metadata.schema")),
@@ -70,7 +70,7 @@ export function isDatabase({ builtin }: Stage): boolean {
 }
 
 export function takesSourceKey(sink: Stage): boolean {
-  return sink.config.get("createKey") === "true" && keyOf(sink).length === 0;
+  return sink.config.get("createKey") === "true" && keyOfSink(sink).length === 0;
 }
 
 /** Whether the sink adds plain rows to tables or files. */
@@ -78,12 +78,6 @@ function writesRows({ builtin, config }: Stage): boolean {
   const target = findStep("sink", builtin)?.target;
   return (target?.toReplace !== undefined || target?.isStandardOutput === true) &&
     config.get("deletes") !== "true" && config.get("replace") !== "true";
-}
-
-function keyOf(sink: Stage): string[] {
-  const kind = findStep("sink", sink.builtin);
-  if (kind?.replica === undefined) return [];
-  return [writtenOptions(kind, sink.config).key ?? []].flat().map(String);
 }
 
 function targetOf(sink: Stage): string {

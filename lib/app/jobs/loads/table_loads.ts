@@ -2,12 +2,16 @@
 
 import { appendFile } from "node:fs/promises";
 import { join } from "@std/path";
-import { type Message, messageOf, type Millis, type Warning } from "../../../base/mod.ts";
-import { findStep, traceTables, withCurrentNames } from "../../../engine/catalog/mod.ts";
+import {
+  lowerBound,
+  type Message,
+  messageOf,
+  type Millis,
+  type Warning,
+} from "../../../base/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
 import {
-  fromStageConfig,
   type JobOutput,
   type JobSink,
   type OpenSink,
@@ -16,12 +20,12 @@ import {
   type TableOutcome,
   type TablePlan,
   type TableStart,
-  type Written,
 } from "../../../steps/mod.ts";
 import type { JobNode } from "../job_node.ts";
 import { Refusal, type SinkPlan } from "../job_plans.ts";
-import { type ListedSource, takesSourceKey } from "./listed_source.ts";
+import type { ListedSource } from "./listed_source.ts";
 import type { Convert } from "./open_list.ts";
+import { lendKeys, NO_KEYS, optionsFor } from "./sink_options.ts";
 import { SourceLoads } from "./source_loads.ts";
 import { TableSink, type TableSlice } from "./table_sink.ts";
 import type { Targets } from "./targets.ts";
@@ -50,9 +54,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   /** The tables between `startTables` and `endTables`, and those of them that are being planned. */
   #running: readonly RunningTable[] = [];
   #planned: readonly RunningTable[] = [];
-  #keys: Record<string, readonly string[]> = {};
-  /** Whether a step can give two rows of the running tables one key. */
-  #mayChangeKey = false;
+  #lent = NO_KEYS;
   /** The ledger at the start of the running tables. */
   #before = { delivered: 0, dead: 0, discarded: 0 };
 
@@ -70,7 +72,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   }
 
   override get countsKeys(): boolean {
-    return this.#mayChangeKey;
+    return this.#lent.mayChange;
   }
 
   /** A refusal then fails only its table. */
@@ -121,7 +123,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   async startTables(all: readonly TableStart[]): Promise<readonly TableOutcome[]> {
     const { kept: { list, options: { plans } }, source: { spec, reads, isDirect } } = this;
     const first = all[0] as TableStart;
-    const keys = this.#keys = await this.#findKeys(first);
+    const { keys } = this.#lent = await lendKeys(this.source, first);
     // The next run could not tell which options a waiting record needs.
     if (reads === "tables" || Object.keys(keys).length > 0) {
       await plans.settle(spec.id);
@@ -205,10 +207,10 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     table.dead++;
     table.refusal ??= error;
     if (table.replaces) return undefined;
-    const hasKeys = Object.keys(this.#keys).length > 0;
+    const { keys } = this.#lent;
     return {
       ...super.stamp(record, error),
-      ...hasKeys && { [KEYS_STAMP]: JSON.stringify(this.#keys) },
+      ...Object.keys(keys).length > 0 && { [KEYS_STAMP]: JSON.stringify(keys) },
     };
   }
 
@@ -242,21 +244,6 @@ export class TableLoads extends SourceLoads implements TableIncrement {
 
   get #ledger(): { readonly delivered: number; readonly dead: number } {
     return this.node.records.buffer.backlog(this.source.spec.id).ledger.counts;
-  }
-
-  /** Returns the key of the table as each sink without a key of its own gets it. */
-  async #findKeys({ input, replaces }: TableStart): Promise<Record<string, readonly string[]>> {
-    const { spec, stage, sinks, lendsKeys } = this.source;
-    this.#mayChangeKey = false;
-    if (!lendsKeys || replaces || input.shape.key.length === 0) return {};
-    const traced = await traceTables(spec, stage.id, [input]);
-    return Object.fromEntries(
-      sinks.filter(takesSourceKey).map(({ id }) => {
-        const key = traced.get(id)?.[0]?.shape.key;
-        this.#mayChangeKey ||= !key?.length;
-        return [id, key?.length ? key : input.shape.key];
-      }),
-    );
   }
 
   /** After a refusal, the tables are planned one by one to find its cause. */
@@ -350,7 +337,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       const stamp = stampAt(start);
       let end = start + 1;
       if (this.replaysLetters) { while (end < records.length && stampAt(end) === stamp) end++; }
-      else end = findEnd(start, records.length, (index) => tableAt(index) === table);
+      else end = lowerBound(start + 1, records.length, (index) => tableAt(index) === table);
       const isAll = end - start === records.length;
       const own = isAll
         ? records
@@ -409,28 +396,6 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   }
 }
 
-/** Undefined if the options of the manifest apply. */
-function optionsFor(
-  sink: Stage,
-  key: readonly string[] | undefined,
-  replaces: boolean,
-): Written | undefined {
-  const written = fromStageConfig(withCurrentNames(sink).config);
-  if (replaces) return findStep("sink", sink.builtin)?.target?.toReplace?.(written);
-  return key && takesSourceKey(sink) ? { ...written, key } : undefined;
-}
-
 function addError({ errors }: RunningTable, text: string): void {
   errors.push({ code: "job_failed", text });
-}
-
-/** Returns the first index after `start` that does not fit. Those that fit come first. */
-function findEnd(start: number, length: number, fits: (index: number) => boolean): number {
-  let low = start + 1;
-  for (let high = length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (fits(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

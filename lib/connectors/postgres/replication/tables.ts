@@ -27,7 +27,7 @@ export type Table = {
   readonly withOtherIdentity: string | null;
   readonly hasGeneratedKey: boolean;
   readonly isReadable: boolean;
-  /** Its quoted schema, if the role lacks `usage` on it. */
+  /** The quoted name of the schema, if the role lacks `usage` on it. */
   readonly closedSchema?: string | null;
   /** The role may publish it. */
   readonly isOwned: boolean;
