@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import postgres from "postgres";
 import { copy, jobFolder, read } from "../../support/jobs.ts";
+import { testWithMysql } from "../../support/mysql/start.ts";
 import { uniqueName } from "../../support/shared_servers.ts";
 import { openTarget } from "./postgres_target.ts";
 import { sqliteTarget } from "./sqlite_target.ts";
@@ -260,30 +261,41 @@ Deno.test("a late file gets a warning, and a write ignores the isolation level o
   assert.deepEqual(await shop.run("select v, level from t"), ["2.csv,read committed"]);
 });
 
-Deno.test("a locked table of the target fails alone, and catches up", async () => {
+async function testLockedTarget(
+  url: string,
+  lock: () => Promise<unknown>,
+  unlock: () => Promise<unknown>,
+) {
   await using folder = await jobFolder();
-  await using target = await openTarget();
-  await using stack = new AsyncDisposableStack();
   const shop = sqliteTarget(join(folder.path, "shop.db")).run;
   const load = (...flags: string[]) =>
-    copy(folder.path, [
-      "shop.db",
-      target.location,
-      "--cursor",
-      "v",
-      "--data-dir",
-      "state",
-      ...flags,
-    ]);
+    copy(folder.path, ["shop.db", url, "--cursor", "v", "--data-dir", "state", ...flags]);
   await shop("create table a (v int primary key); create table b (v int primary key)");
   await shop("insert into a values (1); insert into b values (1)");
   assert.equal((await load()).code, 0);
   await shop("insert into a values (2); insert into b values (2)");
-  const other = stack.adopt(postgres(target.location, { max: 1 }), (it) => it.end());
-  await other.unsafe("begin; lock a");
+  await lock();
   const { code, out, err } = await load("--timeout", "5s");
   assert.equal(code, 1);
   assert.match(out, /^a: failed\nb: continued, 1 row\n/, err);
-  await other.unsafe("commit");
+  await unlock();
   assert.match((await load()).out, /^a: continued, 1 row\nb: unchanged\n/);
+}
+
+Deno.test("a locked table of the target fails alone, and catches up (PostgreSQL)", async () => {
+  await using target = await openTarget();
+  await testLockedTarget(
+    target.location,
+    () => target.run("begin; lock a"),
+    () => target.run("commit"),
+  );
+});
+
+testWithMysql("a locked table of the target fails alone, and catches up", async (_, server) => {
+  await using session = await server.connect();
+  await testLockedTarget(
+    server.urlOf("test"),
+    () => session.run("lock tables a write"),
+    () => session.run("unlock tables"),
+  );
 });
