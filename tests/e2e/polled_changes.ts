@@ -64,6 +64,24 @@ export async function testChangedTables(
     assert.deepEqual((await keyed()).ids, [1, 2, 3]);
   });
 
+  await t.step(
+    "a new column is still named after a restart, until a key has it filled",
+    async () => {
+      await create("lacking", 1);
+      const key: string[] = [];
+      const read = restarts({ table: "lacking" }, key);
+      await read();
+      await run("alter table lacking add m int default 7");
+      await run("insert into lacking (id, at) values (3, '2020-03-02 10:00:00')");
+      assert.deepEqual((await read()).ids, [3]);
+      assert.match((await read()).warnings, /^the columns of table lacking have changed/);
+      key.push("id");
+      assert.deepEqual((await read()).ids, [2, 3]);
+      const { ids, warnings } = await read();
+      assert.deepEqual([ids, warnings], [[], ""]);
+    },
+  );
+
   await t.step("a changed row with the last cursor is reported without a key", async () => {
     await create("edited", 2);
     const read = restarts({ table: "edited" }, []);

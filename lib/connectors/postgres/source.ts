@@ -45,7 +45,7 @@ Jobs have [rules of their own](../nightly-reference.md#tables).
 
 | Change                                                                                    | With a key                             | Without   |
 | ----------------------------------------------------------------------------------------- | -------------------------------------- | --------- |
-| a column is added, renamed or retyped                                                     | all rows again                         | a warning |
+| a column is added, renamed or retyped                                                     | all rows again, also if the key is added later | a warning |
 | a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                       | a warning |
 | a row with the last cursor changes; up to 200 rows have it                                | those rows again                       | a warning |
 | PostgreSQL's table is truncated, and ends before the position | all rows again | a warning |

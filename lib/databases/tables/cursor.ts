@@ -26,6 +26,8 @@ export type Seen = {
   readonly columns: string;
   readonly ties?: number | undefined;
   readonly recent?: readonly string[] | undefined;
+  /** Set if columns have changed, and the earlier rows were not read again. */
+  readonly lacksValues?: true | undefined;
 };
 
 export type Position = {

@@ -4,19 +4,22 @@ import { equalItems, type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import { baseNumber } from "../../steps/numbering.ts";
+import { reportReadAgain } from "../../steps/read_again.ts";
 import { endsWithInput, PermanentError } from "../../steps/step.ts";
 import { TimeLimitError } from "../../steps/time_limit.ts";
 import { CatalogChanged, type Run, type Tuple } from "../changes/ports.ts";
+import { findChangedColumns } from "./change_rules.ts";
 import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
 import { CursorQueries } from "./cursor_queries.ts";
 import { CURSORS_SINCE } from "./options.ts";
-import type {
-  Order,
-  PreparedTable,
-  Snapshot,
-  SnapshotTable,
-  TableDatabase,
-  TableRules,
+import {
+  type Order,
+  type PreparedTable,
+  type Snapshot,
+  type SnapshotTable,
+  subjectOf,
+  type TableDatabase,
+  type TableRules,
 } from "./snapshot.ts";
 import { toEntry, toSeen } from "./stored_entry.ts";
 import { findChange, inspectRows, refuseRepeated, type TableFacts } from "./table_change.ts";
@@ -53,6 +56,8 @@ const ENCODER = new TextEncoder();
 export class TablePoll {
   #entry: TableLoad | undefined;
   #position: Uint8Array | undefined;
+  /** See `Seen.lacksValues`. */
+  #lacksValues: true | undefined;
   #sequence: bigint;
   #pageRows = FIRST_PAGE_ROWS;
   #checkAtMs = -Infinity;
@@ -130,6 +135,13 @@ export class TablePoll {
     if (this.#entry === undefined && from !== undefined) {
       const stored = decodePosition(from.position, names, table.included ?? [], rules.advice);
       this.#entry = toEntry(stored, names, table.columns);
+      this.#lacksValues = stored.seen?.lacksValues;
+    }
+    if (this.#lacksValues && updates) {
+      this.#entry &&= { ...this.#entry, position: undefined };
+      const reason = "its columns have changed, and its sinks now have a key";
+      const input = subjectOf(table);
+      reportReadAgain(context.status, input, { input, reason, isHarmless: true });
     }
     const order = await table.orderBy(method.cursor);
     const queries = new CursorQueries(snapshot, table, method.cursor, order, rules);
@@ -193,6 +205,9 @@ export class TablePoll {
     const { last, hasDoubt = false, notes = [] } = await findChange(known) ??
       { last: earlier?.position };
     for (const text of notes) status.report({ kind: "note", text });
+    if (last === undefined) this.#lacksValues = undefined;
+    else if (findChangedColumns(known).length > 0) this.#lacksValues = true;
+    this.#reportLack(table);
     const entry: Entry = { kind: "table", id: "", name: "", rows: 0, ...describeTable(known) };
     // The first rows of an empty table must still show that it was truncated.
     const isRewritten = last !== undefined && earlier?.origin?.files[0] !== entry.origin.files[0];
@@ -259,6 +274,21 @@ export class TablePoll {
     }
   }
 
+  /** The change itself raises an alert. This advice outlasts it, and a restart. */
+  #reportLack(table: SnapshotTable): void {
+    const text = this.#lacksValues &&
+      `the columns of ${
+          subjectOf(table)
+        } have changed, and the rows from before lack their values; ` +
+        "give each sink a key, and they are read again";
+    this.run.context.status.report({
+      kind: "warning",
+      code: "earlier_state",
+      key: "columns",
+      text,
+    });
+  }
+
   get #storesEntry(): boolean {
     return (this.run.context.featureVersion?.() ?? Infinity) >= CURSORS_SINCE;
   }
@@ -267,7 +297,7 @@ export class TablePoll {
     return positionEncoder(
       entry.cursor,
       entry.origin,
-      this.#storesEntry ? toSeen(entry) : undefined,
+      this.#storesEntry ? { ...toSeen(entry), lacksValues: this.#lacksValues } : undefined,
     );
   }
 
