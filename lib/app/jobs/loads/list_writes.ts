@@ -58,8 +58,11 @@ export class ListWrites implements LoadWrites {
     const { kept: { list }, progress, replaysLetters } = this.loads;
     if (list.isInDoubt) await transact(async (session) => void await list.resolve(session));
     if (replaysLetters) return this.#admitReplayed(records);
-    const ranges = toRanges(records.length, (index) => progress.numberOf(records.at(index)));
-    if (!ranges.some((range) => progress.hasDone(range))) return undefined;
+    const numberAt = (index: number): number => progress.numberOf(records.at(index));
+    const last = records.length - 1;
+    // Behind a filter, finding the ranges reads most records.
+    if (last < 0 || !progress.hasDone([numberAt(0) - 1, numberAt(last)])) return undefined;
+    if (!toRanges(records.length, numberAt).some((it) => progress.hasDone(it))) return undefined;
     return Array.from(records, (record) => {
       const number = progress.numberOf(record);
       return progress.hasDone([number - 1, number]) ? DONE : undefined;
