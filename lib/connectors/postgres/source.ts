@@ -43,13 +43,13 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 A node also notices the following, usually within ten polls. It reads rows again only if all sinks have a \`key\` and there is no \`dedupe\`.
 Jobs have [rules of their own](../nightly-reference.md#tables).
 
-| Change                                                                                    | With a key                             | Without   |
-| ----------------------------------------------------------------------------------------- | -------------------------------------- | --------- |
+| Change                                                                                    | With a key                                     | Without   |
+| ----------------------------------------------------------------------------------------- | ---------------------------------------------- | --------- |
 | a column is added, renamed or retyped                                                     | all rows again, also if the key is added later | a warning |
-| a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                       | a warning |
-| a row with the last cursor changes; up to 200 rows have it                                | those rows again                       | a warning |
-| PostgreSQL's table is truncated, and ends before the position | all rows again | a warning |
-| a row within \`overlap\` is new or changed                                                  | the whole overlap again; keep it short | missed    |
+| a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                               | a warning |
+| a row with the last cursor changes; up to 200 rows have it                                | those rows again                               | a warning |
+| PostgreSQL's table is truncated, and ends before the position                             | all rows again                                 | a warning |
+| a row within \`overlap\` is new or changed                                                  | the whole overlap again; keep it short         | missed    |
 
 ${URL_DETAILS}`,
   example: `postgres:
