@@ -154,7 +154,10 @@ Deno.test("--from-start reads everything once, and leaves other pipelines alone"
     await pipeline(folder, `${dedupe}, ${BROKEN}`);
     const failed = await once(folder, STATE);
     assert.equal(failed.code, 1);
-    assert.match(failed.err, /^job\/lookup: none.csv: does not exist\n.* 2 records waiting/);
+    assert.match(
+      failed.err,
+      /^warning: .* the steps have changed.*\njob\/lookup: none.csv: does not exist\n.* 2 records waiting/,
+    );
     await pipeline(folder, dedupe, "sink: { file: new.jsonl }");
     const { code, err } = await once(folder, [...STATE, "--from-start"]);
     assert.equal(code, 0, err);

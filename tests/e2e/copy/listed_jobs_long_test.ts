@@ -208,7 +208,7 @@ Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async
   assert.doesNotMatch(await runWith(tablesSpec(mask)), /warning/);
   const sinks = `${lakeSink()}, ${lakeSink("_second")}`;
   assert.match(await runWith(tablesSpec(mask, sinks)), /this sink was not in the last run/);
-  const other = tablesSpec(mask, lakeSink("_third"));
+  const other = tablesSpec(mask, lakeSink("_third")).replace(", loadChecks: refuse", "");
   assert.match(await runWith(other), /this sink was not in the last run/);
   await writeManifest(job.path, other, "renamed");
   assert.match((await once(job.path, STATE, "renamed")).err, /set metadata.name to job/);
@@ -217,7 +217,8 @@ Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async
 Deno.test("the tables of several sources count their rows", async () => {
   await using job = await openJob({ "more.jsonl": rows(3, 3) });
   await job.shop("create table a (id int primary key); insert into a values (1), (2)");
-  const sources = "{ sqlite: { path: shop.db, tables: [a], cursor: [id] } }, { file: more.jsonl }";
+  const sources =
+    "{ sqlite: { path: shop.db, tables: [a], cursor: [id] } }, { id: more, file: more.jsonl }";
   await writeManifest(job.path, `sources: [${sources}], sink: { file: out.jsonl }`);
   assert.match((await job.run()).out, /^a: new, 2 rows\n/m);
 });
