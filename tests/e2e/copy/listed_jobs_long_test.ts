@@ -14,6 +14,7 @@ import {
   writeManifest,
 } from "../../support/jobs.ts";
 import { until } from "../../support/until.ts";
+import { openTarget } from "./postgres_target.ts";
 import { sqliteTarget } from "./sqlite_target.ts";
 
 const STATE = ["--data-dir", "state"];
@@ -172,6 +173,25 @@ Deno.test("a replaced table empties the targets that get no row this time", asyn
       assert.equal((await copy(job.path, [`b.${format}`, "-"])).out, "");
     });
   }
+});
+
+Deno.test("sinks of one kind in two databases keep their replaced tables apart", async () => {
+  await using job = await openJob();
+  await using first = await openTarget();
+  await using second = await openTarget();
+  const sinks = [first, second].map(({ location }, i) =>
+    `{ postgres: { url: "${location}", table: '\${record.metadata.table}', create: true, ` +
+    `createKey: true }, when: record.json.id == ${i + 1} }`
+  );
+  await job.shop("create table a (v int primary key); create table b (id int)");
+  await job.shop("insert into b values (2)");
+  await first.run("create table b (id int); insert into b values (7)");
+  await writeManifest(job.path, tablesSpec("", sinks.join()).replace("refuse", "warn"));
+  await job.run();
+  await job.shop("delete from b");
+  await job.run();
+  assert.deepEqual(await first.run("select id from b"), ["7"]);
+  assert.deepEqual(await second.run("select id from b"), []);
 });
 
 Deno.test("a dropped table whose name records give is reported", async () => {

@@ -1,5 +1,6 @@
 /** Notices rows that were deleted from the targets of a sink, or added by others. No list of loads can know of these. */
 
+import { identitiesOf } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import {
   type JobOutput,
@@ -23,11 +24,17 @@ export class Targets {
   readonly #outputs: JobOutput[] = [];
   /** Tells the entries of a further sink from those of the first. */
   readonly #sink: string | undefined;
+  /** Differs between databases, so that a replaced table empties no target in another one. */
+  readonly #identity: string;
   readonly #isChecked: boolean;
 
   constructor(private readonly kept: KeptList, private readonly stage: Stage) {
-    const { sink, source: { rules: { checks } } } = kept.options;
-    this.#sink = stage === sink ? undefined : describeStep(stage);
+    const { sink, source: { spec, sinks, rules: { checks } } } = kept.options;
+    this.#identity = identitiesOf(spec).get(stage.id)?.key ?? stage.id;
+    // A description has no address, so it still holds after a database has moved.
+    const place = describeStep(stage);
+    const isShared = sinks.some((it) => it !== stage && it !== sink && describeStep(it) === place);
+    this.#sink = stage === sink ? undefined : isShared ? this.#identity : place;
     // The files of a pipeline are often rotated or collected.
     this.#isChecked = checks === "refuse" || (checks === "warn" && isDatabase(stage));
   }
@@ -79,12 +86,12 @@ export class Targets {
   /** Returns the targets that have rows of the table with this entry, if the last run has replaced it. */
   listReplaced(id: string): TablePlan[] {
     const { replaced } = this.kept.list.get(id) as TableLoad | undefined ?? {};
-    return replaced?.[describeStep(this.stage)]?.map((name) => planOf(name, "replace")) ?? [];
+    return replaced?.[this.#identity]?.map((name) => planOf(name, "replace")) ?? [];
   }
 
   noteReplaced(id: string, names: readonly string[]): void {
     const table = this.kept.list.get(id) as TableLoad;
-    const replaced = { ...table.replaced, [describeStep(this.stage)]: names };
+    const replaced = { ...table.replaced, [this.#identity]: names };
     this.kept.list.put({ ...table, replaced });
   }
 
