@@ -17,6 +17,12 @@ const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 /** Throws FileError. */
 export async function openXlsx(file: ReadableFile, options: FormatOptions): Promise<BlockFile> {
   const workbook = await openWorkbook(file, options.maxMemoryBytes);
+  if (workbook.hasDataModel) {
+    options.notices?.onWarning("input_left_out", {
+      text: "has a data model (Power Pivot), which is not read; " +
+        "if you need its tables, load them into sheets, or export them as CSV",
+    });
+  }
   const sheets = await openSheets(workbook, options);
   // With another sheet or header, a position would count other rows.
   const starts = sheets.map(({ sheet, records }) => [sheet.name, records.header.lastRow]);

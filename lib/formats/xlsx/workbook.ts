@@ -25,12 +25,15 @@ export type Workbook = {
   readonly is1904: boolean;
   /** The program that wrote it has asked for all formulas to be calculated. */
   readonly isUncalculated: boolean;
+  /** Power Pivot keeps tables in a part of its own, and no sheet need show their rows. */
+  readonly hasDataModel: boolean;
 };
 
 type Relation = { readonly id: string; readonly type: string; readonly part: string };
 type ReadPart = (part: string, handler: XmlHandler) => Promise<void>;
 
 const SAVE_AS = "save it as .xlsx or CSV";
+const DATA_MODEL = "xl/model/item.data";
 
 /** `maxBytes`: of a part that stays in memory. Throws FileError. */
 export async function openWorkbook(
@@ -56,7 +59,8 @@ export async function openWorkbook(
   });
   const styles = await readStyles(partOf("styles"), read);
   const strings = await readStrings(partOf("sharedStrings"), read);
-  return { archive, sheets, strings, styles, is1904, isUncalculated };
+  const hasDataModel = partOf("powerPivotData") !== undefined || archive.has(DATA_MODEL);
+  return { archive, sheets, strings, styles, is1904, isUncalculated, hasDataModel };
 }
 
 /** Reads no cells and no strings. Throws FileError. */

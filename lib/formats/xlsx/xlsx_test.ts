@@ -7,6 +7,7 @@ import type { FileRecord } from "../input.ts";
 import { readBodyRecords } from "../body.ts";
 import { fileOf } from "../input.ts";
 import { openReader } from "../record_reader.ts";
+import { openXlsx } from "./read.ts";
 import { partsOf, rowsOf, workbookOf, type WorkbookOptions, zipOf } from "./fixtures_test.ts";
 
 /** Payloads, and dead letters as `LINE: ERROR`. */
@@ -179,4 +180,28 @@ Deno.test("what is no readable workbook is refused with the remedy", async () =>
     await assert.rejects(read(bytes, { format: "xlsx" }), message);
   }
   assert.deepEqual(await read(stating(STEP_LIMITS.workbookFreeBytes)), ['{"a":1}']);
+});
+
+Deno.test("a data model gets a warning, since it is not read", async () => {
+  const parts = partsOf({ Cover: rowsOf(["note"], ["see the pivot table"]) });
+  const warningsOf = async (more: Record<string, string>): Promise<string[]> => {
+    const warnings: string[] = [];
+    const notices = {
+      onWarning: (code: string, { text }: { text: string }) => warnings.push(`${code}: ${text}`),
+      onNote() {},
+      onError() {},
+    };
+    await openXlsx(fileOf(zipOf({ ...parts, ...more })), { notices });
+    return warnings;
+  };
+  const expected = /^input_left_out: has a data model \(Power Pivot\), which is not read/;
+  assert.match((await warningsOf({ "xl/model/item.data": "" })).join(), expected);
+  const relations = "xl/_rels/workbook.xml.rels";
+  const relation = '<Relationship Id="m" Type="x/powerPivotData" Target="other.data"/>';
+  const moved = {
+    [relations]: `${parts[relations]}`.replace("</", `${relation}</`),
+    "xl/other.data": "",
+  };
+  assert.match((await warningsOf(moved)).join(), expected);
+  assert.deepEqual(await warningsOf({}), []);
 });
