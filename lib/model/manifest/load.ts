@@ -1,6 +1,7 @@
 import { MANIFEST_LIMITS } from "../../base/mod.ts";
 import type { PipelineSpec } from "../pipeline/mod.ts";
 import { type CompiledPipeline, compilePipelines } from "./compile.ts";
+import { blameInvisible, withoutInvisible } from "./invisible_characters.ts";
 import type { StepCatalog } from "./step_catalog.ts";
 import { formatLocation, formatManifestError, type ManifestError } from "./manifest_error.ts";
 import { manifestKey, type ParsedManifest, parseManifest } from "./parse.ts";
@@ -24,6 +25,22 @@ export function loadManifests(
   files: readonly ManifestFile[],
   steps: StepCatalog,
   served: Iterable<PipelineSpec> = [],
+): Manifests {
+  const servedSteps = new ServedSteps(served);
+  const loaded = loadFiles(files, steps, servedSteps);
+  if (loaded.errors.length === 0) return loaded;
+  const visible = files.map(({ name, content }) => ({ name, content: withoutInvisible(content) }));
+  if (visible.every(({ content }, i) => content === files[i]?.content)) return loaded;
+  const contents = new Map(files.map(({ name, content }) => [name, content]));
+  const remaining = loadFiles(visible, steps, servedSteps).errors;
+  const errors = blameInvisible(contents, loaded.errors, remaining);
+  return { ...loaded, errors: sortErrors(files, errors) };
+}
+
+function loadFiles(
+  files: readonly ManifestFile[],
+  steps: StepCatalog,
+  served: ServedSteps,
 ): Manifests {
   const errors: ManifestError[] = [];
   const parsed: ParsedManifest[] = [];
@@ -54,12 +71,7 @@ export function loadManifests(
     if (first === undefined) byKey.set(key, one);
     else errors.push(duplicate(one, first));
   }
-  const compiled = compilePipelines(
-    [...byKey.values()],
-    invalidKeys,
-    steps,
-    new ServedSteps(served),
-  );
+  const compiled = compilePipelines([...byKey.values()], invalidKeys, steps, served);
   errors.push(...compiled.errors);
   return {
     pipelines: compiled.pipelines,

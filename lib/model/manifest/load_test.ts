@@ -681,3 +681,30 @@ Deno.test("errors of built-in steps have the line and path of the option", () =>
     /steps\[0\]: has several steps \(set, filter\)/,
   );
 });
+
+Deno.test("an invisible character that breaks a manifest is named with its place", () => {
+  const valid = service("Sink", "s");
+  const cases = [
+    ["apiVersion: ", "apiVersion:\u00a0", "1: column 12 has a no-break space (U+00A0); replace"],
+    ["  grpc", "\u00a0\u00a0grpc", "5: column 1 has a no-break space (U+00A0); replace"],
+    ["kind: ", "kind:\u3000", "2: column 6 has an ideographic space (U+3000); replace"],
+    ["name: ", "name:\u2009", "3: column 17 has a Unicode space (U+2009); replace"],
+    ["Sink", "Sink\u200b", "2: column 11 has a zero-width space (U+200B); remove it"],
+    ["Sink", '"Sink\u2060"', "2: column 12 has an invisible character (U+2060); remove it"],
+    ["spec", "\ufeffspec", "4: column 1 has a byte order mark (U+FEFF); remove it"],
+    ["kind: ", "# a\u00a0b\r\nkind:\u00a0", "3: column 6 has a no-break space"],
+  ] as const;
+  for (const [plain, odd, start] of cases) {
+    const errors = errorsOf(valid.replace(plain, odd));
+    assert.equal(errors.length, 1, errors.join("\n"));
+    assert.ok(errors[0]?.startsWith(`a.yaml:${start}`), errors[0]);
+  }
+  assert.match(errorsOf(valid.replaceAll(" ", "\u00a0")).join(), /the file has 8 such characters/);
+});
+
+Deno.test("an invisible character in a value or comment is valid, and is not blamed", () => {
+  const valid = `\ufeff# a\u00a0b\n${service("Sink", "s", "  config: { unit: 10\u00a0km }\n")}`;
+  assert.deepEqual(errorsOf(valid), []);
+  assert.deepEqual(errorsOf(`${valid}  typo: 1`), ["a.yaml:8: spec.typo: unknown key"]);
+  assert.match(errorsOf(`${valid} a: 1`).join(), /^a\.yaml:8: invalid YAML/);
+});
