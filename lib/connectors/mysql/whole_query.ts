@@ -68,7 +68,7 @@ export function refuseQuery(error: unknown): never {
 /** As the `select` of a table gives it. */
 function textOf(value: Value | undefined, { family }: NamedColumn): string | null {
   if (value === null || value === undefined) return null;
-  if (!Buffer.isBuffer(value)) return String(value);
+  if (!Buffer.isBuffer(value)) return Object.is(value, -0) ? "-0" : String(value);
   if (family === "bit") return String(BigInt(`0x0${value.toString("hex")}`));
   return value.toString(family === "bytes" ? "hex" : "utf8");
 }

@@ -68,6 +68,7 @@ export function ruleFor(source: FieldType | undefined, column: TargetColumn): Va
   if (NESTED.includes(source.kind)) {
     return both(type !== undefined && NESTED.includes(type.kind) ? canonicalJson : jsonOrText);
   }
+  if (source.kind === "float" && type?.kind === "float") return both(signed(formOf(source)));
   const isText = type?.kind === "string" || column.typeName.endsWith("text");
   if (NUMBERS.includes(source.kind) && isText) return ruleForNumberAsText(source);
   const isTime = type?.kind === "date" || type?.kind === "time" || type?.kind === "timestamp";
@@ -75,6 +76,11 @@ export function ruleFor(source: FieldType | undefined, column: TargetColumn): Va
   const needsParser = type === undefined || changesZone ||
     (isTime && NUMBERS.includes(source.kind));
   return { ...both(formOf(source)), needsParser };
+}
+
+/** Between floats, -0.0 differs from 0. An exact number has only one zero. */
+function signed(form: Form): Form {
+  return (json) => Object.is(Number(text(json)), -0) ? "-0" : form(json);
 }
 
 /** Compares an integer as text, so that `042` differs from `42`. A fraction has several notations, and `char(n)` pads its values. */

@@ -18,6 +18,9 @@ const CASES = [
   [INTEGER, STRING, "42", '"42"', '"042"'],
   [INTEGER, STRING, "42", '"42"', '"4.2e1"'],
   [FLOAT, { kind: "decimal" }, "1.2345", "1.23450", "1.23"],
+  [FLOAT, FLOAT, "-0.0", "-0", "0"],
+  [FLOAT, FLOAT, "0", "0.0", "-0"],
+  [FLOAT, { kind: "decimal" }, "-0.0", "0.00", "0.01"],
   [{ kind: "float", bits: 32 }, FLOAT, "0.1", "0.10000000149011612", "0.1001"],
   [
     LOCAL,

@@ -4,6 +4,7 @@ import { testMirrors, withMirrors } from "../../support/postgres/mirror.ts";
 import { runCases } from "../mirror/cases.ts";
 import { CASES } from "./cases.ts";
 import { POSTGRES_CASES } from "./from_postgres.ts";
+import { testNegativeZero } from "./negative_zero.ts";
 
 testWithMysql(
   "values keep their meaning in the user's tables",
@@ -13,6 +14,19 @@ testWithMysql(
         await t.step(name, async () => {
           await using m = await MysqlMirror.create(mirrors, server, `own${i}`, "mysql", "postgres");
           await body(m);
+        });
+      }
+    }),
+);
+
+testWithMysql(
+  "a zero keeps its sign",
+  (t, server) =>
+    withMirrors("installed", async (mirrors) => {
+      for (const side of ["postgres", "mysql"] as const) {
+        await t.step(`in ${side}`, async () => {
+          await using m = await MysqlMirror.create(mirrors, server, `in_${side}`, "mysql", side);
+          await testNegativeZero(m);
         });
       }
     }),

@@ -45,7 +45,7 @@ export function toLogged(
     ? known
     : parseType(typeOf(column, charset));
   const labels = charset.name.startsWith("utf8") ? column.labels.map(String) : [];
-  const read = isShortYear ? readShortYear : readerOf(column, charset);
+  const read = isShortYear ? readShortYear : readerOf(column, charset, known);
   if (!isFixed) return { ...type, name, labels, isNotNull: false, read };
   return {
     ...type,
@@ -113,7 +113,11 @@ function readShortYear(bytes: Bytes): string {
   return String(bytes.byte() % 100);
 }
 
-function readerOf(column: codes.MapColumn, charset: Charset): LoggedColumn["read"] {
+function readerOf(
+  column: codes.MapColumn,
+  charset: Charset,
+  known: MysqlType | undefined,
+): LoggedColumn["read"] {
   const { code, size, scale, isUnsigned, labels, collation } = column;
   // Labels are text in every character set.
   const hasLabels = code === codes.ENUM || code === codes.SET;
@@ -127,13 +131,15 @@ function readerOf(column: codes.MapColumn, charset: Charset): LoggedColumn["read
       : (bytes) => String(bytes.uint(count) << shift >> shift);
   }
   const textOf = (value: Buffer) => decode(new Bytes(value), value.length);
+  const floatText = (value: number): string =>
+    Object.is(value, -0) && !known?.isZeroUnsigned ? "-0" : String(value);
   switch (code) {
     case 8:
       return (bytes) => String(isUnsigned ? bytes.uint64() : BigInt.asIntN(64, bytes.uint64()));
     case 4:
-      return (bytes) => String(bytes.buffer.readFloatLE(bytes.skip(4)));
+      return (bytes) => floatText(bytes.buffer.readFloatLE(bytes.skip(4)));
     case 5:
-      return (bytes) => String(bytes.buffer.readDoubleLE(bytes.skip(8)));
+      return (bytes) => floatText(bytes.buffer.readDoubleLE(bytes.skip(8)));
     case 10:
       return readDate;
     case codes.YEAR:

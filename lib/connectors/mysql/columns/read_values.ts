@@ -29,9 +29,10 @@ export function utcOf(column: string): string {
 /**
  * MySQL rounds the text of a double to 22 characters, except in JSON. MariaDB does not round, and skips
  * comments with this version. Without `.0`, both give the same text, and so the same checksum.
+ * The product makes a double of a float; a sum would lose the sign of a zero.
  */
 function floatTextOf(column: string): string {
-  const exact = `/*!50708 cast( */ ${column} + 0e0 /*!50708 as json) */`;
+  const exact = `/*!50708 cast( */ ${column} * 1e0 /*!50708 as json) */`;
   return `trim(trailing '.0' from convert(${exact} using utf8mb4))`;
 }
 
@@ -51,8 +52,7 @@ function converterOfFamily(family: Family): ToJson {
     case "float":
     case "double": {
       const bits = family === "float" ? 32 : 64;
-      // Not every server keeps the sign of a zero, and `verify` must find them equal.
-      return (text) => floatText(nearestFloat(text, bits) || 0, bits);
+      return (text) => floatText(nearestFloat(text, bits), bits);
     }
     case "time":
       return (text) => `"${withoutZeros(text)}"`;

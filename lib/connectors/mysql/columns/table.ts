@@ -172,6 +172,7 @@ function toColumn(
     },
     isVirtual: /virtual generated/i.test(extra),
     isBinaryJson: type.family === "json" && !isMariaDb,
+    isZeroUnsigned: isMariaDb,
     hasDefault: lacksDefault !== "1",
     isRequired: isNotNull && lacksDefault === "1" && !isAutoIncrement && !isGenerated,
   };

@@ -39,6 +39,8 @@ export type MysqlType = {
   readonly labels: readonly string[];
   /** A date with a zero in it is read as null. */
   readonly isZeroNull?: boolean;
+  /** MariaDB writes and shows -0.0 as 0, even where its log has the sign. */
+  readonly isZeroUnsigned?: boolean;
 };
 
 const INTEGER_BITS = new Map<string, 8 | 16 | 32 | 64>([
@@ -118,8 +120,12 @@ export function valuesOf(column: MysqlType & { readonly collation?: string | nul
     ignoresCase: column.collation?.endsWith("_ci"),
     rounds: false,
     hasEmptyString: isText || labels.includes(""),
-    lacksNegativeZero: family === "float" || family === "double",
+    lacksNegativeZero: (family === "float" || family === "double") && !holdsNegativeZero(column),
   };
+}
+
+export function holdsNegativeZero({ family, scale, isZeroUnsigned }: MysqlType): boolean {
+  return (family === "float" || family === "double") && scale === undefined && !isZeroUnsigned;
 }
 
 function fieldTypeOf({ family, base, isUnsigned, size, scale }: MysqlType): FieldType {

@@ -13,7 +13,7 @@ import {
 } from "../../../model/values/mod.ts";
 import { invalidValue, parseString } from "../../../databases/sql/rows.ts";
 import { quoteText } from "../connection/quote.ts";
-import { hasCollation, type MysqlType } from "./types.ts";
+import { hasCollation, holdsNegativeZero, type MysqlType } from "./types.ts";
 
 export type Target = MysqlType & {
   readonly name: string;
@@ -45,6 +45,11 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
   const problem = `is not a value that ${column.type} holds exactly; change the column's type`;
   throw invalidValue(name, json, problem, isOtherFormat ? "unknown_date_format" : undefined);
+}
+
+/** `toText` drops the sign of a zero, since a key finds its row with either. */
+export function isNegativeZero(json: string, column: MysqlType): boolean {
+  return json[0] === "-" && holdsNegativeZero(column) && Number(json) === 0;
 }
 
 export function toLiteral(text: string, { family, isInZone }: MysqlType): string {

@@ -23,7 +23,7 @@ import { quoteName, quoteTable } from "../connection/quote.ts";
 import { converterOf, textOf, utcOf } from "../columns/read_values.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import { type MysqlColumn, readTable } from "../columns/table.ts";
-import { matches, toLiteral, toText } from "../columns/write_values.ts";
+import { isNegativeZero, matches, toLiteral, toText } from "../columns/write_values.ts";
 import { withZeroDates, type ZeroDates } from "../columns/zero_dates.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { hashOf } from "./row_hashes.ts";
@@ -290,6 +290,7 @@ function literalsOf(texts: readonly (string | null)[], columns: readonly MysqlCo
 function digestOf(values: readonly string[], columns: readonly MysqlColumn[]): string {
   const digest = JSON.stringify(columns.map((column, i) => {
     const json = values[i] ?? "null";
+    if (isNegativeZero(json, column)) return "-0";
     return column.family === "json" ? canonicalJson(json) : textsOf([json], [column]) ?? json;
   }));
   return digest.length > DIGEST_CHARS

@@ -3,7 +3,7 @@ import type { Cell, RowCells } from "../../../databases/sql/dialect.ts";
 import { invalidValue, type Row } from "../../../databases/sql/rows.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { MysqlColumn } from "../columns/table.ts";
-import { toLiteral, toText } from "../columns/write_values.ts";
+import { isNegativeZero, toLiteral, toText } from "../columns/write_values.ts";
 
 /** A value does not fit its column, so no row has it. */
 export class Misfit extends WriteError {}
@@ -47,7 +47,8 @@ export function literalOf(
 ): string {
   if (json === "null") return nullOf(row, column, cell?.name ?? column.name);
   try {
-    return toLiteral(toText(withoutPadding(json, column, cell), column, cell?.field?.type), column);
+    const text = toText(withoutPadding(json, column, cell), column, cell?.field?.type);
+    return toLiteral(isNegativeZero(json, column) ? "-0" : text, column);
   } catch (error) {
     throw error instanceof WriteError ? new Misfit(error.data, "record") : error;
   }
