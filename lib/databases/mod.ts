@@ -7,7 +7,11 @@
  *
  * Connectors import the parts that they need directly, so that large ones are loaded on first use.
  */
-export { findObstacles, findUnusedConversions } from "./changes/plan/obstacles.ts";
+export {
+  describeShortcuts,
+  findObstacles,
+  findUnusedConversions,
+} from "./changes/plan/obstacles.ts";
 export type { ReaderOptions } from "./changes/change_reader.ts";
 export { listNames, select } from "./changes/selection.ts";
 export { CutoverRefused } from "./cutover/apply.ts";

@@ -1,5 +1,4 @@
 import { PostgresConversions } from "./convert/conversions.ts";
-import type { ConversionName } from "./convert/declarations.ts";
 import { withDestination } from "./cutover/destination.ts";
 import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
 import { SqlSink } from "../../databases/sql/sink.ts";
@@ -7,7 +6,7 @@ import { Loads } from "./write/loads.ts";
 import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
 
 export function openSink(
-  options: Options & { readonly convert: Record<string, ConversionName> },
+  options: Options & { readonly convert: Record<string, string> },
   context: SinkContext,
 ): Step & SinkMethods {
   const loads = context.keep("loads", () => new Loads());

@@ -10,7 +10,7 @@ import {
   sqlCapabilities,
   tableOptions,
 } from "../../databases/sql/options.ts";
-import { CONVERT_OPTION } from "./convert/declarations.ts";
+import { CONVERT_OPTION, findPatterns } from "./convert/declarations.ts";
 import { NAME_RULES } from "./write/table.ts";
 import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
@@ -75,6 +75,7 @@ ${CHANGE_DETAILS}
   create: true`,
   options: OPTIONS,
   secrets: LOGIN_SECRETS,
+  newerValues: ({ convert }) => findPatterns(convert),
   check: ({ table, ...others }) => [
     ...checkTableOptions(others),
     ...checkOptions({

@@ -2,7 +2,11 @@
 import type { Message, Warning } from "../../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../../model/record/mod.ts";
 import { matchesPattern } from "../../steps/names.ts";
-import type { ColumnConversion } from "../../steps/capabilities/mirror_ports.ts";
+import type {
+  ColumnConversion,
+  Shortcut,
+  TargetObstacle,
+} from "../../steps/capabilities/mirror_ports.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
 /** The table that rows come from, and the sink's table for them. */
@@ -29,7 +33,22 @@ export type Treatment =
   /** The sink has created the column before its conversion was declared. Values stay plain until it is altered. */
   | { readonly kind: "pending"; readonly conversion: ColumnConversion; readonly message: Message }
   /** Values would change their meaning. Unless that `isCertain`, a warning suffices. */
-  | { readonly kind: "refused"; readonly message: Message; readonly isCertain: boolean };
+  | {
+    readonly kind: "refused";
+    readonly message: Message;
+    readonly isCertain: boolean;
+    readonly shortcut?: Shortcut | undefined;
+  }
+  /** The types are no safe pair, but some values can arrive. They stay plain, with a warning. */
+  | {
+    readonly kind: "doubtful";
+    readonly message: Message;
+    /** The end of the message. */
+    readonly remedy: string;
+    /** Whether the database would refuse or misread this JSON, which is not null. */
+    readonly isWrong: (json: string) => boolean;
+    readonly shortcut: Shortcut | undefined;
+  };
 
 export interface Conversions<C> {
   /** `isCreated`: by the sink. */
@@ -69,23 +88,37 @@ export function sourceColumnOf(
 
 const hasNativeTypes = cachedByShape(({ fields }) => fields.some((it) => it.native !== undefined));
 
+type Objections = {
+  readonly refusals: Message[];
+  readonly warnings: Warning[];
+  /** For the plan of a mirror: the refusals, and the columns whose values decide. */
+  readonly obstacles: TargetObstacle[];
+};
+
 /** Returns what the columns of the table cannot do with the fields of the shape. */
 export function findObjections<C extends Column>(
   conversions: Conversions<C> | undefined,
   route: Route,
   shape: Shape,
   table: TableShape<C>,
-): { readonly refusals: Message[]; readonly warnings: Warning[] } {
-  const found = { refusals: [] as Message[], warnings: [] as Warning[] };
+): Objections {
+  const found: Objections = { refusals: [], warnings: [], obstacles: [] };
   if (conversions === undefined) return found;
   const columns = table.columnsFor(shape);
   for (const source of sourceColumnsOf(route, shape)) {
     const column = columns.get(source.name);
     const treatment = column && conversions.treat(source, column, table.isCreated(column));
-    if (treatment?.kind !== "refused" && treatment?.kind !== "pending") continue;
-    const isRefusal = treatment.kind === "refused" && treatment.isCertain;
-    if (isRefusal) found.refusals.push(treatment.message);
-    else found.warnings.push({ ...treatment.message, code: "type_doubtful" });
+    if (treatment === undefined || !("message" in treatment)) continue;
+    const { text } = treatment.message;
+    if (treatment.kind === "refused" && treatment.isCertain) {
+      found.refusals.push(treatment.message);
+      found.obstacles.push({ text, stops: "records", shortcut: treatment.shortcut });
+      continue;
+    }
+    found.warnings.push({ ...treatment.message, code: "type_doubtful" });
+    if (treatment.kind !== "doubtful") continue;
+    const { isWrong, shortcut } = treatment;
+    found.obstacles.push({ text, stops: [source.name], isWrong, shortcut });
   }
   return found;
 }

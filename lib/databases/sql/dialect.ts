@@ -91,6 +91,8 @@ export type RefusedValue<C> = {
   readonly json: string;
   /** Whether the source can read the row again. */
   readonly hasKey: boolean;
+  /** The sink has created the column. An application depends on the type of any other. */
+  readonly isCreated: boolean;
   /** Returns the advice to run a statement that alters the table. */
   readonly run: (statement: string) => string;
 };

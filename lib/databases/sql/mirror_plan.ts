@@ -26,13 +26,12 @@ export async function planTargetTable<C extends Column>(
   sent: SentTable,
 ): Promise<TargetTablePlan> {
   const { dialect, options, session, name, table } = target;
-  const { refusals } = findObjections(
+  const { obstacles } = findObjections(
     dialect.conversions,
     routeOf(sent.metadata, name),
     sent.shape,
     table,
   );
-  const obstacles = refusals.map(({ text }): TargetObstacle => ({ text, stops: "records" }));
   // With `create`, the sink adapts a table to its source.
   if (!options.create) {
     obstacles.push(...await planAsJob(target, sent), ...await planAlterations(target, sent));

@@ -5,6 +5,7 @@ import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
 import { openSource } from "./open_step.ts";
 import {
+  describeShortcuts,
   findObstacles,
   findUnusedConversions,
   listNames,
@@ -167,10 +168,12 @@ export class Mirrors implements MirrorAccess {
     await using copies = this.#openTargetTables(spec, signal);
     return await this.#withMirrorSource(spec, signal, async (it) => {
       const mirror = { tables: await it.tables(), reader: it.reader, copies, targetRows, isNew };
+      const obstacles = await findObstacles(mirror);
       return [
         ...it.skipped.map(({ problem }) => problem),
-        ...(await findObstacles(mirror)).map(({ text }) => text),
+        ...obstacles.map(({ text }) => text),
         ...await findUnusedConversions(mirror),
+        ...describeShortcuts(obstacles),
       ];
     });
   }

@@ -111,11 +111,21 @@ export type SentTable = {
   readonly isTransformed: boolean;
 };
 
+/** An entry of the option `convert` that settles all columns of one kind. */
+export type Shortcut = {
+  readonly entry: string;
+  /** What must be true of the columns, to follow "if". */
+  readonly condition: string;
+};
+
 export type TargetObstacle = {
   /** The problem and its remedy. */
   readonly text: string;
   /** The obstacle stops every record of the table, every row, or the rows with a value in one of these fields. */
   readonly stops: "records" | "rows" | readonly string[];
+  /** Narrows the values in those fields to the ones that it stops. */
+  readonly isWrong?: (json: string) => boolean;
+  readonly shortcut?: Shortcut | undefined;
 };
 
 /** The foreign keys of a target that fire, since the sink's role cannot turn them off. */

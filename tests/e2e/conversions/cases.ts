@@ -64,7 +64,7 @@ export const CASES: Record<string, Case> = {
     assert.equal(refused.code, 1);
     assert.match(
       refused.stderr,
-      /a number has no unit[^]*--convert t\.took=CONVERSION[^]*utf8 or hex/,
+      /a number has no unit[^]*utf8 or hex[^]*--convert t\.took=CONVERSION[^]*--convert t\.title=/,
     );
     assert.deepEqual(await m.to("table t"), []);
     const flags = ["t.took=microseconds", "t.title=utf8", "t.typo=hex"].flatMap((

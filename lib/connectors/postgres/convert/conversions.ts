@@ -5,10 +5,10 @@ import type { ColumnConversion } from "../../../steps/capabilities/mirror_ports.
 import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Conversions, SourceColumn, Treatment } from "../../../databases/sql/conversions.ts";
 import { invalidValue } from "../../../databases/sql/rows.ts";
-import { type ConversionName, type Declaration, parseDeclarations } from "./declarations.ts";
+import { type Declaration, parseDeclarations } from "./declarations.ts";
+import { doubtOf } from "./doubts.ts";
 import {
   BYTES_OR_HEX,
-  type Family,
   familyOf,
   JSON_OR_STRING,
   JSON_WITHOUT_NUL,
@@ -16,82 +16,25 @@ import {
   KINDS,
   TIME_DIGITS,
 } from "./kinds.ts";
+import { patternKind } from "./pattern_kind.ts";
+import { type ColumnType, groupOf, isSafePair } from "./safe_pairs.ts";
+import { parseTimePattern } from "./time_pattern.ts";
 
 /** The facts of a column of the sink that matter here. */
-export type TypedColumn = {
+export type TypedColumn = ColumnType & {
   readonly name: string;
   readonly type: string;
-  readonly baseType: string;
   readonly modifier: number;
-  readonly isArray: boolean;
   readonly isGenerated: boolean;
   readonly isPrimaryKey: boolean;
 };
 
-/** A pair of types whose values PostgreSQL accepts, but can misread. */
-type Doubt = {
-  readonly from: Family;
-  readonly into: RegExp;
-  readonly reason: string;
-  /** The conversions that settle it; without one, `remedy` does. */
-  readonly choices?: string;
-  readonly remedy?: string;
-};
-
 const PLAIN: Treatment = { kind: "plain" };
-const TEXT_TYPES = /^(text|varchar|bpchar|citext|name)$/;
-const DIGITS_AS_BITS: Doubt = {
-  from: "number",
-  into: /^varbit$/,
-  reason: "its decimal digits would be read as bits",
-  remedy: "give the column an integer type",
-};
-const DOUBTS: readonly Doubt[] = [
-  {
-    from: "number",
-    into: /^interval$/,
-    reason: "a number has no unit",
-    choices: "seconds, milliseconds or microseconds",
-  },
-  {
-    from: "number",
-    into: /^timestamp(tz)?$/,
-    reason: "a number has no unit",
-    choices: "epoch_seconds, epoch_milliseconds or epoch_microseconds",
-  },
-  {
-    from: "number",
-    into: /^time(tz)?$/,
-    reason: "a number has no unit",
-    remedy:
-      "make the column an `interval` with a conversion, or declare none if 123456 is 12:34:56",
-  },
-  DIGITS_AS_BITS,
-  { from: "bytes", into: /^text$/, reason: "bytes can be text or not", choices: "utf8 or hex" },
-  {
-    from: "bytes",
-    into: /^uuid$/,
-    reason: "a UUID has two orders of bytes",
-    choices: "uuid or uuid_swapped",
-  },
-  {
-    from: "bytes",
-    into: /^jsonb?$/,
-    reason: "bytes are no JSON",
-    remedy: "make the column `text` with the conversion utf8, and change its type after the move",
-  },
-  {
-    from: "string",
-    into: /^tsvector$/,
-    reason: "its words would not be normalized",
-    remedy: "exclude the table and rebuild its search index, or make the column a generated one",
-  },
-];
 
 export class PostgresConversions implements Conversions<TypedColumn> {
   readonly #declarations: readonly Declaration[];
 
-  constructor(option: Readonly<Record<string, ConversionName>>) {
+  constructor(option: Readonly<Record<string, string>>) {
     this.#declarations = parseDeclarations(option);
   }
 
@@ -111,7 +54,7 @@ export class PostgresConversions implements Conversions<TypedColumn> {
       const kind = kindOf(name, source);
       // The source would not find such a key again, and its row would count as deleted.
       if (column.isPrimaryKey && name === "strip_nul") continue;
-      if (takes(kind, source, isExact) && fits(kind.into, column)) {
+      if (takes(kind, source, isExact) && fits(kind, column)) {
         return converted(name, kind, column);
       }
       if (takes(kind, source, isExact) && isCreated) {
@@ -123,7 +66,7 @@ export class PostgresConversions implements Conversions<TypedColumn> {
       }, but ${describePair(source, column)}; correct the conversion, or the type of the column`;
       return { kind: "refused", message: { text }, isCertain: true };
     }
-    return treatUndeclared(source, column);
+    return treatUndeclared(source, column, isCreated);
   }
 
   findMisspelled(sources: readonly SourceColumn[]): string[] {
@@ -138,35 +81,42 @@ export class PostgresConversions implements Conversions<TypedColumn> {
   }
 }
 
-function treatUndeclared(source: SourceColumn, column: TypedColumn): Treatment {
-  const { type, native } = source.field ?? {};
-  if (type === undefined || (native?.dialect === "postgres" && isSame(native.name, column))) {
-    return PLAIN;
-  }
+function treatUndeclared(source: SourceColumn, column: TypedColumn, isCreated: boolean): Treatment {
+  const { field, isStored } = source;
+  if (field === undefined) return PLAIN;
+  const { type, native } = field;
+  if (native?.dialect === "postgres" && isSame(native.name, column)) return PLAIN;
   const from = familyOf(type);
-  if (from === "string" && source.isStored) {
-    if (fits(JSON_OR_STRING.into, column)) return converted("json", JSON_OR_STRING, column);
-    if (fits(BYTES_OR_HEX.into, column)) return converted("bytes", BYTES_OR_HEX, column);
+  if (from === "string") {
+    // The text of a file can have any notation, also that of a `tsvector`.
+    if (!isStored) return PLAIN;
+    if (fits(JSON_OR_STRING, column)) return converted("json", JSON_OR_STRING, column);
+    if (fits(BYTES_OR_HEX, column)) return converted("bytes", BYTES_OR_HEX, column);
   }
+  const group = groupOf(column);
   // MySQL's bits arrive as a number, which has the same digits only for a single bit.
-  const isBitField = from === "number" && native?.name.startsWith("bit") &&
-    fits(/^bit$/, column) && column.modifier > 1;
-  const doubt = isBitField
-    ? DIGITS_AS_BITS
-    : DOUBTS.find((it) => it.from === from && fits(it.into, column));
-  // A file has a `tsvector` as its text.
-  if (doubt === undefined || (from === "string" && !source.isStored)) return PLAIN;
+  const isBitField = from === "number" && native?.name.startsWith("bit") && group === "bit" &&
+    column.modifier > 1;
+  if (!isBitField && isSafePair(field, group)) return PLAIN;
+  const { reason, choices, isWrong, ...doubt } = doubtOf(field, group);
   const key = `${source.table}.${source.name}`;
-  const remedy = doubt.remedy ?? `add ${key} to the sink's convert, with ${doubt.choices}`;
+  const remedy = doubt.remedy ?? `add ${key} to the sink's convert, with ${choices}`;
   const message: Message = {
-    text: `${describePair(source, column)}, and ${doubt.reason}; ${remedy}`,
-    options: doubt.choices === undefined ? [] : [["convert", `${key}=CONVERSION`]],
+    text: `${describePair(source, column)}, and ${reason}; ${remedy}`,
+    options: choices === undefined ? [] : [["convert", `${key}=CONVERSION`]],
   };
-  return { kind: "refused", message, isCertain: source.isStored };
+  const shortcut = native && doubt.shortcut?.(native.name);
+  if (isWrong === undefined) return { kind: "refused", message, isCertain: isStored, shortcut };
+  // The sink adapts its own columns to their fields.
+  if (!isStored || isCreated) return PLAIN;
+  return { kind: "doubtful", message, remedy, isWrong, shortcut };
 }
 
-function kindOf(name: keyof typeof KINDS, { field }: SourceColumn): Kind {
-  return name === "strip_nul" && field?.type.kind === "json" ? JSON_WITHOUT_NUL : KINDS[name];
+function kindOf(name: string, { field }: SourceColumn): Kind {
+  const pattern = parseTimePattern(name);
+  if (pattern !== undefined) return patternKind(pattern, field ? familyOf(field.type) : "string");
+  const isInJson = name === "strip_nul" && field?.type.kind === "json";
+  return isInJson ? JSON_WITHOUT_NUL : KINDS[name as keyof typeof KINDS];
 }
 
 function isSame(nativeName: string, { type, baseType }: TypedColumn): boolean {
@@ -184,8 +134,10 @@ function takes(
   return family === from || (family === "string" && from === "number" && isDeclaredByName);
 }
 
-function fits(into: RegExp, { baseType, isArray }: TypedColumn): boolean {
-  return !isArray && into.test(TEXT_TYPES.test(baseType) ? "text" : baseType);
+function fits({ into }: Kind, column: TypedColumn): boolean {
+  const group = groupOf(column);
+  return group !== "array" &&
+    into.test(group === "text" || group === "enum" ? group : column.baseType);
 }
 
 function describe(name: string, { type, toTarget, toSource, compares }: Kind): ColumnConversion {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { PostgresConversions } from "./conversions.ts";
+import { CONVERT_OPTION, findPatterns } from "./declarations.ts";
 
 const TYPES = {
   bigint: { kind: "integer", bits: 64, isSigned: true },
@@ -19,6 +20,7 @@ function treat(option: Option, from: keyof typeof TYPES, baseType: string, more 
     baseType,
     modifier: -1,
     isArray: false,
+    isEnum: false,
     isGenerated: false,
     isPrimaryKey: false,
   };
@@ -76,4 +78,65 @@ Deno.test("a conversion refuses a value that it would change", () => {
       /field "c": .* which the conversion \w+ needs/,
     );
   }
+});
+
+Deno.test("a pair of types that is not listed as safe is doubtful, and its values decide", () => {
+  const cases = [
+    ["blob", "timestamptz", '"\\\\x32"', true],
+    ["blob", "int8", '"\\\\x32"', true],
+    ["blob", "inet", '"\\\\x32"', true],
+    ["bigint", "uuid", "1", true],
+    ["bigint", "date", "1700000101", true],
+    ["bigint", "date", "20260102", false],
+    ["text", "timestamp", '"20260102100821"', true],
+    ["text", "date", '"2026-01-02"', false],
+  ] as const;
+  for (const [from, to, json, isWrong] of cases) {
+    const treatment = treat({}, from, to);
+    assert.ok(treatment.kind === "doubtful", `${from} to ${to}`);
+    assert.equal(treatment.isWrong(json), isWrong, `${json} to ${to}`);
+    assert.equal(treat({ "t.c": "none" }, from, to).kind, "plain");
+    assert.equal(treat({}, from, to, { isCreated: true }).kind, "plain");
+  }
+  assert.equal(nameOf(treat({ "*.*": "utf8" }, "blob", "mood", { isEnum: true })), "utf8");
+  assert.equal(nameOf(treat({ "*.*": "utf8" }, "blob", "timestamptz")), "doubtful");
+});
+
+Deno.test("a pattern reads only the times that it would print in the same way", () => {
+  const read = (pattern: string, text: string, more = {}): string => {
+    const treatment = treat({ "t.c": pattern }, "text", "timestamptz", more);
+    assert.ok(treatment.kind === "converted");
+    return JSON.parse(treatment.convert(JSON.stringify(text), "c"));
+  };
+  assert.equal(read("%Y%m%d%H%M%S", "20240229235959"), "2024-02-29T23:59:59");
+  assert.equal(read("%d.%m.%Y", "02.01.2026"), "2026-01-02");
+  assert.equal(read("%F %T.%f", "2026-01-02 03:04:05.000006"), "2026-01-02T03:04:05.000006");
+  assert.equal(read("%F", "-infinity"), "-infinity");
+  const refused = [
+    "",
+    "2026010210082",
+    "20260229100821",
+    "20261301100821",
+    "20260100100821",
+    "20260102240000",
+    "20260102100860",
+    "00000102100821",
+    "20260102100821\n",
+  ];
+  for (const text of refused) {
+    assert.throws(() => read("%Y%m%d%H%M%S", text), /is not a time in the pattern/, text);
+  }
+  assert.throws(() => read("%d.%m.%Y", "2.1.2026"), /is not a time/);
+  assert.throws(() => read("%F %T.%L", "2026-01-02 03:04:05.006", { modifier: 2 }), /exactly/);
+  assert.equal(treat({ "t.c": "%F %T" }, "text", "date").kind, "refused");
+});
+
+Deno.test("a pattern is checked with the manifest, and needs a newer cluster", () => {
+  const errorOf = (name: string) => CONVERT_OPTION.safeParse({ a: name }).error?.issues[0]?.message;
+  assert.equal(errorOf("%Y%m%d"), undefined);
+  for (const pattern of ["%H%M", "%Y%m%d%M", "%Y%m%d%d", "%F %z", "%F'", "%F%"]) {
+    assert.match(errorOf(pattern) ?? "", /a pattern has %Y, %m and %d/, pattern);
+  }
+  assert.match(errorOf("utf") ?? "", /must be one of seconds, .* or a pattern/);
+  assert.deepEqual(findPatterns({ a: "utf8", b: "%F" }), [{ name: "convert.b: %F", since: 8 }]);
 });

@@ -24,7 +24,7 @@ export type Family = "number" | "string" | "bytes" | "other";
 
 export type Kind = Omit<ColumnConversion, "name"> & {
   readonly from: Family;
-  /** Matches the names in `pg_type` of the columns that take its values; `text` covers all string types. */
+  /** Matches the names in `pg_type` of the columns that take its values; `text` covers all string types, and `enum` all enums. */
   readonly into: RegExp;
   /** What a value must be, to follow "is not". */
   readonly wants: string;
@@ -164,7 +164,7 @@ export const KINDS: Readonly<Record<Exclude<ConversionName, "none">, Kind>> = {
   uuid_swapped: uuid([[4, 4], [2, 2], [0, 2], [8, 8]], [[6, 2], [4, 2], [0, 4], [8, 8]]),
   utf8: {
     from: "bytes",
-    into: /^text$/,
+    into: /^(text|enum)$/,
     type: "text",
     wants: "text in UTF-8",
     convert(json) {

@@ -12,7 +12,7 @@ export function remedyForError(error: unknown, table: Table<PostgresColumn>): st
 }
 
 export function remedyFor(refused: RefusedValue<PostgresColumn>): string | undefined {
-  const { table, column, json, hasKey, run } = refused;
+  const { table, column, json, hasKey, isCreated, run } = refused;
   const name = quoteName(column.name);
   const retype = (type: string, value: string) =>
     run(`alter table ${quoteTable(table)} alter ${name} type ${type} using ${value}`);
@@ -22,10 +22,15 @@ export function remedyFor(refused: RefusedValue<PostgresColumn>): string | undef
   }
   if (column.baseType === "time") return retype("interval", `${name}::interval`);
   if (!/^(date|timestamp|timestamptz)$/.test(column.baseType)) return undefined;
+  const isZero = /^"(0000|\d+-00|\d+-\d+-00)/.test(json) && hasKey && !column.isPrimaryKey;
+  if (!isCreated) {
+    const allowNull = run(`alter table ${quoteTable(table)} alter ${name} drop not null`);
+    if (!isZero) return "add the table to the source's exclude";
+    return `give the source \`zeroDates: null\`${column.isNotNull ? ` and ${allowNull}` : ""}`;
+  }
   // The rows that have arrived get the notation of the source, so that `verify` finds them equal.
   const asText = column.baseType === "timestamptz"
     ? `(to_json(${name} at time zone 'UTC') #>> '{}') || '+00:00'`
     : `to_json(${name}) #>> '{}'`;
-  const isZero = /^"(0000|\d+-00|\d+-\d+-00)/.test(json) && hasKey && !column.isPrimaryKey;
   return `${isZero ? "give the source `zeroDates: null`, or " : ""}${retype("text", asText)}`;
 }

@@ -40,6 +40,7 @@ export type PostgresColumn = Column & {
   readonly moneySample: string | null;
   readonly isArray: boolean;
   readonly isComposite: boolean;
+  readonly isEnum: boolean;
   /** Its values come in the notation of PostgreSQL. */
   readonly isLiteral?: boolean;
   /** An update cannot set it. */
@@ -126,6 +127,7 @@ const COLUMNS = `
       select format(' collate %s.%I', collnamespace::regnamespace, collname) from pg_collation
       where oid = attcollation and not collisdeterministic), '') as definition,
     base.name as "baseType", base.is_array as "isArray", base.kind = 'c' as "isComposite",
+    base.kind = 'e' as "isEnum",
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
     current_setting('TimeZone') in ('UTC', ${SERVER_ZONE}) as "isInUtc", ${SERVER_ZONE} as "serverZone",
     current_setting('TimeZone') = ${SERVER_ZONE} and (base.name ~ '^time' or base.kind in ('c', 'r', 'm')) as "needsUtc",

@@ -17,7 +17,7 @@ export async function findObstacles(mirror: PlannedMirror): Promise<Obstacle[]> 
     const plan = await pair.copy.plan();
     for (const it of plan.obstacles) {
       const isCertain = mirror.isNew && await isMet(mirror, pair, it);
-      obstacles.push({ text: it.text, isCertain });
+      obstacles.push({ text: it.text, isCertain, shortcut: it.shortcut });
       if (isCertain) misfits.add(pair.table.sqlName);
     }
     if (plan.firing !== undefined) firing.push({ ...pair, ...plan.firing });
@@ -32,6 +32,18 @@ export async function findObstacles(mirror: PlannedMirror): Promise<Obstacle[]> 
   }
   const text = mirror.targetRows === "refuse" ? await refuseRows(mirror, misfits) : undefined;
   return text === undefined ? obstacles : [{ text, isCertain: true }, ...obstacles];
+}
+
+/** Describes each entry of `convert` that ends several of the obstacles. */
+export function describeShortcuts(obstacles: readonly Obstacle[]): string[] {
+  const shortcuts = obstacles.flatMap(({ shortcut }) => shortcut ?? []);
+  return [...Map.groupBy(shortcuts, ({ entry }) => entry)]
+    .filter(([, same]) => same.length > 1)
+    .map(([entry, same]) =>
+      `\`${entry}\` in the sink's convert ends ${same.length} of these obstacles, if ${
+        same[0]?.condition
+      }`
+    );
 }
 
 /** Describes each key of a sink's `convert` that selects no column of any table. */
@@ -67,12 +79,13 @@ async function pairsOf(
 async function isMet(
   { reader, targetRows }: PlannedMirror,
   { table, copy }: TablePair,
-  { stops }: TargetObstacle,
+  { stops, isWrong = () => true }: TargetObstacle,
 ): Promise<boolean> {
   if (stops === "records" && targetRows === "replace") return true;
   if (typeof stops === "string") return await hasRowsIn(reader, table.sqlName, table.shape.key);
   const names = [...copy.names].flatMap(([name, sent]) => stops.includes(sent) ? name : []);
-  const hasValue = (values: readonly string[]): boolean => values.some((it) => it !== "null");
+  const hasValue = (values: readonly string[]): boolean =>
+    values.some((it) => it !== "null" && isWrong(it));
   return table.shape.key.length > 0 &&
     await hasRowWith(reader, table, names, hasValue, SEARCHED_ROWS);
 }

@@ -3,6 +3,7 @@ import type {
   Key,
   MirroredTable,
   RowReader,
+  Shortcut,
   TargetTable,
   TargetTables,
 } from "../../../steps/capabilities/mirror_ports.ts";
@@ -26,6 +27,7 @@ export type Obstacle = {
   readonly text: string;
   /** The first read would meet it. Otherwise only a later change can. */
   readonly isCertain: boolean;
+  readonly shortcut?: Shortcut | undefined;
 };
 
 const PAGE_ROWS = 2_000;

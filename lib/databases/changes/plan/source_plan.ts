@@ -5,7 +5,7 @@ import type { MirroredTables } from "../mirrored_tables.ts";
 import type { TargetRows } from "../options.ts";
 import type { LoggedDatabase, LoggedTable, Run } from "../ports.ts";
 import { checkReplaceable, refuseRows } from "../target_rows.ts";
-import { findObstacles, findUnusedConversions } from "./obstacles.ts";
+import { describeShortcuts, findObstacles, findUnusedConversions } from "./obstacles.ts";
 import type { Obstacle, PlannedMirror } from "./planned_mirror.ts";
 
 const POLL_MS = 1_000;
@@ -40,7 +40,9 @@ export class SourcePlan<T extends LoggedTable> {
     const isBlocked = obstacles.some((it) => it.isCertain);
     this.#warn("obstacles", isBlocked ? [] : texts);
     if (!isBlocked) return;
-    const list = texts.map((text, i) => `(${i + 1}) ${text}`).join("; ");
+    const numbered = texts.map((text, i) => `(${i + 1}) ${text}`);
+    // The shortcuts come first, since a long reason is cut off.
+    const list = [...describeShortcuts(obstacles), ...numbered].join("; ");
     throw new PermanentError(
       texts.length === 1 ? texts[0] : `the target has ${texts.length} obstacles: ${list}`,
     );

@@ -6,7 +6,7 @@ import { shortValue } from "../../../steps/changed_values.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { fitOfColumn } from "../write/cells.ts";
-import { routeOf, sourceColumnOf } from "../conversions.ts";
+import { routeOf, sourceColumnOf, type Treatment } from "../conversions.ts";
 import type { ColumnValues, Dialect } from "../dialect.ts";
 import { asRead } from "../migration.ts";
 import type { Row } from "../rows.ts";
@@ -129,16 +129,19 @@ function remedyOf<C extends Column>(
   if (table === undefined || row.shape === undefined) return general;
   const ofError = dialect.remedyForError?.(thrown, table.table);
   if (ofError !== undefined) return ofError;
-  const isConverted = (name: string, column: C): boolean => {
+  const treat = (name: string, column: C): Treatment | undefined => {
     const field = row.shape?.fields.find((it) => it.name === name);
     const source = sourceColumnOf(routeOf(row.record.metadata, row.table), row.shape, name, field);
-    return dialect.conversions?.treat(source, column, table.isCreated(column)).kind === "converted";
+    return dialect.conversions?.treat(source, column, table.isCreated(column));
   };
-  if (cell && isConverted(cell.name, cell.column)) return "change the conversion of that column";
+  const treatment = cell && treat(cell.name, cell.column);
+  if (treatment?.kind === "converted") return "change the conversion of that column";
+  if (treatment?.kind === "doubtful") return treatment.remedy;
   const statements = asRead(row.shape).fields.flatMap(({ name, native }) => {
     const column = table.find(name);
     if (!column || native?.dialect !== dialect.name || column.type === native.name) return [];
-    if (isConverted(name, column)) return [];
+    const { kind } = treat(name, column) ?? {};
+    if (kind === "converted" || kind === "doubtful") return [];
     return dialect.statementOf(row.table, table.table, { kind: "retype", name, type: native.name });
   });
   if (statements.length > 0) return `run \`${statements.join("; ")}\``;
@@ -149,8 +152,9 @@ function remedyOf<C extends Column>(
   const run = (statement: string) => `run \`${stored ? "" : `${create}; `}${statement}\``;
   const { column, json = "" } = cell ?? {};
   const hasKey = row.record.key.length > 0;
-  return (column && dialect.remedyFor?.({ table: row.table, column, json, hasKey, run })) ??
-    general;
+  if (column === undefined) return general;
+  const isCreated = table.isCreated(column);
+  return dialect.remedyFor?.({ table: row.table, column, json, hasKey, isCreated, run }) ?? general;
 }
 
 export function findCell<C extends Column>(
