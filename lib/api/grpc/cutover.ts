@@ -34,7 +34,8 @@ const JOURNAL_SINCE = 7;
 export function addCutover(methods: MethodRegistrar, dependencies: Dependencies): void {
   const { admin, context } = dependencies;
   const add = (method: typeof admin.PlanCutover, action: CutoverAction) =>
-    methods.serverStream(method, ({ pipeline_id, strict, accept, incremental }, stream) => {
+    methods.serverStream(method, (request, stream) => {
+      const { pipeline_id, strict, accept, incremental, keep_schema } = request;
       const pipelineId = requireId("pipeline_id", pipeline_id);
       const ended = new AbortController();
       stream.onEnd(() => ended.abort(new ConveyorError("cancelled", "the call has ended")));
@@ -44,13 +45,15 @@ export function addCutover(methods: MethodRegistrar, dependencies: Dependencies)
           pipelineId,
           isStrict: strict,
           isIncremental: incremental,
+          keepsSchema: keep_schema,
           accepted: accept,
           pipeline: pipelineOf(pipelineId, dependencies, stream),
           whyBlocked: () => whyBlocked(pipelineId, context),
           report: (progress) => stream.send(encodeResponse(method, { progress })),
           signal: ended.signal,
         });
-        stream.send(encodeResponse(method, { result: toResult(outcome) }));
+        const result = { ...toResult(outcome), keeps_schema: keep_schema };
+        stream.send(encodeResponse(method, { result }));
         // So that the audit log, and a client that ignores the result, see the refusal.
         const [problem] = outcome.problems;
         if (problem !== undefined) throw new ConveyorError("failed_precondition", problem);

@@ -27,6 +27,7 @@ export type Cutover = {
   readonly notes: string[];
   readonly compared: string;
   readonly whole_tables: string[];
+  readonly keeps_schema: boolean;
 };
 
 const PHASES: Readonly<Record<string, string>> = {

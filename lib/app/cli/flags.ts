@@ -39,6 +39,7 @@ export type FlagName =
   | "prepare"
   | "strict"
   | "incremental"
+  | "keep-schema"
   | "accept"
   | "repair"
   | "reason"
@@ -174,6 +175,10 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   incremental: {
     name: "incremental",
     help: "In both steps: compare in the last one only what has changed",
+  },
+  "keep-schema": {
+    name: "keep-schema",
+    help: "In every step: alter no table that you have created, and name what it lacks",
   },
   accept: {
     name: "accept",

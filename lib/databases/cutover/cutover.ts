@@ -7,7 +7,7 @@ import { readChangedKeys, saveBaselines, startJournal } from "./increment.ts";
 import { allowForWrites, judge } from "./judgment.ts";
 import type { Move } from "./move.ts";
 import { StatementError } from "../../steps/capabilities/cutover/ports.ts";
-import { describeDeadLetters, describeUnaccepted } from "./problems.ts";
+import { describeAdditions, describeDeadLetters, describeUnaccepted } from "./problems.ts";
 import { analyze, removeMarks } from "./tidy.ts";
 import { WriteWatch } from "./write_watch.ts";
 
@@ -17,11 +17,12 @@ const ROUNDS = 3;
 
 export async function review(move: Move): Promise<Plan> {
   const plan = await readPlan(move);
+  describeAdditions(plan).forEach(move.note);
   return { ...plan, problems: [...plan.problems, ...describeUnaccepted(move, plan)] };
 }
 
 async function readPlan(move: Move): Promise<Plan> {
-  const { origin, destination, mappings, pipelineId, accepted, signal } = move;
+  const { origin, destination, mappings, pipelineId, accepted, keepsSchema, signal } = move;
   const [source, target] = await Promise.all([
     origin.read(move.tables),
     destination.read(mappings.map((it) => it.target)),
@@ -29,7 +30,15 @@ async function readPlan(move: Move): Promise<Plan> {
   const refusals = new Map<string, string>();
   const tried = new Set<string>();
   for (;;) {
-    const plan = planCutover({ pipelineId, accepted, source, target, mappings, refusals });
+    const plan = planCutover({
+      pipelineId,
+      accepted,
+      keepsSchema,
+      source,
+      target,
+      mappings,
+      refusals,
+    });
     const before = refusals.size;
     for (const probe of plan.probes.filter((it) => !tried.has(it))) {
       tried.add(probe);
@@ -182,6 +191,11 @@ async function catchUpAndPlan(move: Move): Promise<Plan> {
     plan = await readPlan(move);
   }
   if (plan.problems.length > 0) throw new CutoverRefused(plan.problems);
+  for (const warning of describeAdditions(plan)) {
+    // The notes are shown only when the steps have run.
+    move.report(warning);
+    move.note(warning);
+  }
   return plan;
 }
 

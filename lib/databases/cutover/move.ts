@@ -54,6 +54,8 @@ export type Move = Applier & {
   readonly isStrict: boolean;
   /** The last step compares only the rows that have changed since `--prepare`. */
   readonly isIncremental: boolean;
+  /** No statement alters a table that the user has created. */
+  readonly keepsSchema: boolean;
   /** The names and patterns of the missing objects that are accepted. */
   readonly accepted: readonly string[];
   /** Reports a failure that does not stop the cut-over. */

@@ -2,6 +2,8 @@
 import type { Comparison, Move } from "./move.ts";
 import { type Plan, rereadOf } from "./plan/draft.ts";
 
+const NAMED_ADDITIONS = 3;
+
 const SHOWN_KEYS = 3;
 
 export function describeUnaccepted({ isStrict }: Move, { missing }: Plan): string[] {
@@ -78,4 +80,15 @@ function describeRows({ table, differing, differences, differingColumns }: Compa
 /** Rows that a migration has seeded can block those of the source by a unique key, which no repair resolves. */
 function replaceRows(reread: string): string {
   return `if the table had rows before the mirror, give the source \`targetRows: replace\` and run ${reread}`;
+}
+
+/** Returns at most one warning. */
+export function describeAdditions({ additions }: Plan): string[] {
+  if (additions.length === 0) return [];
+  const more = additions.length - NAMED_ADDITIONS;
+  const names = additions.slice(0, NAMED_ADDITIONS).join(", ") +
+    (more > 0 ? ` and ${more} more` : "");
+  return [
+    `the cut-over adds ${names} to your schema; if the application has created it, pass --keep-schema`,
+  ];
 }

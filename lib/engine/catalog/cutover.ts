@@ -26,15 +26,17 @@ import { findStep } from "./steps.ts";
 
 export type CutoverAction = "plan" | "prepare" | "finish";
 
-export type CutoverRequest = Pick<Move, "isStrict" | "isIncremental" | "accepted"> & {
-  readonly action: CutoverAction;
-  readonly pipelineId: string;
-  readonly pipeline: Pick<MovingPipeline, "deadLetters" | "history" | "nextChange" | "disable">;
-  /** Undefined if no stage is blocked or paused. */
-  readonly whyBlocked: () => Promise<string | undefined>;
-  readonly report: (progress: string) => void;
-  readonly signal: AbortSignal;
-};
+export type CutoverRequest =
+  & Pick<Move, "isStrict" | "isIncremental" | "keepsSchema" | "accepted">
+  & {
+    readonly action: CutoverAction;
+    readonly pipelineId: string;
+    readonly pipeline: Pick<MovingPipeline, "deadLetters" | "history" | "nextChange" | "disable">;
+    /** Undefined if no stage is blocked or paused. */
+    readonly whyBlocked: () => Promise<string | undefined>;
+    readonly report: (progress: string) => void;
+    readonly signal: AbortSignal;
+  };
 
 /** With a problem, the pipeline is as it was. */
 export type CutoverOutcome =
@@ -94,7 +96,7 @@ async function withMove(
   parts: Pick<Move, "pipeline" | "note">,
   task: (move: Move) => Promise<Plan>,
 ): Promise<Plan> {
-  const { pipelineId, isStrict, isIncremental, accepted, report, signal } = request;
+  const { pipelineId, isStrict, isIncremental, keepsSchema, accepted, report, signal } = request;
   const { spec, mirrorSource, contextOf } = mirror;
   const from = sourceOfChanges(spec) as Stage;
   const to = targetOf(mirror);
@@ -120,6 +122,7 @@ async function withMove(
     pipelineId,
     isStrict,
     isIncremental,
+    keepsSchema,
     accepted,
     tables,
     mappings,

@@ -7,6 +7,13 @@ import { assertHas, cutover, expectInTarget, refused, underWrites } from "./move
 const INDEXES = "select indexname from pg_indexes where schemaname = 'public' order by 1";
 const CONSTRAINTS =
   "select conname from pg_constraint where connamespace = 'public'::regnamespace order by 1";
+const SCHEMA = `select relname::text from pg_class where relnamespace = 'public'::regnamespace
+    and relname !~ 'conveyor'
+  union all select conname from pg_constraint where connamespace = 'public'::regnamespace
+  union all select proname from pg_proc where pronamespace = 'public'::regnamespace
+  union all select concat_ws(' ', column_name, data_type, is_nullable, column_default)
+    from information_schema.columns where table_name in ('p', 't')
+  order by 1`;
 
 export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<void>>> = {
   async "own tables get nothing that they have in their own way"(m) {
@@ -32,6 +39,50 @@ export const MYSQL_CASES: Readonly<Record<string, (m: MysqlMirror) => Promise<vo
       "insert into t default values returning id, live, gone",
       "8,true,false",
     ]]);
+  },
+
+  async "a boolean gets no check that always holds, and other additions are named"(m) {
+    await m.from(`create table t (id int primary key, f tinyint(1), g tinyint(1), key by_f (f),
+        constraint f_is_flag check (f in (0, 1)), constraint g_is_set check (g = 1));
+      insert into t values (1, 0, 1)`);
+    await m.to("create table t (id int primary key, f boolean, g boolean)");
+    await m.apply({}, { create: false });
+    await m.equal("select count(*) from t");
+    const plan = await cutover(m, "--plan");
+    assert.doesNotMatch(plan, /add constraint "f_is_flag"/);
+    assertHas(plan, [
+      /check f_is_flag of table \S+: every boolean meets it/,
+      /adds index by_f of table public\.t, check g_is_set of table public\.t .*--keep-schema/,
+    ]);
+    assert.match(await cutover(m, "--prepare", "--strict"), /adds index by_f.*--keep-schema/);
+    assert.match(await cutover(m, "--strict"), /adds check g_is_set.*--keep-schema/);
+    await expectInTarget(m, [[CONSTRAINTS, "g_is_set t_pkey"], [INDEXES, "by_f t_pkey"]]);
+  },
+
+  async "--keep-schema sets the counters of own tables, and changes nothing else"(m) {
+    await m.from(`create table p (id int auto_increment primary key);
+      create table t (id int auto_increment primary key, p int, n int not null default 7, u int,
+        at timestamp null on update current_timestamp, twice int as (n * 2) virtual, key by_n (n),
+        unique key by_u (u), constraint small check (n < 9), constraint up foreign key (p) references p (id));
+      insert into p values (4); insert into t (id, p) values (7, 4)`);
+    await m.to(`create table p (id int primary key);
+      create table t (id serial primary key, p int, n int, u int, at timestamptz)`);
+    const before = await m.to(SCHEMA);
+    await m.apply({ tables: undefined }, { create: false });
+    const flags = ["--keep-schema", "--strict"];
+    assert.match(await cutover(m, "--prepare", ...flags), /then run "cutover .*--keep-schema/);
+    const { differences, steps } = await m.post("cutover/plan", { keep_schema: true });
+    assertHas(differences.join("\n"), [
+      /^index by_n of table public\.t would be added without --keep-schema/m,
+      /^unique index by_u of/m,
+      /^check small of/m,
+      /^foreign key up of/m,
+      /^counter of column id of table public\.p/m,
+    ]);
+    assert.deepEqual(steps.map((it: { phase: string }) => it.phase), ["counter"]);
+    assert.match(await cutover(m, ...flags), /^the application can start on the target$/m);
+    assert.deepEqual(await m.to(SCHEMA), before);
+    await expectInTarget(m, [["insert into t default values returning id", "8"]]);
   },
 
   async "sequences without an owner are advanced or named, and an enum gets no default"(m) {

@@ -31,6 +31,9 @@ const cutoverInput = pipelineId.extend({
   incremental: z.boolean().optional().describe(
     "Set in both steps: the last one compares only the rows that have changed since `prepare`",
   ),
+  keep_schema: z.boolean().optional().describe(
+    "Set in every step: the tables that you have created are not altered",
+  ),
   accept: z.array(z.string()).optional()
     .describe("Missing objects to accept, by name; `*` matches any characters"),
 });

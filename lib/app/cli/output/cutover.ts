@@ -10,9 +10,10 @@ const CUT_TOPIC_LINES = 2;
 
 export function formatPrepared(
   id: string,
-  { strict, incremental, accept }: {
+  { strict, incremental, keep_schema, accept }: {
     readonly strict: boolean;
     readonly incremental: boolean;
+    readonly keep_schema: boolean;
     readonly accept: readonly string[];
   },
   result: Cutover,
@@ -20,6 +21,7 @@ export function formatPrepared(
   const flags = [
     ...strict ? ["--strict"] : [],
     ...incremental ? ["--incremental"] : [],
+    ...keep_schema ? ["--keep-schema"] : [],
     ...accept.map((it) => `--accept ${quote(it)}`),
   ];
   const command = ["cutover", id, ...flags].join(" ");

@@ -7,6 +7,7 @@ import {
   missesCascades,
   type Pair,
 } from "./pair.ts";
+import { probeForBooleans } from "./probes.ts";
 import type { Constraint, ForeignKey } from "../../../steps/capabilities/cutover/schema.ts";
 import { fitName, freeName, isSameSql, quoteName, quoteNames, rewrite } from "./sql.ts";
 import { selectOrphans } from "./unchecked_keys.ts";
@@ -34,6 +35,10 @@ export function planConstraints(draft: Draft, pair: Pair): void {
     const present = known ?? unmatched.find((it) => isSameSql(it.body.text, body));
     if (present !== undefined) matched.add(present.name);
     if (present !== undefined && (present.isValidated || !isValidated)) continue;
+    if (present === undefined && holdsForEveryBoolean(draft, pair, constraint, body)) {
+      draft.leaveOut(pair, { topic: "needless checks", what }, "every boolean meets it");
+      continue;
+    }
     const own = present?.name ?? (kind === "check" ? name : draft.takeName(pair.to.schema, name));
     const definition = kind === "check" ? `check (${body})${suffix}` : body;
     const violations = kind === "check" && isValidated
@@ -67,6 +72,21 @@ function renderBody(
   if (kind === "check") return draft.render(pair, part, body, { kind });
   // The parts of a key are columns, whatever their types.
   return draft.render({ ...pair, conversions: new Map() }, part, body);
+}
+
+/** Such as `f in (0, 1)`, which MySQL needs for a flag. To add it, the last step would read the whole table. */
+function holdsForEveryBoolean(
+  draft: Draft,
+  pair: Pair,
+  { kind, body: { columns } }: Constraint,
+  text: string,
+): boolean {
+  const [name = "", ...others] = new Set(columns);
+  if (kind !== "check" || others.length > 0) return false;
+  if (pair.conversions.get(name)?.type !== "boolean") return false;
+  const probe = probeForBooleans(text, pair.names.get(name) ?? name);
+  draft.probes.add(probe);
+  return !draft.input.refusals.has(probe);
 }
 
 function holdsForEveryChange({ kind, isValidated, body }: Constraint): boolean {
@@ -122,7 +142,7 @@ export function planForeignKeys(
         : undefined,
     };
     // A session of the source can turn them off, and a collation can make `a` the parent of `A`.
-    if (present || step.phase === "prepare") {
+    if (present || (step.phase === "prepare" && !draft.keeps(pair))) {
       draft.rechecks.push({ ...step, statements: [] });
     }
     if (present !== undefined && (present.isValidated || !key.isValidated)) continue;

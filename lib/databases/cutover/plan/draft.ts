@@ -96,6 +96,8 @@ export type Plan = {
   /** The ids of the source's tables that have no copy yet. */
   readonly absent: readonly string[];
   readonly schemaOrigin: SchemaOrigin;
+  /** The subjects of the steps that add translated objects to tables of the user's. */
+  readonly additions: readonly string[];
   /** A trigger of the target fires for the mirror. */
   readonly hasFiringTrigger: boolean;
   readonly copies: readonly TargetState[];
@@ -106,6 +108,8 @@ export type PlanInput = {
   readonly pipelineId: string;
   /** The names and patterns of the missing objects that are accepted. */
   readonly accepted: readonly string[];
+  /** No step alters a table of the user's. */
+  readonly keepsSchema: boolean;
   readonly source: SourceSchema;
   readonly target: TargetSchema;
   readonly mappings: readonly Mapping[];
@@ -160,6 +164,11 @@ export class Draft {
   ): void {
     const subject = `${what} of ${pair.label}`;
     this.steps.push({ phase, subject, tables: [pair.from.id], statements, ...more });
+  }
+
+  /** Whether the table stays as it is, whatever steps are added for it. */
+  keeps({ isOwn }: Pair): boolean {
+    return isOwn && this.input.keepsSchema;
   }
 
   /** Reserves a name for an index or sequence. */

@@ -106,6 +106,7 @@ export function planOf(
   return planCutover({
     pipelineId: "p",
     accepted: [],
+    keepsSchema: false,
     source,
     target,
     mappings,

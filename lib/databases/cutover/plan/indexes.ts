@@ -24,7 +24,7 @@ export function planIndexes(draft: Draft, pair: Pair): (readonly string[])[] {
       unmatched.delete(present);
       pair.matched.add(present.name);
     }
-    if (index.isUnique && key !== undefined) keys.push(key);
+    if (index.isUnique && key !== undefined && !draft.keeps(pair)) keys.push(key);
     const name = present?.name ?? takeName(draft, pair, index, names);
     const isLate = index.isUnique && canClashWithOrphan(pair, index.body.columns);
     const concurrently = to.isPartitioned || isLate ? "" : " concurrently";

@@ -19,7 +19,9 @@ export function planObjects(draft: Draft): void {
     draft.objects.add(id);
     return true;
   };
-  for (const { from } of draft.pairs.values()) needsOf(from).forEach(create);
+  for (const pair of draft.pairs.values()) {
+    if (!draft.keeps(pair)) needsOf(pair.from).forEach(create);
+  }
   for (const { id, labels } of target.objects) {
     if (labels !== undefined) planLabels(draft, objects.get(id), labels);
   }

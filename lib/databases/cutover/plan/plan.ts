@@ -3,7 +3,7 @@ import { compareColumnTraits, compareSettings } from "./behavior.ts";
 import { compareCatalogs, planRefreshes } from "./catalog.ts";
 import { planDefaults, planTypes, planUpdateTimes } from "./columns.ts";
 import { planConstraints, planForeignKeys } from "./constraints.ts";
-import { Draft, type Plan, type PlanInput } from "./draft.ts";
+import { Draft, type Plan, type PlanInput, type PlanStep } from "./draft.ts";
 import {
   findMissing,
   type LeftOut,
@@ -13,6 +13,7 @@ import { findSurplusConstraints, planGaps } from "./gaps.ts";
 import { planGenerated } from "./generated.ts";
 import { planIndexes } from "./indexes.ts";
 import { planObjects } from "./objects.ts";
+import { findAdditions, withoutKept } from "./own_tables.ts";
 import { missesCascades } from "./pair.ts";
 import { comparePlaces } from "./places.ts";
 import { planSequences } from "./sequences.ts";
@@ -48,7 +49,8 @@ export function planCutover(input: PlanInput): Plan {
   compareCatalogs(draft);
   compareSettings(draft);
   const leftOut = sortByWeight([...draft.leftOut, ...source.leftOut]);
-  reportDelays(draft, leftOut);
+  const steps = withoutKept(draft);
+  reportDelays(draft, steps, leftOut);
   const isMuted = target.whyTriggersFire === undefined;
   // A trigger can write to any table.
   const hasFiringTrigger = target.objects.some(({ id, topic, state = "enabled" }) =>
@@ -56,7 +58,7 @@ export function planCutover(input: PlanInput): Plan {
     (!isMuted || state !== "enabled")
   );
   return {
-    steps: draft.steps,
+    steps,
     rechecks: draft.rechecks,
     probes: [...draft.probes],
     leftOut,
@@ -69,6 +71,7 @@ export function planCutover(input: PlanInput): Plan {
       : pairs.every(({ isOwn }) => isOwn)
       ? "own"
       : "translated",
+    additions: findAdditions(draft, steps),
     hasFiringTrigger,
     computed: draft.computed,
     copies: pairs.map((pair) => ({
@@ -87,10 +90,10 @@ export function planCutover(input: PlanInput): Plan {
 }
 
 /** Names what has to wait for the application's stop, since it would fire for the mirror. */
-function reportDelays(draft: Draft, leftOut: readonly LeftOut[]): void {
+function reportDelays(draft: Draft, steps: readonly PlanStep[], leftOut: readonly LeftOut[]): void {
   const { whyTriggersFire } = draft.input.target;
   if (whyTriggersFire === undefined) return;
-  if (draft.steps.some(({ reference }) => reference !== undefined)) {
+  if (steps.some(({ reference }) => reference !== undefined)) {
     const reason = `are added only in the last step, which takes longer, since ${whyTriggersFire}`;
     draft.differ("downtime", "foreign keys", reason);
   }

@@ -167,3 +167,30 @@ Deno.test("a trigger that would fire has to wait, and one that fires can change 
   assert.equal(planOf({ objects }, { objects, ...managed }).hasFiringTrigger, true);
   assert.equal(planOf({ objects }, { objects }).hasFiringTrigger, false);
 });
+
+Deno.test("a check is not added to a boolean, unless the target finds a value that fails it", () => {
+  const body = { ...plainSql('"v" in (0, 1)', ["v"]), isTranslated: true };
+  const constraints = [{ kind: "check", name: "c", body, isValidated: true } as const];
+  const source = { tables: [table("t", { constraints })], isForeign: true };
+  const columns = [column("id", "integer"), column("v", "boolean", { isCreated: false })];
+  const target = { tables: [table("t", { columns })] };
+  const plan = planOf(source, target);
+  assert.deepEqual([plan.steps, plan.missing], [[], []]);
+  assert.deepEqual(leftOutOf(plan), ["check c of table t: every boolean meets it"]);
+  const refusals = new Map([[plan.probes.at(-1) ?? "", "division by zero"]]);
+  assert.deepEqual(planOf(source, target, { refusals }).additions, ["check c of table s.t"]);
+});
+
+Deno.test("with keepsSchema, only the tables of the sink are altered", () => {
+  const tables = ["own", "made"].map((name) => table(name, { indexes: [index(`${name}_v`, "v")] }));
+  const columns = [column("id", "integer", { isCreated: false }), column("v", "text")];
+  const target = { tables: [table("own", { columns }), table("made")] };
+  const source = { tables, isForeign: true };
+  assert.deepEqual(planOf(source, target).additions, ["index own_v of table s.own"]);
+  const plan = planOf(source, target, { keepsSchema: true });
+  assert.deepEqual(plan.steps.map((it) => it.subject), ["index made_v of table s.made"]);
+  assert.deepEqual(plan.additions, []);
+  assert.deepEqual(differencesOf(plan), [
+    "index own_v of table s.own would be added without --keep-schema",
+  ]);
+});

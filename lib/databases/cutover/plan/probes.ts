@@ -47,3 +47,9 @@ export function probeOf(
     }
   }
 }
+
+/** Fails, with a division by zero, if the check refuses any value of a boolean column. */
+export function probeForBooleans(check: string, column: string): string {
+  const values = `(values (true), (false), (null)) t (${quoteName(column)})`;
+  return `select 1 / (count(*) = 0)::integer from ${values} where not (${check})`;
+}

@@ -1,6 +1,7 @@
 /** Identities and sequences, and their counters. */
 import type { Draft } from "./draft.ts";
 import { planSchema } from "./objects.ts";
+import { reportKept } from "./own_tables.ts";
 import { columnOf, type Pair } from "./pair.ts";
 import type { Column, Sequence } from "../../../steps/capabilities/cutover/schema.ts";
 import { qualify, quoteName, quoteText } from "./sql.ts";
@@ -41,6 +42,10 @@ export function planSequences(draft: Draft): void {
           `column ${owner.column.name} of ${owner.pair.label}`,
           `keeps its default ${owner.column.default.text}, which must avoid the copied ids; drop it to get the source's counter`,
         );
+        continue;
+      }
+      if (found === undefined && owner && draft.keeps(owner.pair)) {
+        reportKept(draft, `counter of column ${owner.column.name} of ${owner.pair.label}`);
         continue;
       }
       const { reference, present } = found ?? create(draft, sequence, owner);

@@ -25,11 +25,18 @@ const MISSING_TOPICS = [
   "hidden objects",
 ] as const;
 
-const HARMLESS_TOPICS = ["indexes", "statistics", "unenforced constraints", "comments"] as const;
+const HARMLESS_TOPICS = [
+  "indexes",
+  "statistics",
+  "unenforced constraints",
+  "needless checks",
+  "comments",
+] as const;
 
 /** The worst come first. */
 const DIFFERENCE_TOPICS = [
   "definitions",
+  "kept tables",
   "surplus privileges",
   "time zones",
   "booleans",

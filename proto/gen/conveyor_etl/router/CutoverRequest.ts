@@ -15,6 +15,11 @@ export interface CutoverRequest {
    * PrepareCutover has the mirror note the keys that change from then on, and FinishCutover compares only those rows.
    */
   "incremental"?: boolean;
+  /**
+   * The tables that the user has created are not altered. A node of 0.7.0 ignores this field, so first call PlanCutover,
+   * and check that its result has keeps_schema.
+   */
+  "keep_schema"?: boolean;
 }
 
 export interface CutoverRequest__Output {
@@ -32,4 +37,9 @@ export interface CutoverRequest__Output {
    * PrepareCutover has the mirror note the keys that change from then on, and FinishCutover compares only those rows.
    */
   "incremental": boolean;
+  /**
+   * The tables that the user has created are not altered. A node of 0.7.0 ignores this field, so first call PlanCutover,
+   * and check that its result has keeps_schema.
+   */
+  "keep_schema": boolean;
 }

@@ -52,7 +52,7 @@ export interface CutoverResult {
    */
   "schema_origin"?: string;
   /**
-   * Failures that have not stopped it.
+   * Warnings, and failures that have not stopped it.
    */
   "notes"?: (string)[];
   /**
@@ -63,6 +63,10 @@ export interface CutoverResult {
    * With "changes": the tables of which all rows were compared nevertheless.
    */
   "whole_tables"?: (string)[];
+  /**
+   * The request had keep_schema, and the node knows it.
+   */
+  "keeps_schema"?: boolean;
 }
 
 export interface CutoverResult__Output {
@@ -104,7 +108,7 @@ export interface CutoverResult__Output {
    */
   "schema_origin": string;
   /**
-   * Failures that have not stopped it.
+   * Warnings, and failures that have not stopped it.
    */
   "notes": (string)[];
   /**
@@ -115,4 +119,8 @@ export interface CutoverResult__Output {
    * With "changes": the tables of which all rows were compared nevertheless.
    */
   "whole_tables": (string)[];
+  /**
+   * The request had keep_schema, and the node knows it.
+   */
+  "keeps_schema": boolean;
 }

@@ -7,6 +7,7 @@ type Input = {
   readonly id: string;
   readonly strict?: boolean | undefined;
   readonly incremental?: boolean | undefined;
+  readonly keep_schema?: boolean | undefined;
   readonly accept?: string[] | undefined;
 };
 
@@ -19,13 +20,13 @@ export const CUTOVER_HANDLERS: Handlers<CutoverRoute> = {
 
 async function call(
   method: `${"Plan" | "Prepare" | "Finish"}Cutover`,
-  { id, strict = false, accept = [], incremental = false }: Input,
+  { id, strict = false, accept = [], incremental = false, keep_schema = false }: Input,
   grpc: ApiCaller,
 ): Promise<Cutover & { readonly sql: string }> {
   const result = await readCutover((onEvent) =>
     grpc.stream(
       loadProtos().admin[method],
-      { pipeline_id: id, strict, accept, incremental },
+      { pipeline_id: id, strict, accept, incremental, keep_schema },
       onEvent,
     )
   );

@@ -44,9 +44,10 @@ export const cutover = z.object({
   schema_origin: z.string().describe(
     "`source` (both are PostgreSQL), `own` (you have created all tables), `translated` (from MySQL) or `unknown`",
   ),
-  notes: z.array(z.string()).describe("Failures that have not stopped it"),
+  notes: z.array(z.string()).describe("Warnings, and failures that have not stopped it"),
   compared: z.string().describe(
     "`all` rows, or the `changes` since `prepare`; empty if none were compared",
   ),
   whole_tables: z.array(z.string()).describe("With `changes`: the tables that were compared whole"),
+  keeps_schema: z.boolean().describe("Whether the request had `keep_schema`"),
 });

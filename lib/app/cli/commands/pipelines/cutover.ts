@@ -19,6 +19,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     pipeline_id,
     strict: flagValues.has("strict"),
     incremental: flagValues.has("incremental"),
+    keep_schema: flagValues.has("keep-schema"),
     accept: [...flagValues.get("accept") ?? []],
   };
   const result = await withClient(servers, io, async (client) => {
@@ -32,12 +33,11 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
           }),
         (progress) => io.err(`${onOneLine(progress)}\n`),
       );
-    if (!request.strict) return await call(method);
-    // An older node ignores the field, and a plan shows that without changing anything.
+    if (!request.strict && !request.keep_schema) return await call(method);
+    // An older node ignores these fields, and a plan shows that without changing anything.
     const plan = await call(PlanCutover);
-    if (plan.schema_origin === "") {
-      throw new ConveyorError("failed_precondition", "the node does not know --strict; upgrade it");
-    }
+    if (request.strict && plan.schema_origin === "") throw unknownFlag("--strict");
+    if (request.keep_schema && !plan.keeps_schema) throw unknownFlag("--keep-schema");
     return isPlan ? plan : await call(method);
   });
   printResult(io, invocation, { pipeline_id, ...result }, () => {
@@ -47,4 +47,8 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     return formatPrepared(pipeline_id, request, result);
   });
   return result.ok ? EXIT.ok : EXIT.failure;
+}
+
+function unknownFlag(flag: string): ConveyorError {
+  return new ConveyorError("failed_precondition", `the node does not know ${flag}; upgrade it`);
 }
