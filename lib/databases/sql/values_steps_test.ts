@@ -210,7 +210,12 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
       assert.deepEqual(await call(sink, [recordWithLiterals()]), ["done"]);
     });
     const changed = status.warnings.map((it) => /^1 value was .* column "(.)"/.exec(it)?.[1]);
-    assert.equal(changed.sort().join(), { postgres: "", mysql: "a,f", sqlite: "a,f,j" }[dialect]);
+    const isMariaDb = dialect === "mysql" && /MariaDB/.test((await run("select version()")).join());
+    const lost = { postgres: "", mysql: isMariaDb ? "a,f" : "a", sqlite: "a,f,j" }[dialect];
+    assert.equal(changed.sort().join(), lost);
+    if (dialect !== "sqlite" && !isMariaDb) {
+      assert.deepEqual(await run("select concat(f) from v"), ["-0"]);
+    }
     if (dialect !== "sqlite") assert.deepEqual(await column("j"), ["null"]);
     if (dialect === "postgres") assert.deepEqual(await column("a"), ["[0:1]={1,2}"]);
   });
