@@ -8,7 +8,15 @@ export type Advice = {
   /** How the user writes these options of a load. */
   readonly options: Readonly<
     Record<
-      "append" | "key" | "cursor" | "exclude" | "excludeColumns" | "overlap" | "into" | "query",
+      | "append"
+      | "key"
+      | "cursor"
+      | "exclude"
+      | "excludeColumns"
+      | "overlap"
+      | "into"
+      | "query"
+      | "sync",
       string
     >
   >;
@@ -35,6 +43,7 @@ export const STEP_ADVICE: Advice = {
     overlap: "`overlap`",
     query: "`query`",
     into: "the target",
+    sync: "`sync`",
   },
   startAgain: "delete the source's offsets",
 };

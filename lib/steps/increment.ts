@@ -8,6 +8,7 @@ import type { FileLoad, Load, TableLoad } from "./loads.ts";
 import type { InputTable } from "./plan/facts.ts";
 import type { Ranges } from "./ranges.ts";
 import type { ResumePoint } from "./source_run.ts";
+import type { ListedTarget, SyncRound } from "./sync.ts";
 
 export type Increment = FileIncrement | TableIncrement;
 
@@ -22,6 +23,8 @@ export type LoadRules = {
   readonly canReplace: boolean;
   /** Whether tables of one name in different schemas have different targets. */
   readonly namesSchemas: boolean;
+  /** Whether the source has the option `sync`. */
+  readonly syncs: boolean;
 };
 
 /** When the engine stores the records of a source: if they wait, before their delivery, or not at all. */
@@ -63,7 +66,13 @@ export type LoadResult = {
     | "replaced"
     | "replayed"
     | "unchanged"
+    | "synced"
+    | "equal"
     | "failed";
+  /** The counts of a table that is `synced`. */
+  readonly added?: number;
+  readonly changed?: number;
+  readonly deleted?: number;
   readonly rows?: number | undefined;
   readonly dead?: number | undefined;
 };
@@ -124,6 +133,10 @@ export interface TableIncrement extends IncrementalLoad<TableLoad> {
   startTables(tables: readonly TableStart[]): Promise<readonly TableOutcome[]>;
   /** Resolves when the rows are finished, and the outcomes are final. */
   endTables(): Promise<void>;
+  /** As `startTables`, for tables that are synced. They need no list. */
+  startSync(tables: readonly TableStart[]): Promise<SyncRound>;
+  /** Returns the targets that no round has planned or filled. */
+  listUnclaimed(): readonly ListedTarget[];
   /** Set if `--replay` reads the keys of dead letters again. */
   readonly replay: {
     readonly letters: readonly StepRecord[];
@@ -142,6 +155,7 @@ export type WrittenRecords = {
 /** What a SQL sink calls, so that each transaction has both rows and their entries. */
 export interface LoadWrites {
   readonly kind: Increment["kind"];
+  readonly syncs: boolean;
   /** False if the list is kept in the data directory. */
   readonly isInTarget: boolean;
   /** Whether a sink counts the rows that repeat a key. The rows of a table do so only after a step. */

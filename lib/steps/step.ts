@@ -23,10 +23,11 @@ export type {
   InputTable,
   TableRules,
 } from "./plan/facts.ts";
-export type { ColumnPlan, Conversion, LoadPlan, TablePlan } from "./plan/plan.ts";
+export type { ColumnPlan, Conversion, LoadPlan, TablePatch, TablePlan } from "./plan/plan.ts";
 export type * from "./source_run.ts";
 export * from "./step_errors.ts";
 export type * from "./step_status.ts";
+export type * from "./sync.ts";
 
 /** What every step declares. */
 type Declaration<Role, Created, Options> = {

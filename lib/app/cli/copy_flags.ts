@@ -44,6 +44,10 @@ export const COPY_FLAGS = {
     help: "Update the rows with the same values in these columns, and add the others",
   },
   replace: { name: "replace", help: "Replace the data of the target, if the whole copy succeeds" },
+  sync: {
+    name: "sync",
+    help: "Make each table of the target equal to its source, and write only what differs",
+  },
   sheet: {
     name: "sheet",
     value: "NAME",

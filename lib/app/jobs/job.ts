@@ -22,7 +22,7 @@ import { JobPlans, Refusal } from "./job_plans.ts";
 import { createStageProblem, isDue, toProblem, type Warn } from "./job_problems.ts";
 import { type Blockage, findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state.ts";
 import { JobLoads } from "./loads/job_loads.ts";
-import { openLoads } from "./loads/open_loads.ts";
+import { openLoads, openSyncs } from "./loads/open_loads.ts";
 import type { Origin } from "./origin.ts";
 import type { Replay } from "./replay.ts";
 import type { JobOptions, JobResult } from "./job_options.ts";
@@ -87,9 +87,11 @@ export class Job {
   /** Throws FatalError if the data directory cannot be used. */
   async run(): Promise<JobResult> {
     const { node, parts, parts: { dataDir } } = this;
-    if (dataDir !== undefined) {
-      this.#loads = new JobLoads(await openLoads(node, { ...parts, dataDir }, this.#plans));
-    }
+    this.#loads = new JobLoads(
+      dataDir === undefined
+        ? openSyncs(node, parts, this.#plans)
+        : await openLoads(node, { ...parts, dataDir }, this.#plans),
+    );
     const { buffer } = node.records;
     this.#before = new Map(node.specs.map(({ id }) => [id, buffer.backlog(id).ledger.counts]));
     return await this.#loads.end(await this.#runPipelines());

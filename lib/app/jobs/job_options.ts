@@ -55,8 +55,10 @@ export type JobResult = {
   readonly plans: readonly SinkPlan[];
   /** The files or tables of the sources with a list of loads. */
   readonly loads?: readonly LoadResult[] | undefined;
-  /** Whether such a source reads several tables. */
+  /** Whether such a source reads several tables, or syncs one. */
   readonly hasTables?: boolean;
+  readonly hasFiles?: boolean;
+  readonly syncs?: boolean;
   /** Vanished input is among the errors, also in later runs until it is dismissed. */
   readonly vanished: readonly PipelineNotices[];
 };

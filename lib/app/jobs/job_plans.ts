@@ -87,6 +87,22 @@ export class JobPlans {
   ): Promise<readonly TablePlan[]> {
     const spec = this.specs.find(({ id }) => id === pipelineId);
     if (spec === undefined) return [];
+    const plans = await this.plan(spec, sourceId, input, guard);
+    this.plans.push(...plans);
+    this.report(plans);
+    if (!this.options.isDryRun) await this.#start(plans, guard);
+    const directSink = findDirectSink(spec, sourceId);
+    return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
+  }
+
+  /** Reports and starts nothing. Throws Refusal if a sink cannot make a plan. */
+  async plan(
+    spec: PipelineSpec,
+    sourceId: string,
+    input: DeclaredTables,
+    guard?: PlanGuard,
+  ): Promise<SinkPlan[]> {
+    const { id: pipelineId } = spec;
     const directSink = findDirectSink(spec, sourceId);
     const plans: SinkPlan[] = [];
     const reached = await traceTables(spec, sourceId, input.tables);
@@ -108,10 +124,7 @@ export class JobPlans {
       const plan = { ...found, pipelineId, stageId };
       plans.push(await guard?.check(plan) ?? plan);
     }
-    this.plans.push(...plans);
-    this.report(plans);
-    if (!this.options.isDryRun) await this.#start(plans, guard);
-    return plans.find(({ stageId }) => stageId === directSink)?.tables ?? [];
+    return plans;
   }
 
   /** Resolves when all records of the pipeline are finished. Throws if the job ends first. */

@@ -37,6 +37,12 @@ export const STEP_CODES = {
     meaning: "The target has lost rows that were delivered, and they are not delivered again.",
     remedy: "restore the rows, or read the source from its start",
   },
+  dead_letters_waiting: {
+    effect: "loss",
+    meaning:
+      "The target lacks rows that are dead letters of earlier runs. No run reads them again.",
+    remedy: "correct the cause, then run the job with --replay",
+  },
   input_read_again: {
     effect: "repeat",
     meaning: "A source reads input that it has read before, so records can arrive twice.",

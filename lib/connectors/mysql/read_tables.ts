@@ -9,6 +9,7 @@ import {
   type Scan,
   type Snapshot,
   type SnapshotColumn,
+  type SnapshotRows,
   type SnapshotTable,
   type TableRules,
 } from "../../databases/tables/snapshot.ts";
@@ -35,7 +36,7 @@ import {
   factsOfTable,
   readFiles,
 } from "./read/cursor_facts.ts";
-import { columnOf, listOf } from "./read/row_reader.ts";
+import { columnOf, listOf, MysqlRows } from "./read/row_reader.ts";
 import { findTables } from "./find_tables.ts";
 import { readTables } from "../../databases/tables/read_tables.ts";
 import { unavailable } from "./connection/errors.ts";
@@ -166,6 +167,7 @@ class Session {
       columns,
       key,
       from,
+      rows: table && subject === undefined ? this.#rowsOf(table) : undefined,
       rowSql,
       checksumSql: `sum(crc32(${rowSql}))`,
       ...form !== "whole" && { lock },
@@ -183,6 +185,12 @@ class Session {
           read: (scan) => this.#read(subject, from, typed, scan),
         }),
     };
+  }
+
+  #rowsOf({ sqlName, facts }: Table): SnapshotRows {
+    const { scanner: { client }, options } = this;
+    const reader = new MysqlRows({ use: (_, task) => task(client) }, client.wait.signal, options);
+    return { reader: reader.knowing(sqlName, facts), sqlName };
   }
 
   /** A polled query may lock its rows, which counts as a write. */

@@ -7,6 +7,7 @@ import {
   type Scan,
   type Snapshot,
   type SnapshotColumn,
+  type SnapshotRows,
   type SnapshotTable,
   type TableRules,
 } from "../../databases/tables/snapshot.ts";
@@ -15,6 +16,7 @@ import { quoteName } from "../../databases/sql/column_types.ts";
 import { numberRepeated } from "../../databases/tables/statement.ts";
 import { ENTER_SERVER_ZONE, needsServerZone, SERVER_ZONE } from "./connection/server_zone.ts";
 import type { TypedColumn } from "./read/fields.ts";
+import { PostgresRows } from "./read/row_reader.ts";
 import { warnOfPolicies } from "./read/policies.ts";
 import {
   columnOf,
@@ -37,7 +39,7 @@ import { quotedNameOf, type Table } from "./replication/tables.ts";
 import { findTables, queryOf } from "./find_tables.ts";
 import { readTables } from "../../databases/tables/read_tables.ts";
 import { messageOf, sqlState, unavailable } from "./connection/errors.ts";
-import { quoteText } from "./connection/database.ts";
+import { type Query, quoteText } from "./connection/database.ts";
 import { waitForTransactions } from "./connection/open_transactions.ts";
 import { PermanentError } from "../../steps/step.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
@@ -222,6 +224,7 @@ function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
     ...common,
     name: table,
     columns,
+    rows: rowsOf(reader, source),
     rowSql: `${hash}::text`,
     checksumSql: `sum(${hash})::text`,
     ...isInZone && { enter: async () => void await link.query(ENTER_SERVER_ZONE) },
@@ -229,6 +232,22 @@ function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
       readOrder(link, { ...source, columns: all }, cursor.map(({ name }) => name)),
     prepare: () => prepare(reader, source),
   };
+}
+
+/** A view can give other rows each time, and the reader leaves out inheriting tables. */
+function rowsOf({ link, wait, run }: Reader, { table }: Source): SnapshotRows | undefined {
+  if (table === undefined || !/[rpm]/.test(table.kind)) return undefined;
+  if (table.includesChildTables && table.childTables.length > 0) return undefined;
+  const query: Query = (statement, parameters) => link.query(statement, wait, parameters);
+  const transaction = async <T>(_: AbortSignal, body: (query: Query) => Promise<T>): Promise<T> => {
+    await link.query("savepoint comparison");
+    return await body(query).finally(() =>
+      link.query("rollback to comparison; release comparison")
+    );
+  };
+  const { sqlName } = table;
+  const reader = new PostgresRows({ transaction }, run.signal, () => ({ sqlName, filter: null }));
+  return { reader, sqlName };
 }
 
 function hasCtid({ table, cursor }: SourceOptions): boolean {

@@ -70,6 +70,23 @@ export class S3Store implements ObjectStore {
     }
   }
 
+  async list(folder: string, depth: number, signal: AbortSignal): Promise<string[]> {
+    const keys: string[] = [];
+    try {
+      for await (const { objects } of (await this.#open()).list(folder, undefined, signal)) {
+        const near = objects.filter(({ key }) =>
+          key.slice(folder.length).split("/").length <= depth + 1
+        );
+        keys.push(...near.map(({ key }) => key));
+      }
+    } catch (error) {
+      if (!(error instanceof DeniedError)) throw error;
+      const text = `stale objects are not named: ${error.message}`;
+      this.context.status.report({ kind: "warning", code: "check_unavailable", key: "list", text });
+    }
+    return keys;
+  }
+
   async put(prefix: string, content: Content, state: PutState, signal: AbortSignal): Promise<void> {
     const [bucket, { extension, contentType }] = [await this.#open(), this.options];
     for (;;) {

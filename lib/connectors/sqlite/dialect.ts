@@ -9,7 +9,7 @@ import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
-import { refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
+import { readLinks, refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
 import { SqliteRows } from "./row_reader.ts";
 import { sessionOf, type SqliteSession } from "./session.ts";
 import { foldCase, NAME_RULES, type SqliteColumn } from "./table.ts";
@@ -97,14 +97,18 @@ export class SqliteConnection implements Connection<SqliteColumn> {
     return Promise.resolve();
   }
 
-  replace(proof: ReplaceProof): Replacement<SqliteColumn> {
+  replace(proof: ReplaceProof, syncs: boolean): Replacement<SqliteColumn> {
     const { signal } = new AbortController();
     const held = new HeldTransaction<SqliteSession>((body) => this.transaction(signal, body));
     const tables = new ReplacedTables(proof);
     return {
       transaction: (_, body) => held.run(body),
       inspect: (names) =>
-        this.inspect(signal, (session) => session.use((it) => refuseReferrers(it, names))),
+        this.inspect(
+          signal,
+          (session) => session.use((it) => refuseReferrers(it, syncs ? [] : names)),
+        ),
+      hold: (names) => held.run((session) => session.use((it) => readLinks(it, names))),
       clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),
       check: () => held.run((session) => session.use((it) => tables.check(it))),
       commit: () => held.commit(),

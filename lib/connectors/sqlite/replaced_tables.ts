@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import { NOTES_TABLE } from "../../databases/sql/dialect.ts";
 import { referredTo, type ReplaceProof } from "../../databases/sql/job/replace_proof.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { PermanentError, type TableLink } from "../../steps/step.ts";
 import { isRefusal } from "./errors.ts";
 import { foldCase, readTable } from "./table.ts";
 
@@ -34,6 +34,16 @@ export function refuseReferrers(database: DatabaseSync, names: readonly string[]
     const isFromOutside = replaced.has(foldCase(parent)) && !replaced.has(foldCase(child));
     if (isFromOutside && hasRows(database, child)) throw referredTo(parent, child);
   }
+}
+
+/** Returns the foreign keys between the tables. */
+export function readLinks(database: DatabaseSync, names: readonly string[]): TableLink[] {
+  const find = (name: string) => names.find((it) => foldCase(it) === foldCase(name));
+  return (database.prepare(REFERENCES).all() as Reference[]).flatMap((it) => {
+    const child = find(it.child);
+    const parent = find(it.parent);
+    return child === undefined || parent === undefined ? [] : { child, parent, isImmediate: true };
+  });
 }
 
 export class ReplacedTables {

@@ -14,7 +14,7 @@ import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { unavailable } from "./errors.ts";
 import { hasRows } from "./replaced_tables.ts";
-import { readRules, readTable, type SqliteColumn } from "./table.ts";
+import { listCreated, readRules, readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeCells } from "./write_cells.ts";
 import { writeRows } from "./write_rows.ts";
@@ -71,6 +71,7 @@ export function sessionOf(
         const row = database.prepare(select).get();
         return row === undefined ? null : String(row.value);
       }),
+    listCreated: () => now(() => listCreated(database)),
     use: (task) => now(() => task(database)),
     lock: () => Promise.resolve(),
     typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, options.blobs))),

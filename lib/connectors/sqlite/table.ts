@@ -72,6 +72,16 @@ function readUniqueKeys(database: DatabaseSync, table: string): string[][] {
   ).all(table).map(({ names }) => JSON.parse(String(names)));
 }
 
+/** See `Session.listCreated`. */
+export function listCreated(database: DatabaseSync): string[] {
+  const select =
+    `select name from sqlite_schema where type = 'table' and instr(sql, ' constraint "field ') > 0`;
+  return database.prepare(select).all().map(({ name }) => String(name))
+    .filter((table) =>
+      readTable(database, { table, key: [], deletes: false }).columns[0]?.isCreated
+    );
+}
+
 /** See `Session.readRules`. */
 export function readRules(database: DatabaseSync, table: string): TableRules | undefined {
   const all = (select: string) => database.prepare(select).all(table);

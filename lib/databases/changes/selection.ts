@@ -43,7 +43,7 @@ export type Selected = {
 /** The first feature version with patterns, `exclude`, and positions for thousands of tables. */
 export const SELECTION_SINCE = 5;
 /** Those that sinks and sources create for themselves. */
-const OWN_TABLES = /^conveyor_(tables|requests|progress|cutover|loads)$/;
+const OWN_TABLES = /^conveyor_(tables|requests|progress|cutover|loads|(new|old)_[\da-f]{16})$/;
 const LISTED_NAMES = 10;
 
 export const EXCLUDE_OPTION: z.ZodOptional<ReturnType<typeof patterns>> = patterns()

@@ -7,9 +7,9 @@ import type { CommonText, TargetColumn } from "../../steps/capabilities/mirror_p
 
 export type TextPair = { readonly own: CommonText; readonly other: CommonText };
 
-/** A row's hash and a key's bucket are so many hexadecimal digits of a SHA-256. */
+/** The hashes of a row and of a key are so many hexadecimal digits of a SHA-256. */
 export const HASH_DIGITS = 15;
-export const BUCKET_DIGITS = 3;
+export const KEY_DIGITS = 4;
 
 const STRING_TYPE =
   /^(\w*text|(var)?char\(\d+\)|character( varying)?(\(\d+\))?|(enum|set)\(.*\))$/s;

@@ -2,10 +2,15 @@
 import type { FieldType } from "../../model/record/mod.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { findCommonTexts, type TextPair } from "./common_texts.ts";
-import { conversionsOf, findOneWayKey, rereadCommand, valuesOf } from "./keys.ts";
+import {
+  conversionsOf,
+  findOneWayKey,
+  rereadCommand,
+  type SourceOfCopy,
+  valuesOf,
+} from "./keys.ts";
 import type {
-  FoundTable,
-  MirroredTable,
+  CopiedTable,
   RowReader,
   TargetColumn,
   View,
@@ -29,8 +34,8 @@ type Pair = {
 export async function pairUp(
   pipelineId: string,
   reader: RowReader,
-  table: MirroredTable,
-  copy: FoundTable,
+  table: SourceOfCopy,
+  copy: CopiedTable,
 ): Promise<ComparedTable | Obstacle> {
   const { sqlName, shape } = table;
   if (copy.obstacle !== undefined) return { problem: copy.obstacle };
@@ -83,8 +88,8 @@ export async function pairUp(
 }
 
 function pairsOf(
-  { shape: { fields } }: MirroredTable,
-  copy: FoundTable,
+  { shape: { fields } }: SourceOfCopy,
+  copy: CopiedTable,
   sourceNames: readonly string[],
   hasSameType: (name: string, column: TargetColumn) => boolean,
 ): Pair[] {
@@ -130,8 +135,8 @@ export class ComparedTable {
 
   /** `givesValues`: otherwise the databases compute the digests. */
   constructor(
-    private readonly table: MirroredTable,
-    readonly copy: FoundTable,
+    readonly table: SourceOfCopy,
+    readonly copy: CopiedTable,
     private readonly pairs: readonly Pair[],
     givesValues: boolean,
   ) {
@@ -170,8 +175,14 @@ export class ComparedTable {
     return this.pairs.filter(({ name }) => this.own.key.includes(name)).every(holdsAllIntegers);
   }
 
+  /** Whether equal hashes prove rows equal, by common texts or within one dialect. */
+  get isHashed(): boolean {
+    return this.hasCommonTexts || !this.own.givesValues;
+  }
+
   /** Returns the comparison of the columns that the servers do not hash; undefined if there are none. */
   withoutHashed(): ComparedTable | undefined {
+    if (!this.own.givesValues) return undefined;
     const rest = this.pairs.filter(({ texts }) => texts === undefined);
     return rest.length === 0 ? undefined : new ComparedTable(this.table, this.copy, rest, true);
   }

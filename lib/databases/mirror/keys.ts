@@ -1,12 +1,14 @@
 import { itemsOf, JsonObject, quoteString } from "../../model/record/mod.ts";
 import type {
   ColumnConversion,
-  FoundTable,
+  CopiedTable,
   Key,
   MirroredTable,
   TargetColumn,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
+
+export type SourceOfCopy = Pick<MirroredTable, "sqlName" | "shape">;
 
 /** As JSON. */
 export function valuesOf(list: string): string[] {
@@ -27,7 +29,7 @@ export function fromRecordKey(names: readonly string[], recordKey: string): Key 
 }
 
 /** The keys of a copy; undefined if a transform changes them, or if they cannot be read back. */
-export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | undefined {
+export function keyViewOf({ shape }: SourceOfCopy, copy: CopiedTable): View | undefined {
   const key = shape.key.flatMap((name) => copy.names.get(name) ?? []);
   if (key.length < shape.key.length || findOneWayKey(shape.key, copy)) return undefined;
   return { table: copy.table, key, columns: [], conversions: conversionsOf(copy) };
@@ -36,7 +38,7 @@ export function keyViewOf({ shape }: MirroredTable, copy: FoundTable): View | un
 /** Returns a column of the key whose conversion is not reversible. The source would not find its rows. */
 export function findOneWayKey(
   key: readonly string[],
-  { columns }: FoundTable,
+  { columns }: CopiedTable,
 ): TargetColumn | undefined {
   return key.map((name) => columns.get(name)).find((column) => {
     const compares = column?.conversion?.compares;
@@ -45,7 +47,7 @@ export function findOneWayKey(
 }
 
 /** Returns the conversions by the names in the copy, as a view needs them. */
-export function conversionsOf({ columns }: FoundTable): ReadonlyMap<string, ColumnConversion> {
+export function conversionsOf({ columns }: CopiedTable): ReadonlyMap<string, ColumnConversion> {
   return new Map(
     columns.values().flatMap(({ name, conversion }) => conversion ? [[name, conversion]] : []),
   );

@@ -1,7 +1,7 @@
 /** Finds the rows of a copy that its source does not have. */
-import { keyViewOf, valuesOf } from "./keys.ts";
+import { keyViewOf, type SourceOfCopy, valuesOf } from "./keys.ts";
 import type {
-  FoundTable,
+  CopiedTable,
   Key,
   MirroredTable,
   RowDigest,
@@ -42,7 +42,7 @@ export function canSweep({ shape: { key } }: MirroredTable, copy: TargetTable): 
 /** Returns false if the copy lacks the columns of the key. */
 export async function sweep(
   table: MirroredTable,
-  target: TargetTable,
+  target: { find(): Promise<CopiedTable> },
   original: RowReader,
   { slice, texts, isCancelled, onGone, onPage }: Sweep,
 ): Promise<boolean> {
@@ -67,9 +67,9 @@ export async function sweep(
 }
 
 /** A `uuid` of the copy does not show how the source has spelled it as text. */
-async function findInSource(
-  { sqlName, shape: { key } }: MirroredTable,
-  copy: FoundTable,
+export async function findInSource(
+  { sqlName, shape: { key } }: SourceOfCopy,
+  copy: CopiedTable,
   original: RowReader,
   keys: readonly Key[],
 ): Promise<(RowDigest | undefined)[]> {

@@ -1,9 +1,10 @@
 /**
- * Finds the parts of a table whose checksums differ from those of its copy, for tables with other types. Both servers
- * work at once, and no query covers more than a range of keys.
+ * Finds the parts of a table whose checksums differ from those of its copy. Both servers work at once. While the
+ * tables change, no query covers more than a range of keys.
  */
 import { hash } from "node:crypto";
 import type {
+  Buckets,
   BucketSum,
   Key,
   KeyRange,
@@ -11,12 +12,21 @@ import type {
   Slice,
   View,
 } from "../../steps/capabilities/mirror_ports.ts";
+import { KEY_DIGITS } from "./common_texts.ts";
 import type { ComparedTable } from "./compared_table.ts";
 
-/** The rows of a range, and those of its parts if its sums differ. */
-const RANGE_ROWS = 50_000;
-const PART_ROWS = 1_000;
+export const RANGE_ROWS = 50_000;
 const STREAMED_ROWS = 1_000;
+/** The buckets of a range, of a table that is summed range by range, and of one that is summed at once. */
+const RANGE_BUCKETS = 1_024;
+const TABLE_BUCKETS = 4_096;
+const ALL_BUCKETS = 16 ** KEY_DIGITS;
+
+/** `rowCounts` has the rows of each bucket, in the table that has more. */
+export type UnequalSlice = KeyRange & {
+  readonly buckets: Buckets;
+  readonly rowCounts: readonly number[];
+};
 
 /** One of the two tables. `toDigests` is set if the view has columns that the server does not hash. */
 type Side = {
@@ -27,138 +37,199 @@ type Side = {
     | undefined;
 };
 
+type Hashed = { readonly key: Key; readonly keyHash: number; readonly hash: string };
+type Unequal = Omit<UnequalSlice, keyof KeyRange> & {
+  readonly ownCount: number;
+  readonly otherCount: number;
+};
+
 class Sums {
   count = 0;
-  readonly #byBucket = new Map<number, bigint>();
+  readonly #counts: Float64Array;
+  /** Modulo 2^64. */
+  readonly #sums: BigUint64Array;
 
-  add(bucket: number, count: number, sum: bigint): void {
-    if (count === 0) return;
+  constructor(readonly bucketCount: number) {
+    this.#counts = new Float64Array(bucketCount);
+    this.#sums = new BigUint64Array(bucketCount);
+  }
+
+  add({ bucket, count, sum }: BucketSum): void {
     this.count += count;
-    // The count lies above all bits of the sum, so that it is compared too.
-    const before = this.#byBucket.get(bucket) ?? 0n;
-    this.#byBucket.set(bucket, before + sum + (BigInt(count) << 128n));
+    this.#counts[bucket]! += count;
+    this.#sums[bucket]! += BigInt(sum);
   }
 
-  addAll(sums: readonly BucketSum[] = []): void {
-    for (const { bucket, count, sum } of sums) this.add(bucket, count, BigInt(sum));
-  }
-
-  findUnequalBuckets(other: Sums): number[] {
-    const buckets = new Set([...this.#byBucket.keys(), ...other.#byBucket.keys()]);
-    return [...buckets].filter((it) => this.#byBucket.get(it) !== other.#byBucket.get(it));
+  compareWith(other: Sums): Unequal {
+    const numbers = [...this.#sums.keys()].filter((it) =>
+      this.#sums[it] !== other.#sums[it] || this.#counts[it] !== other.#counts[it]
+    );
+    return {
+      buckets: { count: this.bucketCount, numbers },
+      rowCounts: numbers.map((it) => Math.max(this.#counts[it]!, other.#counts[it]!)),
+      ownCount: this.count,
+      otherCount: other.count,
+    };
   }
 }
 
 export class SliceSearch {
-  /** The rows of the source so far. */
+  /** The rows of the source and of the copy so far. */
   rowCount = 0;
+  copiedCount = 0;
   readonly #own: Side;
   readonly #other: Side;
 
   constructor(private readonly reader: RowReader, private readonly compared: ComparedTable) {
     const rest = compared.withoutHashed();
+    const narrow = (view: View, columns: View["columns"] = []): View =>
+      compared.hasCommonTexts ? { ...view, columns } : view;
     this.#own = {
-      view: { ...compared.own, columns: rest?.own.columns ?? [] },
+      view: narrow(compared.own, rest?.own.columns),
       read: (task) => task(reader),
       toDigests: rest && ((rows) => rest.digestsOfSource(rows)),
     };
     this.#other = {
-      view: { ...compared.other, columns: rest?.other.columns ?? [] },
+      view: narrow(compared.other, rest?.other.columns),
       read: compared.copy.read,
       toDigests: rest && ((rows) => rows.map((row) => rest.digestOfCopy(row))),
     };
   }
 
-  /** All rows outside of these slices are equal. */
-  findUnequal(): AsyncGenerator<Slice> {
-    return this.compared.hasSameOrder ? this.#searchRanges() : this.#searchBuckets();
+  /** All rows outside of these slices are equal. `isStill`: neither table changes meanwhile. */
+  findUnequal(isStill = false): AsyncGenerator<UnequalSlice> {
+    return this.compared.hasSameOrder ? this.#searchRanges() : this.#searchBuckets(isStill);
   }
 
   /** Compares a table without a key, by one query on each side. */
   async isEqualAsWhole(): Promise<boolean> {
-    const { count, buckets } = await this.#compare((side) => sumRange(side, {}));
-    this.rowCount = count;
-    return buckets.length === 0;
+    const found = await this.#compare((side) => sumRange(side, {}, 1));
+    this.#count(found);
+    return found.rowCounts.length === 0;
   }
 
-  async *#searchRanges(): AsyncGenerator<Slice> {
+  /** Returns the keys of the rows in a slice whose hashes the other table lacks. The slice must fit into memory. */
+  async listUnmatched(slice: Slice): Promise<Record<"own" | "other", Key[]>> {
+    const list = async (side: Side): Promise<Map<string, Key>> => {
+      const keys = new Map<string, Key>();
+      await readHashed(side, slice, ({ key, hash }) => void keys.set(hash, key));
+      return keys;
+    };
+    const [own, other] = await both(list(this.#own), list(this.#other));
+    for (const hash of own.keys()) if (other.delete(hash)) own.delete(hash);
+    return { own: [...own.values()], other: [...other.values()] };
+  }
+
+  async *#searchRanges(): AsyncGenerator<UnequalSlice> {
     const { reader, compared: { own } } = this;
+    let expectsUnequal = false;
     for await (const range of rangesOf(reader, own, RANGE_ROWS)) {
-      const { count, buckets } = await this.#compare((side) => sumRange(side, range));
-      this.rowCount += count;
-      if (buckets.length === 0) continue;
-      for await (const part of rangesOf(reader, own, PART_ROWS, range)) {
-        const { buckets } = await this.#compare((side) => sumRange(side, part));
-        if (buckets.length > 0) yield part;
-      }
+      const found = await this.#narrow(
+        (side, bucketCount) => sumRange(side, range, bucketCount),
+        RANGE_BUCKETS,
+        expectsUnequal,
+      );
+      expectsUnequal = found.rowCounts.length > 0;
+      if (expectsUnequal) yield { ...range, buckets: found.buckets, rowCounts: found.rowCounts };
     }
   }
 
   /** Each server follows its own order of the keys, so only a hash of the key tells where the sums differ. */
-  async *#searchBuckets(): AsyncGenerator<Slice> {
-    let found = await this.#compare((side) => sumTable(side, false));
-    // Grouping takes a server longer, so it waits for a difference. Streamed rows have their buckets already.
-    if (found.buckets.length > 0 && this.#own.toDigests === undefined) {
-      found = await this.#compare((side) => sumTable(side, true));
-    }
-    this.rowCount = found.count;
-    if (found.buckets.length > 0) yield { buckets: found.buckets };
+  async *#searchBuckets(isStill: boolean): AsyncGenerator<UnequalSlice> {
+    const { buckets, rowCounts } = isStill
+      ? await this.#narrow((side, count) => sumRange(side, {}, count), ALL_BUCKETS, true)
+      : await this.#narrow(sumByRanges, TABLE_BUCKETS, false);
+    if (rowCounts.length > 0) yield { buckets, rowCounts };
   }
 
-  /** Returns the source's number of rows, and the buckets that differ. */
-  async #compare(
-    sum: (side: Side) => Promise<Sums>,
-  ): Promise<{ count: number; buckets: number[] }> {
-    const [own, other] = await Promise.all([sum(this.#own), sum(this.#other)]);
-    return { count: own.count, buckets: own.findUnequalBuckets(other) };
+  /** Grouping takes a server longer, so it waits for a difference. Streamed rows have their buckets already. */
+  async #narrow(
+    sum: (side: Side, bucketCount: number) => Promise<Sums>,
+    bucketCount: number,
+    expectsUnequal: boolean,
+  ): Promise<Unequal> {
+    const isGrouped = expectsUnequal || this.#own.toDigests !== undefined;
+    let found = await this.#compare((side) => sum(side, isGrouped ? bucketCount : 1));
+    if (!isGrouped && found.rowCounts.length > 0) {
+      found = await this.#compare((side) => sum(side, bucketCount));
+    }
+    this.#count(found);
+    return found;
+  }
+
+  async #compare(sum: (side: Side) => Promise<Sums>): Promise<Unequal> {
+    const [own, other] = await both(sum(this.#own), sum(this.#other));
+    return own.compareWith(other);
+  }
+
+  #count({ ownCount, otherCount }: Unequal): void {
+    this.rowCount += ownCount;
+    this.copiedCount += otherCount;
   }
 }
 
-/** Divides `whole` without a gap, whatever is written meanwhile. */
-async function* rangesOf(
+/** Throws only when both have ended, since the caller can then use their connections again. */
+export async function both<T>(own: Promise<T>, other: Promise<T>): Promise<[T, T]> {
+  await Promise.allSettled([own, other]);
+  return [await own, await other];
+}
+
+/** Divides a table without a gap, whatever is written meanwhile. */
+export async function* rangesOf(
   reader: RowReader,
   view: View,
   rows: number,
-  whole: KeyRange = {},
 ): AsyncGenerator<KeyRange> {
-  for (let { after } = whole;;) {
-    const upTo: Key | undefined = await reader.endOfRange?.(
-      view,
-      { after, upTo: whole.upTo },
-      rows,
-    );
-    yield { after, upTo: upTo ?? whole.upTo };
+  for (let after: Key | undefined;;) {
+    const upTo: Key | undefined = await reader.endOfRange?.(view, { after }, rows);
+    yield { after, upTo };
     if (upTo === undefined) return;
     after = upTo;
   }
 }
 
-function sumTable(side: Side, byBucket: boolean): Promise<Sums> {
-  if (side.toDigests !== undefined) return sumRange(side, {});
+function sumByRanges(side: Side, bucketCount: number): Promise<Sums> {
+  if (side.toDigests !== undefined) return sumRange(side, {}, bucketCount);
   return side.read(async (reader) => {
-    const sums = new Sums();
+    const sums = new Sums(bucketCount);
     for await (const range of rangesOf(reader, side.view, RANGE_ROWS)) {
-      sums.addAll(await reader.sumHashes?.(side.view, range, byBucket));
+      for (const it of await reader.sumHashes?.(side.view, range, bucketCount) ?? []) sums.add(it);
     }
     return sums;
   });
 }
 
-function sumRange({ view, read, toDigests }: Side, range: KeyRange): Promise<Sums> {
-  return read(async (reader) => {
-    const sums = new Sums();
-    if (toDigests === undefined) {
-      sums.addAll(await reader.sumHashes?.(view, range, false));
-      return sums;
-    }
-    for (let { after } = range;;) {
-      const rows = await reader.listHashed?.(view, { ...range, after }, STREAMED_ROWS) ?? [];
-      const digests = await toDigests(rows.map(({ digest }) => digest));
-      for (const [i, row] of rows.entries()) {
-        sums.add(row.bucket, 1, hash("sha256", row.hash + digests[i], "buffer").readBigUInt64LE());
-      }
-      if (rows.length < STREAMED_ROWS) return sums;
-      after = rows.at(-1)?.key;
-    }
+async function sumRange(side: Side, range: KeyRange, bucketCount: number): Promise<Sums> {
+  const { view, read, toDigests } = side;
+  const sums = new Sums(bucketCount);
+  if (toDigests === undefined) {
+    const found = await read(async (it) => await it.sumHashes?.(view, range, bucketCount));
+    for (const it of found ?? []) sums.add(it);
+    return sums;
+  }
+  await readHashed(side, range, ({ keyHash, hash }) => {
+    sums.add({ bucket: keyHash % bucketCount, count: 1, sum: hash });
   });
+  return sums;
+}
+
+/** Values that the server does not hash can be large, so they come in pages. */
+async function readHashed(
+  { view, read, toDigests }: Side,
+  slice: Slice,
+  take: (row: Hashed) => void,
+): Promise<void> {
+  const list = (part: Slice, limit?: number) =>
+    read(async (it) => await it.listHashed?.(view, part, limit) ?? []);
+  if (toDigests === undefined) return (await list(slice)).forEach(take);
+  for (let { after } = slice;;) {
+    const rows = await list({ ...slice, after }, STREAMED_ROWS);
+    const digests = await toDigests(rows.map(({ digest }) => digest));
+    for (const [i, { key, keyHash, hash: own }] of rows.entries()) {
+      const whole = hash("sha256", own + digests[i], "buffer").readBigUInt64LE();
+      take({ key, keyHash, hash: String(whole) });
+    }
+    if (rows.length < STREAMED_ROWS) return;
+    after = rows.at(-1)?.key;
+  }
 }

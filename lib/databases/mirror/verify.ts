@@ -154,7 +154,7 @@ export class Verification {
       if (rows.length < VALUE_ROWS) break;
       after = rows.at(-1)?.key;
     }
-    await sweep(table, this.#compared.copy, reader, {
+    await sweep(table, { find: () => Promise.resolve(this.#compared.copy) }, reader, {
       slice,
       texts: this.#other.texts,
       onGone: (keys) => this.#suspect(keys),

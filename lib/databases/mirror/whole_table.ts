@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { ComparedTable } from "./compared_table.ts";
 import type { RowReader, View } from "../../steps/capabilities/mirror_ports.ts";
-import { SliceSearch } from "./unequal_slices.ts";
+import { both, SliceSearch } from "./unequal_slices.ts";
 
 export type WholeResult = {
   readonly outcome: "equal" | "different" | "unsettled";
@@ -24,14 +24,12 @@ export async function compareWhole(
   if (await search?.isEqualAsWhole()) return { outcome: "equal", rows: search?.rowCount ?? 0 };
   let rows = 0;
   const ofOwn = async (): Promise<string> => {
-    const checksum = await sumOf(reader, compared.own, (it) => compared.digestsOfSource(it));
+    const checksum = await sumOfSource(reader, compared);
     rows = checksum.count;
     return `${checksum.count} ${checksum.sum}`;
   };
   const ofOther = async (): Promise<string> => {
-    const { count, sum } = await compared.copy.read((it) =>
-      sumOf(it, compared.other, (some) => some.map((row) => compared.digestOfCopy(row)))
-    );
+    const { count, sum } = await sumOfCopy(compared);
     return `${count} ${sum}`;
   };
   let before = await ofOwn();
@@ -47,6 +45,23 @@ export async function compareWhole(
     last = other;
   }
   return { outcome: "unsettled", rows };
+}
+
+/** For tables that do not change meanwhile. */
+export async function isEqualAsWhole(reader: RowReader, compared: ComparedTable): Promise<boolean> {
+  if (compared.isHashed) return await new SliceSearch(reader, compared).isEqualAsWhole();
+  const [own, other] = await both(sumOfSource(reader, compared), sumOfCopy(compared));
+  return own.count === other.count && own.sum === other.sum;
+}
+
+function sumOfSource(reader: RowReader, compared: ComparedTable): Promise<Checksum> {
+  return sumOf(reader, compared.own, (it) => compared.digestsOfSource(it));
+}
+
+function sumOfCopy(compared: ComparedTable): Promise<Checksum> {
+  return compared.copy.read((it) =>
+    sumOf(it, compared.other, (some) => some.map((row) => compared.digestOfCopy(row)))
+  );
 }
 
 async function sumOf(reader: RowReader, view: View, toDigests: ToDigests): Promise<Checksum> {

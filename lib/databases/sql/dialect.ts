@@ -3,7 +3,12 @@ import { messageOf } from "../../base/mod.ts";
 import type { Field, FieldType, Lines, RecordList } from "../../model/record/mod.ts";
 import type { FiringKeys, RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import type { ExistingColumn, TableRules } from "../../steps/plan/facts.ts";
-import { PermanentError, type StepUnavailableError } from "../../steps/step.ts";
+import {
+  PermanentError,
+  type StepUnavailableError,
+  type TableLink,
+  type TablePatch,
+} from "../../steps/step.ts";
 import type { WriteError } from "../../steps/write_records.ts";
 import type { Bulk, TableCells } from "./write/bulk.ts";
 import type { ValueType } from "./column_types.ts";
@@ -111,6 +116,8 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly convertsValues: boolean;
   /** An alteration stays if its transaction fails. */
   readonly commitsAlterations?: boolean;
+  /** The type that a column gets in place of this one, if it is among `count` columns of a key. */
+  readonly keyTypeOf?: (type: string, count: number) => string;
   /** For a user to run. */
   readonly statementOf: (name: string, table: Table<C>, alteration: Alteration) => string;
   /** For an error of a statement that writes records, or of its commit. */
@@ -166,8 +173,11 @@ export interface Connection<C extends Column> {
   finishLoad?(table: string, counter: Counter | undefined): Promise<void>;
   /** Describes the counters beside these tables that `finishLoad` has found no column for. */
   findUnsetCounters?(tables: readonly string[]): Promise<readonly string[]>;
-  /** Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. */
-  replace(proof: ReplaceProof): Replacement<C>;
+  /**
+   * Starts the replacement of a job, which reports to `proof` what its tables hold before it commits. With `syncs`, other
+   * tables can refer to them, as long as no row loses its parent.
+   */
+  replace(proof: ReplaceProof, syncs: boolean): Replacement<C>;
   close(): Promise<void>;
 }
 
@@ -175,8 +185,10 @@ export interface Connection<C extends Column> {
 export interface Replacement<C extends Column> extends Pick<Connection<C>, "transaction"> {
   /** Throws the refusals of `clear` that a read can find. Writes nothing, and locks out no writer. */
   inspect(names: readonly string[]): Promise<void>;
+  /** See `JobSink.hold`. A sync calls it before `clear`. */
+  hold(names: readonly string[]): Promise<readonly TableLink[]>;
   /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */
-  clear(names: readonly string[]): Promise<readonly string[]>;
+  clear(names: readonly string[], patches: Patches): Promise<readonly string[]>;
   /** After `clear`: whether these triggers do not fire. */
   mutesTriggers?(): boolean;
   /** Call after the last write. Throws if the rows break a rule that no write has checked, or fail the proof. */
@@ -185,6 +197,9 @@ export interface Replacement<C extends Column> extends Pick<Connection<C>, "tran
   /** Takes back what is not committed. */
   close(): Promise<void>;
 }
+
+/** By table. Only a database whose reader has `whereKeys` gets any. */
+export type Patches = ReadonlyMap<string, TablePatch>;
 
 /** The highest id that a source has given out for the field. */
 export type Counter = { readonly field: string; readonly lastId: bigint };
@@ -219,6 +234,10 @@ export interface Session<C extends Column> {
   readFiringKeys?(name: string): Promise<FiringKeys | undefined>;
   /** Returns the tables whose names differ from this one at most in their letter case, if that makes them others. */
   findSpellings?(name: string): Promise<readonly string[]>;
+  /** Names the views and other objects that keep a column from this change, or that it would break or drop. */
+  findUsers?(table: string, column: string, change: "drop" | "retype"): Promise<readonly string[]>;
+  /** Lists the tables whose first column a sink has created: those of all schemas, or those that need none in their name. */
+  listCreated(isQualified: boolean): Promise<readonly string[]>;
   /** Keeps other sinks from altering the table until the transaction ends. */
   lock(name: string): Promise<void>;
   /** As `Column.type` would be for columns that hold the fields. */

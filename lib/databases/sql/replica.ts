@@ -46,9 +46,10 @@ export class SqlReplica<C extends Column> implements Replica {
     metadata: ReadonlyMap<string, string>,
     shape: Shape,
     signal: AbortSignal,
+    planned?: string,
   ): Promise<TargetLayout> {
     return this.#inspect(signal, async (session) => {
-      const { name, table } = await this.#find(session, metadata);
+      const { name, table } = await this.#find(session, metadata, planned);
       return this.#toLayout(routeOf(metadata, name), shape, table);
     });
   }
@@ -102,9 +103,10 @@ export class SqlReplica<C extends Column> implements Replica {
   async #find(
     session: Session<C>,
     metadata: ReadonlyMap<string, string>,
+    planned?: string,
   ): Promise<{ readonly name: string; readonly table: TableShape<C> }> {
     const requested = this.locate(metadata) ?? "";
-    const name = await findTable(session, requested) ?? requested;
+    const name = planned ?? await findTable(session, requested) ?? requested;
     const found = await session.readTable(name, undefined, false);
     return { name, table: new TableShape(this.dialect, { ...this.options, table: name }, found) };
   }

@@ -1,5 +1,5 @@
 /** The sink for every SQL database. */
-import { isPartOfSourceName } from "../../steps/options/job_target.ts";
+import { isPartOfSourceName, matchTargets } from "../../steps/options/job_target.ts";
 import { LayoutMatcher, type RecordList } from "../../model/record/mod.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
@@ -7,6 +7,7 @@ import { OpenTargets } from "../../steps/options/open_targets.ts";
 import {
   type DeclaredTables,
   DONE,
+  type ListedTarget,
   type LoadPlan,
   type LoadTable,
   loadWritesOf,
@@ -15,6 +16,7 @@ import {
   type Step,
   type StepResult,
   StepUnavailableError,
+  type TableLink,
   type TablePlan,
 } from "../../steps/step.ts";
 import { NO_PLAN } from "../../steps/plan/plan.ts";
@@ -117,8 +119,24 @@ export class SqlSink<C extends Column> implements Step {
 
   async expect(tables: readonly TablePlan[], signal: AbortSignal): Promise<void> {
     await this.#target.job?.expect(tables, signal);
-    if (loadWritesOf(this.context)?.kind !== "tables") return;
+    if (loadWritesOf(this.context)?.kind !== "tables" || this.options.replace) return;
     for (const table of tables) await this.#target.job?.addColumns(table, signal);
+  }
+
+  async hold(names: readonly string[]): Promise<readonly TableLink[]> {
+    return await this.#target.job?.replacement?.hold(names).catch((error: unknown) => {
+      throw this.dialect.toTableError(error);
+    }) ?? [];
+  }
+
+  async listTargets(signal: AbortSignal): Promise<readonly ListedTarget[]> {
+    const { dialect, options: { table } } = this;
+    const { connection } = this.#target;
+    if (table.fixed !== undefined) return [];
+    const list = (session: Session<C>) => session.listCreated(table.sample("").includes("."));
+    const names = await (connection.inspect?.(signal, list) ?? connection.transaction(signal, list))
+      .catch((error: unknown) => Promise.reject(dialect.toTableError(error)));
+    return matchTargets(table, names, ".");
   }
 
   withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T> {

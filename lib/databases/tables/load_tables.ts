@@ -5,6 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
+  type LoadResult,
   PermanentError,
   type Push,
   type TableIncrement,
@@ -22,9 +23,26 @@ import {
   type TableRules,
 } from "./snapshot.ts";
 import { type Change, findChange, type TableFacts } from "./table_change.ts";
+import { findStale } from "./stale_targets.ts";
+import { type SyncHost, TablesSync } from "./sync_tables.ts";
 import { TableRows } from "./table_rows.ts";
-import { chooseMethod, findColumns, hasName, keyOf, type Method, tickOf } from "./table_rules.ts";
-import { cursorTask, replayTask, type TableTask, wholeTask } from "./table_tasks.ts";
+import {
+  checkSync,
+  chooseMethod,
+  findColumns,
+  hasName,
+  keyOf,
+  type Method,
+  tickOf,
+} from "./table_rules.ts";
+import {
+  cursorTask,
+  replayTask,
+  type ScanTask,
+  scanTask,
+  type TableTask,
+  wholeTask,
+} from "./table_tasks.ts";
 import { alignEntry, toEntry } from "./stored_entry.ts";
 
 /** `change` is set for a table with a cursor that needs a job. */
@@ -56,6 +74,8 @@ export class TablesLoad {
   #targets: ReadonlyMap<string, "empty" | "changed"> = new Map();
   /** The ids of the tables that have their result, and the names of skipped ones. */
   readonly #ended: Set<string>;
+  /** The ids of the tables that equal their targets. */
+  readonly #synced = new Set<string>();
 
   constructor(
     private readonly database: TableDatabase,
@@ -67,16 +87,32 @@ export class TablesLoad {
   }
 
   async load(): Promise<void> {
-    const { list, rules: { advice, overlapMs, updates } } = this;
+    const { list, rules: { advice, overlapMs, updates }, run: { context: { mode } } } = this;
     if (overlapMs > 0 && !updates) {
       throw new PermanentError(
         `${advice.options.overlap} would write rows twice; give each sink a key, or remove it`,
       );
     }
-    const loads = await list.open((earlier) => convert(earlier, advice));
-    this.#loads = new Map(loads.map((load) => [load.id, load]));
-    this.#targets = await list.findChangedTargets();
+    checkSync(this.rules, mode);
+    if (mode.kind === "continuing_job") {
+      const loads = await list.open((earlier) => convert(earlier, advice));
+      this.#loads = new Map(loads.map((load) => [load.id, load]));
+      this.#targets = await list.findChangedTargets();
+    }
     await this.#loadAll().finally(() => this.#connection.disposeAsync());
+    this.#warnOfStale();
+  }
+
+  #warnOfStale(): void {
+    const { list, rules: { selection }, run: { context: { status } } } = this;
+    const { tables, skipped } = this.#snapshot;
+    const others = tables.filter((it) => !this.#synced.has(this.#idOf(it)))
+      .map((it) => this.#nameOf(it)).concat(skipped.map(({ sqlName }) => sqlName));
+    const names = findStale(list.listUnclaimed(), selection, others);
+    if (names.length === 0) return;
+    const text = `no table of the source fills ${names.join(", ")} in the target; remove what is ` +
+      "stale, unless another job writes to it";
+    status.report({ kind: "warning", code: "target_layout", key: "stale", text });
   }
 
   /** A row with a lower cursor can be committed after a higher one. So positions come from an earlier snapshot than rows. */
@@ -220,7 +256,9 @@ export class TablesLoad {
       warn("option_doubtful", text);
     }
     const ids = new Set(tables.map((it) => this.#idOf(it)));
-    for (const { name } of this.#loads.values().filter(({ id }) => !ids.has(id))) {
+    const gone = this.#loads.values()
+      .filter(({ id }) => !ids.has(id) && this.#targets.get(id) !== "empty");
+    for (const { name } of this.rules.syncs ? [] : gone) {
       warn(
         "input_left_out",
         `table ${name} is no longer copied, since it is gone or left out; its target keeps its rows`,
@@ -243,7 +281,7 @@ export class TablesLoad {
         const task = await this.#planTask(it, change && safe.get(signatureOf(change)));
         if (task === undefined) return;
         const where = task.scans.map((scan) => `(${scan.where})`).join(" or ") || "false";
-        const count = context.mode.job?.isDryRun
+        const count = context.mode.job?.isDryRun && method.kind !== "sync"
           ? await countRows(snapshot, table, where)
           : undefined;
         prepared.push({
@@ -256,13 +294,24 @@ export class TablesLoad {
     }
     await snapshot.reset();
     snapshot.release?.();
+    const synced = prepared.filter(({ method }) => method.kind === "sync")
+      .map(({ table, rows, task: { load, scans } }) => ({ table, rows, load, whole: scans[0]! }));
+    const sync = new TablesSync(this.#syncHost(snapshot), synced);
+    await sync.next();
+    await this.#loadListed(snapshot, prepared.filter(({ method }) => method.kind !== "sync"));
+    // A round can have failed for a row that refers to a new one of a table with a cursor.
+    while (await sync.next());
+  }
+
+  async #loadListed(snapshot: Snapshot, prepared: Prepared[]): Promise<void> {
+    const { list } = this;
     while (prepared.length > 0) {
       const outcomes = await list.startTables(prepared.map((it) => this.#startOf(it)));
       const started = prepared.splice(0, outcomes.length);
       let readCount = 0;
       try {
         for (const it of started) {
-          const isLast = prepared.length === 0 && it === started.at(-1);
+          const isLast = prepared.length === 0 && it === started.at(-1) && !this.rules.syncs;
           await this.#read(snapshot, it, outcomes[readCount++]!, isLast);
         }
       } finally {
@@ -275,6 +324,24 @@ export class TablesLoad {
         }
       }
     }
+  }
+
+  #syncHost(snapshot: Snapshot): SyncHost {
+    return {
+      snapshot,
+      list: this.list,
+      run: this.run,
+      read: ({ table, rows, load }, scans, errors) =>
+        this.#read(snapshot, { table, rows, task: scanTask(load, scans) }, { errors }, false),
+      count: async (table) => {
+        await table.enter?.();
+        return await countRows(snapshot, table, "true").finally(() => snapshot.reset());
+      },
+      end: (table, result, errors = []) => {
+        if (result.action !== "failed") this.#synced.add(this.#idOf(table));
+        this.#report(table, result, errors);
+      },
+    };
   }
 
   async #planTask(
@@ -304,8 +371,8 @@ export class TablesLoad {
   /** Throws only if the snapshot is lost, or the job has ended. */
   async #read(
     snapshot: Snapshot,
-    { table, task, rows }: Prepared,
-    { errors }: TableOutcome,
+    { table, task, rows }: Pick<Prepared, "table" | "rows"> & { readonly task: ScanTask },
+    { errors }: Pick<TableOutcome, "errors">,
     isLast: boolean,
   ): Promise<void> {
     const { list: { addPart }, run } = this;
@@ -334,7 +401,7 @@ export class TablesLoad {
     const { load: { id, name }, action, notes } = task;
     if (errors.length === 0) {
       for (const text of notes) this.run.context.status.report({ kind: "note", text });
-      await Promise.try(() => task.onEnded?.()).catch((error) =>
+      await Promise.try(() => task.onEnded?.(rows)).catch((error) =>
         errors.push(this.#describe(error))
       );
     }
@@ -361,12 +428,20 @@ export class TablesLoad {
   }
 
   #fail(table: SnapshotTable, errors: readonly Warning[], counts = { rows: 0, dead: 0 }): void {
+    this.#report(table, { action: "failed", ...counts }, errors);
+  }
+
+  #report(
+    table: SnapshotTable,
+    result: Omit<LoadResult, "name">,
+    errors: readonly Warning[],
+  ): void {
     this.#ended.add(this.#idOf(table));
     const { redact = String } = this.run.context;
     for (const { code, text } of errors) {
       this.list.addError(redact(`${subjectOf(table)}: ${text}`), code);
     }
-    this.list.addResult({ name: this.#nameOf(table), action: "failed", ...counts });
+    this.list.addResult({ name: this.#nameOf(table), ...result });
   }
 
   #describe(error: unknown): Warning {
@@ -392,7 +467,9 @@ export class TablesLoad {
 function withoutReplace({ table, method }: Surveyed): Surveyed {
   return {
     table,
-    method: method.kind === "replace" ? { ...method, kind: "update", key: table.key } : method,
+    method: method.kind === "cursor" || method.kind === "update"
+      ? method
+      : { ...method, kind: "update", key: table.key },
   };
 }
 

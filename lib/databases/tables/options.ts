@@ -20,6 +20,7 @@ export type TableOptions = Selection & {
   readonly cursors?: readonly TableCursor[] | undefined;
   readonly key?: readonly string[] | undefined;
   readonly overlap?: number | undefined;
+  readonly sync?: boolean | undefined;
   readonly table?: string | undefined;
   readonly query?: string | undefined;
   readonly excludeColumns?: readonly string[] | undefined;
@@ -41,6 +42,7 @@ export const TABLES_OPTIONS: {
   readonly tables: z.ZodOptional<z.ZodArray<z.ZodString>>;
   readonly excludeColumns: z.ZodOptional<z.ZodArray<z.ZodString>>;
   readonly exclude: typeof EXCLUDE_OPTION;
+  readonly sync: z.ZodOptional<z.ZodBoolean>;
   readonly cursors: z.ZodOptional<z.ZodType<readonly TableCursor[]>>;
   readonly key: ReturnType<typeof keyNames>;
   readonly overlap: z.ZodOptional<ReturnType<typeof duration>>;
@@ -58,6 +60,10 @@ export const TABLES_OPTIONS: {
       description:
         "[Columns that are never read](../export.md#leaving-out-columns), such as `users.password` or `*.token`",
     }),
+  sync: z.boolean().optional().meta({
+    since: CURSORS_SINCE,
+    description: "For a job: whether the targets [become equal to their tables](../sync.md)",
+  }),
   cursors: z.array(z.strictObject({
     table: z.string().min(1).optional().meta({
       description: "Its name; by default each table that has the columns",
@@ -102,6 +108,15 @@ export function checkInput(written: Written): Finding[] {
       "does not apply to a query; remove the columns from its `select`",
     );
   }
+  const cursors = Array.isArray(written.cursors) ? written.cursors : [];
+  const hasCommonCursor = (Array.isArray(written.cursor) && written.cursor.length > 0) ||
+    cursors.some((it) => it?.table === undefined);
+  if (written.sync === true && hasCommonCursor) {
+    return refuse(
+      "sync",
+      "leaves out each table that has a cursor; name these tables in `cursors`",
+    );
+  }
   const misplaced = ["exclude", "cursors", "key"].find((name) => written[name] !== undefined);
   if (written.tables !== undefined || misplaced === undefined) return [];
   return refuse(misplaced, "applies only to tables; remove it");
@@ -136,8 +151,11 @@ export function pollingOptions(
 
 /** For `whyJobOnly`. */
 export function whyNotPolled(
-  { query, tables, cursor = [] }: Readonly<Record<string, unknown>>,
+  { query, tables, sync, cursor = [] }: Readonly<Record<string, unknown>>,
 ): string | undefined {
+  if (sync === true) {
+    return "sync needs the end of a job; run the pipeline with once, or use a mirror";
+  }
   if (tables !== undefined) {
     return `${JOB_ONLY} can read \`tables\`; to follow them, use a source of changes, or one ` +
       "pipeline with `table` for each";

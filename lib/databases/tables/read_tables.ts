@@ -23,6 +23,7 @@ const WITHOUT_LIST: LoadRules = {
   updates: false,
   canReplace: false,
   namesSchemas: false,
+  syncs: false,
 };
 
 export async function readTables(
@@ -34,7 +35,9 @@ export async function readTables(
   const rules = rulesOf(options, list, run);
   try {
     if (rules.form === "whole") return await readOnce(database, options.cursor ?? [], rules, run);
-    const problem = list && rules.hasSeveralTables ? undefined : whyNotPolled(options);
+    const problem = list && (rules.hasSeveralTables || rules.syncs)
+      ? undefined
+      : whyNotPolled(options);
     if (problem !== undefined) throw new PermanentError(problem);
     if (list !== undefined) await new TablesLoad(database, list, rules, run).load();
     else await new TablePoll(database, rules, options.interval ?? 0, run).poll();
@@ -49,15 +52,17 @@ function rulesOf(
   { context: { mode } }: Run,
 ): TableRules {
   const { tables, cursor = [], cursors = [], key = [], overlap = 0, follow = true } = options;
+  const { table, exclude } = options;
   const rules = list?.rules ?? WITHOUT_LIST;
-  const isWhole = mode.kind === "whole_job";
-  const isPolled = tables === undefined && rules.checks === "warn";
+  const isWhole = mode.kind === "whole_job" && !rules.syncs;
+  const isPolled = tables === undefined && rules.checks === "warn" && !rules.syncs;
   return {
     ...rules,
     form: isWhole ? "whole" : isPolled ? "polled" : "copied",
     repeats: !isWhole && list === undefined,
     follows: follow || !isPolled,
     hasSeveralTables: tables !== undefined,
+    selection: { tables: tables ?? [table ?? []].flat(), exclude },
     cursors: [...cursor.length > 0 ? [{ columns: cursor }] : [], ...cursors],
     otherKey: key,
     overlapMs: overlap,

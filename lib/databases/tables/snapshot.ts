@@ -1,10 +1,11 @@
 /** What a database gives the reader of tables. */
 import type { Advice } from "../../steps/advice.ts";
+import type { RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import type { LoadRules } from "../../steps/step.ts";
 import type { TableCursor } from "./options.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
 import type { RowFormat } from "../changes/row_format.ts";
-import type { SkippedTable, TableName } from "../changes/selection.ts";
+import type { Selection, SkippedTable, TableName } from "../changes/selection.ts";
 import type { Cursor, Origin } from "./cursor.ts";
 import type { Millis } from "../../base/mod.ts";
 
@@ -20,6 +21,7 @@ export type TableRules = LoadRules & {
   /** Whether a later read is expected, for which rows in the future wait. */
   readonly follows: boolean;
   readonly hasSeveralTables: boolean;
+  readonly selection: Selection;
   readonly cursors: readonly TableCursor[];
   /** The key of a table that has no primary key. */
   readonly otherKey: readonly string[];
@@ -108,6 +110,8 @@ export interface SnapshotTable {
   readonly rowSql: string;
   /** An aggregate that changes with any value of its rows. Only a repeated read needs it. */
   readonly checksumSql?: string;
+  /** Set if a sync can compare the table. It then also reads scans that `prepare` has not got. */
+  readonly rows?: SnapshotRows | undefined;
   /** Keeps migrations out until `reset`. Throws CatalogChanged if there was one since the catalog was read. */
   lock?(): Promise<void>;
   /** Gives the session the settings of a view or query, until `reset`. */
@@ -115,6 +119,9 @@ export interface SnapshotTable {
   orderBy(columns: readonly SnapshotColumn[]): Promise<Order>;
   prepare(scans: readonly Scan[]): Promise<PreparedTable>;
 }
+
+/** A reader that sees the snapshot, and its name for the table. */
+export type SnapshotRows = { readonly reader: RowReader; readonly sqlName: string };
 
 /** The order of rows by the columns of a cursor. */
 export type Order = {
@@ -139,7 +146,7 @@ export type PreparedTable = {
   readonly format: RowFormat;
   /** See `InputTable.lastId`. */
   readonly lastId?: bigint | undefined;
-  /** Is called once for each of the scans. A repeated read names none in advance. */
+  /** Is called for each of the scans. A repeated read names none in advance. */
   read(scan: Scan): AsyncIterable<OrderedRows>;
 };
 

@@ -38,11 +38,15 @@ export class TableRows {
   async push(scan: Scan, positions: Positions | undefined, output: Output): Promise<void> {
     let before: { next?: Cursor } = {};
     for await (const { records, cursorAt } of this.read(scan)) {
+      // A part can be kept until the end of the job, so only one that needs its records may hold them.
+      if (positions === undefined) {
+        await pushPart(records, output);
+        continue;
+      }
       const own: typeof before = {};
-      if (positions?.isUnique === false) before.next = cursorAt(0);
+      if (!positions.isUnique) before.next = cursorAt(0);
       before = own;
       await pushPart(records, output, (load, count) => {
-        if (positions === undefined) return load;
         const position = cursorAt(count - 1);
         const next = count < records.length ? cursorAt(count) : own.next;
         // A position among equal cursors would skip the rest of them.

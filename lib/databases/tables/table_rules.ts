@@ -2,7 +2,7 @@
 import type { Millis } from "../../base/mod.ts";
 import type { TableLoad } from "../../steps/loads.ts";
 import { inAnyCase } from "../../steps/names.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { type Mode, PermanentError } from "../../steps/step.ts";
 import type { Order, SnapshotColumn, SnapshotTable, TableRules } from "./snapshot.ts";
 import type { Cursor } from "./cursor.ts";
 import { JOB_ONLY } from "./options.ts";
@@ -21,7 +21,7 @@ export type Method =
     readonly cursor: readonly SnapshotColumn[];
   }
   | {
-    readonly kind: "update" | "replace";
+    readonly kind: "update" | "replace" | "sync";
     readonly key: readonly string[];
     readonly reason: string;
   };
@@ -48,6 +48,19 @@ export function findColumns(
   return found.length === wanted.length ? found : undefined;
 }
 
+/** Throws PermanentError if the rest of the job rules out a sync. */
+export function checkSync({ syncs, canReplace, cursors }: TableRules, { kind }: Mode): void {
+  if (syncs && !canReplace) {
+    throw new PermanentError(
+      "sync needs a table or file of its own for each table, in sinks without replace or deletes; " +
+        "it works neither with dedupe, nor beside another source",
+    );
+  }
+  if (syncs && cursors.length > 0 && kind !== "continuing_job") {
+    throw new PermanentError("`cursors` needs --data-dir DIR, which keeps their positions");
+  }
+}
+
 /** Throws PermanentError. */
 export function chooseMethod(
   table: Table,
@@ -55,7 +68,7 @@ export function chooseMethod(
   earlier: TableLoad | undefined,
 ): Method {
   const { updates, checks, hasSeveralTables, canReplace, advice: { options } } = rules;
-  const given = chooseCursor(table, rules);
+  const given = rules.syncs && !hasSeveralTables ? undefined : chooseCursor(table, rules);
   const own = keyOf(table, rules);
   const key = !updates ? [] : rules.key.length > 0 ? rules.key : own;
   const needsKey = updates && (hasSeveralTables || checks !== "warn");
@@ -66,6 +79,7 @@ export function chooseMethod(
       `table ${table.name?.name} has no primary key; name its cursor columns, since ${JOB_ONLY} needs none`,
     );
   }
+  if (rules.syncs) return { kind: "sync", key: [], reason: "it is synced" };
   if (!hasSeveralTables) {
     throw new PermanentError(
       `there is no primary key; add ${options.key}, so that a row which has changed or is read ` +

@@ -17,8 +17,20 @@ export type TableTask = {
   readonly scans: readonly Scan[];
   push(rows: TableRows, output: Output): Promise<void>;
   /** Is called if the job has succeeded. Throws PermanentError. */
-  readonly onEnded?: (() => void | Promise<void>) | undefined;
+  readonly onEnded?: ((rowCount: number) => void | Promise<void>) | undefined;
 };
+
+export type ScanTask = Pick<TableTask, "load" | "push">;
+
+/** The rows of these scans change no entry. */
+export function scanTask(load: TableLoad, scans: readonly Scan[]): ScanTask {
+  return {
+    load,
+    async push(rows, output) {
+      for (const scan of scans) await rows.push(scan, undefined, output);
+    },
+  };
+}
 
 /**
  * `safe` is a position before which no transaction can still add a row. With a key, the rows beyond it are copied too, so
@@ -62,10 +74,20 @@ export async function cursorTask(
         onSettled: (it) => ({ ...it, position: end, recent, ties }),
       });
     },
-    onEnded() {
+    onEnded(rowCount) {
+      if (last !== undefined && rowCount > 0 && !hasKey) warnOfUpdates(known);
       if (error !== undefined) throw new PermanentError(error);
     },
   };
+}
+
+/** A cursor that is the key finds only new rows. */
+function warnOfUpdates({ table, method: { given }, rules, status }: TableFacts): void {
+  if (rules.form === "polled" || given.every(({ name }) => table.key.includes(name))) return;
+  const text =
+    `a row of ${subjectOf(table)} that is updated arrives again, beside its old version, ` +
+    `since the target has no key; to have each row once, use ${rules.advice.options.sync} without this cursor`;
+  status.report({ kind: "warning", code: "repeats_possible", key: text, text });
 }
 
 /** Returns what an entry says about the definition of its table. */
@@ -90,9 +112,8 @@ export function wholeTask(
     notes: [
       `${subjectOf(table)} is ${kind === "replace" ? "replaced" : "read whole"}, since ${reason}`,
     ],
-    load: { ...entry, position: undefined, recent: undefined },
     scans: [scan],
-    push: (rows, output) => rows.push(scan, undefined, output),
+    ...scanTask({ ...entry, position: undefined, recent: undefined }, [scan]),
   };
 }
 

@@ -80,6 +80,9 @@ export function openStep(
     expect: (tables, signal) => opener.use(async (step) => await step.expect?.(tables, signal)),
     measure: (name, signal) => opener.use(async (step) => await step.measure?.(name, signal)),
     withLoads: (task, signal) => opener.use(async (step) => await step.withLoads?.(task, signal)),
+    hold: (names, signal) => opener.use(async (step) => await step.hold?.(names, signal) ?? []),
+    listTargets: (signal) => opener.use(async (step) => await step.listTargets?.(signal) ?? []),
+    withReplica: (task) => opener.use((step) => step.withReplica(task)),
     use: (task) => opener.use(task),
     close: () => opener.close().finally(() => opener.last?.retire?.()),
   };

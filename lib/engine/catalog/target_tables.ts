@@ -8,7 +8,6 @@ import {
   fromStageConfig,
   type HostContext,
   type MirroredTable,
-  type Replica,
   type ReplicaOptions,
   type SentTable,
   type SinkKind,
@@ -39,10 +38,6 @@ export function isReplica(stage: Stage): boolean {
 export function replicaOptionsOf(stage: Stage): ReplicaOptions | undefined {
   const kind = stage.stageType === "sink" ? findStep("sink", stage.builtin) : undefined;
   return kind?.replica?.readOptions(stage.config);
-}
-
-function withReplica<T>(sink: OpenStep, task: (replica: Replica) => Promise<T>): Promise<T> {
-  return sink.use((it) => it.withReplica(task));
 }
 
 function foundIn(
@@ -92,9 +87,8 @@ export class PipelineTargetTables implements TargetTables {
       openStep(kind, fromStageConfig(stage.config), this.contextOf(stage));
     this.#steps.set(stage.id, step);
     const metadata = new Map([["schema", table.schema], ["table", table.name]]);
-    const target = await withReplica(
-      step,
-      (replica) => Promise.resolve({ table: replica.locate(metadata), creates: replica.creates }),
+    const target = await step.withReplica((replica) =>
+      Promise.resolve({ table: replica.locate(metadata), creates: replica.creates })
     ).catch((error: Error) => `stage ${stage.id}: ${error.message}`);
     if (typeof target === "string") return target;
     if (target.table === undefined) {
@@ -112,7 +106,7 @@ export class PipelineTargetTables implements TargetTables {
       normalize: kind.replica?.normalizeTable,
     };
     const read: TargetTable["read"] = (task) =>
-      withReplica(step, (it) => task(it.reader(this.signal)));
+      step.withReplica((it) => task(it.reader(this.signal)));
     const others = this.#otherSinks.get(stage.id) ?? this.#findOtherSinks(stage, step);
     this.#otherSinks.set(stage.id, others);
     const shares = (await others).map((it) => ({ ...it, shares: sharesTarget(own, it) }));
@@ -135,10 +129,10 @@ export class PipelineTargetTables implements TargetTables {
       sharedWith,
       obstacle: obstacle ?? (sharedWith && `pipeline ${sharedWith} writes to the same table`),
       read,
-      plan: () => withReplica(step, (it) => it.plan(metadata, readSent, this.signal)),
+      plan: () => step.withReplica((it) => it.plan(metadata, readSent, this.signal)),
       findUnused: async () => {
         const findIn = (sent: SentTable) =>
-          withReplica(step, (it) => Promise.resolve(it.findUnused(sent)));
+          step.withReplica((it) => Promise.resolve(it.findUnused(sent)));
         // A table without columns leaves all keys unused. Most sinks have none, which saves reading the types.
         const all = await findIn({ sqlName: "", metadata, shape: NO_SHAPE, isTransformed: false });
         return all.length === 0 ? [] : await findIn(await readSent());
@@ -146,7 +140,7 @@ export class PipelineTargetTables implements TargetTables {
       find: async () => {
         const fields = await table.readFields();
         const sent = (await this.#trace(stage, { ...table.shape, fields })).shape ?? NO_SHAPE;
-        const found = await withReplica(step, (it) => it.describe(metadata, sent, this.signal));
+        const found = await step.withReplica((it) => it.describe(metadata, sent, this.signal));
         return foundIn(targetTable, fields, found);
       },
     };
@@ -165,7 +159,7 @@ export class PipelineTargetTables implements TargetTables {
     // The sink reports its own errors.
     const tables = recording.length === 0
       ? []
-      : await withReplica(step, (it) => it.tablesOf(asked, this.signal)).catch(() => []);
+      : await step.withReplica((it) => it.tablesOf(asked, this.signal)).catch(() => []);
     const hasNotes = tables.some((it) => it.length > 0);
     return others.map((it) => ({
       ...it,

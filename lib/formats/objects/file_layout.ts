@@ -7,7 +7,8 @@ import {
 } from "../../model/record/mod.ts";
 import type { OutputOptions } from "../output.ts";
 import type { Work } from "../../steps/in_slices.ts";
-import { targetsOfTables } from "../../steps/options/job_target.ts";
+import type { ListedTarget } from "../../steps/sync.ts";
+import { matchTargets, targetsOfTables } from "../../steps/options/job_target.ts";
 import type { LayoutOptions } from "../../steps/options/layout_options.ts";
 import {
   FILE_NAME,
@@ -64,6 +65,19 @@ export class FileLayout {
   targetsOf(tables: readonly InputTable[]): ReadonlyMap<string, InputTable | undefined> {
     const targets = targetsOfTables(this.options.target, tables, FILE_NAME);
     return this.#folders === undefined ? targets : new Map();
+  }
+
+  /** See `JobSink.listTargets`, and `ObjectStore.list`. */
+  async listTargets(
+    list: (folder: string, depth: number) => Promise<readonly string[]>,
+  ): Promise<ListedTarget[]> {
+    if (this.fixed !== undefined) return [];
+    const template = this.#folders === undefined
+      ? this.options.target
+      : { texts: this.sample("\0").split("\0"), expressions: [] };
+    const folder = (template.texts[0] ?? "").replace(/[^/]*$/, "");
+    const depth = template.texts.join("").slice(folder.length).split("/").length - 1;
+    return matchTargets(template, await list(folder, depth), "/");
   }
 
   *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {

@@ -39,6 +39,8 @@ export interface ObjectStore {
   readFirst?(dataSet: string, signal: AbortSignal, read: ReadFile): Promise<void>;
   /** The bytes that the target has; undefined if the store cannot tell. */
   sizeOf(target: string, signal: AbortSignal): Promise<number | undefined>;
+  /** Lists the files in a folder, and in its folders down to `depth`. Their names start with `folder`. */
+  list?(folder: string, depth: number, signal: AbortSignal): Promise<readonly string[]>;
   close?(): void;
 }
 
@@ -342,6 +344,8 @@ export function objectStep(
     plan: (input, signal) => sink.plan(input, signal),
     expect: (tables) => sink.expect(tables),
     measure: (name, signal) => options.store.sizeOf(name, signal),
+    listTargets: (signal) =>
+      options.layout.listTargets(async (...it) => await options.store.list?.(...it, signal) ?? []),
     retire: () => sink.retire(),
   };
 }

@@ -23,14 +23,16 @@ export type CommonText =
   | "clock"
   | "instant";
 
-/** The rows of a range of keys; with `buckets`, only those whose keys hash to one of them. */
-export type Slice = KeyRange & { readonly buckets?: readonly number[] | undefined };
+/** Some of `count` buckets. The bucket of a row is the hash of its key, modulo `count`. */
+export type Buckets = { readonly count: number; readonly numbers: readonly number[] };
+
+/** The rows of a range of keys; with `buckets`, only those in one of them. */
+export type Slice = KeyRange & { readonly buckets?: Buckets | undefined };
 
 /** The number of rows in a bucket, and the sum of their hashes. */
 export type BucketSum = { readonly bucket: number; readonly count: number; readonly sum: string };
 
-/** A row with the hash of its common texts, and the bucket of its key. */
-export type HashedRow = RowDigest & { readonly hash: string; readonly bucket: number };
+export type HashedRow = RowDigest & { readonly hash: string; readonly keyHash: number };
 
 /** What is compared of a table. */
 export type View = {
@@ -45,7 +47,10 @@ export type View = {
   readonly wrapped?: ReadonlySet<string>;
   /** The conversions by column. A reader returns these keys and values in the terms of the source. */
   readonly conversions?: ReadonlyMap<string, ColumnConversion>;
-  /** The columns that the server hashes, in the same order for both tables. They include the key. */
+  /**
+   * The columns that the server hashes, in the same order for both tables. They include the key. Without any, a hash
+   * covers `columns`, and is comparable only within a dialect.
+   */
   readonly texts?: ReadonlyMap<string, CommonText> | undefined;
 };
 
@@ -68,10 +73,12 @@ export interface RowReader {
   /** The key that ends the first `count` rows of a range; undefined if there are fewer. */
   endOfRange?(view: View, range: KeyRange, count: number): Promise<Key | undefined>;
   checksum?(view: View, range: KeyRange): Promise<{ readonly count: number; readonly sum: string }>;
-  /** Sums the hashes of `view.texts`, with the same result in every dialect. Without `byBucket`, all rows are in bucket 0. */
-  sumHashes?(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]>;
-  /** Lists rows as `list` does, with the hashes that `sumHashes` would add. */
-  listHashed?(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]>;
+  /** Sums the hashes of the rows in each of `bucketCount` buckets. */
+  sumHashes?(view: View, range: KeyRange, bucketCount: number): Promise<readonly BucketSum[]>;
+  /** Lists rows with the hashes that `sumHashes` would add: the first by their keys, or without a limit all in any order. */
+  listHashed?(view: View, slice: Slice, limit?: number): Promise<readonly HashedRow[]>;
+  /** Returns a condition in SQL for the rows with these keys. It names no table. */
+  whereKeys?(view: View, keys: readonly Key[]): Promise<string>;
   /** Passes the digests of all rows, which need no key. */
   scan?(view: View, take: (digests: readonly string[]) => Promise<void>): Promise<void>;
   /** Returns each value as the column's type writes it, without rounding. A value that it refuses stays. */
@@ -83,11 +90,12 @@ export interface Replica {
   readonly creates: boolean;
   /** The table for changes with this metadata; undefined if that depends on more. */
   locate(metadata: ReadonlyMap<string, string>): string | undefined;
-  /** Reads what the database has for changes with this metadata and shape. */
+  /** Reads what the database has for changes with this metadata and shape. `table`: the name that a plan has found. */
   describe(
     metadata: ReadonlyMap<string, string>,
     shape: Shape,
     signal: AbortSignal,
+    table?: string,
   ): Promise<TargetLayout>;
   /** Finds what would stop the rows of a table. It writes nothing. */
   plan(
@@ -252,6 +260,20 @@ export type FoundTable = TargetTable & Pick<TargetLayout, "exists" | "computed">
   /** The types of the source's fields. */
   readonly sourceTypes: ReadonlyMap<string, FieldType>;
 };
+
+/** What a comparison needs of a target table. */
+export type CopiedTable = Pick<
+  FoundTable,
+  | "table"
+  | "exists"
+  | "creates"
+  | "obstacle"
+  | "names"
+  | "columns"
+  | "computed"
+  | "sourceTypes"
+  | "read"
+>;
 
 /** The sinks of a pipeline that apply changes. */
 export interface TargetTables extends AsyncDisposable {

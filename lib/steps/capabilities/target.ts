@@ -3,6 +3,8 @@ import type { TargetRules } from "../options/value_rule.ts";
 import type { Config, Written } from "../options/written.ts";
 import type { DeclaredTables } from "../plan/facts.ts";
 import type { LoadPlan, TablePlan } from "../plan/plan.ts";
+import type { ListedTarget, TableLink } from "../sync.ts";
+import type { Replica } from "./mirror_ports.ts";
 
 /** The sink describes its target: the file, table, topic or URL that it writes to. */
 export type Target = {
@@ -20,7 +22,9 @@ export type Target = {
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
   };
-  methods: Partial<Pick<JobSink, "plan" | "expect" | "measure" | "withLoads">>;
+  methods: Partial<
+    Pick<JobSink, "plan" | "expect" | "measure" | "withLoads" | "hold" | "listTargets">
+  >;
 };
 
 /** An entry of a list of loads. Only `content` is read again; the other fields are for the user's queries. */
@@ -67,6 +71,12 @@ export interface JobSink {
   measure(name: string, signal: AbortSignal): Promise<number | undefined>;
   /** Returns undefined, without running the task, if the target is no database. */
   withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T | undefined>;
+  /** For a sync. Keeps other jobs from these tables until the output ends, and returns the foreign keys between them. */
+  hold(names: readonly string[], signal: AbortSignal): Promise<readonly TableLink[]>;
+  /** For a sync. Lists the files, and the tables that a sink has created, whose names the options can give. */
+  listTargets(signal: AbortSignal): Promise<readonly ListedTarget[]>;
+  /** Only a sink whose plans have a `definition` has it. */
+  withReplica<T>(task: (replica: Replica) => Promise<T>): Promise<T>;
   close(): Promise<void>;
 }
 

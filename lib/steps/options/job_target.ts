@@ -7,6 +7,7 @@ import { ReadBatch, StepRecord, toSourceBatch } from "../../model/record/mod.ts"
 import {
   type Finding,
   type InputTable,
+  type ListedTarget,
   PermanentError,
   type SinkKind,
   type StepContext,
@@ -95,6 +96,20 @@ export function renderForMetadata(
 
 export function isPartOfSourceName(expression: string): boolean {
   return /^\s*record\.metadata\.(table|schema)\s*$/.test(expression);
+}
+
+/** Returns the names that have these texts around any values. A value has no `separator`. */
+export function matchTargets(
+  { texts, expressions }: Pick<Template, "texts" | "expressions">,
+  names: readonly string[],
+  separator: "/" | ".",
+): ListedTarget[] {
+  const tableAt = expressions.findIndex((it) => it.trim() === "record.metadata.table");
+  const pattern = new RegExp(`^${texts.map(RegExp.escape).join(`([^${separator}]+)`)}$`);
+  return names.flatMap((name) => {
+    const [found, ...values] = pattern.exec(name) ?? [];
+    return found === undefined ? [] : { name, table: values[tableAt] };
+  });
 }
 
 /**

@@ -21,7 +21,14 @@ export type TablePlan = {
   readonly columns: readonly ColumnPlan[];
   /** Whether the target has data already. It is set with `DeclaredTables.asksForData`, if the sink can tell. */
   readonly hasData?: boolean;
+  /** Set for a table of a sync. See `ComparableTarget`. */
+  readonly definition?: { readonly isCurrent: boolean; readonly hasKey: boolean };
+  /** Set if `replace` keeps some rows. */
+  readonly patch?: TablePatch;
 };
+
+/** Only the rows that meet one of the conditions are deleted. `RowReader.whereKeys` writes these. */
+export type TablePatch = { readonly conditions: readonly string[]; readonly keptCount: number };
 
 export type ColumnPlan = {
   /** The name in the input. */

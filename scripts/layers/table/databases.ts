@@ -12,8 +12,8 @@ export const DATABASES: Layers = {
         folders: ["mirror", "formats/files", "steps/capabilities", "steps/options", "steps/plan"],
       },
       tables: {
-        purpose: "The reader of tables: whole, by a list of loads, or by polling",
-        folders: ["changes", "steps/capabilities", "steps/options"],
+        purpose: "The reader of tables: whole, synced, by a list of loads, or by polling",
+        folders: ["changes", "mirror", "steps/capabilities", "steps/options", "steps/plan"],
       },
       changes: {
         purpose: "What the sources of changes share: records, first reads, rereads",

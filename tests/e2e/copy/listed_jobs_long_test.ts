@@ -119,7 +119,7 @@ Deno.test("a table that a step keeps from the sink does not empty its target", a
   await printCopy(job.path, args, `steps: [{ filter: "record.metadata.table != 'b'" }]`);
   await job.run();
   assert.deepEqual(await job.lake("select x from b"), ["own"]);
-  assert.match((await copy(job.path, args)).out, /^a: unchanged\nb: replaced, 1 row\n/);
+  assert.match((await copy(job.path, args)).out, /^a: no new rows\nb: replaced, 1 row\n/);
 });
 
 /** Copies the tables of shop.db, of which those with a column `v` have a cursor. */

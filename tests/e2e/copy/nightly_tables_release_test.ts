@@ -279,7 +279,7 @@ async function testLockedTarget(
   assert.equal(code, 1);
   assert.match(out, /^a: failed\nb: continued, 1 row\n/, err);
   await unlock();
-  assert.match((await load()).out, /^a: continued, 1 row\nb: unchanged\n/);
+  assert.match((await load()).out, /^a: continued, 1 row\nb: no new rows\n/);
 }
 
 Deno.test("a locked table of the target fails alone, and catches up (PostgreSQL)", async () => {

@@ -25,10 +25,10 @@ export function checkIncrement(origin: Origin, target: Target, request: CopyRequ
         "put its files into a folder",
     );
   }
-  if (cursors.length === 0) {
+  if (cursors.length === 0 && !request.syncs) {
     throw new UsageError(
       "--data-dir: needs --cursor COLUMN, which rises with every new or changed row, such as " +
-        "updated_at or a serial id",
+        "updated_at or a serial id; or use --sync, which needs no directory",
     );
   }
   if (

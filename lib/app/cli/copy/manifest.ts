@@ -43,7 +43,13 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   const checks = { loadChecks: request.hasAppend ? "none" : "refuse" };
   const source = {
     name,
-    options: merge(own, options, request.continues ? checks : {}, request.read),
+    options: merge(
+      own,
+      options,
+      { sync: request.syncs || undefined },
+      request.continues ? checks : {},
+      request.read,
+    ),
   };
   try {
     const sink = target.stepFor(table, existingFor(origin, target, request), request.write);

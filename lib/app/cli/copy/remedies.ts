@@ -21,6 +21,7 @@ const FOR_FILES = {
 
 export function adviceFor(steps: CopySteps): Advice {
   const { options } = steps.sink;
+  const sync = readsDatabase(steps) ? " --sync to make it equal," : "";
   const update = "createKey" in options ? " --key COLUMNS to update it," : "";
   return {
     ...readsDatabase(steps) ? FOR_DATABASE : FOR_FILES,
@@ -34,18 +35,19 @@ export function adviceFor(steps: CopySteps): Advice {
       overlap: "--overlap",
       query: "--query",
       into: "--into",
+      sync: "--sync",
     },
     startAgain: "add --from-start",
     useFilledTarget: options.format === "xlsx" || options.format === "json"
       ? "add --replace, or give TO another name"
-      : `add --append to keep it,${update} or --replace`,
+      : `add --append to keep it,${update}${sync} or --replace`,
   };
 }
 
 /** What to do after dead letters are corrected. `continues`: the copy has `--data-dir`. */
 export function replayRemedyFor(steps: CopySteps, continues: boolean): string {
   const { replace, requireEmpty } = steps.sink.options;
-  if (replace) return "copy again";
+  if (replace || (steps.source.options.sync && !continues)) return "copy again";
   const replay = `run with --replay${requireEmpty ? " --append" : ""}`;
   if (readsDatabase(steps)) return replay;
   return continues

@@ -18,6 +18,7 @@ export type CopyRequest = {
   readonly cursors: readonly TableCursor[];
   readonly overlapMs: number;
   readonly hasAppend: boolean;
+  readonly syncs: boolean;
   /** Whether the copy has `--data-dir`. */
   readonly continues: boolean;
   readonly existing: Existing;
@@ -59,6 +60,15 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     refuseWithoutDataDir(flagValues);
     refuseSeveral(flagValues, ["append", "key", "replace"]);
   }
+  for (
+    const name of [
+      "append",
+      "replace",
+      ...flagValues.has("cursor") ? [] : ["key", "replay"] as const,
+    ] as const
+  ) {
+    refuseSeveral(flagValues, ["sync", name]);
+  }
   refuseSeveral(flagValues, ["dry-run", "replay"]);
   refuseSeveral(flagValues, ["dry-run", "print"]);
   refuseSeveral(flagValues, ["table", "query"]);
@@ -85,6 +95,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     cursors: all("cursor").map((text) => parseCursor(text, selection)),
     overlapMs: parseSeconds("overlap", all("overlap").at(-1) ?? "0s") * 1_000,
     hasAppend: flagValues.has("append"),
+    syncs: flagValues.has("sync"),
     continues,
     existing: key.length > 0 ? { kind: "update", key } : { kind: continues ? "continue" : kind },
     read: {

@@ -12,7 +12,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     name: "copy",
     summary: "Copy a file, a query or a whole database",
     description:
-      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --append, --key or --replace. With --data-dir, each run copies only new files, or the rows after --cursor.`,
+      `FROM and TO are a path, - for standard input or output, s3://BUCKET/KEY, a URL of postgres:// or mysql://, a SQLite file, or env:NAME for a variable that has one of these. FROM can also be a URL of http:// or https://, or a zip archive. It reads CSV, Excel, JSON, Parquet and Avro, and writes CSV, Excel, JSON, JSON lines and Parquet. A target that has data needs --sync, --append, --key or --replace. With --sync, each run makes the tables of a database equal in the target. With --data-dir, each run copies only new files, or the rows after --cursor.`,
     exitCodes: EXIT_CODES,
     arguments: [{ name: "FROM", isRequired: true, isPattern: true }, {
       name: "TO",
@@ -27,6 +27,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "append",
       "key",
       "replace",
+      "sync",
       "data-dir",
       "cursor",
       "overlap",
@@ -57,10 +58,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
         "copy 'exports/*.csv' postgres://app@db/shop --into orders --key id",
       ],
       ["Load only new files", "copy 'in/*.csv' env:SHOP --into sales --data-dir state"],
-      [
-        "Load only new and changed rows of all tables",
-        "copy env:SHOP lake.db --cursor updated_at --cursor events=id --data-dir state",
-      ],
+      ["Make a second database equal to the first", "copy env:SHOP env:REPORTS --sync"],
       [
         "Show the tables and columns, and write nothing",
         "copy orders.csv shop.db --replace --dry-run",
@@ -71,6 +69,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     ],
     topics: [
       ["copy-guide", "A first job"],
+      ["sync", "Keeping a database equal"],
       ["nightly-loads", "Loading only what is new"],
       ["replace", "Replacing a table or file"],
       ["steps/file source", "The options of --read for a file"],

@@ -114,9 +114,12 @@ export async function runPipelines(
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     const ids = new Set(specs.map(({ id }) => id));
-    const oldCount = (result.loads && await rejects?.readMetadata(ids, STAMP_KEY))?.length ?? 0;
+    const oldCount =
+      (invocation.dataDir && result.loads && await rejects?.readMetadata(ids, STAMP_KEY))?.length ??
+        0;
     if (oldCount > 0 && input.kind === "sources" && !options.isFromStart) {
-      report.onNote(`dead letters of earlier runs wait for --replay: ${oldCount}`);
+      const text = `dead letters of earlier runs wait for --replay: ${oldCount}`;
+      report.onWarning(createProblem("dead_letters_waiting", { text }));
     }
     report.end();
     const deadCount = report.deadLetterCount + (input.kind === "replay" ? oldCount : 0);
@@ -264,7 +267,10 @@ function printPlan(
   const last = kind === "finished"
     ? "dry run: nothing was written"
     : "dry run: the copy would fail";
-  const format = () => [...formatPlan(tables), ...formatLoads(loads), last].join("\n");
+  const format = () =>
+    [...result.syncs ? [] : formatPlan(tables), ...formatLoads(loads, !result.hasFiles), last].join(
+      "\n",
+    );
   const json = { ...outcomeOf(result, problems), tables, ...loads && { loads } };
   printResult(io, invocation, json, format);
 }

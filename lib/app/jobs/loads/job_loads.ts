@@ -67,7 +67,9 @@ export class JobLoads {
       errors,
       discarded,
       loads: known.length > 0 ? loads.sort((a, b) => a.name < b.name ? -1 : 1) : undefined,
-      hasTables: all.some(({ source }) => source.reads === "tables"),
+      hasTables: all.some(({ source }) => source.reads === "tables" || source.rules.syncs),
+      hasFiles: all.some(({ kind }) => kind === "files"),
+      syncs: all.some(({ rules }) => rules.syncs),
     };
   }
 }

@@ -40,6 +40,10 @@ export class ListWrites implements LoadWrites {
     return this.loads.kind;
   }
 
+  get syncs(): boolean {
+    return this.loads.rules.syncs;
+  }
+
   get isInTarget(): boolean {
     return this.loads.kept.isInTarget;
   }

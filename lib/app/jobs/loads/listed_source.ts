@@ -59,8 +59,9 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
       updates: !keepsKeys &&
         all.every((it) => keyOfSink(it).length > 0 || (lendsKeys && takesSourceKey(it))),
       canReplace: isOnly && !keepsKeys && all.every(writesRows) &&
-        targets.every((it) => it.includes("record.metadata.table")),
+        (reads === "table" || targets.every((it) => it.includes("record.metadata.table"))),
       namesSchemas: targets.every((it) => it.includes("record.metadata.schema")),
+      syncs: stage.config.get("sync") === "true",
     },
   };
 }

@@ -113,7 +113,10 @@ export class LoadProgress {
       const own: Range = [base, Math.min(limit, base + part.count)];
       const indexes = clip(passed, own).map(([from, to]): Range => [from - base, to - base]);
       const settled = Math.min(reached, limit);
-      let load = (loads.get(part.id) ?? this.findLoad(part.id)) as Load;
+      if (reached >= base + part.count) endedCount++;
+      let load = loads.get(part.id) ?? this.findLoad(part.id);
+      // A table that is synced has no entry.
+      if (load === undefined) continue;
       if (indexes.length > 0) {
         const rows = load.rows + sizeOfRanges(clip(written, own));
         load = { ...part.onWritten?.(load, indexes) ?? load, rows };
@@ -122,7 +125,6 @@ export class LoadProgress {
       if (settled >= base + part.count || settled > base) {
         loads.set(part.id, part.onSettled(load, Math.min(part.count, settled - base)));
       }
-      if (reached >= base + part.count) endedCount++;
     }
     const onStored = (): void => {
       this.#done = addRanges(this.#done, passed);

@@ -36,6 +36,30 @@ export async function openLoads(node: JobNode, job: Job, plans: JobPlans): Promi
   return all;
 }
 
+/** For a job without a data directory. A sync needs the sinks of `TableLoads`, and never opens its list. */
+export function openSyncs(node: JobNode, job: JobOptions, plans: JobPlans): Loads[] {
+  const sources = node.specs.flatMap((spec) =>
+    sourcesOf(spec).flatMap((it) => findListedSource(spec, it) ?? [])
+  );
+  return sources.filter(({ rules }) => rules.syncs && job.input.kind !== "replay").map((source) => {
+    const kept = new KeptList({
+      source,
+      job,
+      plans,
+      advice: adviceOf({ job }),
+      dataDir: "",
+      statePath: "",
+      state: undefined,
+      earlier: undefined,
+      sink: source.sinks[0],
+      route: routeOf(source, source.sinks[0]),
+      isFromStart: false,
+      needsStore: false,
+    });
+    return new TableLoads(node, kept);
+  });
+}
+
 /** Undefined for a replay in a directory without a list, since only a run that reads its input can make one. */
 async function openKept(
   node: JobNode,

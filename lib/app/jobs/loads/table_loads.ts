@@ -14,7 +14,9 @@ import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
 import {
   type JobOutput,
   type JobSink,
+  type ListedTarget,
   type OpenSink,
+  type SyncRound,
   type TableIncrement,
   type TableLoad,
   type TableOutcome,
@@ -25,22 +27,12 @@ import type { JobNode } from "../job_node.ts";
 import { Refusal, type SinkPlan } from "../job_plans.ts";
 import type { ListedSource } from "./listed_source.ts";
 import type { Convert } from "./open_list.ts";
+import { addError, type RunningTable, startRunning } from "./running_table.ts";
 import { lendKeys, NO_KEYS, optionsFor } from "./sink_options.ts";
 import { SourceLoads } from "./source_loads.ts";
+import { Round, type RoundParts } from "./sync_round.ts";
 import { TableSink, type TableSlice } from "./table_sink.ts";
 import type { Targets } from "./targets.ts";
-
-type RunningTable = TableStart & {
-  readonly isNew: boolean;
-  readonly errors: Warning[];
-  isReferred: boolean;
-  /** Whether a sink has failed. Its further records are then dropped. */
-  isDropped: boolean;
-  rows: number;
-  dead: number;
-  /** The reason of the first dead letter. */
-  refusal?: string;
-};
 
 const DELETED_FILE = "deleted.jsonl";
 /** The metadata of a dead letter with the key that each sink has got from the source. */
@@ -55,6 +47,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   #running: readonly RunningTable[] = [];
   #planned: readonly RunningTable[] = [];
   #lent = NO_KEYS;
+  #round: Round | undefined;
+  readonly #unclaimed: RoundParts["unclaimed"] = new Map();
   /** The ledger at the start of the running tables. */
   #before = { delivered: 0, dead: 0, discarded: 0 };
 
@@ -77,7 +71,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
 
   /** A refusal then fails only its table. */
   get isPlanning(): boolean {
-    return this.#planned.length > 0;
+    return this.#planned.length > 0 || this.rules.syncs;
   }
 
   get timeoutMs(): Millis {
@@ -133,10 +127,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       isDirect && !replaces && !first.replaces &&
       `${input.shape.key}` === `${first.input.shape.key}`;
     const count = all.findIndex((it) => it !== first && !isLike(it));
-    this.#running = all.slice(0, count < 0 ? undefined : count).map((table) => {
-      const isNew = list.get(table.load.id) === undefined;
-      return { ...table, isNew, errors: [], isReferred: false, isDropped: false, rows: 0, dead: 0 };
-    });
+    this.#running = all.slice(0, count < 0 ? undefined : count)
+      .map((table) => startRunning(table, list.get(table.load.id) === undefined));
     this.#before = { ...this.#ledger, discarded: this.discardedCount };
     for (const [stage, sink] of this.#sinks) {
       await sink.use(optionsFor(stage, keys[stage.id], first.replaces));
@@ -161,6 +153,33 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     await this.endTargets();
     // A service, or a sink of several sources, does not count the rows of a table.
     if (this.#sinks.size === 0) first.rows = (list.get(first.load.id)?.rows ?? 0) - first.load.rows;
+  }
+
+  async startSync(all: readonly TableStart[]): Promise<SyncRound> {
+    const { kept: { options: { plans, job } }, source } = this;
+    await plans.settle(source.spec.id);
+    this.mayStore = false;
+    this.#lent = NO_KEYS;
+    this.#before = { ...this.#ledger, discarded: this.discardedCount };
+    const round = this.#round = new Round({
+      source,
+      plans,
+      sinks: this.#sinks,
+      isDryRun: job.input.kind === "dry_run",
+      unclaimed: this.#unclaimed,
+      run: (table, push) => this.#runAlone(table, push),
+      onEnded: (isCommitted) => {
+        this.#round = undefined;
+        this.#running = [];
+        if (!isCommitted) this.#discardRunning();
+      },
+    }, all.map((it) => startRunning(it, false)));
+    await round.open();
+    return round;
+  }
+
+  listUnclaimed(): ListedTarget[] {
+    return [...this.#unclaimed.values().flatMap((it) => it.values())];
   }
 
   override check(plan: SinkPlan): Promise<SinkPlan> {
@@ -206,7 +225,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     if (table === undefined) return {};
     table.dead++;
     table.refusal ??= error;
-    if (table.replaces) return undefined;
+    // Without a directory, the command prints the dead letters of a sync.
+    if (table.replaces) return this.kept.options.job.dataDir === undefined ? {} : undefined;
     const { keys } = this.#lent;
     return {
       ...super.stamp(record, error),
@@ -217,12 +237,14 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   override async end(isFinished: boolean): Promise<void> {
     const { source: { sinks, rules }, kept } = this;
     const unfinished = this.#running;
+    await this.#round?.end(false);
     await this.#commit(isFinished);
     for (const { load: { name }, rows, dead } of unfinished) {
       this.addResult({ name, action: "failed", rows, dead });
     }
     const hasRest = this.discardedCount > 0 || unfinished.length > 0;
-    if (hasRest && this.storage === "never" && sinks.length > 1 && !rules.updates) {
+    const canRepeat = this.storage === "never" && sinks.length > 1 && !rules.updates;
+    if (hasRest && canRepeat && kept.isStarted) {
       kept.warn(
         "records_sent_again",
         "the next run reads the last rows of a failed table again, and a sink without a key can have them already",
@@ -304,7 +326,21 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     this.#running = [];
     if (replaced === undefined || commits()) return;
     replaced.rows = 0;
+    this.#discardRunning();
+  }
+
+  #discardRunning(): void {
     this.discardedCount = this.#before.discarded + this.#ledger.delivered - this.#before.delivered;
+  }
+
+  /** With one table at a time, each dead letter is known to be of that table, whatever the steps do. */
+  async #runAlone(table: RunningTable, push: () => Promise<void>): Promise<void> {
+    const { dead } = this.#ledger;
+    this.#running = [table];
+    await push().finally(() => this.kept.options.plans.settle(this.source.spec.id));
+    this.progress.finishUpTo(Infinity);
+    table.dead = this.#ledger.dead - dead;
+    this.#running = [];
   }
 
   #onCommitted(stageId: string, output: JobOutput, replaced: RunningTable | undefined): void {
@@ -394,8 +430,4 @@ export class TableLoads extends SourceLoads implements TableIncrement {
     }
     for (const letter of letters) this.#replayed.add(letter);
   }
-}
-
-function addError({ errors }: RunningTable, text: string): void {
-  errors.push({ code: "job_failed", text });
 }

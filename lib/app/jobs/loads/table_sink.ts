@@ -88,6 +88,10 @@ export class TableSink implements JobSink {
     this.#run(signal, (it) => this.#current.plan(input, it));
   readonly expect: JobSink["expect"] = (tables, signal) =>
     this.#run(signal, (it) => this.#current.expect(tables, it));
+  readonly hold: JobSink["hold"] = (names, signal) =>
+    this.#run(signal, (it) => this.#current.hold(names, it));
+  readonly listTargets: JobSink["listTargets"] = (signal) => this.#current.listTargets(signal);
+  readonly withReplica: JobSink["withReplica"] = (task) => this.plain.withReplica(task);
   readonly probe: JobSink["probe"] = (signal) => this.#current.probe(signal);
   readonly measure: JobSink["measure"] = (...it) => this.plain.measure(...it);
   readonly withLoads: JobSink["withLoads"] = (task, signal) => this.plain.withLoads(task, signal);

@@ -54,6 +54,16 @@ export class FileStore implements ObjectStore {
     return await sizeOf(await this.options.resolve(name));
   }
 
+  async list(folder: string, depth: number): Promise<string[]> {
+    const entries = await Array.fromAsync(Deno.readDir(folder || ".")).catch(() => []);
+    const names: string[] = [];
+    for (const { name, isDirectory } of entries.filter(({ name }) => !name.startsWith("."))) {
+      if (!isDirectory) names.push(folder + name);
+      else if (depth > 0) names.push(...await this.list(`${folder}${name}/`, depth - 1));
+    }
+    return names;
+  }
+
   /** The first file gets the name, and later ones have the time in it. */
   async put(name: string, content: Content, state: PutState): Promise<void> {
     const { options: { resolve, keep }, context: { clock, files } } = this;

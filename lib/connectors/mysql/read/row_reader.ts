@@ -1,6 +1,6 @@
 /** The rows of a table, for comparing it with another. */
 import { createHash } from "node:crypto";
-import { BUCKET_DIGITS, HASH_DIGITS } from "../../../databases/mirror/common_texts.ts";
+import { HASH_DIGITS, KEY_DIGITS } from "../../../databases/mirror/common_texts.ts";
 import { valuesOf } from "../../../databases/mirror/keys.ts";
 import type {
   BucketSum,
@@ -22,70 +22,89 @@ import type { TextRow } from "../connection/link.ts";
 import { quoteName, quoteTable } from "../connection/quote.ts";
 import { converterOf, textOf, utcOf } from "../columns/read_values.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
-import { type MysqlColumn, readTable } from "../columns/table.ts";
+import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import { isNegativeZero, matches, toLiteral, toText } from "../columns/write_values.ts";
 import { withZeroDates, type ZeroDates } from "../columns/zero_dates.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { hashOf } from "./row_hashes.ts";
 
 const FOUND_KEYS = 500;
+/** The sums of a large table take long, which must not end a job. */
+const PATIENT = { limitMs: MYSQL_LIMITS.readMs, slowMs: MYSQL_LIMITS.readMs };
 /** Longer digests are hashed. */
 const DIGEST_CHARS = 64;
 
 export class MysqlRows implements RowReader {
   readonly dialect = "mysql";
   readonly #columns = new Map<string, readonly MysqlColumn[]>();
+  #isFixed = false;
 
   constructor(
-    private readonly database: Database,
+    private readonly database: Pick<Database, "use">,
     private readonly signal: AbortSignal,
     private readonly options: ZeroDates = {},
   ) {}
 
+  /** For a snapshot, whose tables keep their definition. */
+  knowing(table: string, { columns }: MysqlTable): this {
+    this.#columns.set(table, columns);
+    this.#isFixed = true;
+    return this;
+  }
+
   async columns(table: string): Promise<ReadonlyMap<string, string>> {
-    this.#columns.delete(table);
+    if (!this.#isFixed) this.#columns.delete(table);
     return new Map((await this.#columnsOf(table)).map(({ name, type }) => [name, type]));
   }
 
-  async list(view: View, range: Slice, limit: number): Promise<readonly RowDigest[]> {
+  async list(view: View, slice: Slice, limit: number): Promise<readonly RowDigest[]> {
     const { key, compared } = await this.#resolve(view);
-    const inBuckets = range.buckets === undefined
-      ? ""
-      : ` and ${(await this.#hashesOf(view)).bucket} in (${range.buckets})`;
     const rows = await this.#query(
-      `select ${listOf([...key, ...compared])} from ${within(view, key, range)}${inBuckets}
+      `select ${listOf([...key, ...compared])} from ${await this.#inSlice(view, key, slice)}
        order by ${key.map(columnOf)} limit ${limit}`,
     );
     return rows.map(digester(view, key, compared));
   }
 
-  async listHashed(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]> {
-    const { key, compared } = await this.#resolve(view);
-    const { hash, bucket } = await this.#hashesOf(view);
+  async listHashed(view: View, slice: Slice, limit?: number): Promise<readonly HashedRow[]> {
+    const { key, compared } = await this.#resolve(
+      view.texts?.size ? view : { ...view, columns: [] },
+    );
+    const { hash, keyHash } = await this.#hashesOf(view);
     const rows = await this.#query(
-      `select ${listOf([...key, ...compared])}, concat(${hash}) h, ${bucket} b
-       from ${within(view, key, range)} order by ${key.map(columnOf)} limit ${limit}`,
+      `select ${listOf([...key, ...compared])}, concat(${hash}) h, ${keyHash} b
+       from ${await this.#inSlice(view, key, slice)}
+       ${limit === undefined ? "" : `order by ${key.map(columnOf)} limit ${limit}`}`,
     );
     const digest = digester(view, key, compared);
     return rows.map((row) => ({
       ...digest(row),
       hash: String(row.at(-2)),
-      bucket: Number(row.at(-1)),
+      keyHash: Number(row.at(-1)),
     }));
   }
 
-  async sumHashes(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]> {
+  async sumHashes(view: View, range: KeyRange, bucketCount: number): Promise<readonly BucketSum[]> {
     const { key } = await this.#resolve(view);
-    const { hash, bucket } = await this.#hashesOf(view);
+    const { hash, keyHash } = await this.#hashesOf(view);
+    const isGrouped = bucketCount > 1;
     const rows = await this.#query(
-      `select ${byBucket ? bucket : 0}, count(*), sum(${hash})
-       from ${within(view, key, range)} ${byBucket ? "group by 1" : ""}`,
+      `select ${isGrouped ? `${keyHash} % ${bucketCount}` : 0}, count(*), sum(${hash})
+       from ${within(view, key, range)} ${isGrouped ? "group by 1" : ""}`,
     );
     return rows.map(([bucket, count, sum]) => ({
       bucket: Number(bucket),
       count: Number(count),
       sum: sum ?? "0",
     }));
+  }
+
+  async whereKeys(view: View, keys: readonly Key[]): Promise<string> {
+    const { key } = await this.#resolve(view);
+    const literals = keys.map((it) =>
+      literalsOf(textsOf(valuesOf(it), key) ?? key.map(() => null), key)
+    );
+    return matches(key.map((it) => [quoteName(it.name), it]), literals);
   }
 
   async find(view: View, keys: readonly Key[]): Promise<(RowDigest | undefined)[]> {
@@ -142,14 +161,8 @@ export class MysqlRows implements RowReader {
 
   async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
     const { key, compared } = await this.#resolve(view);
-    // Each value is hashed alone: a joined string above max_allowed_packet would be null.
-    const hashes = compared.map((it) => `coalesce(sha2(${textOf(columnOf(it), it)}, 224), '-')`);
     const [[count, sum] = []] = await this.#query(
-      `select count(*), sum(cast(conv(left(sha2(concat(${[
-        "''",
-        ...hashes,
-      ]}), 224), 15), 16, 10) as unsigned))
-       from ${within(view, key, range)}`,
+      `select count(*), sum(${hashOfValues(compared)}) from ${within(view, key, range)}`,
     );
     return { count: Number(count), sum: sum ?? "0" };
   }
@@ -161,7 +174,7 @@ export class MysqlRows implements RowReader {
       digester(view, [], compared),
     ];
     await this.database.use(
-      { signal: this.signal, limitMs: MYSQL_LIMITS.readMs },
+      { signal: this.signal, ...PATIENT },
       async ({ link, wait }) => {
         for await (const rows of link.stream(select, wait)) {
           await take(
@@ -172,10 +185,23 @@ export class MysqlRows implements RowReader {
     ).catch(rethrow);
   }
 
-  /** Returns the expressions for the hash of a row, and for the bucket of its key. */
-  async #hashesOf(view: View): Promise<Record<"hash" | "bucket", string>> {
+  async #inSlice(view: View, key: readonly MysqlColumn[], slice: Slice): Promise<string> {
+    const { buckets } = slice;
+    if (buckets === undefined) return within(view, key, slice);
+    const { keyHash } = await this.#hashesOf(view);
+    return `${within(view, key, slice)} and ${keyHash} % ${buckets.count} in (${buckets.numbers})`;
+  }
+
+  /** Returns the expressions for the hashes of a row and of its key. */
+  async #hashesOf(view: View): Promise<Record<"hash" | "keyHash", string>> {
+    if (!view.texts?.size) {
+      const { key, compared } = await this.#resolve(view);
+      const checksums = key.map((it) => `crc32(${textOf(columnOf(it), it)})`);
+      const keyHash = `crc32(concat_ws(',', ${["''", ...checksums]})) % ${16 ** KEY_DIGITS}`;
+      return { hash: hashOfValues(compared), keyHash };
+    }
     const columns = Array.from(
-      view.texts ?? [],
+      view.texts,
       ([name, text]) => ({ name, text, isConverted: true }),
     );
     const { compared } = await this.#resolve({ ...view, columns });
@@ -184,7 +210,7 @@ export class MysqlRows implements RowReader {
       return { name, text, type, sql: columnOf(type) };
     });
     const ofKey = values.filter(({ name }) => view.key.includes(name));
-    return { hash: hashOf(values, HASH_DIGITS), bucket: hashOf(ofKey, BUCKET_DIGITS) };
+    return { hash: hashOf(values, HASH_DIGITS), keyHash: hashOf(ofKey, KEY_DIGITS) };
   }
 
   async #resolve(view: View): Promise<Record<"key" | "compared", readonly MysqlColumn[]>> {
@@ -212,7 +238,7 @@ export class MysqlRows implements RowReader {
   }
 
   #run(select: string): Promise<readonly TextRow[]> {
-    const wait = { signal: this.signal, limitMs: MYSQL_LIMITS.readMs };
+    const wait = { signal: this.signal, ...PATIENT };
     return this.database.use(wait, ({ rows }) => rows(select));
   }
 }
@@ -232,6 +258,12 @@ export function columnOf(
 /** A select list over the table `t`. */
 export function listOf(columns: readonly NamedColumn[]): string {
   return columns.map((it, i) => `${textOf(columnOf(it), it)} c${i}`).join();
+}
+
+/** Each value is hashed alone: a joined string above max_allowed_packet would be null. */
+function hashOfValues(columns: readonly MysqlColumn[]): string {
+  const hashes = columns.map((it) => `coalesce(sha2(${textOf(columnOf(it), it)}, 224), '-')`);
+  return `cast(conv(left(sha2(concat(${["''", ...hashes]}), 224), 15), 16, 10) as unsigned)`;
 }
 
 function within({ table }: View, key: readonly MysqlColumn[], { after, upTo }: KeyRange): string {

@@ -94,7 +94,7 @@ export function statementOf(
 }
 
 /** A key needs a length. A number in it whose type is not known is taken for an integer. */
-function keyType(type: string, keyCount: number): string {
+export function keyType(type: string, keyCount: number): string {
   const chars = Math.min(KEY_CHARS, Math.floor(ALL_KEY_CHARS / keyCount));
   if (type === "decimal(65,30)") return "decimal(65,0)";
   if (/^\w*blob$/.test(type)) return `varbinary(${chars})`;

@@ -21,7 +21,8 @@ import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import { type StepContext, StepUnavailableError, type TableRules } from "../../../steps/step.ts";
-import { alter, collationOf, statementOf } from "./alterations.ts";
+import { alter, collationOf, keyType, statementOf } from "./alterations.ts";
+import { findUsers, listCreated } from "./catalog_facts.ts";
 import { Client, Database } from "../connection/database.ts";
 import {
   CONFLICTS,
@@ -69,6 +70,7 @@ export const MYSQL: Dialect<MysqlColumn> = {
   rounds: () => false,
   commitsAlterations: true,
   convertsValues: false,
+  keyTypeOf: keyType,
   statementOf,
   toWriteError,
   toTableError: tableError,
@@ -149,9 +151,9 @@ export class MysqlConnection implements Connection<MysqlColumn> {
     );
   }
 
-  replace(proof: ReplaceProof): Replacement<MysqlColumn> {
+  replace(proof: ReplaceProof, syncs: boolean): Replacement<MysqlColumn> {
     const connect = (staging: Staging) => new MysqlConnection(this.options, this.context, staging);
-    return new MysqlReplacement(this.#database, proof, this.options, connect);
+    return new MysqlReplacement(this.#database, proof, { ...this.options, syncs }, connect);
   }
 
   close(): Promise<void> {
@@ -278,6 +280,14 @@ class MysqlSession implements Session<MysqlColumn> {
         and lower(table_name) = lower(${quoteText(name)})`);
     const start = table.slice(0, table.lastIndexOf(".") + 1);
     return rows.map(([found]) => start + String(found).replaceAll(".", DOT_IN_NAME));
+  }
+
+  async findUsers(table: string, column: string, change: "drop" | "retype"): Promise<string[]> {
+    return change === "drop" ? await findUsers(this.client, table, column) : [];
+  }
+
+  listCreated(isQualified: boolean): Promise<readonly string[]> {
+    return listCreated(this.client, isQualified);
   }
 
   async lock(name: string): Promise<void> {

@@ -3,6 +3,7 @@
  * role has no privilege, so the server is made to show them by what it does.
  */
 import { lacksParent, referredTo } from "../../../databases/sql/job/replace_proof.ts";
+import { DOT_IN_NAME } from "../../../databases/sql/column_types.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { isTable, type MysqlTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
@@ -137,15 +138,19 @@ async function clearOwnReferences({ rows, execute }: Client, table: string): Pro
 }
 
 /** The tables with a key that the role sees, as `fullNameOf` writes them. */
-async function listReferrers({ rows, server }: Client, table: string): Promise<string[]> {
+async function listReferrers(client: Client, table: string): Promise<string[]> {
+  return (await findReferrers(client, table)).map((it) => fullNameOf(client, it));
+}
+
+/** The same, as an option would name them. */
+export async function findReferrers({ rows, server }: Client, table: string): Promise<string[]> {
   const [name, database = server.database ?? ""] = partsOf(table);
   const found = await rows(`
     select distinct table_schema, table_name from information_schema.key_column_usage
     where referenced_table_schema = ${quoteText(database)} and referenced_table_name = ${
     quoteText(name)
   }`);
-  return found.map((parts) => parts.map((it) => quoteName(String(it))).join("."))
-    .map((it) => server.ignoresCase ? it.toLowerCase() : it);
+  return found.map((parts) => parts.map((it) => String(it).replaceAll(".", DOT_IN_NAME)).join("."));
 }
 
 /** Only a role with a global privilege learns that a database does not exist. */

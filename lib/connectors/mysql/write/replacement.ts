@@ -6,28 +6,30 @@ import { hash } from "node:crypto";
 import type {
   Alteration,
   Connection,
+  Patches,
   Replacement,
   Session,
 } from "../../../databases/sql/dialect.ts";
 import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
 import type { ServerSettings } from "../../../steps/options/server_settings.ts";
-import { PermanentError } from "../../../steps/step.ts";
+import { PermanentError, type TableLink, type TablePatch } from "../../../steps/step.ts";
 import { alter, statementOf } from "./alterations.ts";
 import { Client, type Database } from "../connection/database.ts";
 import { setZone } from "../connection/session_settings.ts";
 import { MYSQL_LIMITS } from "../limits.ts";
 import { quoteTable } from "../connection/quote.ts";
-import { type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
+import { CREATED_FOR, type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import {
   checkForeignKeys,
   describeHiddenKeys,
+  findReferrers,
   fullNameOf,
   probeHiddenKeys,
   refuseReferrers,
   rehearseDelete,
 } from "./foreign_keys.ts";
 import { executeCounted } from "./row_counters.ts";
-import { createStaging, moveStatement, stagingNameOf } from "./staging_table.ts";
+import { createStaging, moveStatement, retiredNameOf, stagingNameOf } from "./staging_table.ts";
 
 /** What a session needs to write to the staging tables. */
 export type Staging = {
@@ -41,6 +43,7 @@ type Replaced = {
   readonly mayHaveHiddenKeys: boolean;
   /** The changes of its staging table, which the table gets at the end. */
   readonly alterations: Alteration[];
+  readonly patch?: TablePatch | undefined;
 };
 
 /** The most that the server allows, in seconds. */
@@ -51,12 +54,13 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
   readonly #staged: Connection<MysqlColumn>;
   /** Holds a lock for each staging table, so that no other job takes it for a leftover. */
   #owner: Client | undefined;
+  #hasLocks = false;
   #undoStatements: string[] = [];
 
   constructor(
     private readonly database: Database,
     private readonly proof: ReplaceProof,
-    private readonly options: ServerSettings,
+    private readonly options: ServerSettings & { readonly syncs: boolean },
     connect: (staging: Staging) => Connection<MysqlColumn>,
   ) {
     this.#staged = connect({
@@ -76,17 +80,28 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     await this.#inspect(await this.#connect(), names);
   }
 
-  async clear(names: readonly string[]): Promise<readonly string[]> {
+  async hold(names: readonly string[]): Promise<TableLink[]> {
+    const client = await this.#connect();
+    const byFullName = new Map(names.map((it) => [fullNameOf(client, it), it]));
+    const links: TableLink[] = [];
+    for (const parent of names) {
+      await this.#lock(client, parent);
+      for (const referrer of await findReferrers(client, parent)) {
+        const child = byFullName.get(fullNameOf(client, referrer));
+        if (child !== undefined) links.push({ child, parent, isImmediate: false });
+      }
+    }
+    return links;
+  }
+
+  async clear(names: readonly string[], patches: Patches): Promise<readonly string[]> {
     const client = await this.#connect();
     const found = await this.#inspect(client, names);
     for (const [name, replaced] of found) {
-      const id = hash("sha256", fullNameOf(client, name), "hex").slice(0, 32);
-      const [[isLocked] = []] = await client.rows(`select get_lock('conveyor replace ${id}', 0)`);
-      if (String(isLocked) !== "1") {
-        throw new PermanentError(`another job is replacing table ${name}; wait until it has ended`);
-      }
-      this.#tables.set(name, replaced);
-      await client.execute(`drop table if exists ${quoteTable(stagingNameOf(name))}`);
+      await this.#lock(client, name);
+      this.#tables.set(name, { ...replaced, patch: patches.get(name) });
+      const leftovers = [stagingNameOf(name), retiredNameOf(name)].map(quoteTable);
+      await client.execute(`drop table if exists ${leftovers}`);
       if (exists(replaced)) await createStaging(client, name, replaced.table);
     }
     return names.filter((name) => found.get(name)?.table.hasTriggers);
@@ -97,15 +112,21 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     const client = await this.#connect();
     const existing = new Map([...this.#tables].filter(([, it]) => exists(it)));
     const renames: string[] = [];
-    for (const name of this.#tables.keys().filter((it) => !existing.has(it))) {
+    const retired: string[] = [];
+    for (const [name, replaced] of this.#tables) {
+      if (exists(replaced) && !await isExchanged(client, name, replaced)) continue;
       const staging = stagingNameOf(name);
       if ((await readTable(client, staging)).columns.length === 0) continue;
       await this.#countRows(client, name, staging);
+      if (existing.delete(name)) {
+        retired.push(quoteTable(retiredNameOf(name)));
+        renames.push(`${quoteTable(name)} to ${retired.at(-1)}`);
+      }
       renames.push(`${quoteTable(staging)} to ${quoteTable(name)}`);
     }
     const doubts: string[] = [];
     for (const [name, { mayHaveHiddenKeys }] of existing) {
-      await refuseReferrers(client, name, [...this.#tables.keys()]);
+      await this.#refuseReferrers(client, name, []);
       if (mayHaveHiddenKeys && !await rehearseDelete(client, name)) doubts.push(name);
     }
     for (const [name, { alterations }] of existing) {
@@ -117,6 +138,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     await client.execute("commit");
     for (const name of doubts) this.proof.onDoubt(describeHiddenKeys(client, name));
     if (renames.length > 0) await client.execute(`rename table ${renames.join(", ")}`);
+    if (retired.length > 0) await client.execute(`drop table ${retired}`);
   }
 
   async close(): Promise<void> {
@@ -142,11 +164,27 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
         );
       }
       const isNew = table.columns.length === 0;
-      if (!isNew) await refuseReferrers(client, name, [...this.#tables.keys(), ...names]);
+      if (!isNew) await this.#refuseReferrers(client, name, names);
       const mayHaveHiddenKeys = !isNew && await probeHiddenKeys(client, name, table);
       found.set(name, { table, mayHaveHiddenKeys, alterations: [] });
     }
     return found;
+  }
+
+  async #lock(client: Client, name: string): Promise<void> {
+    const id = hash("sha256", fullNameOf(client, name), "hex").slice(0, 32);
+    const [[isLocked] = []] = await client.rows(`select get_lock('conveyor replace ${id}', 0)`);
+    if (String(isLocked) !== "1") {
+      throw new PermanentError(`another job is replacing table ${name}; wait until it has ended`);
+    }
+    this.#hasLocks = true;
+  }
+
+  /** A sync checks the rows of the referrers before its commit instead. */
+  async #refuseReferrers(client: Client, name: string, others: readonly string[]): Promise<void> {
+    if (!this.options.syncs) {
+      await refuseReferrers(client, name, [...this.#tables.keys(), ...others]);
+    }
   }
 
   /** An alteration is committed at once, so `close` drops new columns if the rows are refused. */
@@ -170,23 +208,31 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     // The delete then locks the gaps too, so that other writers wait.
     await client.execute("set transaction isolation level repeatable read");
     await client.execute("begin");
-    for (const [name, { table }] of tables) {
-      const { rowCount, deletedCount } = await executeCounted(
-        client,
-        `delete from ${quoteTable(name)}`,
-      );
-      // MariaDB counts a row for the table and for its partition.
-      const isTwice = client.server.isMariaDb && / PARTITION BY /.test(table.version);
-      if (deletedCount > (isTwice ? 2 : 1) * rowCount) this.proof.onRowsLost(undefined);
+    for (const [name, { table, patch }] of tables) {
+      for (const where of patch?.conditions.map((it) => ` where ${it}`) ?? [""]) {
+        const { rowCount, deletedCount } = await executeCounted(
+          client,
+          `delete from ${quoteTable(name)}${where}`,
+        );
+        // MariaDB counts a row for the table and for its partition.
+        const isTwice = client.server.isMariaDb && / PARTITION BY /.test(table.version);
+        if (deletedCount > (isTwice ? 2 : 1) * rowCount) this.proof.onRowsLost(undefined);
+      }
     }
     for (const move of moves) {
       if ((await executeCounted(client, move)).deletedCount > 0) this.proof.onRowsLost(undefined);
     }
+    const checked = new Set(tables.keys().map((it) => fullNameOf(client, it)));
     for (const name of tables.keys()) {
       // A row can have been added to a referrer before the delete locked its parent.
-      await refuseReferrers(client, name, [...this.#tables.keys()]);
+      await this.#refuseReferrers(client, name, []);
       await this.#countRows(client, name, name);
       await checkForeignKeys(client, name);
+      for (const it of this.options.syncs ? await findReferrers(client, name) : []) {
+        if (checked.size < checked.add(fullNameOf(client, it)).size) {
+          await checkForeignKeys(client, it);
+        }
+      }
     }
   }
 
@@ -198,7 +244,7 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
 
   async #connect(): Promise<Client> {
     if (this.#owner?.link.isOpen) return this.#owner;
-    if (this.#tables.size > 0) {
+    if (this.#hasLocks) {
       throw new PermanentError("the connection of replace was lost, so run the job again");
     }
     const { signal } = new AbortController();
@@ -207,6 +253,21 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     await client.execute(`set wait_timeout = ${MAX_IDLE}`);
     return client;
   }
+}
+
+/**
+ * Whether the staging table takes the place of the table, whose old rows need not fit a new type or key. Views and
+ * grants follow the name, and the staging table has the indexes. Triggers and foreign keys would stay behind.
+ */
+async function isExchanged(
+  client: Client,
+  name: string,
+  { table, alterations, patch, mayHaveHiddenKeys }: Replaced,
+): Promise<boolean> {
+  if (patch !== undefined || alterations.every(({ kind }) => kind === "add")) return false;
+  if (table.hasTriggers || table.hasForeignKeys || mayHaveHiddenKeys) return false;
+  return table.columns[0]?.comment.startsWith(CREATED_FOR) === true &&
+    (await findReferrers(client, name)).length === 0;
 }
 
 function exists({ table }: Replaced): boolean {

@@ -6,8 +6,19 @@ import { quoteName, quoteTable } from "../connection/quote.ts";
 
 /** In the database of the table, and the same for every job. */
 export function stagingNameOf(table: string): string {
+  return nameBeside(table, "new");
+}
+
+/** The name of a table between its exchange with the staging table and its drop. */
+export function retiredNameOf(table: string): string {
+  return nameBeside(table, "old");
+}
+
+function nameBeside(table: string, role: "new" | "old"): string {
   const at = table.lastIndexOf(".") + 1;
-  return `${table.slice(0, at)}conveyor_new_${hash("sha256", table.slice(at), "hex").slice(0, 16)}`;
+  return `${table.slice(0, at)}conveyor_${role}_${
+    hash("sha256", table.slice(at), "hex").slice(0, 16)
+  }`;
 }
 
 /** A staging table has no triggers, so it allows null in the columns that a trigger could fill. */

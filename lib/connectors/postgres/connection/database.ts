@@ -79,6 +79,8 @@ export type DatabaseOptions = ServerOptions & {
 export type TransactionOptions = {
   /** The time limit of each statement. */
   readonly limitMs?: number;
+  /** After this time, a statement is reported as a wait. */
+  readonly slowMs?: number;
   /** The transaction lasts as long as its job. No lower limit of the role ends it, and each statement sees the latest commit. */
   readonly isPatient?: boolean;
   /** Whether the transaction runs in the server's zone instead of UTC. */
@@ -117,7 +119,7 @@ export class Database {
     return this.#slots.run(async () => {
       signal.throwIfAborted();
       const connection = this.#takeIdle() ?? await connect(this.#target, this.context, signal);
-      const query = this.#createQuery(connection, signal, limitMs);
+      const query = this.#createQuery(connection, signal, limitMs, options.slowMs);
       try {
         const begun = query(beginStatement(this.#target, limitMs, options)).catch(
           (error: unknown) => {
@@ -145,7 +147,12 @@ export class Database {
     await Promise.all([...this.#idle.keys()].map((connection) => this.#end(connection)));
   }
 
-  #createQuery(connection: Connection, signal: AbortSignal, limitMs: number): Query {
+  #createQuery(
+    connection: Connection,
+    signal: AbortSignal,
+    limitMs: number,
+    slowMs?: number,
+  ): Query {
     const { client, name } = connection;
     let last: Promise<unknown> = Promise.resolve();
     return <Row>(
@@ -159,7 +166,7 @@ export class Database {
       if (input !== undefined) sent.catch(() => this.#spent.add(connection));
       const wait = async () => {
         try {
-          const limit = { waitsFor: name, signal, limitMs };
+          const limit = { waitsFor: name, signal, limitMs, slowMs };
           const { rows, fields, rowCount } = await withTimeLimit(this.context, limit, () => sent);
           if (rows?.length === 0) {
             FIELDS.set(rows, fields);

@@ -9,7 +9,7 @@ import type {
   Slice,
   View,
 } from "../../../steps/capabilities/mirror_ports.ts";
-import { BUCKET_DIGITS, HASH_DIGITS } from "../../../databases/mirror/common_texts.ts";
+import { HASH_DIGITS, KEY_DIGITS } from "../../../databases/mirror/common_texts.ts";
 import { quoteName } from "../../../databases/sql/column_types.ts";
 import { type Database, quoteText } from "../connection/database.ts";
 import { sqlState, unavailable } from "../connection/errors.ts";
@@ -23,6 +23,18 @@ type Column = { readonly name: string; readonly type: string; readonly plainType
 type Facts = { readonly from: string; readonly columns: readonly Column[] };
 
 const SCANNED_ROWS = 1_000;
+/** The sums of a large table take long, which must not end a job. */
+const PATIENT = {
+  limitMs: POSTGRES_LIMITS.readMs,
+  slowMs: POSTGRES_LIMITS.readMs,
+  isPatient: true,
+};
+
+/** A policy is an error, instead of hiding rows. Compiling the expressions of a checksum takes longer than a range. */
+const SETTINGS = "select set_config('row_security', 'off', true), set_config('jit', 'off', true)";
+/** The planner expects a bucket for each row, and would sort the table. */
+const GROUPING =
+  `${SETTINGS}, set_config('enable_sort', 'off', true), set_config('work_mem', '32MB', true)`;
 
 const COLUMNS = `
   select attname as name, format_type(atttypid, atttypmod) as type, format_type(atttypid, -1) as "plainType",
@@ -36,7 +48,7 @@ export class PostgresRows implements RowReader {
   readonly #facts = new Map<string, Facts>();
 
   constructor(
-    private readonly database: Database,
+    private readonly database: Pick<Database, "transaction">,
     private readonly signal: AbortSignal,
     private readonly rowsOf: (table: string) => RowSet,
   ) {}
@@ -53,22 +65,43 @@ export class PostgresRows implements RowReader {
     );
   }
 
-  async listHashed(view: View, range: KeyRange, limit: number): Promise<readonly HashedRow[]> {
+  async listHashed(view: View, slice: Slice, limit?: number): Promise<readonly HashedRow[]> {
+    const from = await this.#within(view, slice);
+    const order = `order by ${keyColumns(view)}`;
+    const names = new Set([
+      ...view.key,
+      ...view.texts?.keys() ?? [],
+      ...view.columns.map((it) => it.name),
+    ]);
+    const digest = view.texts?.size ? digestOf(view) : "''";
+    const rows = limit === undefined
+      ? from
+      : `(select ${[...names].map(columnOf)} from ${from} ${order} limit ${limit}) t ${order}`;
     return await this.#query(
-      `select ${keyOf(view)} as key, ${digestOf(view)} as digest,
-         ${rowHashOf(view)}::text as hash, ${bucketOf(view)} as bucket
-       from (select * from ${await this.#within(view, range)}
-         order by ${keyColumns(view)} limit ${limit}) t
-       order by ${keyColumns(view)}`,
+      `select ${keyOf(view)} as key, ${digest} as digest,
+         ${rowHashOf(view)}::text as hash, ${keyHashOf(view)} as "keyHash" from ${rows}`,
     );
   }
 
-  async sumHashes(view: View, range: KeyRange, byBucket: boolean): Promise<readonly BucketSum[]> {
+  async sumHashes(view: View, range: KeyRange, bucketCount: number): Promise<readonly BucketSum[]> {
+    const isGrouped = bucketCount > 1;
     return await this.#query(
-      `select ${byBucket ? bucketOf(view) : 0} as bucket, count(*)::float8 as count,
+      `select ${
+        isGrouped ? `${keyHashOf(view)} % ${bucketCount}` : 0
+      } as bucket, count(*)::float8 as count,
          coalesce(sum(${rowHashOf(view)}), 0)::text as sum
-       from ${await this.#within(view, range)} ${byBucket ? "group by 1" : ""}`,
+       from ${await this.#within(view, range)} ${isGrouped ? "group by 1" : ""}`,
+      [],
+      GROUPING,
     );
+  }
+
+  async whereKeys(view: View, keys: readonly Key[]): Promise<string> {
+    const values = valuesOf(view, await this.#factsOf(view.table), "wanted.key");
+    const list = quoteText(`[${keys.join()}]`);
+    return `(${
+      view.key.map(quoteName)
+    }) in (select ${values} from json_array_elements(${list}) wanted (key))`;
   }
 
   find(view: View, keys: readonly Key[]): Promise<(RowDigest | undefined)[]> {
@@ -114,7 +147,7 @@ export class PostgresRows implements RowReader {
   async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
     const [result] = await this.#query<{ count: number; sum: string }>(
       `select count(*)::float8 as count,
-         coalesce(sum(hashtextextended(${textOf(view)} collate "C", 0)), 0)::text as sum
+         coalesce(sum(${hashOfText(textOf(view))}), 0)::text as sum
        from ${await this.#within(view, range)}`,
     );
     return result as { count: number; sum: string };
@@ -132,7 +165,7 @@ export class PostgresRows implements RowReader {
         if (rows.length === 0) return;
         await take(rows.map(({ digest }) => digest));
       }
-    }, { limitMs: POSTGRES_LIMITS.readMs }).catch((error: unknown) => {
+    }, PATIENT).catch((error: unknown) => {
       throw unavailable(error);
     });
   }
@@ -170,7 +203,9 @@ export class PostgresRows implements RowReader {
         : ` and (${keyColumns(view)}) ${operator} (${
           valuesOf(view, facts, `${quoteText(key)}::json`)
         })`;
-    const inBuckets = buckets === undefined ? "" : ` and ${bucketOf(view)} in (${buckets})`;
+    const inBuckets = buckets === undefined
+      ? ""
+      : ` and ${keyHashOf(view)} % ${buckets.count} in (${buckets.numbers})`;
     return facts.from + bound(">", after) + bound("<=", upTo) + inBuckets;
   }
 
@@ -188,21 +223,25 @@ export class PostgresRows implements RowReader {
     return { from, columns };
   }
 
-  #query<Row>(statement: string, parameters: readonly string[] = []): Promise<readonly Row[]> {
-    return this.#run<Row>(statement, parameters).catch((error: unknown) => {
+  #query<Row>(
+    statement: string,
+    parameters: readonly string[] = [],
+    settings?: string,
+  ): Promise<readonly Row[]> {
+    return this.#run<Row>(statement, parameters, settings).catch((error: unknown) => {
       throw unavailable(error);
     });
   }
 
-  #run<Row>(statement: string, parameters: readonly string[]): Promise<readonly Row[]> {
+  #run<Row>(
+    statement: string,
+    parameters: readonly string[],
+    settings: string = SETTINGS,
+  ): Promise<readonly Row[]> {
     return this.database.transaction(this.signal, (query) => {
-      // A policy then is an error, instead of hiding rows.
-      // Compiling the expressions of a checksum takes longer than its range of rows.
-      query("select set_config('row_security', 'off', true), set_config('jit', 'off', true)").catch(
-        () => {},
-      );
+      query(settings).catch(() => {});
       return query<Row>(statement, parameters);
-    }, { limitMs: POSTGRES_LIMITS.readMs });
+    }, PATIENT);
   }
 }
 
@@ -241,11 +280,19 @@ function readBack({ conversions }: View, name: string): string {
 }
 
 function rowHashOf(view: View): string {
-  return hashOfColumns(view, () => true, HASH_DIGITS);
+  return view.texts?.size ? hashOfColumns(view, () => true, HASH_DIGITS) : hashOfText(textOf(view));
 }
 
-function bucketOf(view: View): string {
-  return `${hashOfColumns(view, (name) => view.key.includes(name), BUCKET_DIGITS)}::int`;
+function keyHashOf(view: View): string {
+  if (view.texts?.size) {
+    return `${hashOfColumns(view, (name) => view.key.includes(name), KEY_DIGITS)}::int`;
+  }
+  const text = view.key.map((name) => `${columnOf(name)}::text collate "C"`).join(" || ',' || ");
+  return `(${hashOfText(`(${text})`)} & ${16 ** KEY_DIGITS - 1})::int`;
+}
+
+function hashOfText(sql: string): string {
+  return `hashtextextended(${sql} collate "C", 0)`;
 }
 
 function hashOfColumns(view: View, isHashed: (name: string) => boolean, digits: number): string {

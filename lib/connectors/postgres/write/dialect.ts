@@ -166,7 +166,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
       .catch((error) => [`the sequences cannot be checked: ${unavailable(error).message}`]);
   }
 
-  replace(proof: ReplaceProof): Replacement<PostgresColumn> {
+  replace(proof: ReplaceProof, syncs: boolean): Replacement<PostgresColumn> {
     const { signal } = new AbortController();
     const held = new HeldTransaction<PostgresSession>((body) =>
       this.#database.transaction(signal, async (query) => {
@@ -178,7 +178,7 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         isInServerZone: this.options.serverSettings,
       })
     );
-    const tables = new ReplacedTables(!this.options.triggers, proof);
+    const tables = new ReplacedTables(!this.options.triggers, proof, syncs);
     return {
       transaction: (_, body) =>
         held.run(body).catch((error: unknown) => {
@@ -197,7 +197,8 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         }),
       inspect: async (names) =>
         void await this.#database.transaction(signal, (query) => tables.inspect(query, names)),
-      clear: (names) => held.run(({ query }) => tables.clear(query, names)),
+      hold: (names) => held.run(({ query }) => tables.hold(query, names)),
+      clear: (names, patches) => held.run(({ query }) => tables.clear(query, names, patches)),
       mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),
       commit: () => held.commit(),

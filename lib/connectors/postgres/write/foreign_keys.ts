@@ -2,7 +2,7 @@
 import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { lacksParent, referredTo } from "../../../databases/sql/job/replace_proof.ts";
 import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
-import { PermanentError } from "../../../steps/step.ts";
+import { PermanentError, type TableLink } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
 import { hasRows, hidesRows } from "./hidden_rows.ts";
 import { IS_ENFORCED, WITH_REPLACED } from "./replaced_sets.ts";
@@ -53,16 +53,40 @@ const FOREIGN_KEYS = `${WITH_REPLACED}
     (select json_agg(json_build_object('own', quote_ident(c.attname), 'other', quote_ident(p.attname)) order by place)
       from unnest(conkey, confkey) with ordinality pair (own, other, place), pg_attribute c, pg_attribute p
       where (c.attrelid, c.attnum) = (conrelid, own) and (p.attrelid, p.attnum) = (confrelid, other)) as pairs
-  from pg_constraint k where conrelid in (select id from replaced) and ${IS_ENFORCED}
-    and not exists (select from pg_constraint whole
-      where whole.oid = k.conparentid and whole.conrelid in (select id from replaced))`;
+  from pg_constraint k where ${IS_ENFORCED} and case when conrelid in (select id from replaced)
+    then not exists (select from pg_constraint whole
+      where whole.oid = k.conparentid and whole.conrelid in (select id from replaced))
+    else $2::boolean and conparentid = 0 and confrelid in (select id from replaced) end`;
+
+/** A key that is deferred, and has no action, lets a parent be deleted and inserted again. */
+const LINKS = `${WITH_REPLACED}
+  select child.position as child, parent.position as parent,
+    bool_or(not condeferrable or confdeltype <> 'a') as "isImmediate"
+  from pg_constraint k join own child on child.id = conrelid join own parent on parent.id = confrelid
+  where ${IS_ENFORCED} group by 1, 2`;
+
+/** Returns the keys between the tables, by their positions. */
+export function readLinks(
+  query: Query,
+  sqlNames: readonly string[],
+): Promise<readonly TableLink<number>[]> {
+  return query<TableLink<number>>(LINKS, [JSON.stringify(sqlNames)]);
+}
+
+/** Returns the other tables that refer to them. */
+export function listReferrers(
+  query: Query,
+  sqlNames: readonly string[],
+): Promise<readonly Referrer[]> {
+  return query<Referrer>(REFERRERS, [JSON.stringify(sqlNames)]);
+}
 
 /** Throws if the role sees a row in a table that refers to them. Returns all such tables. */
 export async function refuseReferrers(
   query: Query,
   sqlNames: readonly string[],
 ): Promise<readonly Referrer[]> {
-  const referrers = await query<Referrer>(REFERRERS, [JSON.stringify(sqlNames)]);
+  const referrers = await listReferrers(query, sqlNames);
   for (const { table, referrer } of referrers.filter(({ isVisible }) => isVisible)) {
     if (await hasRows(query, referrer)) throw referredTo(table, referrer);
   }
@@ -112,14 +136,23 @@ export async function readFiringKeys(query: Query, table: string): Promise<Firin
 export async function canCheckForeignKeys(
   query: Query,
   sqlNames: readonly string[],
+  hasReferrers: boolean,
 ): Promise<boolean> {
-  const keys = await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames)]);
+  const keys = await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames), `${hasReferrers}`]);
   return keys.every(({ isVisible }) => isVisible);
 }
 
-/** Throws if a row lacks its parent. The server does not check that for rows that were written as a replica. */
-export async function checkForeignKeys(query: Query, sqlNames: readonly string[]): Promise<void> {
-  for (const key of await query<ForeignKey>(FOREIGN_KEYS, [JSON.stringify(sqlNames)])) {
+/**
+ * Throws if a row lacks its parent. The server does not check that for rows that were written as a replica.
+ * `hasReferrers`: other tables can have rows that refer to these.
+ */
+export async function checkForeignKeys(
+  query: Query,
+  sqlNames: readonly string[],
+  hasReferrers: boolean,
+): Promise<void> {
+  const parameters = [JSON.stringify(sqlNames), `${hasReferrers}`];
+  for (const key of await query<ForeignKey>(FOREIGN_KEYS, parameters)) {
     const [found] = await query<{ readonly value: string }>(selectOrphan(key));
     if (found !== undefined) throw lacksParent(key.table, key.name, found.value);
   }

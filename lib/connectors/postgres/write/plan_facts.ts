@@ -2,6 +2,7 @@
 import { DOT_IN_NAME, quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { TableRules } from "../../../steps/step.ts";
 import type { Query } from "../connection/database.ts";
+import { CREATED_FOR } from "./table.ts";
 
 const SPELLINGS = `
   select nspname as schema, relname as name from pg_class c join pg_namespace n on n.oid = relnamespace
@@ -23,6 +24,45 @@ const RULES = `
       order by attnum)) as "requiredColumns"
   from pg_class c where c.oid = to_regclass($1) and relkind in ('r', 'p') and not relhasrules`;
 
+/** A new type rebuilds indexes and constraints. The default and the primary key go with their column by design. */
+const USERS = `
+  select distinct regexp_replace(pg_describe_object(classid, objid, 0), '^rule _RETURN on ', '') as name
+  from pg_depend join pg_attribute on (attrelid, attnum) = (refobjid, refobjsubid)
+  where refclassid = 'pg_class'::regclass and attrelid = to_regclass($1) and attname = $2 and case classid
+    when 'pg_attrdef'::regclass then false
+    when 'pg_constraint'::regclass then $3 = 'drop' and (select contype from pg_constraint where oid = objid) !~ '[pn]'
+    else $3 = 'drop' or deptype = 'n' end
+  order by 1`;
+
+const CREATED = `
+  select nspname as schema, relname as name from pg_class c join pg_namespace n on n.oid = relnamespace
+  where relkind = 'r' and c.oid >= 16384 and ($1::boolean or nspname = current_schema()) and starts_with(col_description(
+    c.oid, (select min(attnum) from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped)), $2)`;
+
+/** See `Session.findUsers`. */
+export async function findUsers(
+  query: Query,
+  table: string,
+  column: string,
+  change: "drop" | "retype",
+): Promise<string[]> {
+  const rows = await query<{ name: string }>(USERS, [quoteTable(table), column, change]);
+  return rows.map(({ name }) => name);
+}
+
+/** See `Session.listCreated`. */
+export async function listCreated(query: Query, isQualified: boolean): Promise<string[]> {
+  const rows = await query<{ schema: string; name: string }>(CREATED, [
+    String(isQualified),
+    CREATED_FOR,
+  ]);
+  return rows.map(({ schema, name }) => joinName(isQualified ? [schema, name] : [name]));
+}
+
+function joinName(parts: readonly string[]): string {
+  return parts.map((part) => part.replaceAll(".", DOT_IN_NAME)).join(".");
+}
+
 /** See `Session.readRules`. */
 export async function readRules(query: Query, table: string): Promise<TableRules | undefined> {
   return (await query<TableRules>(RULES, [quoteTable(table)]))[0];
@@ -33,10 +73,7 @@ export async function findSpellings(query: Query, table: string): Promise<string
   const [name = "", schema = ""] = table.split(".").reverse()
     .map((part) => part.replaceAll(DOT_IN_NAME, "."));
   const rows = await query<{ schema: string; name: string }>(SPELLINGS, [name, schema]);
-  return rows.map((row) =>
-    (schema === "" ? [row.name] : [row.schema, row.name])
-      .map((part) => part.replaceAll(".", DOT_IN_NAME)).join(".")
-  );
+  return rows.map((row) => joinName(schema === "" ? [row.name] : [row.schema, row.name]));
 }
 
 /** See `Session.findValue`. */

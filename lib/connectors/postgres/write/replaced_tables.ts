@@ -1,11 +1,18 @@
 /** The tables that a job replaces. `truncate` would block readers, and show older snapshots no rows. */
 import { quoteTable } from "../../../databases/sql/column_types.ts";
 import { referredTo, type ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
-import { PermanentError } from "../../../steps/step.ts";
+import type { Patches } from "../../../databases/sql/dialect.ts";
+import { PermanentError, type TableLink } from "../../../steps/step.ts";
 import { attempt } from "./alterations.ts";
 import type { Query } from "../connection/database.ts";
 import { messageOf, sqlState } from "../connection/errors.ts";
-import { canCheckForeignKeys, checkForeignKeys, refuseReferrers } from "./foreign_keys.ts";
+import {
+  canCheckForeignKeys,
+  checkForeignKeys,
+  listReferrers,
+  readLinks,
+  refuseReferrers,
+} from "./foreign_keys.ts";
 import { hasRows, refuseHiddenRows } from "./hidden_rows.ts";
 import { type Counters, findLosses, readCounters } from "./lost_rows.ts";
 import { WITH_REPLACED } from "./replaced_sets.ts";
@@ -68,6 +75,8 @@ export class ReplacedTables {
   #unchecked: readonly string[] = [];
   /** From before the first `delete`. */
   #counters: Counters | undefined;
+  /** Whether `hold` has locked the tables of the next `clear`. */
+  #isHeld = false;
 
   /** The triggers of the tables that were cleared last do not fire. */
   isMuted = false;
@@ -75,7 +84,11 @@ export class ReplacedTables {
   whyCheckedAtOnce: string | undefined;
 
   /** `mayMute`: triggers need not fire. */
-  constructor(private readonly mayMute: boolean, private readonly proof: ReplaceProof) {}
+  constructor(
+    private readonly mayMute: boolean,
+    private readonly proof: ReplaceProof,
+    private readonly syncs: boolean,
+  ) {}
 
   /** Only reads. Returns whether a table that the role cannot read whole refers to one of them. */
   async inspect(query: Query, names: readonly string[]): Promise<boolean> {
@@ -85,9 +98,13 @@ export class ReplacedTables {
     for (const target of targets) {
       await this.#inspectTarget(query, all[target.position] as string, target);
     }
-    const referrers = await refuseReferrers(query, all.map(quoteTable));
+    const referrers = await (this.syncs ? listReferrers : refuseReferrers)(
+      query,
+      all.map(quoteTable),
+    );
     const hidden = referrers.find(({ isVisible }) => !isVisible);
-    const needsCounters = hidden !== undefined || targets.some(({ hasRules }) => hasRules);
+    const needsCounters = hidden !== undefined || targets.some(({ hasRules }) => hasRules) ||
+      (this.syncs && referrers.length > 0);
     if (!needsCounters || await readCounters(query) !== undefined) return hidden !== undefined;
     if (hidden !== undefined) {
       throw new PermanentError(
@@ -99,44 +116,75 @@ export class ReplacedTables {
     return false;
   }
 
+  /** See `Replacement.hold`. */
+  async hold(query: Query, names: readonly string[]): Promise<TableLink[]> {
+    await this.#lock(query, names);
+    this.#isHeld = true;
+    return (await readLinks(query, names.map(quoteTable))).map((it) => ({
+      child: names[it.child] as string,
+      parent: names[it.parent] as string,
+      isImmediate: it.isImmediate && !this.isMuted,
+    }));
+  }
+
   /** Returns the tables that have triggers. */
-  async clear(query: Query, names: readonly string[]): Promise<readonly string[]> {
+  async clear(
+    query: Query,
+    names: readonly string[],
+    patches: Patches,
+  ): Promise<readonly string[]> {
     const all = [...this.#names, ...names];
     const sqlNames = all.map(quoteTable);
-    const fromOf = ({ isOnly, position }: Target): string =>
-      `${isOnly ? "only " : ""}${sqlNames[position]}`;
-    // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
-    const locked = (await this.#readNewTargets(query, names)).filter(({ mayDelete }) => mayDelete);
-    if (locked.length > 0) {
-      await query(`lock table ${locked.map(fromOf)} in share row exclusive mode`);
-    }
-    const hasHiddenReferrer = await this.inspect(query, names);
+    const hasHiddenReferrer = !this.#isHeld && await this.#lock(query, names);
+    this.#isHeld = false;
     const targets = await this.#readNewTargets(query, names);
-    const triggered = targets.flatMap((it) => it.triggered);
-    if (this.#names.length === 0) this.#counters = await readCounters(query);
-    // Only the server sees the rows of a hidden referrer, so it must run the actions of that foreign key.
-    const mutes = this.mayMute && !hasHiddenReferrer && !targets.some((it) => it.needsTriggers) &&
-      (triggered.length === 0 || names.length > 1) && await canCheckForeignKeys(query, sqlNames);
-    // The setting holds for all tables, so a later one can only end it.
-    if (this.isMuted && !mutes) await query("set local session_replication_role to default");
-    const isMuted = mutes &&
-      (this.#names.length > 0
-        ? this.isMuted
-        : targets.length > 0 && await attempt(query, /^42501$/, () => query(AS_REPLICA)));
-    await deleteRows(query, targets.map(fromOf), names);
+    const emptied = targets.filter(({ position }) => !patches.has(all[position] as string));
+    for (const target of targets) {
+      const name = all[target.position] as string;
+      for (const condition of patches.get(name)?.conditions ?? []) {
+        await deleteRows(query, [`${fromOf(target, sqlNames)} where ${condition}`], [name]);
+      }
+    }
+    await deleteRows(query, emptied.map((it) => fromOf(it, sqlNames)), names);
     // A replica checks no key, and a row can have been added to a referrer before the delete locked its parent.
-    if (isMuted) await refuseReferrers(query, sqlNames);
+    if (this.isMuted && !this.syncs) await refuseReferrers(query, sqlNames);
     if (hasHiddenReferrer) await this.#checkLosses(query, sqlNames);
-    for (const target of targets.filter((it) => it.isReadable && it.hasRules)) {
-      if (await hasRows(query, fromOf(target))) {
+    for (const target of emptied.filter((it) => it.isReadable && it.hasRules)) {
+      if (await hasRows(query, fromOf(target, sqlNames))) {
         this.proof.onRowsKept(all[target.position] as string);
       }
     }
-    if (isMuted) this.#unchecked = sqlNames;
+    if (this.isMuted) this.#unchecked = sqlNames;
     this.#names.push(...names);
-    this.isMuted = isMuted;
-    this.whyCheckedAtOnce = isMuted ? undefined : explainChecks(mutes, targets);
-    return triggered;
+    return targets.flatMap((it) => it.triggered);
+  }
+
+  /** Also decides whether the session acts as a replica. Returns as `inspect` does. */
+  async #lock(query: Query, names: readonly string[]): Promise<boolean> {
+    const sqlNames = [...this.#names, ...names].map(quoteTable);
+    // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
+    const locked = (await this.#readNewTargets(query, names)).filter(({ mayDelete }) => mayDelete);
+    if (locked.length > 0) {
+      await query(
+        `lock table ${locked.map((it) => fromOf(it, sqlNames))} in share row exclusive mode`,
+      );
+    }
+    const hasHiddenReferrer = await this.inspect(query, names);
+    const targets = await this.#readNewTargets(query, names);
+    const isAlone = names.length === 1 && !this.syncs;
+    if (this.#names.length === 0) this.#counters = await readCounters(query);
+    // Only the server sees the rows of a hidden referrer, so it must run the actions of that foreign key.
+    const mutes = this.mayMute && !hasHiddenReferrer && !targets.some((it) => it.needsTriggers) &&
+      !(isAlone && targets.some((it) => it.triggered.length > 0)) &&
+      await canCheckForeignKeys(query, sqlNames, this.syncs);
+    // The setting holds for all tables, so a later one can only end it.
+    if (this.isMuted && !mutes) await query("set local session_replication_role to default");
+    this.isMuted = mutes &&
+      (this.#names.length > 0
+        ? this.isMuted
+        : targets.length > 0 && await attempt(query, /^42501$/, () => query(AS_REPLICA)));
+    this.whyCheckedAtOnce = this.isMuted ? undefined : explainChecks(mutes, targets);
+    return hasHiddenReferrer;
   }
 
   /** Call before the commit. */
@@ -144,7 +192,7 @@ export class ReplacedTables {
     const sqlNames = this.#names.map(quoteTable);
     // Deferred triggers can still change rows.
     await query("set constraints all immediate");
-    if (this.#unchecked.length > 0) await checkForeignKeys(query, this.#unchecked);
+    if (this.#unchecked.length > 0) await checkForeignKeys(query, this.#unchecked, this.syncs);
     await this.#checkLosses(query, sqlNames);
     const targets = await query<Target>(TARGETS, [JSON.stringify(sqlNames)]);
     const parts = new Set(targets.flatMap((it) => it.parts));
@@ -214,6 +262,10 @@ export class ReplacedTables {
       this.proof.onRowsLost(table);
     }
   }
+}
+
+function fromOf({ isOnly, position }: Target, sqlNames: readonly string[]): string {
+  return `${isOnly ? "only " : ""}${sqlNames[position]}`;
 }
 
 function explainChecks(wasTried: boolean, targets: readonly Target[]): string | undefined {

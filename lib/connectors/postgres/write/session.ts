@@ -29,7 +29,7 @@ import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
 import type { TableRules } from "../../../steps/step.ts";
-import { findSpellings, findValue, readRules } from "./plan_facts.ts";
+import { findSpellings, findUsers, findValue, listCreated, readRules } from "./plan_facts.ts";
 import { countSkipped, type Summary } from "./skipped_rows.ts";
 import {
   type CopyStatement,
@@ -132,6 +132,14 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   findSpellings(name: string): Promise<readonly string[]> {
     return findSpellings(this.query, name);
+  }
+
+  findUsers(table: string, column: string, change: "drop" | "retype"): Promise<readonly string[]> {
+    return findUsers(this.query, table, column, change);
+  }
+
+  listCreated(isQualified: boolean): Promise<readonly string[]> {
+    return listCreated(this.query, isQualified);
   }
 
   async lock(name: string): Promise<void> {

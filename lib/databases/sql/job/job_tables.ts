@@ -6,7 +6,7 @@ import type { Shape } from "../../../model/record/mod.ts";
 import { shortValue } from "../../../steps/changed_values.ts";
 import { inAnyCase } from "../../../steps/names.ts";
 import { isWhole, targetHasData } from "../../../steps/options/job_target.ts";
-import { shapeOfPlan } from "../../../steps/plan/plan.ts";
+import { messagesOf, shapeOfPlan } from "../../../steps/plan/plan.ts";
 import { refusalOf } from "../../../steps/plan/plan_files.ts";
 import { planLoad } from "../../../steps/plan/plan_load.ts";
 import {
@@ -22,9 +22,18 @@ import {
   type TablePlan,
 } from "../../../steps/step.ts";
 import type { Bulk } from "../write/bulk.ts";
-import { type Route, routeOf, sourceColumnsOf } from "../conversions.ts";
-import type { Connection, Counter, Dialect, NewColumn, Replacement, Session } from "../dialect.ts";
+import { type Route, routeOf } from "../conversions.ts";
+import type {
+  Alteration,
+  Connection,
+  Counter,
+  Dialect,
+  Patches,
+  Replacement,
+  Session,
+} from "../dialect.ts";
 import type { SqlOptions } from "../options.ts";
+import { type DefinitionChange, newColumnsOf } from "./definition.ts";
 import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
 import { ReplaceProof } from "./replace_proof.ts";
 import type { Row } from "../rows.ts";
@@ -48,6 +57,8 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly #claimed = new Set<string>();
   /** The tables to create also without rows. */
   readonly #declared = new Map<string, { readonly shape: Shape; readonly route: Route }>();
+  /** What the last plan of each table has found of its definition. */
+  readonly #changes = new Map<string, DefinitionChange>();
   readonly #replayed = new Set<string>();
   readonly #written = new Set<string>();
   readonly #counters = new Map<string, Counter>();
@@ -61,10 +72,11 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly status: StepStatus,
     private readonly advice: Advice,
     keys: RepeatedKeys | undefined,
+    private readonly syncs: boolean,
   ) {
     this.#keys = keys;
     this.proof = new ReplaceProof(options, dialect.normalize, status);
-    this.replacement = options.replace ? connection.replace(this.proof) : undefined;
+    this.replacement = options.replace ? connection.replace(this.proof, syncs) : undefined;
   }
 
   /** `isDryRun`: no `expect` follows, which would find the refusals of `replace`. */
@@ -72,7 +84,8 @@ export class JobTables<C extends Column> implements JobOutput {
     return this.#turn.run(async () => {
       try {
         const plan = await this.#readPlan(input, signal);
-        if (!isDryRun && plan.refusals.length === 0) return plan;
+        // A sync must know which table is refused. Its dry run compares, also for a role that only reads.
+        if (this.syncs ? isDryRun : !isDryRun && plan.refusals.length === 0) return plan;
         const names = plan.tables.filter(({ action }) => action === "replace").map((it) => it.name);
         const refusal = await refusalOf(() => names.length > 0 && this.replacement?.inspect(names));
         return refusal === undefined ? plan : { ...plan, refusals: [...plan.refusals, refusal] };
@@ -89,8 +102,12 @@ export class JobTables<C extends Column> implements JobOutput {
     }
     const { fixed } = this.options.table;
     const names = tables.map(({ name }) => name);
-    await this.#claim(fixed === undefined ? names : [this.otherNames.get(fixed) ?? fixed], signal);
+    const patches = new Map(tables.flatMap(({ name, patch }) => patch ? [[name, patch]] : []));
+    const claimed = fixed === undefined ? names : [this.otherNames.get(fixed) ?? fixed];
+    await this.#claim(claimed, signal, patches);
+    for (const [name, { keptCount }] of patches) this.proof.noteWritten(name, keptCount);
     for (const table of tables) {
+      await this.#follow(table.name, signal);
       for (const column of table.columns) await this.#retype(table.name, column, signal);
       const { lastId, shape: { key: [field] = [] } = {} } = table.input ?? {};
       if (lastId !== undefined && field !== undefined) {
@@ -113,7 +130,7 @@ export class JobTables<C extends Column> implements JobOutput {
       const found = await session.readTable(table.name, undefined, false);
       const present = new TableShape(this.dialect, { ...this.options, table: table.name }, found)
         .columnsFor(shape);
-      const columns = (await this.#columnsOf(session, route, shape)).filter(({ name }) =>
+      const columns = (await newColumnsOf(this.dialect, session, route, shape)).filter(({ name }) =>
         !present.has(name)
       );
       if (columns.length > 0) {
@@ -233,14 +250,16 @@ export class JobTables<C extends Column> implements JobOutput {
         session,
         input.asksForData === true,
         this.advice,
+        this.syncs,
       );
       const rules = await reader.readRules();
       const plan = planLoad(input, await reader.readTargets(input.tables, rules), rules);
-      const { refusals, warnings } = reader.checkConversions(plan.tables);
+      const changes = plan.tables.flatMap(({ name }) => reader.changes.get(name) ?? []);
+      for (const [name, change] of reader.changes) this.#changes.set(name, change);
+      const parts = [plan, reader.checkConversions(plan.tables), ...changes];
       return {
-        ...plan,
-        refusals: [...plan.refusals, ...refusals],
-        warnings: [...plan.warnings, ...warnings],
+        tables: this.syncs ? plan.tables.map((it) => this.#withDefinition(it)) : plan.tables,
+        ...messagesOf(parts.map((it) => ({ ...it, value: undefined }))),
       };
     };
     // Another source of the pipeline has started to replace, and holds the locks.
@@ -249,7 +268,39 @@ export class JobTables<C extends Column> implements JobOutput {
     return connection.inspect?.(signal, read) ?? connection.transaction(signal, read);
   }
 
-  #claim(given: readonly string[], signal: AbortSignal): Promise<void> {
+  #withDefinition(plan: TablePlan): TablePlan {
+    const change = this.#changes.get(plan.name);
+    const definition = {
+      isCurrent: change?.alterations.length === 0,
+      hasKey: change?.hasKey ?? (this.options.createKey && this.options.key.length === 0),
+    };
+    return { ...plan, definition };
+  }
+
+  /** Gives an emptied table the definition of its source. Outside a sync, one that refuses keeps its own. */
+  async #follow(name: string, signal: AbortSignal): Promise<void> {
+    const { alterations = [] } = this.#changes.get(name) ?? {};
+    this.#changes.delete(name);
+    const alter = (alteration: Alteration): Promise<void> =>
+      this.#run(signal, async (session) => {
+        await session.lock(name);
+        const table = await session.readTable(name, undefined, false);
+        await session.alter(name, table, alteration, false);
+      });
+    for (const alteration of alterations) {
+      await alter(alteration).catch((error: unknown) => {
+        if (this.syncs || !(error instanceof PermanentError)) throw error;
+        const { message: text } = error;
+        this.status.report({ kind: "warning", code: "type_doubtful", key: text, text });
+      });
+    }
+  }
+
+  #claim(
+    given: readonly string[],
+    signal: AbortSignal,
+    patches: Patches = new Map(),
+  ): Promise<void> {
     const { options: { replace, requireEmpty }, dialect: { normalize } } = this;
     if (!replace && !requireEmpty) return Promise.resolve();
     return this.#turn.run(async () => {
@@ -257,7 +308,7 @@ export class JobTables<C extends Column> implements JobOutput {
       if (names.length === 0) return;
       try {
         if (this.replacement === undefined) await this.#requireEmpty(names, signal);
-        else this.#warnOfTriggers(await this.replacement.clear(names), names);
+        else this.#warnOfTriggers(await this.replacement.clear(names, patches), names);
       } catch (error) {
         throw this.dialect.toTableError(error);
       }
@@ -266,10 +317,12 @@ export class JobTables<C extends Column> implements JobOutput {
   }
 
   #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
-    for (const name of names.length > 1 ? triggered : []) {
+    for (const name of names.length > 1 || this.syncs ? triggered : []) {
       const areMuted = this.replacement?.mutesTriggers?.();
       const text = areMuted
-        ? `triggers of table ${name} do not fire, since several tables are replaced; to let them fire, set triggers: true`
+        ? `triggers of table ${name} do not fire, since ${
+          this.syncs ? "it is synced" : "several tables are replaced"
+        }; to let them fire, set triggers: true`
         : `triggers of table ${name} fire, and can change the rows that are copied; ` +
           "if the source has the same triggers, disable them in the target and run the job again";
       const code = areMuted ? "database_setup" : "triggers_fire";
@@ -328,16 +381,8 @@ export class JobTables<C extends Column> implements JobOutput {
     await session.lock(name);
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length > 0) return;
-    const columns = await this.#columnsOf(session, route, shape);
+    const columns = await newColumnsOf(this.dialect, session, route, shape);
     await session.alter(name, table, { kind: "create", columns, key }, false);
-  }
-
-  async #columnsOf(session: Session<C>, route: Route, shape: Shape): Promise<NewColumn[]> {
-    const types = await session.typesOf(shape.fields.map(narrowed));
-    return sourceColumnsOf(route, shape).map((it, i) => ({
-      name: it.name,
-      type: this.dialect.conversions?.forNewColumn(it)?.type ?? types[i] as string,
-    }));
   }
 }
 
@@ -356,7 +401,9 @@ export function openJob<C extends Column>(
   const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.countsKeys === true;
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
-  const tables = new JobTables(dialect, connect(), options, context.status, adviceOf(mode), keys);
+  const syncs = options.replace && loadWritesOf(context)?.syncs === true;
+  const { status } = context;
+  const tables = new JobTables(dialect, connect(), options, status, adviceOf(mode), keys, syncs);
   mode.job?.addOutput?.(pipelineId, stageId, tables);
   return tables;
 }

@@ -16,16 +16,19 @@ import { shapeOfPlan, type TablePlan } from "../../../steps/plan/plan.ts";
 import { refusalOf } from "../../../steps/plan/plan_files.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { findObjections, routeOf, type SourceColumn, sourceColumnsOf } from "../conversions.ts";
-import type { Dialect, Session } from "../dialect.ts";
+import type { Alteration, Dialect, NewColumn, Session } from "../dialect.ts";
 import type { SqlOptions } from "../options.ts";
 import { valueRuleOf } from "../rows.ts";
 import { type Column, TableShape } from "../table_shape.ts";
 import { findInSourceSchema } from "../table_spellings.ts";
+import { compareDefinition, type DefinitionChange } from "./definition.ts";
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\d|$)|\d\d:\d\d:\d\d(\.\d+)?$)/;
 
 export class TargetReader<C extends Column> {
-  /** The tables that were read, by name. */
+  /** How the tables that are replaced by those of a database differ from them, by name. */
+  readonly changes: Map<string, DefinitionChange> = new Map();
+  /** The tables that were read, and keep their definition, by name. */
   readonly #shapes = new Map<string, TableShape<C>>();
 
   constructor(
@@ -35,6 +38,7 @@ export class TargetReader<C extends Column> {
     /** See `DeclaredTables.asksForData`. */
     private readonly asksForData: boolean,
     private readonly advice: Advice = STEP_ADVICE,
+    private readonly syncs = false,
   ) {}
 
   async readRules(): Promise<SinkRules> {
@@ -150,7 +154,8 @@ export class TargetReader<C extends Column> {
     const table = await session.readTable(name, undefined, false);
     if (table.columns.length === 0) return undefined;
     const shape = new TableShape(dialect, { ...options, table: name }, table);
-    this.#shapes.set(name, shape);
+    const { alterations = [] } = await this.#compare(name, shape, input) ?? {};
+    if (alterations.every(({ kind }) => kind === "add")) this.#shapes.set(name, shape);
     const fields = [...input?.surveys?.keys() ?? []];
     const columns: ExistingColumn[] = [];
     for (const column of table.columns) {
@@ -178,7 +183,23 @@ export class TargetReader<C extends Column> {
       }
     });
     const hasData = this.asksForData ? await this.#hasData(name) : undefined;
-    return { name, columns, hasData, refusal, rules: await session.readRules(name) };
+    const existing = { name, columns, hasData, refusal, rules: await session.readRules(name) };
+    // The plan of `replace` names new columns itself.
+    return alterations.filter(({ kind }) => this.syncs || kind !== "add").reduce(altered, existing);
+  }
+
+  async #compare(
+    name: string,
+    table: TableShape<C>,
+    input: InputTable | undefined,
+  ): Promise<DefinitionChange | undefined> {
+    const { dialect, options, session, advice, syncs } = this;
+    if (input === undefined || !options.replace) return undefined;
+    if (!syncs && !input.shape.fields.some(({ native }) => native)) return undefined;
+    const defined = { dialect, options, session, advice, name, table, input, syncs };
+    const change = await compareDefinition(defined);
+    this.changes.set(name, change);
+    return change;
   }
 
   async #hasData(name: string): Promise<boolean> {
@@ -191,6 +212,42 @@ export class TargetReader<C extends Column> {
         `${error.message}; the check of the target reads it, so grant select, or add --append`,
       );
     }
+  }
+}
+
+/** The rows are planned for the table as it is after its alterations. */
+function altered(table: ExistingTable, alteration: Alteration): ExistingTable {
+  const { columns, rules } = table;
+  const created = ({ name, type }: NewColumn): ExistingColumn => {
+    return {
+      name,
+      typeName: type,
+      type: undefined,
+      holds: "other",
+      isCreated: true,
+      isEmpty: true,
+    };
+  };
+  switch (alteration.kind) {
+    case "add":
+      return { ...table, columns: [...columns, ...alteration.columns.map(created)] };
+    case "retype":
+      return {
+        ...table,
+        columns: columns.map((it) => it.name === alteration.name ? created(alteration) : it),
+      };
+    case "drop":
+    case "allowNull": {
+      const { kind, name } = alteration;
+      return {
+        ...table,
+        columns: columns.filter((it) => kind !== "drop" || it.name !== name),
+        rules: rules &&
+          { ...rules, requiredColumns: rules.requiredColumns.filter((it) => it !== name) },
+      };
+    }
+    default:
+      return table;
   }
 }
 

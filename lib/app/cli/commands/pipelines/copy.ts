@@ -10,6 +10,7 @@ import { type CopySteps, manifestOf, planCopy } from "../../copy/manifest.ts";
 import { formatFlags } from "../../copy/option_flags.ts";
 import { adviceFor, replayRemedyFor } from "../../copy/remedies.ts";
 import { DATABASE_FLAGS, FILE_FLAGS, parseRequest } from "../../copy/request.ts";
+import { resolveSync } from "../../copy/sync_rules.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { runJobCommand } from "../../jobs/job_command.ts";
 import type { ProblemReport } from "../../jobs/problem_report.ts";
@@ -22,7 +23,7 @@ export function run(invocation: Invocation, io: Io): Promise<number> {
 
 async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport): Promise<number> {
   const { args: [from = "", to = ""], flagValues, dataDir } = invocation;
-  const request = parseRequest(invocation);
+  const given = parseRequest(invocation);
   const origin = await locateOrigin(from, io.env, await findEarlierPattern(invocation));
   const target = await locateTarget(to, io.env);
   const isDatabase = origin.place.kind === "database";
@@ -33,6 +34,7 @@ async function runCopy(invocation: Invocation, io: Io, problems: ProblemReport):
       `--${misplaced}: needs ${isDatabase ? "files" : "a database"} as FROM${remedy}`,
     );
   }
+  const request = resolveSync(origin.place, target.place, given);
   if (dataDir !== undefined) checkIncrement(origin.place, target.place, request);
   const steps = planCopy(origin.place, target.place, request);
   const warning = origin.place.kind === "files" && origin.place.warning;

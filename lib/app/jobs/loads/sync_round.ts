@@ -1,0 +1,174 @@
+/** The sinks' side of a sync: a `replace` of several tables, which can keep the rows that are equal. */
+
+import { messageOf } from "../../../base/mod.ts";
+import type { Stage } from "../../../model/pipeline/mod.ts";
+import type {
+  ComparableTarget,
+  JobSink,
+  ListedTarget,
+  Replica,
+  SyncedTable,
+  SyncRound,
+  TableLink,
+  TablePatch,
+  TablePlan,
+} from "../../../steps/mod.ts";
+import { type JobPlans, Refusal, type SinkPlan } from "../job_plans.ts";
+import type { ListedSource } from "./listed_source.ts";
+import { addError, type RunningTable } from "./running_table.ts";
+import { optionsFor } from "./sink_options.ts";
+import type { TableSink } from "./table_sink.ts";
+
+export type RoundParts = {
+  readonly source: ListedSource;
+  readonly plans: JobPlans;
+  readonly sinks: ReadonlyMap<Stage, TableSink>;
+  readonly isDryRun: boolean;
+  /** By sink: the targets that no round has planned or filled. */
+  readonly unclaimed: Map<string, Map<string, ListedTarget>>;
+  /** Runs `push`, and waits until its records are finished. */
+  run(table: RunningTable, push: () => Promise<void>): Promise<void>;
+  onEnded(isCommitted: boolean): void;
+};
+
+export class Round implements SyncRound {
+  readonly links: TableLink<RunningTable>[] = [];
+  error: string | undefined;
+  #plans: readonly SinkPlan[] = [];
+  #written: readonly RunningTable[] = [];
+
+  constructor(private readonly parts: RoundParts, readonly tables: readonly RunningTable[]) {}
+
+  async open(): Promise<void> {
+    const { sinks, plans, isDryRun, unclaimed } = this.parts;
+    for (const [stage, sink] of sinks) await sink.use(optionsFor(stage, undefined, true));
+    await this.#plan();
+    plans.plans.push(...this.#plans);
+    plans.report(this.#plans);
+    for (const { id } of sinks.keys()) {
+      const tables = this.#plansOf(id);
+      await this.#attempt(async () => {
+        if (!unclaimed.has(id)) {
+          const listed = await this.#use(id, (sink, signal) => sink.listTargets(signal));
+          unclaimed.set(id, new Map(listed.map((it) => [it.name, it])));
+        }
+        this.#claim(id, tables.map(({ name }) => name));
+        if (!isDryRun) await this.#hold(id, tables);
+      });
+      for (const plan of tables) this.#describeTarget(id, plan);
+    }
+  }
+
+  async start(writes: ReadonlyMap<SyncedTable, TablePatch | "whole">): Promise<void> {
+    this.#written = this.tables.filter((it) => writes.has(it));
+    for (const { id } of writes.size === 0 ? [] : this.parts.sinks.keys()) {
+      const tables = this.#plansOf(id).flatMap((plan) => {
+        const write = writes.get(this.#tableOf(plan));
+        return write === undefined ? [] : write === "whole" ? plan : { ...plan, patch: write };
+      });
+      await this.#attempt(() => this.#use(id, (sink, signal) => sink.expect(tables, signal)));
+    }
+  }
+
+  write(table: SyncedTable, push: () => Promise<void>): Promise<void> {
+    return this.parts.run(table as RunningTable, push);
+  }
+
+  async end(isComplete: boolean): Promise<boolean> {
+    const { sinks, source: { spec }, onEnded } = this.parts;
+    const isClean = this.#written.every(({ errors, dead }) => errors.length + dead === 0);
+    const commits = (): boolean => isComplete && isClean && this.error === undefined;
+    for (const [{ id }, sink] of sinks) {
+      try {
+        const output = await sink.end(commits() && this.#written.length > 0);
+        this.#claim(id, output?.filledTargets ?? []);
+      } catch (error) {
+        this.error ??= `${spec.id}/${id}: ${messageOf(error)}`;
+      }
+    }
+    onEnded(commits());
+    return commits();
+  }
+
+  /** After a refusal, the tables are planned one by one to find its cause. */
+  async #plan(): Promise<void> {
+    const first = await this.#planTogether(this.tables);
+    if (first.length === 0) return;
+    for (const table of this.tables) {
+      for (const text of await this.#planTogether([table])) addError(table, text);
+    }
+    const rest = this.tables.filter(({ errors }) => errors.length === 0);
+    for (const text of await this.#planTogether(rest)) {
+      for (const table of rest) addError(table, text);
+    }
+  }
+
+  /** Returns the refusals. */
+  async #planTogether(tables: readonly RunningTable[]): Promise<string[]> {
+    const { plans, source: { spec, stage } } = this.parts;
+    this.#plans = [];
+    if (tables.length === 0) return [];
+    try {
+      const found = await plans.plan(spec, stage.id, { tables: tables.map((it) => it.input) });
+      const refusals = found.flatMap(({ stageId, refusals }) =>
+        refusals.map(({ text }) => `${spec.id}/${stageId}: ${text}`)
+      );
+      if (refusals.length === 0) this.#plans = found;
+      return refusals;
+    } catch (error) {
+      return [describeRefusal(error)];
+    }
+  }
+
+  async #hold(stageId: string, plans: readonly TablePlan[]): Promise<void> {
+    const tables = new Map(plans.map((it) => [it.name, this.#tableOf(it)]));
+    if (tables.size === 0) return;
+    const links = await this.#use(stageId, (sink, signal) => sink.hold([...tables.keys()], signal));
+    for (const { child, parent, isImmediate } of links) {
+      this.links.push({ child: tables.get(child)!, parent: tables.get(parent)!, isImmediate });
+    }
+  }
+
+  #describeTarget(stageId: string, plan: TablePlan): void {
+    const { stages, edges } = this.parts.source.spec;
+    const { definition, action, name } = plan;
+    const table = this.#tableOf(plan);
+    table.isNew ||= action === "create";
+    if (definition === undefined || stages.length > 2 || edges[0]?.condition !== undefined) return;
+    const use = <T>(task: (replica: Replica, signal: AbortSignal) => Promise<T>): Promise<T> =>
+      this.#use(stageId, (sink, signal) => sink.withReplica((it) => task(it, signal)));
+    const { metadata, shape } = table.input;
+    table.target = {
+      ...definition,
+      describe: () => use((it, signal) => it.describe(metadata, shape, signal, name)),
+      read: (task) => use((it, signal) => task(it.reader(signal))),
+    } satisfies ComparableTarget;
+  }
+
+  #claim(stageId: string, names: readonly string[]): void {
+    for (const name of names) this.parts.unclaimed.get(stageId)?.delete(name);
+  }
+
+  async #attempt(task: () => Promise<void>): Promise<void> {
+    if (this.error !== undefined) return;
+    await task().catch((error: unknown) => this.error = describeRefusal(error));
+  }
+
+  #use<T>(stageId: string, task: (sink: JobSink, signal: AbortSignal) => Promise<T>): Promise<T> {
+    return this.parts.plans.use(this.parts.source.spec.id, stageId, task);
+  }
+
+  #plansOf(stageId: string): readonly TablePlan[] {
+    return this.#plans.find((it) => it.stageId === stageId)?.tables ?? [];
+  }
+
+  #tableOf({ input }: TablePlan): RunningTable {
+    return this.tables.find((it) => it.input.metadata === input?.metadata) ?? this.tables[0]!;
+  }
+}
+
+/** Throws any other error. */
+function describeRefusal(error: unknown): string {
+  if (!(error instanceof Refusal)) throw error;
+  return `${error.pipelineId}/${error.stageId}: ${error.message}`;
+}

@@ -1,0 +1,121 @@
+/** Compares a table of a snapshot with its target, and says what a sync must write. */
+import type { CopiedTable, Key } from "../../steps/capabilities/mirror_ports.ts";
+import type { TablePatch } from "../../steps/plan/plan.ts";
+import { type ComparableTarget, type InputTable, PermanentError } from "../../steps/step.ts";
+import { ComparedTable, pairUp } from "../mirror/compared_table.ts";
+import { type DifferingRows, inPages, RowComparison } from "../mirror/differing_rows.ts";
+import { toRecordKey } from "../mirror/keys.ts";
+import { isEqualAsWhole } from "../mirror/whole_table.ts";
+import type { SnapshotRows } from "./snapshot.ts";
+
+export type RowCounts = {
+  readonly added: number;
+  readonly changed: number;
+  readonly deleted: number;
+};
+
+export type Difference =
+  | { readonly kind: "equal" }
+  /** Which rows differ is not known. */
+  | { readonly kind: "unknown" }
+  /** `patch` and `conditions` select the rows to delete in the target, and to read in the source. */
+  | {
+    readonly kind: "rows";
+    readonly counts: RowCounts;
+    readonly keys: readonly Key[];
+    readonly patch: TablePatch;
+    readonly conditions: readonly string[];
+  };
+
+export const UNKNOWN: Difference = { kind: "unknown" };
+
+const KEYS_PER_STATEMENT = 1_000;
+
+export class TableComparison {
+  constructor(
+    private readonly source: SnapshotRows,
+    private readonly input: InputTable,
+    private readonly target: ComparableTarget,
+  ) {}
+
+  /** Throws PermanentError if the tables cannot be compared. */
+  async findDifference(maxKeys: number): Promise<Difference> {
+    const { source: { reader }, target } = this;
+    const compared = target.isCurrent ? await this.#pairUp() : undefined;
+    if (compared === undefined) return UNKNOWN;
+    if (compared.own.key.length === 0) {
+      return await isEqualAsWhole(reader, compared) ? { kind: "equal" } : UNKNOWN;
+    }
+    if (!compared.isHashed) return UNKNOWN;
+    const found = await new RowComparison(reader, compared).findDiffering(maxKeys);
+    if (found === undefined) return UNKNOWN;
+    if (found.read.length + found.removed.length === 0) return { kind: "equal" };
+    return await this.#toDifference(compared, found);
+  }
+
+  /** Call it after the commit. Compares the rows of `keys`, or else a sample. Returns why one differs. */
+  async findUnequalRow(keys: readonly Key[] | undefined): Promise<string | undefined> {
+    const compared = this.#key.length > 0 ? await this.#pairUp() : undefined;
+    const found = compared &&
+      await new RowComparison(this.source.reader, compared).describeUnequal(keys);
+    if (found === undefined) return undefined;
+    const row = `the row ${toRecordKey(this.#key, found.key)}`;
+    const columns = found.columns.map((it) => JSON.stringify(it)).join(", ");
+    return columns === ""
+      ? `the target has not kept ${row} as it was written; check its triggers and the types of its key`
+      : `the target has stored other values in ${columns}, as in ${row}; give such a column a type ` +
+        "that fits, and check the triggers of the table";
+  }
+
+  /** Without an index in the target, the table is compared as a whole. */
+  get #key(): readonly string[] {
+    return this.target.hasKey ? this.input.shape.key : [];
+  }
+
+  /** Undefined if the target is no server. Reading its rows would take longer than replacing them. */
+  async #pairUp(): Promise<ComparedTable | undefined> {
+    const { source: { reader, sqlName }, input: { shape }, target } = this;
+    if (!await target.read((it) => Promise.resolve(it.whereKeys !== undefined))) return undefined;
+    const { table, exists, fields } = await target.describe();
+    const columns = [...fields].flatMap(([name, { column }]) =>
+      column ? [[name, column] as const] : []
+    );
+    const copy: CopiedTable = {
+      table,
+      exists,
+      creates: true,
+      obstacle: undefined,
+      names: new Map(columns.map(([name, column]) => [name, column.name])),
+      columns: new Map(columns),
+      // The source may be forbidden to read the columns that these are compared with.
+      computed: [],
+      sourceTypes: new Map(shape.fields.map(({ name, type }) => [name, type])),
+      read: target.read,
+    };
+    if (columns.length < fields.size) throw new PermanentError(`table ${table} lacks a column`);
+    const found = await pairUp("", reader, { sqlName, shape: { ...shape, key: this.#key } }, copy);
+    if (found instanceof ComparedTable) return found;
+    throw new PermanentError(found.problem);
+  }
+
+  async #toDifference(
+    { own, other }: ComparedTable,
+    { read, removed, changedCount: changed, keptCount }: DifferingRows,
+  ): Promise<Difference> {
+    const { source: { reader }, target } = this;
+    const conditions = await Array.fromAsync(
+      inPages(read, KEYS_PER_STATEMENT),
+      (keys) => reader.whereKeys!(own, keys),
+    );
+    const removals = await target.read((it) =>
+      Array.fromAsync(inPages(removed, KEYS_PER_STATEMENT), (keys) => it.whereKeys!(other, keys))
+    );
+    return {
+      kind: "rows",
+      counts: { added: read.length - changed, changed, deleted: removed.length - changed },
+      keys: read,
+      patch: { conditions: removals, keptCount },
+      conditions,
+    };
+  }
+}
