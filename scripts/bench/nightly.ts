@@ -1,4 +1,4 @@
-/** What a job with `--data-dir` costs: for a first load, and for a night without changes. */
+/** What a job with `--data-dir` costs: for a first load, and for a night without changes. `sync.ts` adds its rows. */
 import { join } from "@std/path";
 import { openTarget } from "../../tests/e2e/copy/postgres_target.ts";
 import { jobFolder, writeManifest } from "../../tests/support/jobs.ts";
@@ -6,6 +6,7 @@ import { isMet } from "../../tests/support/needs/mod.ts";
 import { PROGRAM, type Program } from "../program.ts";
 import { type Bench, format, percentile } from "./bench.ts";
 import { runMeasured } from "./pipelines/copy/measure.ts";
+import { measureSync } from "./sync.ts";
 import { MissingTool } from "./support/tools.ts";
 import { findBaseline } from "./support/versions.ts";
 
@@ -28,7 +29,7 @@ const CURSOR = "--cursor updated_at --overlap 1h";
 
 export const nightly: Bench = {
   name: "nightly",
-  title: "jobs with --data-dir and PostgreSQL; medians of alternating runs",
+  title: "jobs with --data-dir or --sync, and PostgreSQL; medians of alternating runs",
   async run({ scale, rounds }) {
     if (!await isMet("postgres")) throw new MissingTool("on Debian: apt-get install postgresql");
     await using folder = await jobFolder();
@@ -74,7 +75,7 @@ export const nightly: Bench = {
         baseline ? medianOf((it) => it.ours / it.baseline) : "",
       ]);
     }
-    return results;
+    return [...results, ...await measureSync({ scale, rounds })];
   },
 };
 

@@ -15,6 +15,8 @@ Deno.test("the Python of the applications passes ruff", () =>
 Deno.test("the Python of the applications passes mypy", () =>
   withTempDir(async (cache) => {
     const flags = ["--disallow-untyped-defs", "--ignore-missing-imports", `--cache-dir=${cache}`];
-    // Both applications have modules of the same names.
-    for (const folder of ["cms", "jobs"]) await check("mypy", ...flags, "harness.py", folder);
+    // The applications have modules of the same names.
+    for (const folder of ["cms", "jobs", "upgrades"]) {
+      await check("mypy", ...flags, "harness.py", folder);
+    }
   }));

@@ -1,6 +1,8 @@
 // These tests of the steps for MySQL and MariaDB share one server of each.
 
 import { testWithMysql } from "../../support/mysql/start.ts";
+import { testChanges } from "../sync/cases.ts";
+import { mysqlOpener } from "../sync/pair.ts";
 import { testChangesSource, testFailover } from "./changes_steps.ts";
 import { testExactlyOnce } from "./exactly_once_steps.ts";
 import { testMirrors } from "./mirror_steps.ts";
@@ -13,6 +15,7 @@ testWithMysql("the steps for MySQL", async (t, server) => {
   await t.step("the polling source", (t) => testPolling(t, server));
   await t.step("the source of changes", (t) => testChangesSource(t, server));
   await t.step("mirrors", (t) => testMirrors(t, server));
+  await t.step("a sync", (t) => testChanges(t, mysqlOpener(server), mysqlOpener(server)));
   // It ends the server.
   await t.step("changes continue on a replica that takes over", () => testFailover(server));
 });

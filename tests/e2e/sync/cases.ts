@@ -5,6 +5,11 @@ import { copy } from "../../support/jobs.ts";
 import { numbers, type Open, openPair } from "./pair.ts";
 
 export async function testSync(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
+  await testChanges(t, from, to);
+  await testSchemas(t, from, to);
+}
+
+export async function testChanges(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
   await t.step(
     "only the rows that differ are written, also after edits of the target",
     async () => {
@@ -43,7 +48,9 @@ export async function testSync(t: Deno.TestContext, from: Open, to: Open): Promi
       assert.deepEqual((await sync()).lines, ["4 tables are equal"]);
     },
   );
+}
 
+async function testSchemas(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
   await t.step(
     "a created table follows columns, types and key, and keeps views and indexes",
     async () => {

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "@std/path";
 import manifest from "../../../deno.json" with { type: "json" };
 import { ROOT } from "../../../scripts/program.ts";
+import { WAGTAIL_RELEASES } from "../../e2e/applications/upgrades/releases.ts";
 import { succeeds } from "../commands.ts";
 import { OLDEST_DENO } from "../deno_versions.ts";
 import { MemoryCgroup } from "../memory_cgroup.ts";
@@ -176,6 +177,21 @@ dpkg -x clickhouse-server_*.deb .`,
 cat > requirements.txt <<'END'
 ${APPLICATIONS}END
 bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
+    ),
+  },
+  "wagtail-releases": {
+    description: "Python with several releases of Wagtail, and the drivers of its copies",
+    isForRelease: true,
+    debian: ["python3-venv"],
+    ...downloaded(
+      "wagtail-releases",
+      [
+        "python3 -m venv .",
+        "bin/pip install --quiet --only-binary=:all: psycopg2-binary pymysql duckdb pytz",
+        ...WAGTAIL_RELEASES.map(([wagtail, django]) =>
+          `bin/pip install --quiet --no-compile --target ${wagtail} wagtail==${wagtail} Django==${django}`
+        ),
+      ].join("\n"),
     ),
   },
   redmine: {
