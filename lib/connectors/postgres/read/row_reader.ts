@@ -79,7 +79,9 @@ export class PostgresRows implements RowReader {
       : `(select ${[...names].map(columnOf)} from ${from} ${order} limit ${limit}) t ${order}`;
     return await this.#query(
       `select ${keyOf(view)} as key, ${digest} as digest,
-         ${rowHashOf(view)}::text as hash, ${keyHashOf(view)} as "keyHash" from ${rows}`,
+         ${rowHashOf(view)}::text as hash, ${await this.#keyHashOf(
+        view,
+      )} as "keyHash" from ${rows}`,
     );
   }
 
@@ -87,7 +89,7 @@ export class PostgresRows implements RowReader {
     const isGrouped = bucketCount > 1;
     return await this.#query(
       `select ${
-        isGrouped ? `${keyHashOf(view)} % ${bucketCount}` : 0
+        isGrouped ? `${await this.#keyHashOf(view)} % ${bucketCount}` : 0
       } as bucket, count(*)::float8 as count,
          coalesce(sum(${rowHashOf(view)}), 0)::text as sum
        from ${await this.#within(view, range)} ${isGrouped ? "group by 1" : ""}`,
@@ -147,7 +149,7 @@ export class PostgresRows implements RowReader {
   async checksum(view: View, range: KeyRange): Promise<{ count: number; sum: string }> {
     const [result] = await this.#query<{ count: number; sum: string }>(
       `select count(*)::float8 as count,
-         coalesce(sum(${hashOfText(textOf(view))}), 0)::text as sum
+         coalesce(sum(${hashOfValues(view)}), 0)::text as sum
        from ${await this.#within(view, range)}`,
     );
     return result as { count: number; sum: string };
@@ -205,8 +207,24 @@ export class PostgresRows implements RowReader {
         })`;
     const inBuckets = buckets === undefined
       ? ""
-      : ` and ${keyHashOf(view)} % ${buckets.count} in (${buckets.numbers})`;
+      : ` and ${await this.#keyHashOf(view)} % ${buckets.count} in (${buckets.numbers})`;
     return facts.from + bound(">", after) + bound("<=", upTo) + inBuckets;
+  }
+
+  async #keyHashOf(view: View): Promise<string> {
+    if (view.texts?.size) {
+      return `${hashOfColumns(view, (name) => view.key.includes(name), KEY_DIGITS)}::int`;
+    }
+    const { columns } = await this.#factsOf(view.table);
+    const hash = view.key.reduce((seed, name) => {
+      // The text of a UUID takes longer than the scan.
+      const isUuid = columns.some((it) => it.name === name && it.type === "uuid") &&
+        view.columns.some((it) => it.name === name && !it.isConverted);
+      return isUuid
+        ? `uuid_hash_extended(${columnOf(name)}, ${seed})`
+        : `hashtextextended(${columnOf(name)}::text collate "C", ${seed})`;
+    }, "0");
+    return `(${hash} & ${16 ** KEY_DIGITS - 1})::int`;
   }
 
   async #factsOf(table: string): Promise<Facts> {
@@ -280,19 +298,13 @@ function readBack({ conversions }: View, name: string): string {
 }
 
 function rowHashOf(view: View): string {
-  return view.texts?.size ? hashOfColumns(view, () => true, HASH_DIGITS) : hashOfText(textOf(view));
+  return view.texts?.size ? hashOfColumns(view, () => true, HASH_DIGITS) : hashOfValues(view);
 }
 
-function keyHashOf(view: View): string {
-  if (view.texts?.size) {
-    return `${hashOfColumns(view, (name) => view.key.includes(name), KEY_DIGITS)}::int`;
-  }
-  const text = view.key.map((name) => `${columnOf(name)}::text collate "C"`).join(" || ',' || ");
-  return `(${hashOfText(`(${text})`)} & ${16 ** KEY_DIGITS - 1})::int`;
-}
-
-function hashOfText(sql: string): string {
-  return `hashtextextended(${sql} collate "C", 0)`;
+/** An array is hashed faster than the text of a row. Its hash is linear, so it is only the seed of another. */
+function hashOfValues(view: View): string {
+  const texts = comparedValues(view).map((it) => `(${it})::text collate "C"`);
+  return `hashint4extended(0, hash_array_extended(array[${texts}]::text[], 0))`;
 }
 
 function hashOfColumns(view: View, isHashed: (name: string) => boolean, digits: number): string {
@@ -305,16 +317,15 @@ function wrap({ wrapped }: View, name: string, value: string): string {
   return `case when num_nulls(${value}) = 0 then json_build_array(${value}) end`;
 }
 
-function textOf(view: View): string {
+function comparedValues(view: View): string[] {
   // Without quotes and the offset of UTC, a value is the same in most columns that can hold it.
-  const values = view.columns.map(({ name, isConverted }) =>
+  return view.columns.map(({ name, isConverted }) =>
     isConverted
       ? `regexp_replace(to_jsonb(${
         wrap(view, name, columnOf(name))
       }) #>> '{}', '(?<=:\\d\\d|\\.\\d{1,6})\\+00:00$', '')`
       : columnOf(name)
   );
-  return `row(${values.join(", ")})::text`;
 }
 
 function digestOf(view: View): string {
@@ -323,5 +334,5 @@ function digestOf(view: View): string {
   }
   return view.columns.length === 0
     ? "''"
-    : `encode(sha256(convert_to(${textOf(view)}, 'UTF8')), 'base64')`;
+    : `encode(sha256(convert_to(row(${comparedValues(view)})::text, 'UTF8')), 'base64')`;
 }

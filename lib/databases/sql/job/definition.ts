@@ -237,7 +237,12 @@ function hasSourceKey<C extends Column>(
   pairs: readonly Pair<C>[],
 ): boolean {
   const key = keyNamesOf(shape, pairs);
-  return key.length > 0 && [primaryKey, ...uniqueKeys].some((it) => isSameSet(it, key));
+  // No range of keys has a row with a null.
+  const isRequired = pairs.every(({ column }) =>
+    !key.includes(column?.name ?? "") || column?.isNotNull
+  );
+  return key.length > 0 && isRequired &&
+    [primaryKey, ...uniqueKeys].some((it) => isSameSet(it, key));
 }
 
 /** A column can have another letter case than its field. */
