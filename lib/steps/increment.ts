@@ -69,7 +69,7 @@ export type LoadResult = {
     | "synced"
     | "equal"
     | "failed";
-  /** The counts of a table that is `synced`. */
+  /** The rows that a sync has found to differ. */
   readonly added?: number;
   readonly changed?: number;
   readonly deleted?: number;

@@ -21,6 +21,8 @@ export type ComparableTarget = {
   readonly isCurrent: boolean;
   /** Whether it has an index on the key of the source, or is to get one. */
   readonly hasKey: boolean;
+  /** Whether a sink has created it, so that its types are meant for the source's values. */
+  readonly isCreated: boolean;
   describe(): Promise<TargetLayout>;
   read<T>(task: (reader: RowReader) => Promise<T>): Promise<T>;
 };
@@ -43,6 +45,8 @@ export interface SyncRound {
   readonly links: readonly TableLink<SyncedTable>[];
   /** A failure that names no table. The round then takes no rows. */
   readonly error: string | undefined;
+  /** After `end`: whether triggers or rules have fired, which can change any table. */
+  readonly hasFiredTriggers: boolean;
   /** Removes the old rows of these tables. The others stay as they are. */
   start(writes: ReadonlyMap<SyncedTable, TablePatch | "whole">): Promise<void>;
   /** Resolves when the rows that `push` has pushed are finished. */

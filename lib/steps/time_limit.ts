@@ -15,7 +15,7 @@ export type TimeLimit = {
   readonly signal: AbortSignal;
   readonly limitMs?: Millis;
   /** From when on the call counts as slow. */
-  readonly slowMs?: Millis;
+  readonly slowMs?: Millis | undefined;
 };
 
 /** Awaits a write that `signal` cannot withdraw, and reports it if its caller gives up first. */

@@ -108,7 +108,8 @@ export class SqliteConnection implements Connection<SqliteColumn> {
           signal,
           (session) => session.use((it) => refuseReferrers(it, syncs ? [] : names)),
         ),
-      hold: (names) => held.run((session) => session.use((it) => readLinks(it, names))),
+      hold: async (names, isDryRun) =>
+        isDryRun ? [] : await held.run((session) => session.use((it) => readLinks(it, names))),
       clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),
       check: () => held.run((session) => session.use((it) => tables.check(it))),
       commit: () => held.commit(),

@@ -108,10 +108,11 @@ function pairsOf(
   });
 }
 
-/** A checksum compares texts, which does for an enum as `text`, or a composite value as JSON. */
+/** A checksum compares texts, which does for an enum as `text`, or a composite value as JSON. A decimal has the digits of its type. */
 function isConverted({ column, isSameType, type }: Pair): boolean {
   const isRetyped = type !== undefined && column.type !== undefined &&
-    type.kind !== column.type.kind && type.kind !== "object" && type.kind !== "list";
+    (type.kind !== column.type.kind || type.kind === "decimal") && type.kind !== "object" &&
+    type.kind !== "list";
   return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
 }
 

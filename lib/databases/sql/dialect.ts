@@ -186,11 +186,13 @@ export interface Replacement<C extends Column> extends Pick<Connection<C>, "tran
   /** Throws the refusals of `clear` that a read can find. Writes nothing, and locks out no writer. */
   inspect(names: readonly string[]): Promise<void>;
   /** See `JobSink.hold`. A sync calls it before `clear`. */
-  hold(names: readonly string[]): Promise<readonly TableLink[]>;
+  hold(names: readonly string[], isDryRun: boolean): Promise<readonly TableLink[]>;
   /** Call before the first write to these tables, which need not exist. Returns those that have triggers. */
   clear(names: readonly string[], patches: Patches): Promise<readonly string[]>;
   /** After `clear`: whether these triggers do not fire. */
   mutesTriggers?(): boolean;
+  /** After `clear`: whether any trigger or rule does. Only a database whose reader has `whereKeys` needs it. */
+  firesTriggers?(): boolean;
   /** Call after the last write. Throws if the rows break a rule that no write has checked, or fail the proof. */
   check?(): Promise<void>;
   commit(): Promise<void>;

@@ -124,7 +124,10 @@ export class SqlSink<C extends Column> implements Step {
   }
 
   async hold(names: readonly string[]): Promise<readonly TableLink[]> {
-    return await this.#target.job?.replacement?.hold(names).catch((error: unknown) => {
+    return await this.#target.job?.replacement?.hold(
+      names,
+      this.context.mode.job?.isDryRun === true,
+    ).catch((error: unknown) => {
       throw this.dialect.toTableError(error);
     }) ?? [];
   }

@@ -77,7 +77,7 @@ export class TablesSync {
     const others = all.filter((it) => !failed.includes(it));
     for (const it of failed) this.#fail(it);
     if (!isCommitted) this.#retry(round, others);
-    else for (const it of others) await this.#succeed(it);
+    else for (const it of others) await this.#succeed(it, round.hasFiredTriggers);
     return true;
   }
 
@@ -90,12 +90,13 @@ export class TablesSync {
       it.write = "whole";
       if (difference.kind === "unknown") continue;
       maxKeys -= difference.keys.length + difference.counts.deleted;
-      const { keys, patch } = difference;
-      if (!isWhole && keys.length <= patch.keptCount) it.write = patch;
+      if (!isWhole) it.write = difference.patch;
     }
     const shrinking = tables.filter(({ write }) => write === "whole" || write?.conditions.length);
     const emptied = findEmptied(shrinking.map(({ synced }) => synced), round.links);
-    for (const it of tables) if (emptied.has(it.synced)) it.write = "whole";
+    const tied = tables.filter((it) => emptied.has(it.synced) && it.write !== "whole");
+    for (const it of tied) it.write = "whole";
+    if (tied.length > 0) this.#warnOfKeys(tied);
     if (this.#isDryRun) return;
     await round.start(new Map(tables.flatMap((it) => it.write ? [[it.synced, it.write]] : [])));
     for (const it of tables) {
@@ -103,6 +104,18 @@ export class TablesSync {
       if (round.error !== undefined || scans.length === 0) continue;
       await round.write(it.synced, () => this.host.read(it, scans, it.synced.errors));
     }
+  }
+
+  #warnOfKeys(tables: readonly Work[]): void {
+    const text = `foreign keys of the target are checked at once, so ${
+      tables.map(({ load }) => load.name).join(", ")
+    } must be replaced; to write only what differs, make the keys deferrable, or let the role set session_replication_role`;
+    this.host.run.context.status.report({
+      kind: "warning",
+      code: "database_setup",
+      key: text,
+      text,
+    });
   }
 
   async #compare(work: Work, maxKeys: number): Promise<Difference> {
@@ -132,25 +145,28 @@ export class TablesSync {
     return result;
   }
 
-  async #succeed(work: Work): Promise<void> {
-    const { table, difference, synced: { rows, isNew } } = work;
-    if (difference.kind === "equal") {
-      return this.host.end(table, { action: "equal", rows, dead: 0 });
-    }
-    const result = difference.kind === "rows"
-      ? { action: "synced", ...difference.counts, rows } as const
-      : {
-        action: isNew ? "new" : "replaced",
-        rows: this.#isDryRun ? await this.host.count(table) : rows,
-      } as const;
-    const keys = difference.kind === "rows" ? difference.keys : undefined;
-    const text = this.#isDryRun ? undefined : await this.#withComparison(
+  async #succeed(work: Work, hasFiredTriggers: boolean): Promise<void> {
+    const { table, difference, write, synced: { target } } = work;
+    const keys = write !== "whole" && difference.kind === "rows" ? difference.keys : undefined;
+    // A sample finds what a created table changes, since its types are the same for all rows.
+    const checksAll = hasFiredTriggers || (write === "whole" && !target?.isCreated);
+    const isChecked = !this.#isDryRun && (checksAll || write !== undefined);
+    const text = !isChecked ? undefined : await this.#withComparison(
       work,
       `the new rows of ${subjectOf(table)} cannot be compared`,
-      (it) => it.findUnequalRow(keys),
+      (it) => checksAll ? it.checkTable() : it.checkRows(keys),
     );
-    const errors = text === undefined ? [] : [{ code: "target_differs", text } as const];
-    this.host.end(table, { ...result, dead: 0 }, errors);
+    if (text === undefined) return this.host.end(table, await this.#resultOf(work));
+    const result = write === undefined ? FAILED : await this.#resultOf(work);
+    this.host.end(table, result, [{ code: "target_differs", text }]);
+  }
+
+  async #resultOf({ table, difference, write, synced }: Work): Promise<Omit<LoadResult, "name">> {
+    const counts = difference.kind === "rows" ? difference.counts : {};
+    if (write === undefined) return EQUAL;
+    if (write !== "whole") return { action: "synced", ...counts, rows: synced.rows, dead: 0 };
+    const rows = this.#isDryRun ? await this.host.count(table) : synced.rows;
+    return { action: synced.isNew ? "new" : "replaced", ...counts, rows, dead: 0 };
   }
 
   #fail({ table, synced: { errors, dead, refusal = "see the dlq" } }: Work): void {

@@ -30,6 +30,7 @@ export type Difference =
 export const UNKNOWN: Difference = { kind: "unknown" };
 
 const KEYS_PER_STATEMENT = 1_000;
+const NESTED: readonly string[] = ["json", "list", "object"];
 
 export class TableComparison {
   constructor(
@@ -46,30 +47,54 @@ export class TableComparison {
     if (compared.own.key.length === 0) {
       return await isEqualAsWhole(reader, compared) ? { kind: "equal" } : UNKNOWN;
     }
-    if (!compared.isHashed) return UNKNOWN;
     const found = await new RowComparison(reader, compared).findDiffering(maxKeys);
     if (found === undefined) return UNKNOWN;
     if (found.read.length + found.removed.length === 0) return { kind: "equal" };
     return await this.#toDifference(compared, found);
   }
 
-  /** Call it after the commit. Compares the rows of `keys`, or else a sample. Returns why one differs. */
-  async findUnequalRow(keys: readonly Key[] | undefined): Promise<string | undefined> {
+  /** Call it after the commit. Returns how the target differs in the rows of `keys`, or else in a sample. */
+  async checkRows(keys: readonly Key[] | undefined): Promise<string | undefined> {
     const compared = this.#key.length > 0 ? await this.#pairUp() : undefined;
-    const found = compared &&
-      await new RowComparison(this.source.reader, compared).describeUnequal(keys);
+    if (compared === undefined || compared.own.key.length === 0) return undefined;
+    return await this.#describe(compared, keys);
+  }
+
+  /** As `checkRows`, for all rows. */
+  async checkTable(): Promise<string | undefined> {
+    const { reader } = this.source;
+    const compared = await this.#pairUp();
+    if (compared === undefined) return undefined;
+    const text = "the target has other rows after the sync; check its types and its triggers";
+    if (compared.own.key.length === 0) {
+      return await isEqualAsWhole(reader, compared) ? undefined : text;
+    }
+    const found = await new RowComparison(reader, compared).findDiffering(KEYS_PER_STATEMENT);
+    if (found !== undefined && found.read.length + found.removed.length === 0) return undefined;
+    return await this.#describe(compared, found?.read) ?? text;
+  }
+
+  async #describe(
+    compared: ComparedTable,
+    keys: readonly Key[] | undefined,
+  ): Promise<string | undefined> {
+    const found = await new RowComparison(this.source.reader, compared).describeUnequal(keys);
     if (found === undefined) return undefined;
     const row = `the row ${toRecordKey(this.#key, found.key)}`;
     const columns = found.columns.map((it) => JSON.stringify(it)).join(", ");
     return columns === ""
       ? `the target has not kept ${row} as it was written; check its triggers and the types of its key`
       : `the target has stored other values in ${columns}, as in ${row}; give such a column a type ` +
-        "that fits, and check the triggers of the table";
+        "that fits, and check the triggers of the target";
   }
 
-  /** Without an index in the target, the table is compared as a whole. */
+  /** Empty if the table is compared as a whole: the target has no index, or a reader cannot look up such values. */
   get #key(): readonly string[] {
-    return this.target.hasKey ? this.input.shape.key : [];
+    const { key, fields } = this.input.shape;
+    const isNested = fields.some(({ name, type }) =>
+      key.includes(name) && NESTED.includes(type.kind)
+    );
+    return this.target.hasKey && !isNested ? key : [];
   }
 
   /** Undefined if the target is no server. Reading its rows would take longer than replacing them. */
@@ -93,9 +118,14 @@ export class TableComparison {
       read: target.read,
     };
     if (columns.length < fields.size) throw new PermanentError(`table ${table} lacks a column`);
-    const found = await pairUp("", reader, { sqlName, shape: { ...shape, key: this.#key } }, copy);
-    if (found instanceof ComparedTable) return found;
-    throw new PermanentError(found.problem);
+    const pairBy = async (key: readonly string[]): Promise<ComparedTable> => {
+      const found = await pairUp("", reader, { sqlName, shape: { ...shape, key } }, copy);
+      if (found instanceof ComparedTable) return found;
+      throw new PermanentError(found.problem);
+    };
+    // The two servers cannot hash every type of key alike.
+    const compared = await pairBy(this.#key);
+    return compared.isHashed ? compared : await pairBy([]);
   }
 
   async #toDifference(

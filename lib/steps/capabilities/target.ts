@@ -71,7 +71,7 @@ export interface JobSink {
   measure(name: string, signal: AbortSignal): Promise<number | undefined>;
   /** Returns undefined, without running the task, if the target is no database. */
   withLoads<T>(task: (table: LoadTable) => Promise<T>, signal: AbortSignal): Promise<T | undefined>;
-  /** For a sync. Keeps other jobs from these tables until the output ends, and returns the foreign keys between them. */
+  /** For a sync. Returns the foreign keys between these tables. Except in a dry run, it keeps other jobs from them until the output ends. */
   hold(names: readonly string[], signal: AbortSignal): Promise<readonly TableLink[]>;
   /** For a sync. Lists the files, and the tables that a sink has created, whose names the options can give. */
   listTargets(signal: AbortSignal): Promise<readonly ListedTarget[]>;
@@ -86,6 +86,8 @@ export interface JobOutput {
   readonly unwrittenTargets?: readonly string[];
   /** The tables, files or objects that have got rows. `JobSink.expect` takes these names. */
   readonly filledTargets?: readonly string[];
+  /** Whether triggers or rules of a replaced table have fired. */
+  readonly hasFiredTriggers?: boolean;
   /** After `prepare`: the rows that had the key of an earlier row of the job. */
   readonly repeatedKeys?: { readonly count: number; readonly example?: string | undefined };
   /** Does all that can take long or fail, without changing the old output. */

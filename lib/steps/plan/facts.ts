@@ -65,6 +65,8 @@ export type SinkRules = {
 };
 
 export type DatabaseRules = {
+  /** As in the `native` type of a field. */
+  readonly dialect?: string;
   readonly key: readonly string[];
   /** Whether the sink creates tables and columns. */
   readonly creates: boolean;

@@ -22,7 +22,7 @@ export type TablePlan = {
   /** Whether the target has data already. It is set with `DeclaredTables.asksForData`, if the sink can tell. */
   readonly hasData?: boolean;
   /** Set for a table of a sync. See `ComparableTarget`. */
-  readonly definition?: { readonly isCurrent: boolean; readonly hasKey: boolean };
+  readonly definition?: Readonly<Record<"isCurrent" | "hasKey" | "isCreated", boolean>>;
   /** Set if `replace` keeps some rows. */
   readonly patch?: TablePatch;
 };

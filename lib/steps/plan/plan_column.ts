@@ -83,7 +83,11 @@ function planTyped(
   family: Family,
   place: ColumnPlace,
 ): Decision<ColumnPlan> {
-  const { findings, type } = named;
+  const { findings, type, source: { native } } = named;
+  // Such as `money`, whose values travel as text.
+  const isSameType = native?.name === column.typeName &&
+    native.dialect === place.rules.database?.dialect;
+  if (isSameType && type.kind === "string") return { value: plan };
   const where = describe(column, place);
   const isText = findings?.typedBy !== "values" || findings.misfits.has(family);
   // A stray value such as `Total` becomes a dead letter, and leaves the rows of earlier runs their type.

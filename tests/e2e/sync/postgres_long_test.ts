@@ -63,7 +63,7 @@ Deno.test("roles without special rights: cascades, hidden rows and triggers lose
   const sync = async (code: number) => {
     const ended = await copy(folder, [...urls, "--sync"]);
     assert.equal(ended.code, code, ended.err);
-    return ended.err;
+    return ended.err + ended.out;
   };
   await sync(0);
   await source.run(
@@ -78,9 +78,43 @@ Deno.test("roles without special rights: cascades, hidden rows and triggers lose
     /table logs: the target has stored other values in "note", as in the row {"id":1}/,
   );
   await pair.assertEqual("select * from users", "select * from posts");
+  await source.run("update users set name = 'y' where id = 1");
   await target.run("alter table logs enable row level security");
-  assert.match(await sync(1), /row level security can hide rows/);
+  assert.match(await sync(1), /row level security can hide rows[^]*\nposts: replaced, 1 row\n/);
   assert.deepEqual(await target.run("select count(*) from logs"), ["3"]);
+});
+
+Deno.test("odd keys and types are equal, and what the target changes is reported", async () => {
+  await using pair = await openBoth();
+  const { source, target, sync } = pair;
+  const schema =
+    `create table parent (id int primary key, v int); create table child () inherits (parent);
+    create table counts (n int); create table logs (id int primary key)`;
+  await source.run(
+    `${schema}; insert into parent values (1, 1); insert into child values (2, 2); insert into counts values (0);
+    create table odd (k int[], j jsonb, m money, primary key (k, j)); insert into odd values ('{1,2}', '"1"', 5);
+    create table wider (id int primary key, v numeric(9,2)); insert into wider values (1, 1.5);
+    create table rounded (v numeric); insert into rounded values (1.23)`,
+  );
+  await target.run(`${schema}; create table wider (id int primary key, v numeric(12,4));
+    create table rounded (v numeric(9,2))`);
+  await sync();
+  await source.run("update parent set v = 0 where id = 1; update odd set m = 6");
+  assert.deepEqual((await sync()).lines, [
+    "odd: replaced, 1 row",
+    "parent: 0 added, 1 changed, 0 deleted",
+    "5 other tables are equal",
+  ]);
+  assert.deepEqual(await target.run("select pg_typeof(m) from odd"), ["money"]);
+
+  await source.run("update rounded set v = 1.234; insert into logs values (1)");
+  await target.run(
+    `create function count_up() returns trigger language plpgsql as 'begin update counts set n = n + 1; return new; end';
+    create trigger count_up after insert on logs for each row execute function count_up();
+    alter table logs enable always trigger count_up`,
+  );
+  const { err } = await sync(1);
+  assert.deepEqual(err.match(/\w+(?=: the target has other rows)/g), ["counts", "rounded"]);
 });
 
 Deno.test("a killed sync leaves the old rows, and one that has waited compares after the wait", async () => {

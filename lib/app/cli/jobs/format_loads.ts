@@ -14,9 +14,10 @@ export function formatLoads(loads: readonly LoadResult[] = [], areTables = true)
 
 function describe(load: LoadResult, isTable: boolean): string {
   const { action, rows, dead, added, changed, deleted } = load;
-  if (action === "synced") return `${added} added, ${changed} changed, ${deleted} deleted`;
+  const counts = added !== undefined && `${added} added, ${changed} changed, ${deleted} deleted`;
+  if (action === "synced") return String(counts);
   if (action === "unchanged" && isTable) return "no new rows";
   const hasRows = rows !== undefined && (rows > 0 || !["unchanged", "failed"].includes(action));
   const parts = [action, hasRows && formatCount(rows, "row"), dead && `${dead} dead`];
-  return parts.filter(Boolean).join(", ");
+  return parts.filter(Boolean).join(", ") + (counts ? ` (${counts})` : "");
 }

@@ -6,7 +6,6 @@ import type {
   ComparableTarget,
   JobSink,
   ListedTarget,
-  Replica,
   SyncedTable,
   SyncRound,
   TableLink,
@@ -23,7 +22,9 @@ export type RoundParts = {
   readonly source: ListedSource;
   readonly plans: JobPlans;
   readonly sinks: ReadonlyMap<Stage, TableSink>;
-  readonly isDryRun: boolean;
+  readonly signal: AbortSignal;
+  /** The notes of earlier rounds. */
+  readonly noted: Set<string>;
   /** By sink: the targets that no round has planned or filled. */
   readonly unclaimed: Map<string, Map<string, ListedTarget>>;
   /** Runs `push`, and waits until its records are finished. */
@@ -34,28 +35,32 @@ export type RoundParts = {
 export class Round implements SyncRound {
   readonly links: TableLink<RunningTable>[] = [];
   error: string | undefined;
+  hasFiredTriggers = false;
   #plans: readonly SinkPlan[] = [];
   #written: readonly RunningTable[] = [];
 
   constructor(private readonly parts: RoundParts, readonly tables: readonly RunningTable[]) {}
 
   async open(): Promise<void> {
-    const { sinks, plans, isDryRun, unclaimed } = this.parts;
+    const { sinks, plans, unclaimed, noted } = this.parts;
     for (const [stage, sink] of sinks) await sink.use(optionsFor(stage, undefined, true));
     await this.#plan();
     plans.plans.push(...this.#plans);
-    plans.report(this.#plans);
-    for (const { id } of sinks.keys()) {
+    // A later round plans the same tables again.
+    plans.report(this.#plans.map((plan) => {
+      return { ...plan, notes: plan.notes.filter(({ text }) => noted.size < noted.add(text).size) };
+    }));
+    for (const [{ id }, sink] of sinks) {
       const tables = this.#plansOf(id);
       await this.#attempt(async () => {
         if (!unclaimed.has(id)) {
-          const listed = await this.#use(id, (sink, signal) => sink.listTargets(signal));
+          const listed = await this.#use(id, (it, signal) => it.listTargets(signal));
           unclaimed.set(id, new Map(listed.map((it) => [it.name, it])));
         }
         this.#claim(id, tables.map(({ name }) => name));
-        if (!isDryRun) await this.#hold(id, tables);
+        await this.#hold(id, tables);
       });
-      for (const plan of tables) this.#describeTarget(id, plan);
+      for (const plan of tables) this.#describeTarget(sink, plan);
     }
   }
 
@@ -82,6 +87,7 @@ export class Round implements SyncRound {
       try {
         const output = await sink.end(commits() && this.#written.length > 0);
         this.#claim(id, output?.filledTargets ?? []);
+        this.hasFiredTriggers ||= output?.hasFiredTriggers === true;
       } catch (error) {
         this.error ??= `${spec.id}/${id}: ${messageOf(error)}`;
       }
@@ -129,19 +135,18 @@ export class Round implements SyncRound {
     }
   }
 
-  #describeTarget(stageId: string, plan: TablePlan): void {
-    const { stages, edges } = this.parts.source.spec;
+  /** A read of the target is not retried. After its failure, the table is replaced, and that waits for an outage. */
+  #describeTarget(sink: JobSink, plan: TablePlan): void {
+    const { source: { spec: { stages, edges } }, signal } = this.parts;
     const { definition, action, name } = plan;
     const table = this.#tableOf(plan);
     table.isNew ||= action === "create";
     if (definition === undefined || stages.length > 2 || edges[0]?.condition !== undefined) return;
-    const use = <T>(task: (replica: Replica, signal: AbortSignal) => Promise<T>): Promise<T> =>
-      this.#use(stageId, (sink, signal) => sink.withReplica((it) => task(it, signal)));
     const { metadata, shape } = table.input;
     table.target = {
       ...definition,
-      describe: () => use((it, signal) => it.describe(metadata, shape, signal, name)),
-      read: (task) => use((it, signal) => task(it.reader(signal))),
+      describe: () => sink.withReplica((it) => it.describe(metadata, shape, signal, name)),
+      read: (task) => sink.withReplica((it) => task(it.reader(signal))),
     } satisfies ComparableTarget;
   }
 

@@ -48,6 +48,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   #planned: readonly RunningTable[] = [];
   #lent = NO_KEYS;
   #round: Round | undefined;
+  readonly #noted = new Set<string>();
   readonly #unclaimed: RoundParts["unclaimed"] = new Map();
   /** The ledger at the start of the running tables. */
   #before = { delivered: 0, dead: 0, discarded: 0 };
@@ -165,7 +166,8 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       source,
       plans,
       sinks: this.#sinks,
-      isDryRun: job.input.kind === "dry_run",
+      signal: job.signal,
+      noted: this.#noted,
       unclaimed: this.#unclaimed,
       run: (table, push) => this.#runAlone(table, push),
       onEnded: (isCommitted) => {

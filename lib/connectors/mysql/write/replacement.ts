@@ -29,7 +29,13 @@ import {
   rehearseDelete,
 } from "./foreign_keys.ts";
 import { executeCounted } from "./row_counters.ts";
-import { createStaging, moveStatement, retiredNameOf, stagingNameOf } from "./staging_table.ts";
+import {
+  createStaging,
+  dropLeftovers,
+  moveStatement,
+  retiredNameOf,
+  stagingNameOf,
+} from "./staging_table.ts";
 
 /** What a session needs to write to the staging tables. */
 export type Staging = {
@@ -80,7 +86,8 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     await this.#inspect(await this.#connect(), names);
   }
 
-  async hold(names: readonly string[]): Promise<TableLink[]> {
+  async hold(names: readonly string[], isDryRun: boolean): Promise<TableLink[]> {
+    if (isDryRun) return [];
     const client = await this.#connect();
     const byFullName = new Map(names.map((it) => [fullNameOf(client, it), it]));
     const links: TableLink[] = [];
@@ -100,11 +107,14 @@ export class MysqlReplacement implements Replacement<MysqlColumn> {
     for (const [name, replaced] of found) {
       await this.#lock(client, name);
       this.#tables.set(name, { ...replaced, patch: patches.get(name) });
-      const leftovers = [stagingNameOf(name), retiredNameOf(name)].map(quoteTable);
-      await client.execute(`drop table if exists ${leftovers}`);
+      await dropLeftovers(client, name);
       if (exists(replaced)) await createStaging(client, name, replaced.table);
     }
     return names.filter((name) => found.get(name)?.table.hasTriggers);
+  }
+
+  firesTriggers(): boolean {
+    return this.#tables.values().some(({ table }) => table.hasTriggers);
   }
 
   async commit(): Promise<void> {

@@ -1,8 +1,10 @@
 /** The table that takes the rows of `replace` until the job ends. */
 import { hash } from "node:crypto";
+import { PermanentError } from "../../../steps/step.ts";
 import { definitionOf, type MysqlColumn, type MysqlTable, readTable } from "../columns/table.ts";
 import type { Client } from "../connection/database.ts";
-import { quoteName, quoteTable } from "../connection/quote.ts";
+import { DENIED, errorNumber } from "../connection/errors.ts";
+import { partsOf, quoteName, quoteTable } from "../connection/quote.ts";
 
 /** In the database of the table, and the same for every job. */
 export function stagingNameOf(table: string): string {
@@ -19,6 +21,25 @@ function nameBeside(table: string, role: "new" | "old"): string {
   return `${table.slice(0, at)}conveyor_${role}_${
     hash("sha256", table.slice(at), "hex").slice(0, 16)
   }`;
+}
+
+/** Drops what a killed job has left. Throws PermanentError if the role may have no staging table. */
+export async function dropLeftovers(client: Client, name: string): Promise<void> {
+  const staging = quoteTable(stagingNameOf(name));
+  await client.execute(`drop table if exists ${staging}`).catch((error: unknown) => {
+    if (!DENIED.includes(errorNumber(error))) throw error;
+    const [, database = client.server.database ?? ""] = partsOf(name);
+    throw new PermanentError(
+      `the new rows of table ${name} first go to a table beside it; run ` +
+        `\`grant create, drop on ${quoteName(database)}.* to ${client.server.account}\``,
+    );
+  });
+  // A role that may not drop this table has never made it.
+  await client.execute(`drop table if exists ${quoteTable(retiredNameOf(name))}`).catch(
+    (error: unknown) => {
+      if (!DENIED.includes(errorNumber(error))) throw error;
+    },
+  );
 }
 
 /** A staging table has no triggers, so it allows null in the columns that a trigger could fill. */

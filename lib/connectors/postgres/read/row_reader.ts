@@ -23,6 +23,8 @@ type Column = { readonly name: string; readonly type: string; readonly plainType
 type Facts = { readonly from: string; readonly columns: readonly Column[] };
 
 const SCANNED_ROWS = 1_000;
+/** No text of PostgreSQL has a null character, and the server refuses JSON with one. */
+const HAS_NUL = /(?<!\\)(\\\\)*\\u0000/;
 /** The sums of a large table take long, which must not end a job. */
 const PATIENT = {
   limitMs: POSTGRES_LIMITS.readMs,
@@ -124,7 +126,7 @@ export class PostgresRows implements RowReader {
            select ${list} from ${facts.from} and (${
           keyColumns(view)
         }) = (${values}) limit 1) found`,
-        [`[${keys.join()}]`],
+        [`[${keys.map((it) => HAS_NUL.test(it) ? "[]" : it).join()}]`],
       );
       for (const row of rows) found[row.at] = row;
       return found;

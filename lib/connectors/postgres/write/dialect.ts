@@ -197,8 +197,9 @@ export class PostgresConnection implements Connection<PostgresColumn> {
         }),
       inspect: async (names) =>
         void await this.#database.transaction(signal, (query) => tables.inspect(query, names)),
-      hold: (names) => held.run(({ query }) => tables.hold(query, names)),
+      hold: (names, isDryRun) => held.run(({ query }) => tables.hold(query, names, isDryRun)),
       clear: (names, patches) => held.run(({ query }) => tables.clear(query, names, patches)),
+      firesTriggers: () => tables.firesTriggers,
       mutesTriggers: () => tables.isMuted,
       check: () => held.run(({ query }) => tables.check(query)),
       commit: () => held.commit(),

@@ -33,6 +33,8 @@ type Target = {
   readonly hasRules: boolean;
   /** The table and its child tables, as far as their triggers do not fire for a replica. */
   readonly triggered: readonly string[];
+  /** It has a trigger that fires also for a replica. */
+  readonly firesAlways: boolean;
   /** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
   readonly needsTriggers: boolean;
   readonly isReadable: boolean;
@@ -53,6 +55,8 @@ const TARGETS =
       select from pg_trigger where tgrelid = any(ids) and not tgisinternal) as "hasRules",
     array(select distinct tgrelid::regclass::text from pg_trigger
       where tgrelid = any(ids) and not tgisinternal and tgenabled = 'O') as triggered,
+    exists (select from pg_trigger
+      where tgrelid = any(ids) and not tgisinternal and tgenabled in ('A', 'R')) as "firesAlways",
     exists (select from pg_constraint where conrelid = any(ids) and contype in ('p', 'u', 'x') and condeferrable)
       or exists (select from pg_rewrite where ev_class = any(ids))
       or (relkind = 'r' and cardinality(ids) > 1 and exists (
@@ -80,6 +84,8 @@ export class ReplacedTables {
 
   /** The triggers of the tables that were cleared last do not fire. */
   isMuted = false;
+  /** Whether a trigger or rule of a cleared table fires. */
+  firesTriggers = false;
   /** Set if the foreign keys are checked with each row, and not at the end: the cause, with its remedy. */
   whyCheckedAtOnce: string | undefined;
 
@@ -117,8 +123,8 @@ export class ReplacedTables {
   }
 
   /** See `Replacement.hold`. */
-  async hold(query: Query, names: readonly string[]): Promise<TableLink[]> {
-    await this.#lock(query, names);
+  async hold(query: Query, names: readonly string[], isDryRun: boolean): Promise<TableLink[]> {
+    await (isDryRun ? this.#mute(query, names, false) : this.#lock(query, names));
     this.#isHeld = true;
     return (await readLinks(query, names.map(quoteTable))).map((it) => ({
       child: names[it.child] as string,
@@ -154,12 +160,13 @@ export class ReplacedTables {
         this.proof.onRowsKept(all[target.position] as string);
       }
     }
+    this.firesTriggers ||= targets.some((it) => this.isMuted ? it.firesAlways : it.hasRules);
     if (this.isMuted) this.#unchecked = sqlNames;
     this.#names.push(...names);
     return targets.flatMap((it) => it.triggered);
   }
 
-  /** Also decides whether the session acts as a replica. Returns as `inspect` does. */
+  /** Returns as `inspect` does. */
   async #lock(query: Query, names: readonly string[]): Promise<boolean> {
     const sqlNames = [...this.#names, ...names].map(quoteTable);
     // Readers continue. The rows of another writer, such as a second job, would stay beside the new ones.
@@ -170,9 +177,16 @@ export class ReplacedTables {
       );
     }
     const hasHiddenReferrer = await this.inspect(query, names);
+    if (this.#names.length === 0) this.#counters = await readCounters(query);
+    await this.#mute(query, names, hasHiddenReferrer);
+    return hasHiddenReferrer;
+  }
+
+  /** Decides whether the session acts as a replica. */
+  async #mute(query: Query, names: readonly string[], hasHiddenReferrer: boolean): Promise<void> {
+    const sqlNames = [...this.#names, ...names].map(quoteTable);
     const targets = await this.#readNewTargets(query, names);
     const isAlone = names.length === 1 && !this.syncs;
-    if (this.#names.length === 0) this.#counters = await readCounters(query);
     // Only the server sees the rows of a hidden referrer, so it must run the actions of that foreign key.
     const mutes = this.mayMute && !hasHiddenReferrer && !targets.some((it) => it.needsTriggers) &&
       !(isAlone && targets.some((it) => it.triggered.length > 0)) &&
@@ -184,7 +198,6 @@ export class ReplacedTables {
         ? this.isMuted
         : targets.length > 0 && await attempt(query, /^42501$/, () => query(AS_REPLICA)));
     this.whyCheckedAtOnce = this.isMuted ? undefined : explainChecks(mutes, targets);
-    return hasHiddenReferrer;
   }
 
   /** Call before the commit. */
@@ -194,11 +207,13 @@ export class ReplacedTables {
     await query("set constraints all immediate");
     if (this.#unchecked.length > 0) await checkForeignKeys(query, this.#unchecked, this.syncs);
     await this.#checkLosses(query, sqlNames);
-    const targets = await query<Target>(TARGETS, [JSON.stringify(sqlNames)]);
+    // A sync can leave the rows of a child table alone.
+    const targets = (await query<Target>(TARGETS, [JSON.stringify(sqlNames)]))
+      .map((it) => this.syncs && it.isOnly ? { ...it, parts: [] } : it);
     const parts = new Set(targets.flatMap((it) => it.parts));
     for (const target of targets.filter((it) => it.isReadable && !parts.has(it.position))) {
       const [found] = await query<{ readonly count: string }>(
-        `select count(*) from ${sqlNames[target.position]}`,
+        `select count(*) from ${this.syncs ? fromOf(target, sqlNames) : sqlNames[target.position]}`,
       );
       const names = [target.position, ...target.parts].map((it) => this.#names[it] as string);
       this.proof.onCounted(names, Number(found?.count));
@@ -255,10 +270,19 @@ export class ReplacedTables {
     }
   }
 
+  #cascades(parent: string, referrer: string): PermanentError {
+    return new PermanentError(
+      `writing table ${parent} would change rows of table ${referrer}, whose foreign key is not ` +
+        `checked at the end: ${this.whyCheckedAtOnce ?? "the role cannot read that table"}`,
+    );
+  }
+
   async #checkLosses(query: Query, sqlNames: readonly string[]): Promise<void> {
     if (this.#counters === undefined) return;
     for (const { table, parent } of await findLosses(query, sqlNames, this.#counters)) {
-      if (parent !== null) throw referredTo(parent, table);
+      if (parent !== null) {
+        throw this.syncs ? this.#cascades(parent, table) : referredTo(parent, table);
+      }
       this.proof.onRowsLost(table);
     }
   }

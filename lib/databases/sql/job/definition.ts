@@ -14,6 +14,7 @@ export type DefinitionChange = {
   readonly alterations: readonly Alteration[];
   /** Whether the table then has an index on the key of the source. */
   readonly hasKey: boolean;
+  readonly isCreated: boolean;
   readonly refusals: readonly Message[];
   readonly warnings: readonly Warning[];
   readonly notes: readonly Message[];
@@ -58,6 +59,7 @@ export async function compareDefinition<C extends Column>(
   const changes = alterations.flatMap((it) => syncs || it.kind !== "add" ? describe(it) : []);
   return {
     alterations,
+    isCreated: true,
     hasKey: key !== undefined ? key.length > 0 : hasSourceKey(defined, pairs),
     refusals: syncs ? obstacles.map((text) => ({ text })) : [],
     warnings: syncs
@@ -170,7 +172,7 @@ function onlyAdding<C extends Column>(
   pairs: readonly Pair<C>[],
 ): DefinitionChange {
   const alterations = options.create ? planAdded(pairs) : [];
-  return { alterations, hasKey: false, refusals: [], warnings: [], notes: [] };
+  return { alterations, isCreated: false, hasKey: false, refusals: [], warnings: [], notes: [] };
 }
 
 function compareForeign<C extends Column>(
@@ -201,7 +203,7 @@ function compareForeign<C extends Column>(
   }
   const warnings = texts.map((text): Warning => ({ code: "target_layout", text }));
   warnings.push(...warnOfExtra(defined, pairs, () => true));
-  return { alterations: [], hasKey, refusals, warnings, notes: [] };
+  return { alterations: [], isCreated: false, hasKey, refusals, warnings, notes: [] };
 }
 
 /** Between two kinds of databases, most types differ by design. Text in place of another type sorts in another way. */

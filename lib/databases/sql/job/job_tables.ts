@@ -204,6 +204,10 @@ export class JobTables<C extends Column> implements JobOutput {
     for (const name of names) this.#written.add(name);
   }
 
+  get hasFiredTriggers(): boolean {
+    return this.replacement?.firesTriggers?.() === true;
+  }
+
   get filledTargets(): string[] {
     return [...this.#written];
   }
@@ -271,6 +275,7 @@ export class JobTables<C extends Column> implements JobOutput {
   #withDefinition(plan: TablePlan): TablePlan {
     const change = this.#changes.get(plan.name);
     const definition = {
+      isCreated: change?.isCreated ?? true,
       isCurrent: change?.alterations.length === 0,
       hasKey: change?.hasKey ?? (this.options.createKey && this.options.key.length === 0),
     };

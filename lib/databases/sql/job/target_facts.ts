@@ -56,6 +56,7 @@ export class TargetReader<C extends Column> {
       mode: replace ? "replace" : adds,
       kind: "database",
       database: {
+        dialect: dialect.name,
         key,
         creates: create,
         maxColumns: dialect.maxColumns,
