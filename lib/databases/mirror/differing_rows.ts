@@ -75,14 +75,15 @@ export class RowComparison {
 
   /** Samples the start of each range. A search would cost a third of the copy that follows anyway. */
   async #isMostlyUnequal(): Promise<boolean> {
-    const { reader, compared: { own } } = this;
+    const { reader, compared: { own, copy } } = this;
+    const isRandom = copy.sourceTypes.get(own.key[0] ?? "")?.kind === "uuid";
     let balance = 0;
     for await (const { after, upTo } of rangesOf(reader, own, RANGE_ROWS)) {
       if (after === undefined && upTo === undefined) return false;
       const keys = await this.#listKeys(after, SAMPLED_ROWS);
       balance += 2 * (await this.#findUnequal(keys)).length - keys.length;
-      // Ending here spares the usual night a walk through the whole index.
-      if (after === undefined && balance <= 0) return false;
+      // Ending here spares the usual night a walk through the whole index. The first UUIDs are a fair sample.
+      if (after === undefined && (balance <= 0 || isRandom)) break;
     }
     return balance > 0;
   }
