@@ -4,7 +4,7 @@ import type { Warning } from "../base/mod.ts";
 import type { RowReader, TargetLayout } from "./capabilities/mirror_ports.ts";
 import type { TablePatch } from "./plan/plan.ts";
 
-/** A foreign key of a target. */
+/** A foreign key of a target, or an inheritance. */
 export type TableLink<Table = string> = {
   readonly child: Table;
   readonly parent: Table;

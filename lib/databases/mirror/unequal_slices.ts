@@ -180,7 +180,8 @@ export async function* rangesOf(
   view: View,
   rows: number,
 ): AsyncGenerator<KeyRange> {
-  for (let after: Key | undefined;;) {
+  let after: Key | undefined;
+  for (;;) {
     const upTo: Key | undefined = await reader.endOfRange?.(view, { after }, rows);
     yield { after, upTo };
     if (upTo === undefined) return;

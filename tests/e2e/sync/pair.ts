@@ -14,7 +14,10 @@ export type Database = AsyncDisposable & {
 
 export type Open = () => Promise<Database>;
 
-export const openPostgres: Open = async () => ({ ...await openTarget(), dialect: "postgres" });
+export const openPostgres: Open = async (): Promise<Database> => ({
+  ...await openTarget(),
+  dialect: "postgres",
+});
 
 export function mysqlOpener(server: TestMysql): Open {
   return async () => {
@@ -29,7 +32,16 @@ export function mysqlOpener(server: TestMysql): Open {
   };
 }
 
-export async function openPair(openSource: Open, openOther: Open) {
+export type Pair = AsyncDisposable & {
+  readonly folder: string;
+  readonly source: Database;
+  readonly target: Database;
+  /** `lines` lacks the line with the counts of the job. */
+  sync(code?: number, ...flags: string[]): Promise<{ out: string; err: string; lines: string[] }>;
+  assertEqual(...selects: string[]): Promise<void>;
+};
+
+export async function openPair(openSource: Open, openOther: Open): Promise<Pair> {
   const cleanUp = new AsyncDisposableStack();
   const folder = cleanUp.use(await jobFolder());
   const source = cleanUp.use(await openSource());
@@ -38,7 +50,6 @@ export async function openPair(openSource: Open, openOther: Open) {
     folder: folder.path,
     source,
     target,
-    /** `lines` lacks the line with the counts of the job. */
     async sync(code = 0, ...flags: string[]) {
       const ended = await copy(folder.path, [source.location, target.location, "--sync", ...flags]);
       assert.equal(ended.code, code, ended.err + ended.out);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import postgres from "postgres";
 import { copy, once, printCopy, startCopy } from "../../support/jobs.ts";
+import { MockS3 } from "../../support/s3/mock.ts";
 import { uniqueName } from "../../support/shared_servers.ts";
 import { until } from "../../support/until.ts";
 import { sqliteTarget } from "../copy/sqlite_target.ts";
@@ -107,7 +108,10 @@ Deno.test("odd keys and types are equal, and what the target changes is reported
   ]);
   assert.deepEqual(await target.run("select pg_typeof(m) from odd"), ["money"]);
 
-  await source.run("update rounded set v = 1.234; insert into logs values (1)");
+  await source.run(
+    `update rounded set v = 1.234; insert into logs values (1); update parent set v = 3;
+    alter table wider add added int`,
+  );
   await target.run(
     `create function count_up() returns trigger language plpgsql as 'begin update counts set n = n + 1; return new; end';
     create trigger count_up after insert on logs for each row execute function count_up();
@@ -115,6 +119,7 @@ Deno.test("odd keys and types are equal, and what the target changes is reported
   );
   const { err } = await sync(1);
   assert.deepEqual(err.match(/\w+(?=: the target has other rows)/g), ["counts", "rounded"]);
+  await pair.assertEqual("select * from parent");
 });
 
 Deno.test("a killed sync leaves the old rows, and one that has waited compares after the wait", async () => {
@@ -196,6 +201,17 @@ Deno.test("SQLite and files are replaced, follow their source, and name what is 
   assert.deepEqual(await lake("select *, typeof(v) from o indexed by by_v"), ["10,1,integer"]);
   assert.equal((await copy(folder, ["out/o.parquet", "-"])).out, '{"o_id":1,"v":10}\n');
   assert.doesNotMatch((await sync("--table", "o")).join(), /stale/);
+});
+
+Deno.test("objects are replaced, and a stale one is named", async () => {
+  await using pair = await openBoth();
+  await using s3 = new MockS3();
+  await pair.source.run("create table o (id int); insert into o values (1)");
+  for (const key of ["o", "gone", "deeper/other"]) s3.put(`out/${key}.jsonl`, '{"id":0}\n');
+  const args = [pair.source.location, "s3://lake/out/*.jsonl", "--sync"];
+  const { err } = await copy(pair.folder, args, { env: { AWS_ENDPOINT_URL: s3.options.endpoint } });
+  assert.match(err, /fills out\/gone.jsonl in the target/);
+  assert.deepEqual(s3.lines("out/o"), ['{"id":1}']);
 });
 
 Deno.test("a cursor into files warns that an updated row arrives again", async () => {

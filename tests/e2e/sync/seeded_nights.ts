@@ -10,7 +10,12 @@ import { numbers, type Open, openPair } from "./pair.ts";
 
 const TABLES = ["orders", "tags", "notes"] as const;
 
-export async function liveSyncedNights(from: Open, to: Open, seed: number, count: number) {
+export async function liveSyncedNights(
+  from: Open,
+  to: Open,
+  seed: number,
+  count: number,
+): Promise<void> {
   await using pair = await openPair(from, to);
   const { source, target, folder } = pair;
   const rng = seededRng(seed);

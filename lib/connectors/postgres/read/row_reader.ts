@@ -246,7 +246,7 @@ export class PostgresRows implements RowReader {
   #query<Row>(
     statement: string,
     parameters: readonly string[] = [],
-    settings?: string,
+    settings: string = SETTINGS,
   ): Promise<readonly Row[]> {
     return this.#run<Row>(statement, parameters, settings).catch((error: unknown) => {
       throw unavailable(error);

@@ -102,7 +102,10 @@ export class ReplacedTables {
     const targets = await this.#readNewTargets(query, names);
     if (targets.length === 0) return false;
     for (const target of targets) {
-      await this.#inspectTarget(query, all[target.position] as string, target);
+      const name = all[target.position] as string;
+      await this.#inspectTarget(query, name, target);
+      // The plan of a sync can lack tables that `hold` gets.
+      if (!this.syncs) await refuseFilledChild(query, name, target);
     }
     const referrers = await (this.syncs ? listReferrers : refuseReferrers)(
       query,
@@ -126,7 +129,14 @@ export class ReplacedTables {
   async hold(query: Query, names: readonly string[], isDryRun: boolean): Promise<TableLink[]> {
     await (isDryRun ? this.#mute(query, names, false) : this.#lock(query, names));
     this.#isHeld = true;
-    return (await readLinks(query, names.map(quoteTable))).map((it) => ({
+    const links = [...await readLinks(query, names.map(quoteTable))];
+    for (const target of await this.#readNewTargets(query, names)) {
+      const { position: parent, parts } = target;
+      await refuseFilledChild(query, names[parent] as string, target);
+      // A child table must stay in the rounds of its parent, which is otherwise refused.
+      links.push(...parts.map((child) => ({ child, parent, isImmediate: false })));
+    }
+    return links.map((it) => ({
       child: names[it.child] as string,
       parent: names[it.parent] as string,
       isImmediate: it.isImmediate && !this.isMuted,
@@ -228,7 +238,7 @@ export class ReplacedTables {
   }
 
   async #inspectTarget(query: Query, name: string, target: Target): Promise<void> {
-    const { role, isReadable, otherChildren } = target;
+    const { role, isReadable } = target;
     const grant = (right: string): string =>
       `run \`grant ${right} on ${quoteTable(name)} to ${role}\``;
     if (!target.mayDelete) {
@@ -244,13 +254,6 @@ export class ReplacedTables {
         `table ${name} has triggers or rules, and the role may not read what they leave in it`;
       this.proof.onUnknown(problem, grant("select"));
     }
-    if (!target.isOnly || otherChildren.length === 0) return;
-    const child = await findFilledChild(query, name, otherChildren);
-    if (child === undefined) return;
-    throw new PermanentError(
-      `table ${name} cannot be replaced, since table ${child} inherits from it and has rows; ` +
-        "replace both in one job, or update its rows by key",
-    );
   }
 
   /** Child tables count as partitions if a trigger or rule fills them. If all new rows are in the parent, none does. */
@@ -296,6 +299,20 @@ function explainChecks(wasTried: boolean, targets: readonly Target[]): string | 
   if (wasTried) return "the role needs `grant set on parameter session_replication_role`";
   if (!targets.some((it) => it.needsTriggers)) return undefined;
   return "a view, a rule or a deferrable unique key of the replaced tables prevents that";
+}
+
+async function refuseFilledChild(
+  query: Query,
+  name: string,
+  { isOnly, otherChildren }: Target,
+): Promise<void> {
+  if (!isOnly || otherChildren.length === 0) return;
+  const child = await findFilledChild(query, name, otherChildren);
+  if (child === undefined) return;
+  throw new PermanentError(
+    `table ${name} cannot be replaced, since table ${child} inherits from it and has rows; ` +
+      "replace both in one job, or update its rows by key",
+  );
 }
 
 async function findFilledChild(
