@@ -8,7 +8,7 @@ import type { FileLoad, Load, TableLoad } from "./loads.ts";
 import type { InputTable } from "./plan/facts.ts";
 import type { Ranges } from "./ranges.ts";
 import type { ResumePoint } from "./source_run.ts";
-import type { ListedTarget, SyncRound } from "./sync.ts";
+import type { ListedTarget, SyncRound } from "./capabilities/sync_ports.ts";
 
 export type Increment = FileIncrement | TableIncrement;
 

@@ -11,6 +11,7 @@ import type { InputKind, PartitionRead } from "./source_run.ts";
 
 export { DONE, rejected, type SourceRecord, type StepResult } from "../model/record/mod.ts";
 export type * from "./capabilities/capabilities.ts";
+export type * from "./capabilities/sync_ports.ts";
 export type * from "./context.ts";
 export type * from "./increment.ts";
 export * from "./mode.ts";
@@ -27,7 +28,6 @@ export type { ColumnPlan, Conversion, LoadPlan, TablePatch, TablePlan } from "./
 export type * from "./source_run.ts";
 export * from "./step_errors.ts";
 export type * from "./step_status.ts";
-export type * from "./sync.ts";
 
 /** What every step declares. */
 type Declaration<Role, Created, Options> = {

@@ -48,7 +48,7 @@ export async function measureSync({ scale, rounds }: BenchOptions): Promise<Rows
       medianOf((it) => it.replace.seconds),
       medianOf((it) => it[kind].seconds / it.replace.seconds),
     ];
-    const mibOf = ({ usage }: Run): number => usage.peakBytes / 2 ** 20;
+    const mibOf = ({ usage }: Run): number => (usage?.peakBytes ?? NaN) / 2 ** 20;
     results.push(rowOf(`${CHANGES} changes`, "few"), rowOf("all changes", "all"), [
       `peak MiB of those ${CHANGES} changes`,
       medianOf((it) => mibOf(it.few)),

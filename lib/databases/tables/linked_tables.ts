@@ -1,5 +1,5 @@
 /** What the foreign keys of a target mean for the tables of a sync. */
-import type { TableLink } from "../../steps/sync.ts";
+import type { TableLink } from "../../steps/step.ts";
 
 /** Returns the tables that must lose all rows, since those of `shrinking` lose some. */
 export function findEmptied<T>(shrinking: readonly T[], links: readonly TableLink<T>[]): Set<T> {

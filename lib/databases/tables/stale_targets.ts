@@ -1,6 +1,6 @@
 /** Finds the targets of a sync that no table of the source fills any more. */
 import { matchesPattern } from "../../steps/names.ts";
-import type { ListedTarget } from "../../steps/sync.ts";
+import type { ListedTarget } from "../../steps/step.ts";
 import type { Selection } from "../changes/selection.ts";
 
 /** `unclaimed` got no rows in this run. `others`: the tables that have failed, or have a cursor. */

@@ -7,7 +7,7 @@ import {
 } from "../../model/record/mod.ts";
 import type { OutputOptions } from "../output.ts";
 import type { Work } from "../../steps/in_slices.ts";
-import type { ListedTarget } from "../../steps/sync.ts";
+import type { ListedTarget } from "../../steps/step.ts";
 import { matchTargets, targetsOfTables } from "../../steps/options/job_target.ts";
 import type { LayoutOptions } from "../../steps/options/layout_options.ts";
 import {

@@ -3,7 +3,7 @@ import type { TargetRules } from "../options/value_rule.ts";
 import type { Config, Written } from "../options/written.ts";
 import type { DeclaredTables } from "../plan/facts.ts";
 import type { LoadPlan, TablePlan } from "../plan/plan.ts";
-import type { ListedTarget, TableLink } from "../sync.ts";
+import type { ListedTarget, TableLink } from "./sync_ports.ts";
 import type { Replica } from "./mirror_ports.ts";
 
 /** The sink describes its target: the file, table, topic or URL that it writes to. */

@@ -37,7 +37,10 @@ export type Pair = AsyncDisposable & {
   readonly source: Database;
   readonly target: Database;
   /** `lines` lacks the line with the counts of the job. */
-  sync(code?: number, ...flags: string[]): Promise<{ out: string; err: string; lines: string[] }>;
+  sync(
+    code?: number,
+    ...flags: string[]
+  ): Promise<{ code: number; out: string; err: string; lines: string[] }>;
   assertEqual(...selects: string[]): Promise<void>;
 };
 

@@ -1,8 +1,8 @@
 /** What a job exchanges with a source and its sinks, to make targets equal to the tables of a snapshot. */
 
-import type { Warning } from "../base/mod.ts";
-import type { RowReader, TargetLayout } from "./capabilities/mirror_ports.ts";
-import type { TablePatch } from "./plan/plan.ts";
+import type { Warning } from "../../base/mod.ts";
+import type { RowReader, TargetLayout } from "./mirror_ports.ts";
+import type { TablePatch } from "../plan/plan.ts";
 
 /** A foreign key of a target, or an inheritance. */
 export type TableLink<Table = string> = {
