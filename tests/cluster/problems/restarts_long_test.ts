@@ -93,6 +93,7 @@ Deno.test("a node reports that its cluster has not formed, and a takeover keeps 
     await owner.kill();
     await expectLagSince(other, postedAt);
     sink.status = 200;
-    assert.equal((await whenFinished(other, "hooks", owner)).lag_ms, 0);
+    await whenFinished(other, "hooks", owner);
+    await pipelineWhen(other, "hooks", (it) => it.lag_ms === 0);
   });
 });
