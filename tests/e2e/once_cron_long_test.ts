@@ -37,7 +37,7 @@ Deno.test("dedupe remembers the rows of earlier runs, but not those that were de
       assert.equal(code, 0);
       assert.match(
         err,
-        /^warning: job.source: in.jsonl is read from its start, since it differs .*\n(dead letters of earlier runs .*\n)?$/,
+        /^(warning: dead letters of earlier runs .*\n)?warning: job.source: in.jsonl is read from its start, since it differs .*\n$/,
       );
       assert.equal(await read(folder, "out.jsonl"), '{"id":1,"n":1}\n{"id":2,"n":2}\n');
     });

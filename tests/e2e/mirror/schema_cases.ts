@@ -271,13 +271,26 @@ export const SCHEMA_CASES: Cases = {
   },
 
   async "a column that makes times of the source's strings is reported with its remedy"(m) {
-    await m.to("create table t (id int primary key, v timestamptz)");
+    await m.to(`create table t (id int primary key, v timestamptz);
+      comment on column t.v is 'Created for the field v'`);
     await m.from(`create table t (id int primary key, v text);
       insert into t values (1, '2026-02-01T00:00:00+02:00')`);
     await m.apply();
     await m.to(await m.says(/column "v" of table t .*run `(alter [^`]+)`/));
     await m.post("verify", { repair: true });
     await m.equal();
+    await until("no warning", async () => !/column "v"/.test(await m.status()) || undefined);
+  },
+
+  async "a user's column that makes times of the source's strings keeps its type"(m) {
+    await m.to("create table t (id int primary key, v timestamptz)");
+    await m.from(`create table t (id int primary key, v text);
+      insert into t values (1, '2026-02-01T00:00:00+02:00')`);
+    await m.apply();
+    await m.says(/column "v" of table t .*add t.v to the sink's convert/);
+    await m.apply({}, { convert: { "t.v": "none" } });
+    await m.from("insert into t values (2, '2026-02-02T00:00:00Z')");
+    await m.equal("select id, v::timestamptz::text from t order by 1");
     await until("no warning", async () => !/column "v"/.test(await m.status()) || undefined);
   },
 
