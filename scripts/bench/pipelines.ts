@@ -5,11 +5,13 @@ import { loadJob, loadParquetJob } from "./pipelines/copy/load_jobs.ts";
 import { mysqlTableJob } from "./pipelines/copy/mysql_table_job.ts";
 import { loadSqliteJob } from "./pipelines/copy/sqlite_job.ts";
 import { tableJob } from "./pipelines/copy/table_job.ts";
-import { fileJob, nestedJob } from "./pipelines/file_job.ts";
+import { flattenJob, mixedJob, nestedJob, newKeysJob } from "./pipelines/event_jobs.ts";
+import { fileJob } from "./pipelines/file_job.ts";
 import { followJob } from "./pipelines/follow_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
 import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
+import { accessLogJob, regexLogJob } from "./pipelines/log_jobs.ts";
 import { lookupJob } from "./pipelines/lookup_job.ts";
 import { mysqlJob } from "./pipelines/mysql_job.ts";
 import { postgresJob } from "./pipelines/postgres_job.ts";
@@ -42,6 +44,11 @@ export const JOBS: readonly Job[] = [
   fileJob,
   followJob,
   nestedJob,
+  mixedJob,
+  newKeysJob,
+  flattenJob,
+  accessLogJob,
+  regexLogJob,
   postgresJob,
   mysqlJob,
   lookupJob,

@@ -94,6 +94,14 @@ Deno.test("task bench compares a whole job with its peers, and two copies with o
   assert.match(stdout, /^one copy +[1-9]\d* +\d+\.\d+ x +\d+\.\d+ +[1-9]\d*$/m);
 });
 
+Deno.test("task bench runs the jobs on events and logs", async () => {
+  const jobs = ["mixed", "new_keys", "flatten", "access_log", "regex_log"];
+  const args = [...jobs.map((job) => `pipelines:${job}`), "--scale=0.004", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", ...args]);
+  assert.equal(code, 0, stderr);
+  for (const job of jobs) assert.match(stdout, new RegExp(`^${job} +conveyor +[1-9]`, "m"));
+});
+
 Deno.test("task bench compares following with loading, and shows the cost of quiet logs", async () => {
   const args = ["pipelines:follow", "logs", "--scale=0.01", "--rounds=1"];
   const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", ...args]);

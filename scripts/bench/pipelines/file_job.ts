@@ -8,6 +8,7 @@ import {
   type Job,
   keptOf,
   orderOf,
+  readLinesInBento,
   type Run,
   runBento,
   runCommand,
@@ -19,18 +20,18 @@ import {
 const SCRIPT = fromFileUrl(new URL("bare_script.ts", import.meta.url));
 
 type FileWork = Pick<Job, "name" | "title" | "records"> & {
-  readonly recordOf: (id: number) => object;
+  readonly lineOf: (id: number) => string;
   readonly steps: readonly object[];
   readonly mapping: string;
   /** Commands that show the limit, by name. */
-  readonly floors: (input: string, output: string) => readonly (readonly [string, string[]])[];
+  readonly floors?: (input: string, output: string) => readonly (readonly [string, string[]])[];
 };
 
-export const fileJob: Job = jobOf({
+export const fileJob: Job = createFileJob({
   name: "file",
   title: "JSON lines, filter, set, to a file",
   records: 1_000_000,
-  recordOf: orderOf,
+  lineOf: (id) => JSON.stringify(orderOf(id)),
   steps: STEPS,
   mapping: BENTO_MAPPING,
   floors: (input, output) => {
@@ -43,39 +44,12 @@ export const fileJob: Job = jobOf({
   },
 });
 
-export const NESTED_STEPS: readonly object[] = [
-  ...STEPS,
-  { set: { city: "record.json.customer.city" } },
-  { remove: ["customer.email"] },
-  { rename: { at: "ordered_at" } },
-];
-
-export const nestedJob: Job = jobOf({
-  name: "nested",
-  title: "JSON lines with nested objects and accents, five steps, to a file",
-  records: 500_000,
-  recordOf: (id) => {
-    const { status, net, email, at } = orderOf(id);
-    const customer = { name: `Zoë Müller ${id % 9_973}`, email, city: "Besançon" };
-    return { id, status, net, at, customer, items: [{ sku: "thé", count: id % 7 }] };
-  },
-  steps: NESTED_STEPS,
-  mapping: `root = this
-root.gross = this.net * 1.19
-root.city = this.customer.city
-root.customer.email = deleted()
-root.ordered_at = this.at
-root.at = deleted()
-root = if this.status == "cancelled" { deleted() }`,
-  floors: () => [],
-});
-
-function jobOf({ recordOf, steps, mapping, floors, ...job }: FileWork): Job {
+export function createFileJob({ lineOf, steps, mapping, floors, ...job }: FileWork): Job {
   return {
     ...job,
     async prepare(dir, count) {
       const [input, output] = [join(dir, "in.jsonl"), join(dir, "out.jsonl")];
-      await writeLines(input, count, (id) => JSON.stringify(recordOf(id)));
+      await writeLines(input, count, lineOf);
       const checked = (name: string, start: () => Promise<Run>) => async () => {
         const run = await start();
         expectCount(name, await countLines(output), keptOf(count));
@@ -83,16 +57,15 @@ function jobOf({ recordOf, steps, mapping, floors, ...job }: FileWork): Job {
         return run;
       };
       const spec = { source: { file: input }, steps, sink: { file: output } };
-      const lines = { file: { paths: [input], scanner: { lines: {} } } };
       const bento = {
-        input: { broker: { inputs: [lines], batching: { count: 1_000, period: "100ms" } } },
+        input: readLinesInBento(input),
         pipeline: { processors: [{ mapping }, { archive: { format: "lines" } }] },
         output: { file: { path: output, codec: "lines" } },
       };
       const runs = new Map([
         ...eachVersion((program) => checked("conveyor", () => runNode(dir, spec, count, program))),
         ...ifBento(checked("bento", () => runBento(dir, bento))),
-        ...floors(input, output).map(([name, command]) =>
+        ...(floors?.(input, output) ?? []).map(([name, command]) =>
           [name, checked(name, () => runCommand(command))] as const
         ),
       ]);

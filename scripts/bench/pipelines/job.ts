@@ -138,6 +138,12 @@ export function ifBento(run: () => Promise<Run>): [string, () => Promise<Run>][]
   return isInstalled("bento") ? [["bento", run]] : [];
 }
 
+/** Returns Bento's input for the lines of a file, in batches. */
+export function readLinesInBento(path: string): object {
+  const lines = { file: { paths: [path], scanner: { lines: {} } } };
+  return { broker: { inputs: [lines], batching: { count: 1_000, period: "100ms" } } };
+}
+
 export async function runBento(
   dir: string,
   config: object,

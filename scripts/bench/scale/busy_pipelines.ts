@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { PROTOS, type TestCluster } from "../../../tests/support/cluster.ts";
 import { until } from "../../../tests/support/until.ts";
 import { startNodes } from "../support/clusters.ts";
-import { NESTED_STEPS } from "../pipelines/file_job.ts";
+import { NESTED_STEPS } from "../pipelines/event_jobs.ts";
 import { applySpecs, readSummaries } from "./pipelines.ts";
 
 /** Where the two busy pipelines are among the idle ones, in the order in which they are applied. */
