@@ -61,7 +61,8 @@ function textExtender(added: readonly AddedField[]): ExtendText {
     const object = JsonObject.parse(text);
     if (object === undefined) return undefined;
     const lacked = members.filter(({ name }) => object.get(name) === undefined);
-    return `{${[...object.fields, ...lacked].map(({ text }) => text).join()}}`;
+    const own = object.prefixes.map((prefix, i) => prefix + object.values[i]);
+    return `{${[...own, ...lacked.map(({ text }) => text)].join()}}`;
   };
 }
 

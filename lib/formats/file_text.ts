@@ -1,7 +1,7 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type Message, MessageError } from "../base/mod.ts";
-import { type CellReader, type LayoutMatcher, RecordError, type Row } from "../model/record/mod.ts";
+import { type CellReader, Layout, type LayoutMatcher, quoteString, RecordError, type Row } from "../model/record/mod.ts";
 import type { SkipReason } from "./skipped_rows.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";
@@ -234,18 +234,26 @@ export function cutAt(
 /** A format with a record per line. */
 function lines(
   toPayload: (text: FileText, start: number, end: number) => Uint8Array,
+  plain: PlainLines,
 ): DetectFormat {
   const cut = (text: FileText, start: number) => {
     const end = text.lineEnd(start);
     return end < 0 ? NO_LINE_END : cutAt(text, end, () => toPayload(text, start, end));
   };
-  return () => ({ start: 0, detected: "", cut });
+  return () => ({ start: 0, detected: "", cut, plain });
 }
 
-export const RAW_LINES: DetectFormat = lines((text, start, end) => text.view(start, end));
+const ANY_LINE = /[^\r\n]+/y;
+const LINE_LAYOUT = new Layout(["line"]);
 
-export const TEXT_LINES: DetectFormat = lines((text, start, end) =>
-  Buffer.from(`{"line":${JSON.stringify(text.decode(start, end))}}`)
+export const RAW_LINES: DetectFormat = lines(
+  (text, start, end) => text.view(start, end),
+  { pattern: ANY_LINE },
+);
+
+export const TEXT_LINES: DetectFormat = lines(
+  (text, start, end) => Buffer.from(`{"line":${quoteString(text.decode(start, end))}}`),
+  { pattern: ANY_LINE, toRow: (line) => ({ layout: LINE_LAYOUT, values: [quoteString(line)] }) },
 );
 
 /** For messages. */

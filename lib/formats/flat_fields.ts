@@ -1,64 +1,82 @@
 /** Moves the fields of nested objects to the top, for the transform `flatten` and for the option of sources. */
 import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../base/mod.ts";
-import { type Entry, membersYielding, quoteString, RecordError } from "../model/record/mod.ts";
+import {
+  cutRow,
+  cutRowYielding,
+  findLayout,
+  isLarge,
+  type Layout,
+  RecordError,
+  type Row,
+  toPrefix,
+} from "../model/record/mod.ts";
 
 export const DEFAULT_SEPARATOR = "_";
 
 /** Gets each field of the result: its name, and the names that lead to it. Throws to refuse the name. */
 export type OnField = (name: string, parents: readonly string[], key: string) => void;
 
-export function isObject({ text, valueAt }: Entry): boolean {
-  return text[valueAt] === "{";
+export function isObject(value: string): boolean {
+  return value[0] === "{";
 }
 
 /** An object whose fields are being moved. */
 type Level = {
-  readonly fields: readonly Entry[];
-  readonly prefix: string;
+  readonly row: Row;
+  /** The beginning of the new names. */
+  readonly start: string;
+  /** The new names, if they need not be made one by one. */
+  readonly moved: Layout | undefined;
   readonly parents: readonly string[];
   next: number;
 };
 
 const FIELDS_PER_YIELD = 256;
+/** A long name is repeated for each field below it, so its copies are counted while they are made. */
+const MAX_SHARED_START_CHARS = 256;
 
 /** Lists and empty objects stay as they are. Throws RecordError. */
-export function* flattenFields(
-  fields: readonly Entry[],
-  separator: string,
-  onField: OnField,
-): Work<string> {
-  const levels: Level[] = [{ fields, prefix: "", parents: [], next: 0 }];
-  let flat = "";
+export function* flattenRow(row: Row, separator: string, onField?: OnField): Work<Row> {
+  const levels: Level[] = [{ row, start: "", moved: row.layout, parents: [], next: 0 }];
+  const names: string[] = [];
+  const prefixes: string[] = [];
+  const values: string[] = [];
+  let chars = 0;
   for (let count = 1; levels.length > 0; count++) {
     if (count % FIELDS_PER_YIELD === 0) yield;
     const level = levels[levels.length - 1] as Level;
-    const field = level.fields[level.next++];
-    if (field === undefined) {
+    const index = level.next++;
+    if (index === level.row.layout.names.length) {
       levels.pop();
       continue;
     }
-    const { prefix, parents } = level;
-    const { key, text, valueAt } = field;
-    const name = prefix + key;
-    const nested = isObject(field) ? yield* membersYielding(text.slice(valueAt)) : undefined;
-    if (nested?.length) {
-      checkDepth(levels.length);
-      levels.push({
-        fields: nested,
-        prefix: name + separator,
-        parents: [...parents, key],
-        next: 0,
-      });
-      continue;
+    const key = level.row.layout.names[index] as string;
+    const value = level.row.values[index] as string;
+    const name = level.moved?.names[index] ?? level.start + key;
+    if (isObject(value)) {
+      const nested = isLarge(value) ? yield* cutRowYielding(value) : cutRow(value);
+      if (nested?.values.length) {
+        checkDepth(levels.length);
+        levels.push(enter(level, key, nested, name + separator));
+        continue;
+      }
     }
-    onField(name, parents, key);
-    const member = parents.length === 0 ? text : `${quoteString(name)}:${text.slice(valueAt)}`;
-    flat += (flat && ",") + member;
-    // A long name is repeated for each field below it.
-    if (flat.length <= RECORD_LIMITS.recordBytes) continue;
+    onField?.(name, level.parents, key);
+    const prefix = level.moved?.prefixes[index] ?? toPrefix(name);
+    names.push(name);
+    prefixes.push(prefix);
+    values.push(value);
+    if ((chars += prefix.length + value.length + 1) <= RECORD_LIMITS.recordBytes) continue;
     throw new RecordError(`the result is larger than ${RECORD_LIMITS.recordBytes} bytes`);
   }
-  return `{${flat}}`;
+  return { layout: findLayout(names, prefixes), values };
+}
+
+function enter(outer: Level, key: string, row: Row, start: string): Level {
+  const isShared = outer.moved?.isShared && row.layout.isShared &&
+    start.length <= MAX_SHARED_START_CHARS;
+  const moved = isShared ? row.layout.nestedIn(start) : undefined;
+  return { row, start, moved, parents: [...outer.parents, key], next: 0 };
 }
 
 function checkDepth(depth: number): void {

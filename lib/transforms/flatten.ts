@@ -1,22 +1,23 @@
 import * as z from "zod";
 import { formatValue } from "../base/config/mod.ts";
-import { finish, type Work } from "../base/mod.ts";
+import { finish } from "../base/mod.ts";
 import type { OutputStream } from "../steps/step.ts";
 import { transform } from "../steps/define_step.ts";
 import {
-  type Entry,
+  cutRow,
   type Field,
   type FieldType,
+  joinRow,
   mapFields,
-  membersOf,
   NULL_ROWS,
   quoteString,
   RecordError,
+  type Row,
   type Shape,
   type StepRecord,
   withDerived,
 } from "../model/record/mod.ts";
-import { DEFAULT_SEPARATOR, flattenFields, isObject } from "../formats/flat_fields.ts";
+import { DEFAULT_SEPARATOR, flattenRow, isObject } from "../formats/flat_fields.ts";
 import { reshapeEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({
@@ -35,15 +36,20 @@ export const FLATTEN = transform({
   }),
   create: ({ separator }, context) =>
     reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
-      const fields = withNullRows(record.object.fields, record.shape);
-      if (!fields.some(isObject)) return [record];
-      const work = flatten(fields, separator);
-      return record.isLarge ? streamResult(record, work) : [record.withPayload(finish(work))];
+      const { object, shape } = record;
+      const row = shape === undefined ? object.row : withNullRows(object.row, shape, "");
+      if (!row.values.some(isObject)) return [record];
+      if (record.isLarge) return flattenLarge(record, row, separator);
+      const flat = finish(flattenRow(row, separator));
+      if (!flat.layout.isShared) flat.layout.names.forEach(refuseRepeats());
+      return [record.withPayload(object.withRow(flat))];
     }),
 });
 
-function* streamResult(record: StepRecord, payload: Work<string>): OutputStream {
-  yield record.withPayload(yield* payload);
+function* flattenLarge(record: StepRecord, row: Row, separator: string): OutputStream {
+  const flat = yield* flattenRow(row, separator, refuseRepeats());
+  yield;
+  yield record.withPayload(record.object.withRow(flat));
 }
 
 /** The columns of the row of a `lookup` keep their types. */
@@ -56,26 +62,18 @@ function flattenShape(shape: Shape, separator: string): Shape {
 }
 
 /** A miss of a `lookup` gets null for each column. A sink with a key would otherwise keep those of the earlier row. */
-function withNullRows(
-  fields: readonly Entry[],
-  shape: Shape | undefined,
-  parent = "",
-): readonly Entry[] {
-  if (shape === undefined) return fields;
-  return fields.map((field) => {
-    const { key, text, valueAt } = field;
-    const path = parent + key;
-    if (text[valueAt] === "{" && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
-      const inner = withNullRows(membersOf(text.slice(valueAt)) ?? [], shape, `${path}.`);
-      return { ...field, text: `${text.slice(0, valueAt)}{${inner.map((it) => it.text)}}` };
+function withNullRows({ layout, values }: Row, shape: Shape, parent: string): Row {
+  const filled = values.map((value, i) => {
+    const path = parent + layout.names[i];
+    if (isObject(value) && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
+      return joinRow(withNullRows(cutRow(value) as Row, shape, `${path}.`));
     }
-    if (text[valueAt] !== "n") return field;
+    if (value !== "null") return value;
     const { type, isFoundRow } = shape.fields.find(({ name }) => name === path) ?? {};
-    const nulls = isFoundRow && type?.kind === "object"
-      ? nullsOf(type)
-      : shape[NULL_ROWS]?.get(path);
-    return nulls === undefined ? field : { ...field, text: text.slice(0, valueAt) + nulls };
+    if (isFoundRow && type?.kind === "object") return nullsOf(type);
+    return shape[NULL_ROWS]?.get(path) ?? value;
   });
+  return { layout, values: filled };
 }
 
 function nullsOf(type: FieldType): string {
@@ -91,12 +89,12 @@ function leavesOf({ name, type, native }: Field, separator: string): Field[] {
   );
 }
 
-function flatten(fields: readonly Entry[], separator: string): Work<string> {
+function refuseRepeats(): (name: string) => void {
   const names = new Set<string>();
-  return flattenFields(fields, separator, (name) => {
+  return (name) => {
     if (names.size < names.add(name).size) return;
     throw new RecordError(
       `two fields would be named ${formatValue(name)}; rename one first, or set another separator`,
     );
-  });
+  };
 }

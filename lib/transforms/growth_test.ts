@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { HurriedTime } from "../../tests/support/hurried_time.ts";
 import { DELIVERY_LIMITS, MIB } from "../base/mod.ts";
 import { openStep } from "../engine/catalog/open_step.ts";
-import { LayoutMatcher, outputsOf, RecordList } from "../model/record/mod.ts";
+import { outputsOf, RecordList } from "../model/record/mod.ts";
 import { record, testContext, transform } from "../steps/fixtures_test.ts";
 import { Slices } from "../steps/in_slices.ts";
 import type { TransformKind } from "../steps/step.ts";
@@ -34,7 +34,6 @@ async function run(
   const outcome = await runPass(members, RecordList.of(payloads.map((it) => record(it))), {
     slices: new Slices({ clock: time, timers: time }),
     signal: new AbortController().signal,
-    matcher: new LayoutMatcher(),
     isTraced: false,
     maxGrowthBytes: Infinity,
     recordGrowthBytes: DELIVERY_LIMITS.recordGrowthBytes,

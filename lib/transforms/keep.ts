@@ -3,12 +3,16 @@ import type { Work } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   checkListDepth,
-  type Entry,
+  cutRow,
+  findLayout,
   isLarge,
   itemsOf,
-  membersOf,
+  joinRow,
+  type JsonObject,
+  type Layout,
   openerOf,
   rewriteEntries,
+  type Row,
   type StepRecord,
   withOnlyFields,
 } from "../model/record/mod.ts";
@@ -35,9 +39,9 @@ export const KEEP = transform({
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
-    const toOutput = (record: StepRecord, text: string, missing: MissingFields): StepRecord => {
+    const toOutput = (record: StepRecord, kept: JsonObject | string, missing: MissingFields): StepRecord => {
       for (const path of paths) missing.note(path, found.has(path), record);
-      return record.withPayload(text);
+      return record.withPayload(kept);
     };
     function* keepLarge(record: StepRecord, missing: MissingFields): OutputStream {
       const text = yield* keepYielding(record.object.toString(), selection, found, 0);
@@ -45,10 +49,21 @@ export const KEEP = transform({
     }
     return reshapeEach(context, (shape) => withOnlyFields(shape, paths), (record, missing) => {
       if (record.isLarge) return keepLarge(record, missing);
-      return [toOutput(record, keepFields(record.object.fields, selection, found), missing)];
+      const { object } = record;
+      return [toOutput(record, object.withRow(keepFields(object.row, selection, found)), missing)];
     });
   },
 });
+
+/** A field that stays whole, or whose value is reduced to `below`. */
+type KeptField = {
+  readonly index: number;
+  readonly isWhole: boolean;
+  readonly below: Selection | undefined;
+};
+
+/** What a selection keeps of the objects with one layout. */
+type Plan = { readonly fields: readonly KeptField[]; readonly layout: Layout };
 
 /** The paths that go on within a field. A name can contain dots, so only a record says where they are cut. */
 class Selection {
@@ -56,6 +71,7 @@ class Selection {
   readonly #paths: ReadonlyMap<string, string>;
   readonly #parents: ReadonlySet<string>;
   readonly #below = new Map<string, Selection>();
+  readonly #plans = new WeakMap<Layout, Plan>();
 
   constructor(paths: readonly (readonly [rest: string, path: string])[]) {
     this.#paths = new Map(paths);
@@ -78,18 +94,47 @@ class Selection {
     }
     return this.#below.get(name);
   }
+
+  /** Adds the paths that end at a field of `layout` to `found`. */
+  findPlan(layout: Layout, found: Set<string>): Plan {
+    return this.#plans.get(layout) ?? this.#createPlan(layout, found);
+  }
+
+  #createPlan(layout: Layout, found: Set<string>): Plan {
+    const fields: KeptField[] = [];
+    layout.names.forEach((name, index) => {
+      const path = this.pathTo(name);
+      const below = this.below(name);
+      if (path !== undefined) found.add(path);
+      if (path !== undefined || below) fields.push({ index, isWhole: path !== undefined, below });
+    });
+    const plan = { fields, layout: selectNames(layout, fields) };
+    if (layout.isShared && plan.layout.isShared) this.#plans.set(layout, plan);
+    return plan;
+  }
 }
 
-function keepFields(fields: readonly Entry[], selection: Selection, found: Set<string>): string {
-  let kept = "";
-  for (const { key, text, valueAt } of fields) {
-    const [path, below] = [selection.pathTo(key), selection.below(key)];
-    const value = below && keepBelow(text.slice(valueAt), below, found, 0);
-    if (path !== undefined) found.add(path);
-    const field = path === undefined ? value && text.slice(0, valueAt) + value : text;
-    if (field !== undefined) kept += (kept && ",") + field;
-  }
-  return `{${kept}}`;
+function selectNames({ names, prefixes }: Layout, fields: readonly KeptField[]): Layout {
+  return findLayout(
+    fields.map(({ index }) => names[index] as string),
+    fields.map(({ index }) => prefixes[index] as string),
+  );
+}
+
+function keepFields(row: Row, selection: Selection, found: Set<string>): Row {
+  const { fields, layout } = selection.findPlan(row.layout, found);
+  const given = row.values;
+  const values = fields.map(({ index, isWhole, below }) => {
+    const part = below && keepBelow(given[index] as string, below, found, 0);
+    return isWhole ? given[index] : part;
+  });
+  if (values.every(isKept)) return { layout, values };
+  const kept = fields.filter((_, i) => isKept(values[i]));
+  return { layout: selectNames(row.layout, kept), values: values.filter(isKept) };
+}
+
+function isKept(value: string | undefined): value is string {
+  return value !== undefined;
 }
 
 /** Undefined for a value that cannot have fields. Null stays, since it reveals nothing. */
@@ -99,8 +144,8 @@ function keepBelow(
   found: Set<string>,
   listDepth: number,
 ): string | undefined {
-  const fields = membersOf(value);
-  if (fields !== undefined) return keepFields(fields, selection, found);
+  const row = cutRow(value);
+  if (row !== undefined) return joinRow(keepFields(row, selection, found));
   const items = itemsOf(value);
   if (items === undefined) return value === "null" ? value : undefined;
   checkListDepth(listDepth);

@@ -1,13 +1,15 @@
 import * as z from "zod";
 import { formatName } from "../base/config/mod.ts";
 import { EvaluationError, isTimeZone, patternError, type Warn } from "../model/expressions/mod.ts";
-import { csvObject, parseCsvRow } from "../formats/csv/csv.ts";
+import { parseCsvRow } from "../formats/csv/csv.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   type FieldType,
-  type JsonObject,
+  joinRow,
+  JsonObject,
   quoteString,
   RecordError,
+  type Row,
   type Shape,
   type StepRecord,
   stringOf,
@@ -16,15 +18,15 @@ import {
 import { nonEmptyMap } from "../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../steps/step.ts";
 import { checkKey, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
-import { parseAccessLog, parseLogfmt, regexParser } from "./parse_lines.ts";
+import { csvParser, parseAccessLog, parseLogfmt, regexParser } from "./parse_lines.ts";
 import { numberParser, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
 import { dateParser, isoParser, patternParser } from "./timestamps.ts";
 import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
 import { editFields } from "./edit_fields.ts";
 import { transformEach } from "./transform_each.ts";
 
-/** Returns JSON text. Throws RecordError for text that is not in the format. */
-type Parser = ((text: string, nowMs: number, warn?: Warn) => string) & {
+/** Returns a row, or other JSON as text. Throws RecordError for text that is not in the format. */
+type Parser = ((text: string, nowMs: number, warn?: Warn) => Row | string) & {
   /** Of its results, if they have one. */
   readonly type?: FieldType;
   /** Its cost per character can be high. */
@@ -102,7 +104,7 @@ const format = z.union([
   z.enum(FORMATS).transform((name): Parser => PARSERS[name]),
   mapOf(
     { csv: z.array(z.string().min(1)).min(1), delimiter: z.string().length(1).default(",") },
-    ({ csv, delimiter }) => (text) => csvObject(csv, parseCsvRow(text, delimiter)),
+    ({ csv, delimiter }) => csvParser(csv, delimiter),
   ),
   mapOf(
     { decimal: z.enum([",", "."]).meta({ since: 3 }) },
@@ -222,7 +224,7 @@ and in a registered schema. A field within an object has none.`,
       if (hasRegex) values.consumeSteps(record.size / 2);
       const nowMs = hasTimes ? context.clock.wall() : 0;
       const parsed = parsePayload === undefined ? record : record.withPayload(
-        isNull(record.text, parsePayload) ? "null" : parsePayload(record.text, nowMs, values.warn),
+        parseWhole(record.text, parsePayload, nowMs, values.warn),
       );
       if (parsers.length === 0) return [parsed];
       const edits = parsers.map(([path, parse]) => ({
@@ -258,6 +260,11 @@ function isNull(text: string, { nulls }: Parser): boolean {
   return nulls?.has(text.trim().toLowerCase()) ?? false;
 }
 
+function parseWhole(text: string, parse: Parser, nowMs: number, warn: Warn): JsonObject | string {
+  const parsed = isNull(text, parse) ? "null" : parse(text, nowMs, warn);
+  return typeof parsed === "string" ? parsed : JsonObject.ofRow(parsed);
+}
+
 function parseMember(
   path: string,
   value: string,
@@ -271,7 +278,8 @@ function parseMember(
   if (!isText && !isTime(parse)) return value;
   if (text.trim() === "" || text === "null") return "null";
   try {
-    return parse(text, nowMs, warn);
+    const parsed = parse(text, nowMs, warn);
+    return typeof parsed === "string" ? parsed : joinRow(parsed);
   } catch (error) {
     if (!(error instanceof RecordError || error instanceof EvaluationError)) throw error;
     throw new RecordError(`${path}: ${error.message}`);

@@ -1,25 +1,24 @@
-/** Parsers that make a JSON object of a line of a log. */
+/** Parsers that make a row of a line of a log. */
 import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS, tryParseJson } from "../base/mod.ts";
 import { formatValue } from "../base/config/mod.ts";
 import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
-import { quoteString, RecordError } from "../model/record/mod.ts";
+import { findLayout, Layout, quoteString, RecordError, type Row, toPrefix } from "../model/record/mod.ts";
+import { parseCsvRow } from "../formats/csv/csv.ts";
 import { notA } from "./parse_values.ts";
 
-export function regexParser(pattern: string): Compiled<(text: string) => string> {
+export function regexParser(pattern: string): Compiled<(text: string) => Row> {
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
   const compiled = compileRegex(pattern, budget, STEP_LIMITS.linePatternLength);
   if (!compiled.ok) return compiled;
   const regex = compiled.value;
-  const groups = regex.names.map(([name, number], i) => ({
-    prefix: `${i === 0 ? "{" : ","}${quoteString(name)}:`,
-    at: 2 * number,
-  }));
+  const groups = regex.names.map(([, number]) => number);
   if (groups.length === 0) {
     return { ok: false, error: String.raw`has no named group, such as (?P<status>\d+)` };
   }
   const maxLength = Math.floor(STEP_LIMITS.lineSearchSteps / regex.instructions);
-  const value = (text: string): string => {
+  const layout = new Layout(regex.names.map(([name]) => name));
+  const value = (text: string): Row => {
     if (text.length > maxLength) {
       throw new RecordError(
         `the text is ${text.length} characters; the limit for this pattern is ${maxLength}`,
@@ -29,14 +28,22 @@ export function regexParser(pattern: string): Compiled<(text: string) => string>
     if (bounds === undefined) {
       throw new RecordError(`${formatValue(text)} does not match the regex`);
     }
-    let json = "";
-    for (const { prefix, at } of groups) {
-      const start = bounds[at] ?? -1;
-      json += prefix + (start < 0 ? "null" : quoteString(text.slice(start, bounds[at + 1])));
-    }
-    return `${json}}`;
+    const values = groups.map((group) => {
+      const start = bounds[2 * group] ?? -1;
+      return start < 0 ? "null" : quoteString(text.slice(start, bounds[2 * group + 1]));
+    });
+    return { layout, values };
   };
   return { ok: true, value };
+}
+
+export function csvParser(columns: readonly string[], delimiter: string): (text: string) => Row {
+  const prefixes = columns.map(toPrefix);
+  return (text) => {
+    const values = parseCsvRow(text, delimiter).map(quoteString);
+    if (values.length === columns.length) return { layout: findLayout(columns, prefixes), values };
+    throw new RecordError(`the row has ${values.length} values for ${columns.length} columns`);
+  };
 }
 
 const QUOTED = String.raw`"([^"\\]*(?:\\.[^"\\]*)*)"`;
@@ -59,8 +66,12 @@ const MONTHS: ReadonlyMap<string, string> = new Map(
 );
 const CONTROLS: Readonly<Record<string, string>> = { b: "\b", n: "\n", r: "\r", t: "\t", v: "\v" };
 
+const ACCESS_LAYOUT = new Layout([
+  "client", "identity", "user", "time", "method", "path", "protocol", "status", "bytes", "referer", "user_agent", "extra",
+]);
+
 /** The common and the combined format of Apache and nginx, and Apache's `vhost_combined`. */
-export function parseAccessLog(text: string): string {
+export function parseAccessLog(text: string): Row {
   const line = text.trim();
   let match = matchAccessLog(line);
   const host = match === null ? VIRTUAL_HOST.exec(line)?.[0] : undefined;
@@ -71,17 +82,24 @@ export function parseAccessLog(text: string): string {
     throw notA("in the common or combined log format; read other formats with { regex: … }", text);
   }
   const request = REQUEST.exec(match[10] ?? "");
-  const [status, bytes] = [match[11], match[12]];
-  return `{"client":${valueOf(match[1])},"identity":${valueOf(match[2])},"user":${
-    valueOf(match[3])
-  }` +
-    `,"time":"${time}","method":${valueOf(request?.[1])},"path":${
-      valueOf(request?.[2] ?? match[10])
-    }` +
-    `,"protocol":${valueOf(request?.[3])},"status":${status === "-" ? null : Number(status)}` +
-    `,"bytes":${bytes === "-" ? 0 : bytes},"referer":${valueOf(match[13])}` +
-    `,"user_agent":${valueOf(match[14])},"extra":${valueOf(match[15])}` +
-    `${host === undefined ? "" : `,"host":"${host.trimEnd()}"`}}`;
+  const status = match[11];
+  const bytes = match[12] as string;
+  const values = [
+    valueOf(match[1]),
+    valueOf(match[2]),
+    valueOf(match[3]),
+    `"${time}"`,
+    valueOf(request?.[1]),
+    valueOf(request?.[2] ?? match[10]),
+    valueOf(request?.[3]),
+    status === "-" ? "null" : String(Number(status)),
+    bytes === "-" ? "0" : bytes,
+    valueOf(match[13]),
+    valueOf(match[14]),
+    valueOf(match[15]),
+  ];
+  if (host === undefined) return { layout: ACCESS_LAYOUT, values };
+  return { layout: ACCESS_LAYOUT.with("host"), values: [...values, `"${host.trimEnd()}"`] };
 }
 
 /** A user's name can have spaces, so the pattern alone also takes lines with more fields in front. */
@@ -135,7 +153,7 @@ const PAIR = new RegExp(
 );
 
 /** A key that has no value anywhere in the line is true. Of several values the last counts. */
-export function parseLogfmt(text: string): string {
+export function parseLogfmt(text: string): Row {
   const line = text.trimEnd();
   const values = new Map<string, string>();
   let hasValue = false;
@@ -151,9 +169,7 @@ export function parseLogfmt(text: string): string {
     values.set(key, value === undefined ? values.get(key) ?? "true" : quoteString(value));
   }
   if (!hasValue) throw notA("logfmt: it has no key=value", text);
-  let json = "";
-  for (const [key, value] of values) json += `${json && ","}${quoteString(key)}:${value}`;
-  return `{${json}}`;
+  return { layout: findLayout([...values.keys()]), values: [...values.values()] };
 }
 
 function unquote(text: string): string {

@@ -5,7 +5,6 @@ import {
   DONE,
   growthOf,
   type InnerStep,
-  type LayoutMatcher,
   Outputs,
   type RecordList,
   rejected,
@@ -20,7 +19,6 @@ export type PassMember = { readonly id: string; readonly join: JoinPass };
 export type PassOptions = {
   readonly slices: Slices;
   readonly signal: AbortSignal;
-  readonly matcher: LayoutMatcher;
   /** Whether the result has all steps of each record, and not only those that fail. */
   readonly isTraced: boolean;
   /** The pass ends early once its outputs exceed their inputs by so much. The other records have no result. */
@@ -130,14 +128,13 @@ class Pass {
   }
 
   *#runAll(records: RecordList, results: StepResult[], outputs: Outputs): Pausable<void> {
-    const { matcher, maxGrowthBytes } = this.options;
+    const { maxGrowthBytes } = this.options;
     while (results.length < records.length && this.#growthBytes < maxGrowthBytes) {
       const record = records.at(results.length);
       const { entry } = record;
       this.#inner = undefined;
       this.#isSplit = false;
       this.#keptBytes = this.#peakBytes = 0;
-      record.findFields(matcher);
       let result = this.#apply(entry === undefined ? 0 : this.#indexOf(entry), record);
       if (result.kind === "streaming") {
         this.#maxKeptBytes = record.size + this.options.recordGrowthBytes;

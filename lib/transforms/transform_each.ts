@@ -4,7 +4,6 @@ import {
   cachedByShape,
   DONE,
   InvalidJsonError,
-  LayoutMatcher,
   RecordError,
   type RecordList,
   rejected,
@@ -60,7 +59,6 @@ export function transformEach(
     });
   const options = {
     slices: new Slices({ clock, timers }),
-    matcher: new LayoutMatcher(),
     isTraced: false,
     maxGrowthBytes: Infinity,
     recordGrowthBytes: DELIVERY_LIMITS.recordGrowthBytes,

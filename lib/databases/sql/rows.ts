@@ -6,7 +6,6 @@ import {
   checkWidth,
   InvalidJsonError,
   JsonObject,
-  type LayoutMatcher,
   RecordError,
   type RecordList,
   type Shape,
@@ -16,7 +15,6 @@ import { shortValue } from "../../steps/changed_values.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { isTombstone } from "../../steps/tombstone.ts";
 import { isPartOfSourceName } from "../../steps/options/job_target.ts";
-import type { OpenTargets } from "../../steps/options/open_targets.ts";
 import type { Template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import {
@@ -62,7 +60,6 @@ export function* toRows(
   { table: template, key, deletes }: SinkOptions,
   rules: NameRules,
   { clock, status, mode }: Pick<StepContext, "clock" | "status" | "mode">,
-  matchers: OpenTargets<LayoutMatcher>,
 ): Work<Rows> {
   const results = new Array<StepResult | undefined>(records.length).fill(undefined);
   const rows = new Array<Row | undefined>(records.length).fill(undefined);
@@ -72,17 +69,14 @@ export function* toRows(
   const isMirrored = rule === rules.mirrored;
   const isNamedBySource = template.expressions.every(isPartOfSourceName);
   const payloads = new Payloads(records);
-  const tables = new Map<string, { readonly matcher: LayoutMatcher; last?: RowKind }>();
+  const lastKinds = new Map<string, RowKind>();
   const toRow = (record: StepRecord, index: number): Row => {
     const table = tableOf(record);
     const op = deletes ? operationOf(record) : "upsert";
     const hasFields = op === "upsert" || (op === "delete" && record.payloadSize > 0);
-    let known = tables.get(table);
-    if (known === undefined) tables.set(table, known = { matcher: matchers.get(table) });
     if (hasFields) checkWidth(record);
-    if (hasFields) record.findFields(known.matcher);
     const object = hasFields ? record.object : NO_FIELDS;
-    const { last } = known;
+    const last = lastKinds.get(table);
     const { shape } = record;
     let { names } = object;
     if (last !== undefined && isSame(last.names, names)) names = last.names;
@@ -99,9 +93,10 @@ export function* toRows(
     if (isChange) transactions[index] = record.transaction;
     const isLike = last?.names === names && last.op === op && last.shape === shape &&
       last.layout === layout && last.isChange === isChange;
-    const kind = known.last = isLike
+    const kind = isLike
       ? last
       : { payloads, table, op, names, shape, layout, isChange };
+    if (!isLike) lastKinds.set(table, kind);
     const hasKey = op === "upsert" && !(deletes && shape?.table?.isOutdated);
     return new Row(
       kind,

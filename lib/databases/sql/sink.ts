@@ -1,9 +1,8 @@
 /** The sink for every SQL database. */
 import { isPartOfSourceName, matchTargets } from "../../steps/options/job_target.ts";
-import { LayoutMatcher, type RecordList } from "../../model/record/mod.ts";
+import { type RecordList } from "../../model/record/mod.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
-import { OpenTargets } from "../../steps/options/open_targets.ts";
 import {
   type DeclaredTables,
   DONE,
@@ -50,7 +49,6 @@ export class SqlSink<C extends Column> implements Step {
   #pauseCalls = 0;
   #pausedCalls = 0;
   /** By table. */
-  readonly #matchers = new OpenTargets(() => new LayoutMatcher());
 
   constructor(
     private readonly dialect: Dialect<C>,
@@ -87,7 +85,7 @@ export class SqlSink<C extends Column> implements Step {
       const read = () =>
         inSlices(
           context,
-          toRows(records, this.#plannedOptions, dialect.names, context, this.#matchers),
+          toRows(records, this.#plannedOptions, dialect.names, context),
         );
       let found = await read();
       if (await names.learn(found, signal)) found = await read();
@@ -183,7 +181,7 @@ export class SqlSink<C extends Column> implements Step {
   async #writeBulk(records: RecordList, signal: AbortSignal): Promise<boolean> {
     const { dialect, context } = this;
     const target = this.#target;
-    using bulk = Bulk.find(records, this.#plannedOptions, dialect.names, context, this.#matchers);
+    using bulk = Bulk.find(records, this.#plannedOptions, dialect.names, context);
     if (bulk === undefined) return false;
     const isTooLarge = bulk.count > this.#maxRows;
     const areCellsPaused = this.#pausedCalls-- > 0;

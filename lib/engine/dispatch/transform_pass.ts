@@ -1,6 +1,6 @@
 import type { Millis } from "../../base/mod.ts";
 import type { CallOutcome, Deferral } from "./core/mod.ts";
-import { LayoutMatcher, type RecordList, type StepRecord } from "../../model/record/mod.ts";
+import { type RecordList, type StepRecord } from "../../model/record/mod.ts";
 import { type PassOptions, runPass } from "../../transforms/mod.ts";
 import type { SentCounts } from "../routing/batch_router.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
@@ -9,7 +9,6 @@ import type { StepService } from "../services/step_service.ts";
 import { runsInPass } from "../catalog/mod.ts";
 
 type Member = { readonly id: string; readonly step: StepService };
-type CallOptions = Omit<PassOptions, "matcher">;
 
 /** The passes of built-in transforms, by their first stage. */
 export function passesOf(
@@ -32,7 +31,6 @@ export function passesOf(
 
 /** Consecutive built-in transforms as one stage of the core. */
 export class TransformPass {
-  readonly #matcher = new LayoutMatcher();
 
   constructor(
     private readonly members: readonly Member[],
@@ -43,7 +41,7 @@ export class TransformPass {
   call(
     records: RecordList,
     now: Millis,
-    options: CallOptions,
+    options: PassOptions,
   ): Promise<CallOutcome<StepRecord>> | Deferral {
     for (const { step: { backoffUntil, hasFailed, openCalls } } of this.members) {
       if (backoffUntil > now) return { kind: "busy", until: backoffUntil };
@@ -55,11 +53,11 @@ export class TransformPass {
   /** Never fails. */
   async run(
     records: RecordList,
-    options: CallOptions,
+    options: PassOptions,
   ): Promise<CallOutcome<StepRecord>> {
     const { members, sentCounts } = this;
     const joins = members.map(({ id, step: { join } }) => ({ id, join }));
-    const outcome = await runPass(joins, records, { ...options, matcher: this.#matcher });
+    const outcome = await runPass(joins, records, options);
     if ("error" in outcome) {
       const { failedAt, error } = outcome;
       const { id: stageId = "" } = members[failedAt] ?? {};

@@ -89,14 +89,3 @@ function readQuoted(row: string, start: number): { readonly value: string; reado
     from = quote + 2;
   }
 }
-
-/** A JSON object with the columns as names. Throws RecordError if the numbers differ. */
-export function csvObject(columns: readonly string[], values: readonly string[]): string {
-  if (values.length !== columns.length) {
-    throw new RecordError(`the row has ${values.length} values for ${columns.length} columns`);
-  }
-  const members = columns.map((column, i) =>
-    `${JSON.stringify(column)}:${JSON.stringify(values[i])}`
-  );
-  return `{${members.join(",")}}`;
-}

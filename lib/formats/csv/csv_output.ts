@@ -9,7 +9,6 @@ import {
   checkWidth,
   type Entry,
   InvalidJsonError,
-  LayoutMatcher,
   membersOf,
   RecordError,
   type RecordList,
@@ -57,7 +56,6 @@ const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 
 export class CsvOutput {
   readonly delimiter: string;
-  #matcher = new LayoutMatcher();
   /** By column: the JSON value of its first empty cell. */
   #firstEmpty = new Map<string, string>();
 
@@ -74,7 +72,6 @@ export class CsvOutput {
   /** The same output, for a file that exists. */
   forFile(style: FileStyle): CsvOutput {
     const output = new CsvOutput(this.options, this.missing, style);
-    output.#matcher = this.#matcher;
     output.#firstEmpty = this.#firstEmpty;
     return output;
   }
@@ -96,7 +93,6 @@ export class CsvOutput {
       yield;
       parsed.push(attempt(() => {
         if (!isFixed) checkWidth(record);
-        record.findFields(this.#matcher);
         const { names: given, values } = record.object;
         if (given !== known) {
           const spelled = this.style && !isFixed ? spellAs(header, given, indexes) : given;

@@ -1,8 +1,8 @@
 /** The option `flatten`: the fields of nested objects become columns, before they get their types. */
 import { finish, STEP_LIMITS } from "../../base/mod.ts";
-import { type Field, membersOf, quoteString, type Shape } from "../../model/record/mod.ts";
+import { cutRow, type Field, joinRow, membersOf, quoteString, type Shape } from "../../model/record/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
-import { DEFAULT_SEPARATOR, flattenFields } from "../flat_fields.ts";
+import { DEFAULT_SEPARATOR, flattenRow } from "../flat_fields.ts";
 import type { Reshaping } from "./reshaped_objects.ts";
 
 /** The names of the fields that lead to a value. */
@@ -43,15 +43,15 @@ export class FlatColumns {
   };
 
   #flatten(json: string): string {
-    const members = membersOf(json);
-    if (members === undefined) return json;
+    const row = cutRow(json);
+    if (row === undefined) return json;
     const names = this.options.addsNulls ? new Set<string>() : undefined;
-    const flat = finish(flattenFields(members, this.#separator, (name, parents, key) => {
+    const flat = joinRow(finish(flattenRow(row, this.#separator, (name, parents, key) => {
       this.#claim(name, parents, key);
       names?.add(name);
-    }));
+    })));
     if (names === undefined) return flat;
-    const nulls = members.flatMap(({ key }) => this.#namesByField.get(key) ?? [])
+    const nulls = row.layout.names.flatMap((key) => this.#namesByField.get(key) ?? [])
       .filter((name) => !names.has(name))
       .map((name) => `,${quoteString(name)}:null`);
     return `${flat.slice(0, -1)}${nulls.join("")}}`;

@@ -26,7 +26,9 @@ function withTyping(
     isInList: format.isInList,
     label,
     get plain(): PlainLines | undefined {
-      const pattern = format.plain && knownLines?.();
+      // The known lines are payloads, which a line of text is not even if it looks like one.
+      if (format.plain === undefined || format.plain.toRow !== undefined) return undefined;
+      const pattern = knownLines?.();
       return pattern && { pattern };
     },
     cut(text, start) {

@@ -4,6 +4,7 @@
  * charged to `METER` before it.
  */
 import { type ASTNode, Optional } from "@marcbachmann/cel-js";
+import { compileFieldRead, compileFieldTest } from "./cel_fields.ts";
 import { compileMacro, type Program, type Scope } from "./cel_macros.ts";
 import { METER } from "./cel_meter.ts";
 import { calculate, negate, type Operator } from "./cel_numbers.ts";
@@ -50,13 +51,18 @@ export function compileNode(node: ASTNode, scope: Scope): Program {
     case "id":
       return compileName(node.args, scope);
     case ".":
-    case ".?":
-      return compileField(node.args[0], node.args[1], node.op === ".?", scope);
+    case ".?": {
+      const target = compileNode(node.args[0], scope);
+      const name = node.args[1];
+      const isOptional = node.op === ".?";
+      return compileFieldRead(node, scope, (context) => select(target(context), name, isOptional));
+    }
     case "[]":
     case "[?]": {
       const [target, key] = [compileNode(node.args[0], scope), compileNode(node.args[1], scope)];
       const isOptional = node.op === "[?]";
-      return (context) => select(target(context), key(context), isOptional);
+      const index: Program = (context) => select(target(context), key(context), isOptional);
+      return compileFieldRead(node, scope, index);
     }
     case "list":
       return compileList(node.args, scope);
@@ -111,31 +117,6 @@ function compileName(name: string, scope: Scope): Program {
     if (constant === undefined) throw new RangeError(`${name} is not a value`);
     return constant;
   };
-}
-
-function compileField(owner: ASTNode, name: string, isOptional: boolean, scope: Scope): Program {
-  if (name === "json" && !isOptional && isRecord(owner, scope)) {
-    return (context) => context.celRecord.json;
-  }
-  const target = compileNode(owner, scope);
-  const outer = owner.op === "." && isJson(owner.args[0], scope) ? owner.args[1] : undefined;
-  if (outer === undefined && !isJson(owner, scope)) {
-    return (context) => select(target(context), name, isOptional);
-  }
-  const [first, inner] = outer === undefined ? [name] : [outer, name];
-  return (context) => {
-    const value = context.celRecord.findJsonField(first, inner);
-    if (value === undefined) return select(target(context), name, isOptional);
-    return isOptional ? Optional.of(value) : value;
-  };
-}
-
-function isJson(node: ASTNode, scope: Scope): boolean {
-  return node.op === "." && node.args[1] === "json" && isRecord(node.args[0], scope);
-}
-
-function isRecord({ op, args }: ASTNode, scope: Scope): boolean {
-  return op === "id" && args === "record" && !scope.has("record");
 }
 
 function select(target: unknown, key: unknown, isOptional: boolean): unknown {
@@ -324,7 +305,9 @@ function compileCall(
   scope: Scope,
 ): Program {
   const macro = compileMacro({ name, receiver, args }, scope, compileNode);
-  if (macro !== undefined) return macro;
+  if (macro !== undefined) {
+    return name === "has" && args[0] ? compileFieldTest(args[0], scope, macro) : macro;
+  }
   const isNamespace = receiver?.op === "id" && NAMESPACES.includes(receiver.args) &&
     !scope.has(receiver.args);
   const isMethod = receiver !== undefined && !isNamespace;

@@ -13,7 +13,7 @@ export { explainPayload } from "./explain_payload.ts";
 export { EXAMPLE_PAYLOAD, FUNCTION_GROUPS } from "./functions/table.ts";
 export { parseForExpression, parseJson } from "./json.ts";
 export { jsonText, quoteString } from "./json_text.ts";
-export { type ConditionRecord, EvaluationContext } from "./record.ts";
+export { ABSENT, type ConditionRecord, EvaluationContext } from "./record.ts";
 export {
   type Compiled,
   compileRegex,

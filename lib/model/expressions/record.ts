@@ -7,6 +7,9 @@ import { Time } from "./time/values.ts";
 /** Characters or bytes that one step reads. */
 export const UNITS_PER_STEP = 16;
 
+/** The result of `findField` if the last object of the path lacks the field. */
+export const ABSENT: unique symbol = Symbol("absent");
+
 /** The parts of a record that conditions use. Immutable. */
 export type ConditionRecord = {
   readonly sourceId: string;
@@ -23,8 +26,8 @@ export type ConditionRecord = {
   readonly payloadSize: number;
   /** By `parseJson`. */
   readonly json: unknown;
-  /** A field of `json`, or the field `inner` of that, at less cost. Undefined says nothing. */
-  findField?(name: string, inner?: string): unknown;
+  /** The value at `path` in `json`, at less cost. Undefined says nothing. */
+  findField?(path: readonly string[]): unknown;
   readonly metadata: ReadonlyMap<string, string>;
   readonly eventTime: Timestamp | undefined;
 };
@@ -104,9 +107,9 @@ export class CelRecord {
   }
 
   /** See `ConditionRecord.findField`. */
-  findJsonField(name: string, inner?: string): unknown {
+  findJsonField(path: readonly string[]): unknown {
     this.#chargeJson();
-    return this.#record.findField?.(name, inner);
+    return this.#record.findField?.(path);
   }
 
   /** Undefined if it is JSON. */

@@ -8,7 +8,7 @@ import {
   WIRE_TYPE,
 } from "../../base/protobuf/mod.ts";
 import { decodeRecordId, type RecordId } from "./record_id.ts";
-import type { SourceBatch } from "./source_batch.ts";
+import type { SourceBatch, SourceDetails } from "./source_batch.ts";
 import { readTimestamp, timestampOf, writeTimestamp } from "./timestamp.ts";
 
 const { bytes: BYTES } = WIRE_TYPE;
@@ -53,7 +53,7 @@ export class ReadBatch {
     writer.string(1, sourceId);
     writer.numberOrZero(2, partition);
     writer.numberOrZero(3, records.sequenceAt(index));
-    writer.bytes(4, details.idempotencyKey ?? NO_BYTES);
+    writer.bytes(4, records.parts.idempotencyKeys?.get(index) ?? NO_BYTES);
     const idBytes = writer.end(start);
     writer.string(2, details.recordType ?? "");
     writer.bytes(3, details.key ?? NO_BYTES);
@@ -65,31 +65,46 @@ export class ReadBatch {
   }
 }
 
-/** Most steps read neither the id nor the time, whose bigints cost more than the rest. */
+/** Makes each part on demand: a sink often reads only the id, and a step only the metadata. */
 class ReadEnvelope implements Envelope {
-  readonly recordType: string;
-  readonly key: Uint8Array;
-  readonly metadata: ReadonlyMap<string, string>;
-  readonly eventTimeMs: Millis;
-  readonly #idempotencyKey: Uint8Array;
+  #id: RecordId | undefined;
+  #knownDetails: SourceDetails | undefined;
 
-  constructor(private readonly batch: ReadBatch, private readonly index: number) {
-    const details = batch.records.detailsAt(index, batch.origin.sourceId);
-    this.recordType = details.recordType ?? "";
-    this.key = details.key ?? NO_BYTES;
-    this.metadata = details.metadata ?? NO_METADATA;
-    this.eventTimeMs = Math.max(0, details.eventTimeMs ?? batch.origin.wallMs);
-    this.#idempotencyKey = details.idempotencyKey ?? NO_BYTES;
-  }
+  constructor(private readonly batch: ReadBatch, private readonly index: number) {}
 
   get id(): RecordId {
     const { records, origin: { sourceId, partition } } = this.batch;
-    const sequence = records.sequenceAt(this.index);
-    return { sourceId, partition, sequence, key: this.#idempotencyKey };
+    return this.#id ??= {
+      sourceId,
+      partition,
+      sequence: records.sequenceAt(this.index),
+      key: records.parts.idempotencyKeys?.get(this.index) ?? NO_BYTES,
+    };
+  }
+
+  get recordType(): string {
+    return this.#details.recordType ?? "";
+  }
+
+  get key(): Uint8Array {
+    return this.#details.key ?? NO_BYTES;
+  }
+
+  get metadata(): ReadonlyMap<string, string> {
+    return this.#details.metadata ?? NO_METADATA;
+  }
+
+  get eventTimeMs(): Millis {
+    return Math.max(0, this.#details.eventTimeMs ?? this.batch.origin.wallMs);
   }
 
   get eventTime(): Timestamp {
     return timestampOf(this.eventTimeMs);
+  }
+
+  get #details(): SourceDetails {
+    const { records, origin } = this.batch;
+    return this.#knownDetails ??= records.detailsAt(this.index, origin.sourceId);
   }
 }
 

@@ -19,19 +19,21 @@ export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
+export { cutRow, cutRowYielding } from "./json/cut_row.ts";
 export * from "./json/find_error.ts";
 export * from "./json/large_json.ts";
 export { JsonObject } from "./json/json_object.ts";
+export { Layout, toPrefix } from "./json/layout.ts";
 export {
   type Fields,
   fieldsOf,
   type Fit,
-  Layout,
   LayoutMatcher,
   MAX_MATCHED_CHARS,
   valuePattern,
-} from "./json/layout.ts";
-export type { Row } from "./json/row.ts";
+} from "./json/layout_matcher.ts";
+export { findLayout } from "./json/layout_tree.ts";
+export { findValue, joinRow, type Row } from "./json/row.ts";
 export * from "./json/scan.ts";
 export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";

@@ -18,10 +18,11 @@ import {
   PAYLOAD_FIELD,
   ReadBatch,
 } from "./envelope.ts";
+import { FieldReader } from "./json/field_reader.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseYielding } from "./json/large_json.ts";
-import type { Layout, LayoutMatcher } from "./json/layout.ts";
-import { findPlain } from "./json/scan.ts";
+import type { Layout } from "./json/layout.ts";
+import type { Row } from "./json/row.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
 import { findTimeMs, writeTimestamp } from "./timestamp.ts";
@@ -62,6 +63,9 @@ export class StepRecord implements ConditionRecord {
   #isChanged = false;
   #text: string | undefined;
   #object: JsonObject | undefined;
+  /** Set once the payload has been found to be no object. */
+  #isNoObject = false;
+  #reader: FieldReader | undefined;
   #json: unknown = NOT_PARSED;
   /** Of a new payload, or of a stored record. */
   #shape: Shape | undefined;
@@ -125,23 +129,16 @@ export class StepRecord implements ConditionRecord {
     return this.#json;
   }
 
-  /** A field of `json`, or the field `inner` of that, if that costs less than all of them. */
-  findField(name: string, inner?: string): unknown {
-    let text = this.#json === NOT_PARSED ? this.#object?.findInRow(name) : undefined;
-    if (text !== undefined && inner !== undefined) {
-      const place = findPlain(text, inner);
-      text = place && text.slice(place.valueAt, place.end);
-    }
-    if (text === undefined) return undefined;
-    if (text.charCodeAt(0) === 0x22 && !text.includes("\\")) return text.slice(1, -1);
-    // Only a longer integer can lose digits.
-    const number = text.length < 16 ? Number(text) : NaN;
-    return Number.isNaN(number) ? parseForExpression(text) : number;
+  findField(path: readonly string[]): unknown {
+    if (this.#json !== NOT_PARSED) return undefined;
+    const row = this.validRow;
+    return row && (this.#reader ??= new FieldReader(row)).read(path, 0);
   }
 
-  /** The text of a field, if that needs no search. */
-  findText(name: string): string | undefined {
-    return this.#object?.findInRow(name);
+  /** Undefined if the payload is not known to be a valid object. A large one is not checked, since that cannot pause. */
+  get validRow(): Row | undefined {
+    const object = this.isLarge ? undefined : this.#findObject();
+    return object?.isChecked ? object.row : undefined;
   }
 
   get sourceId(): string {
@@ -250,9 +247,10 @@ export class StepRecord implements ConditionRecord {
 
   /** A new object, which the caller may change. Throws RecordError if the payload is not a JSON object. */
   get object(): JsonObject {
-    const object = this.#object?.copy() ?? JsonObject.ofParsed(this.text, this.#json);
-    if (object !== undefined) return object;
-    throw new RecordError(explainPayload(this.payload) ?? "the payload is not a JSON object");
+    const object = this.#findObject();
+    if (object !== undefined) return object.copy();
+    const expected = this.#text === undefined ? "UTF-8" : "a JSON object";
+    throw new RecordError(explainPayload(this.payload) ?? `the payload is not ${expected}`);
   }
 
   /** As `object`, for a caller that has kept its `layout`. */
@@ -268,13 +266,11 @@ export class StepRecord implements ConditionRecord {
     return isAsRead ? origin.records.objectAt(this.#at) : undefined;
   }
 
-  /** Finds the fields of the payload if that is cheap. It changes nothing but the cost of reading them. */
-  findFields(matcher: LayoutMatcher): void {
-    if ((this.#object ??= this.#sourceObject) !== undefined) return;
-    const text = this.#text ??= this.#decode();
-    if (text === undefined) return;
-    const fit = matcher.find(text);
-    if (fit !== undefined) this.#object = JsonObject.ofFit(fit, text);
+  #findObject(): JsonObject | undefined {
+    if (this.#object !== undefined || this.#isNoObject) return this.#object;
+    this.#object = this.#sourceObject ?? JsonObject.parse((this.#text ??= this.#decode()) ?? "");
+    this.#isNoObject = this.#object === undefined;
+    return this.#object;
   }
 
   /** Whether a step has to pause within this record. */
@@ -284,8 +280,9 @@ export class StepRecord implements ConditionRecord {
 
   /** Does the work of `object` in advance. */
   *prepareObject(): Work<void> {
-    if (this.#object !== undefined) return;
+    if ((this.#object ??= this.#sourceObject) !== undefined) return;
     this.#object = yield* JsonObject.parseYielding((this.#text ??= this.#decode()) ?? "");
+    this.#isNoObject = this.#object === undefined;
   }
 
   /** Does the work of `json` in advance, if that would take too long without a pause. */

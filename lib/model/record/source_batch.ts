@@ -7,7 +7,7 @@ import type { CellReader } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import { JsonObject } from "./json/json_object.ts";
 import type { Shape } from "./shape.ts";
-import type { Fit } from "./json/layout.ts";
+import type { Fit } from "./json/layout_matcher.ts";
 import type { Row } from "./json/row.ts";
 import { sourceErrorMetadata } from "./source_error.ts";
 
@@ -21,6 +21,8 @@ export type SourceRecord = SourceDetails & {
   /** With `sequence`, where reading resumes after this record. At most `STEP_LIMITS.positionBytes`. */
   readonly position: Uint8Array;
   readonly payload: Uint8Array;
+  /** Records with the same key are duplicates. */
+  readonly idempotencyKey?: Uint8Array | undefined;
   readonly shape?: Shape | undefined;
   /** Its position does not pass it yet, so it is accepted together with the next record. */
   readonly isWithinEvent?: boolean;
@@ -31,8 +33,6 @@ export type SourceRecord = SourceDetails & {
 export type SourceDetails = {
   readonly recordType?: string | undefined;
   readonly key?: Uint8Array | undefined;
-  /** Records with the same key are duplicates. */
-  readonly idempotencyKey?: Uint8Array | undefined;
   readonly metadata?: ReadonlyMap<string, string> | undefined;
   readonly eventTimeMs?: number | undefined;
   /**
@@ -82,6 +82,8 @@ export type SourceBatchParts = {
   readonly numbers: Float64Array;
   /** Indexes of the records with an `error`. */
   readonly failed: ReadonlySet<number>;
+  /** The `idempotencyKey` of the records that have one, by index. */
+  readonly idempotencyKeys?: ReadonlyMap<number, Uint8Array>;
   /** Bytes that the details of all records take beside the payloads. */
   readonly detailBytes: number;
   readonly detailsAt: (index: number) => SourceDetails;
@@ -114,10 +116,11 @@ export class SourceBatch implements Iterable<SourceRecord> {
   at(given: number): SourceRecord | undefined {
     const index = given < 0 ? this.length + given : given;
     if (!(index >= 0 && index < this.length)) return undefined;
-    const { detailsAt, positionAt, shapeAt } = this.parts;
+    const { detailsAt, idempotencyKeys, positionAt, shapeAt } = this.parts;
     const payloadAt = this.payloadAt.bind(this);
     return {
       ...detailsAt(index),
+      ...idempotencyKeys && { idempotencyKey: idempotencyKeys.get(index) },
       ...shapeAt && { shape: shapeAt(index) },
       sequence: this.sequenceAt(index),
       get payload() {
@@ -235,40 +238,42 @@ export function toSourceBatch(given: SourceRecords): SourceBatch {
   const keys = pack(records, ({ key = NO_BYTES }) => key, keyRanges);
   const metadata = records.map((it) => it.metadata);
   const types = records.map((it) => it.recordType);
-  const rare = new Map<number, SourceDetails>();
+  const idempotencyKeys = new Map<number, Uint8Array>();
+  const errors = new Map<number, string>();
   let detailBytes = keys.length;
   records.forEach(({ sequence, eventTimeMs = NaN, idempotencyKey, error }, i) => {
     numbers[i] = Number(sequence - base);
     times[i] = eventTimeMs;
-    if ((idempotencyKey ?? error) !== undefined) rare.set(i, { idempotencyKey, error });
+    if (idempotencyKey !== undefined) idempotencyKeys.set(i, idempotencyKey);
+    if (error !== undefined) errors.set(i, error);
     if (metadata[i] !== metadata[i - 1]) detailBytes += sizeOf(metadata[i]);
   });
   const position = given.at(-1)?.position ?? NO_BYTES;
   return new SourceBatch({
     ...{ base, numbers, detailBytes, payloads: { content, ranges } },
-    failed: new Set(rare.keys().filter((i) => rare.get(i)?.error !== undefined)),
-    detailsAt: detailsIn({ keys, keyRanges, times, metadata, types, rare }),
+    failed: new Set(errors.keys()),
+    idempotencyKeys,
+    detailsAt: detailsIn({ keys, keyRanges, times, metadata, types, errors }),
     positionAt: constant(position),
     shapeAt: records.some(hasShape) ? itemIn(records.map((it) => it.shape)) : undefined,
   });
 }
 
 /** Outside `toSourceBatch`, where a closure would keep the records. */
-function detailsIn({ keys, keyRanges, times, metadata, types, rare }: {
+function detailsIn({ keys, keyRanges, times, metadata, types, errors }: {
   readonly keys: Uint8Array;
   readonly keyRanges: Uint32Array;
   readonly times: Float64Array;
   readonly metadata: readonly SourceDetails["metadata"][];
   readonly types: readonly SourceDetails["recordType"][];
-  readonly rare: ReadonlyMap<number, SourceDetails>;
+  readonly errors: ReadonlyMap<number, string>;
 }): SourceBatchParts["detailsAt"] {
   return (i) => ({
     recordType: types[i],
     key: keys.length === 0 ? NO_BYTES : keys.subarray(keyRanges[2 * i], keyRanges[2 * i + 1]),
-    idempotencyKey: rare.get(i)?.idempotencyKey,
     metadata: metadata[i],
     eventTimeMs: Number.isNaN(times[i]) ? undefined : times[i],
-    error: rare.get(i)?.error,
+    error: errors.get(i),
   });
 }
 

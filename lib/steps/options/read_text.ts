@@ -1,5 +1,5 @@
 import type { EvaluationContext, PayloadPath } from "../../model/expressions/mod.ts";
-import { itemsOf, membersOf, StepRecord } from "../../model/record/mod.ts";
+import { cutRow, findValue, itemsOf, StepRecord } from "../../model/record/mod.ts";
 import { MAX_DIGITS, plainDecimal } from "../../model/values/mod.ts";
 
 /** A double holds every number of so many digits. */
@@ -9,9 +9,9 @@ const EXACT_DIGITS = 15;
 export function readText({ record }: EvaluationContext, path: PayloadPath): string | undefined {
   const source = record as StepRecord;
   const [first] = path;
-  const known = typeof first === "string" ? source.findText(first) : undefined;
-  let text: string | undefined = known ?? source.text.trim();
-  for (let i = known === undefined ? 0 : 1; i < path.length && text !== undefined; i++) {
+  const row = typeof first === "string" ? source.validRow : undefined;
+  let text = row ? findValue(row, first as string) : source.text.trim();
+  for (let i = row ? 1 : 0; i < path.length && text !== undefined; i++) {
     text = textWithin(text, path[i] as string | number);
   }
   if (text === undefined || (text[0] !== "{" && text[0] !== "[")) return text?.trim();
@@ -22,8 +22,8 @@ const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
 function textWithin(json: string, step: string | number): string | undefined {
   if (typeof step === "number") return itemsOf(json)?.[step]?.text;
-  const member = membersOf(json)?.findLast(({ key }) => key === step);
-  return member?.text.slice(member.valueAt);
+  const row = cutRow(json);
+  return row && findValue(row, step);
 }
 
 /** Returns the text of a number that a double would round. Other values give undefined, so 1.5 and 1.50 stay one key. */

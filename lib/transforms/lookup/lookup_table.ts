@@ -115,10 +115,10 @@ export class LookupTable {
 
 const NO_OBJECT = "is not a JSON object; for lines of text, set format: text and column: line";
 
-function withNulls({ fields }: JsonObject): string {
-  const nulls = fields.map(({ text, valueAt }) => {
-    const inner = text[valueAt] === "{" ? JsonObject.parse(text.slice(valueAt)) : undefined;
-    return text.slice(0, valueAt) + (inner?.fields.length ? withNulls(inner) : "null");
+function withNulls({ prefixes, values }: JsonObject): string {
+  const nulls = values.map((value, i) => {
+    const inner = JsonObject.parse(value);
+    return prefixes[i] + (inner?.names.length ? withNulls(inner) : "null");
   });
   return `{${nulls.join()}}`;
 }

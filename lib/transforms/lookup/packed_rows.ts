@@ -1,6 +1,6 @@
 /** JSON objects by a hash, outside the heap. Rows with the same fields share their names. */
 import { Buffer } from "node:buffer";
-import type { Entry, JsonObject } from "../../model/record/mod.ts";
+import type { JsonObject } from "../../model/record/mod.ts";
 
 /** A row: the address of the row before it in its bucket, its hash, its length, its shape, its values. */
 const [NEXT, HASH, LENGTH, SHAPE, HEAD_BYTES] = [0, 4, 8, 12, 13];
@@ -28,9 +28,8 @@ export class PackedRows {
   }
 
   add(hash: number, row: JsonObject): void {
-    const { fields } = row;
-    const shape = this.#shapeOf(fields);
-    const text = shape === NO_SHAPE ? row.toString() : fields.map(bareValueOf).join(SEPARATOR);
+    const shape = this.#shapeOf(row);
+    const text = shape === NO_SHAPE ? row.toString() : row.values.map(bareValueOf).join(SEPARATOR);
     // A UTF-16 unit has at most 3 bytes in UTF-8.
     const chunk = this.#chunkFor(HEAD_BYTES + 3 * text.length, text);
     const [at, bucket] = [this.#used, hash % this.#buckets.length];
@@ -64,14 +63,11 @@ export class PackedRows {
     for (const { buffer } of [this.#buckets, ...this.#chunks]) buffer.transfer(0);
   }
 
-  #shapeOf(fields: readonly Entry[]): number {
+  #shapeOf(row: JsonObject): number {
+    const prefixes = row.prefixes.map((it, i) => row.values[i]?.[0] === '"' ? `${it}"` : it);
     const last = this.#shapes[this.#lastShape];
-    const isSame = last?.length === fields.length &&
-      fields.every((it, i) =>
-        last[i]!.length === prefixLengthOf(it) && it.text.startsWith(last[i]!)
-      );
+    const isSame = last?.length === prefixes.length && prefixes.every((it, i) => it === last[i]);
     if (isSame) return this.#lastShape;
-    const prefixes = fields.map((it) => it.text.slice(0, prefixLengthOf(it)));
     const id = prefixes.join();
     if (!this.#shapeNumbers.has(id) && this.#shapes.length < NO_SHAPE) {
       this.#shapeNumbers.set(id, this.#shapes.push(prefixes) - 1);
@@ -93,12 +89,8 @@ export class PackedRows {
   }
 }
 
-function prefixLengthOf({ text, valueAt }: Entry): number {
-  return text[valueAt] === '"' ? valueAt + 1 : valueAt;
-}
-
-function bareValueOf({ text, valueAt }: Entry): string {
-  return text[valueAt] === '"' ? text.slice(valueAt + 1, -1) : text.slice(valueAt);
+function bareValueOf(value: string): string {
+  return value[0] === '"' ? value.slice(1, -1) : value;
 }
 
 function toField(prefix: string, value: string): string {

@@ -6,7 +6,6 @@ import {
   cachedByShape,
   type FieldType,
   growthOf,
-  LayoutMatcher,
   NO_SHAPE,
   Outputs,
   type RecordList,
@@ -53,7 +52,6 @@ export class SystemLookup implements Step {
   readonly #cache: AnswerCache;
   /** Calls ask one after the other, so that each finds the answers of the others in the cache. */
   readonly #turn: Semaphore;
-  readonly #matcher = new LayoutMatcher();
   readonly #warn: (text: string) => void;
   readonly #untypedShapeOf: (shape: Shape) => Shape;
   readonly #typedShapeOf = new WeakMap<FieldType, (shape: Shape) => Shape>();
@@ -113,7 +111,6 @@ export class SystemLookup implements Step {
 
   #toItem(record: StepRecord, nowMs: number, questions: Map<string, Question>): Item {
     if (isRemoval(record)) return { record, result: { kind: "outputs", records: [record] } };
-    record.findFields(this.#matcher);
     const key = this.finder.keyOf(new EvaluationContext(record, nowMs, this.#warn));
     if (key === undefined) return { record, question: WITHOUT_KEY };
     let question = questions.get(key);

@@ -11,7 +11,7 @@ import {
   describeJsonErrorYielding,
   isJsonYielding,
   itemsYielding,
-  membersYielding,
+  cutRowYielding,
 } from "../../../model/record/mod.ts";
 import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
@@ -244,9 +244,12 @@ export function describeFields(json: string, leaves = leavesOf(json)): string {
 /** Follows `path` up to its end or to the first list. A name can contain a dot. */
 function* descend(value: string, rest: string): Work<{ value: string; rest: string } | undefined> {
   if (rest === "" || value.startsWith("[")) return { value, rest };
-  for (const { key, text, valueAt } of (yield* membersYielding(value))?.toReversed() ?? []) {
+  const row = yield* cutRowYielding(value);
+  if (row === undefined) return undefined;
+  for (let i = row.values.length - 1; i >= 0; i--) {
+    const key = row.layout.names[i] as string;
     if (rest !== key && !rest.startsWith(`${key}.`)) continue;
-    const found = yield* descend(text.slice(valueAt), rest.slice(key.length + 1));
+    const found = yield* descend(row.values[i] as string, rest.slice(key.length + 1));
     if (found !== undefined) return found;
   }
   return undefined;

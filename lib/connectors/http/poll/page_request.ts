@@ -55,8 +55,8 @@ export function requestFor(
   if (request.body === undefined || !FORM.test(request.headers.get("content-type") ?? "")) {
     return request;
   }
-  const fields = (JsonObject.parse(request.body)?.fields ?? [])
-    .map(({ key, text, valueAt }) => [key, textOf(text.slice(valueAt))]);
+  const { names = [], values = [] } = JsonObject.parse(request.body) ?? {};
+  const fields = names.map((name, i) => [name, textOf(values[i] as string)]);
   return { ...request, body: String(new URLSearchParams(fields)) };
 }
 

@@ -137,8 +137,7 @@ function findDeltaLink(
   { url }: PageResponse,
   body: JsonObject | undefined,
 ): PageCursor | undefined {
-  const field = body?.fields.find(({ key }) => DELTA_LINKS.includes(key));
-  const json = field?.text.slice(field.valueAt);
+  const json = body?.values[body.names.findIndex((name) => DELTA_LINKS.includes(name))];
   if (!json?.startsWith('"') || json === '""') return undefined;
   return { kind: "delta", text: resolveLink(textOf(json), url).href };
 }

@@ -22,18 +22,19 @@ import type { Targeted } from "../../../steps/options/template.ts";
 import { rejected, type StepContext, type StepResult, warnOnce } from "../../../steps/step.ts";
 import { isFile, ITEMS, type Options } from "./options.ts";
 
+/** Text is encoded once per request. Bytes are for payloads that may not be UTF-8. */
+type Item = string | Uint8Array;
+
 /** A record, and its share of a body. */
 export type Part = {
   readonly record: StepRecord;
   readonly url: string;
-  readonly body: Uint8Array;
+  readonly body: Item;
   readonly encoder: Encoder | undefined;
 };
 
 /** What stands around the records in a body. */
-type Frame = { readonly before: Buffer; readonly between: Buffer; readonly after: Buffer };
-
-const NEWLINE = Buffer.from("\n");
+type Frame = { readonly before: string; readonly between: string; readonly after: string };
 
 /** Makes the bodies of requests. Values of a record are only ever written as JSON, so they cannot change the frame. */
 export class RequestBodies {
@@ -76,10 +77,8 @@ export class RequestBodies {
       if (results[i] !== undefined) continue;
       const record = records.at(i);
       const line = encoder && encoders?.toLine(encoder, record, this.context.status);
-      const body = typeof line === "string"
-        ? Buffer.from(line)
-        : line ?? this.#toItem(record, nowMs);
-      if (body instanceof Uint8Array) parts[i] = { record, url: targetAt(i), body, encoder };
+      const body = line ?? this.#toItem(record, nowMs);
+      if (isItem(body)) parts[i] = { record, url: targetAt(i), body, encoder };
       else results[i] = body;
     }
     return parts;
@@ -88,8 +87,13 @@ export class RequestBodies {
   /** The body before it is encoded as a file, or compressed. */
   join(parts: readonly Part[]): Buffer<ArrayBuffer> {
     const { before, between, after } = this.#frame;
-    const bodies = parts.flatMap(({ body }, i) => i === 0 ? [body] : [between, body]);
-    return Buffer.concat([before, ...bodies, after]);
+    const items = parts.map(({ body }) => body);
+    if (items.every((it) => typeof it === "string")) {
+      return Buffer.from(before + items.join(between) + after);
+    }
+    const separator = Buffer.from(between);
+    const separated = items.flatMap((item, i) => i === 0 ? [item] : [separator, item]);
+    return Buffer.concat([before, ...separated, after].map(toBytes));
   }
 
   async encode(parts: readonly Part[], joined: Buffer<ArrayBuffer>): Promise<Buffer<ArrayBuffer>> {
@@ -100,9 +104,9 @@ export class RequestBodies {
     return Buffer.from(await COMPRESSIONS[compression].pack(joined));
   }
 
-  #toItem(record: StepRecord, nowMs: Millis): Uint8Array | StepResult {
+  #toItem(record: StepRecord, nowMs: Millis): Item | StepResult {
     const { batch, body } = this.options;
-    if (body === undefined) return fromPayload(record.payload, batch);
+    if (body === undefined) return fromPayload(record, batch);
     try {
       const context = new EvaluationContext(
         record,
@@ -112,7 +116,7 @@ export class RequestBodies {
       const item = body.item?.(context) ?? jsonLineOf(record);
       if (item === "null") throw new RecordError(explainNull(record));
       const action = batch === "lines" ? body.action?.(context) : undefined;
-      return Buffer.from(action === undefined ? item : `${action}\n${item}`);
+      return action === undefined ? item : `${action}\n${item}`;
     } catch (error) {
       if (!(error instanceof EvaluationError || error instanceof RecordError)) throw error;
       return rejected(error.message);
@@ -121,18 +125,26 @@ export class RequestBodies {
 }
 
 function frameOf({ batch, body }: Options): Frame {
-  if (batch === "none") return { before: Buffer.of(), between: Buffer.of(), after: Buffer.of() };
-  if (batch !== "json") return { before: Buffer.of(), between: NEWLINE, after: NEWLINE };
+  if (batch === "none") return { before: "", between: "", after: "" };
+  if (batch !== "json") return { before: "", between: "\n", after: "\n" };
   const [start = "", end = ""] = body?.envelope?.split(ITEMS) ?? [];
-  return {
-    before: Buffer.from(`${start}[`),
-    between: Buffer.from(","),
-    after: Buffer.from(`]${end}`),
-  };
+  return { before: `${start}[`, between: ",", after: `]${end}` };
 }
 
-function fromPayload(payload: Uint8Array, batch: Options["batch"]): Uint8Array | StepResult {
-  if (batch === "none") return payload;
+function isItem(value: Item | StepResult): value is Item {
+  return typeof value === "string" || value instanceof Uint8Array;
+}
+
+function toBytes(item: Item): Uint8Array {
+  return typeof item === "string" ? Buffer.from(item) : item;
+}
+
+function fromPayload(record: StepRecord, batch: Options["batch"]): Item | StepResult {
+  if (batch === "json" && record.validRow !== undefined) return record.text;
+  const text = record.knownText;
+  if (batch === "none") return text ?? record.payload;
+  if (batch === "lines" && text && !text.includes("\n")) return text;
+  const { payload } = record;
   if (batch === "lines" && payload.length > 0) return toLine(payload) ?? NO_LINE;
   if (isUtf8(payload) && isJson(Buffer.from(payload).toString())) return payload;
   return rejected(
@@ -142,9 +154,10 @@ function fromPayload(payload: Uint8Array, batch: Options["batch"]): Uint8Array |
 }
 
 /** JSON has line breaks only between its values. Throws RecordError. */
-function jsonLineOf({ text, payload }: StepRecord): string {
-  if (isJson(text)) return text.replaceAll(/[\r\n]/g, "").trim();
-  throw new RecordError(explainPayload(payload) ?? "the payload is not JSON; set body.item");
+function jsonLineOf(record: StepRecord): string {
+  const { text, validRow } = record;
+  if (validRow !== undefined || isJson(text)) return text.replaceAll(/[\r\n]/g, "").trim();
+  throw new RecordError(explainPayload(record.payload) ?? "the payload is not JSON; set body.item");
 }
 
 function explainNull({ json, payload }: StepRecord): string {

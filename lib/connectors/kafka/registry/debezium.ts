@@ -8,7 +8,7 @@ import {
   RecordError,
   stringOf,
 } from "../../../model/record/mod.ts";
-import { valueOf, valuePrinter } from "../../../formats/schemas/values.ts";
+import { valuePrinter } from "../../../formats/schemas/values.ts";
 import { connectPayload } from "./connect_json.ts";
 import type { Decoded } from "./message_decoder.ts";
 
@@ -68,14 +68,14 @@ export function unwrap({ json, type }: Decoded, keyJson: string | undefined): Ch
   if (row === undefined) throw new RecordError(`the ${op} of Debezium has no object in ${name}`);
   const rowType = fieldIn(type, name);
   const absent: string[] = [];
-  const kept = row.fields.flatMap((field) => {
-    if (!isPlaceholder(valueOf(field), field.key, rowType)) return field.text;
+  const kept = row.names.flatMap((column, i) => {
+    const prefix = row.prefixes[i] as string;
+    const value = row.values[i] as string;
+    if (!isPlaceholder(value, column, rowType)) return prefix + value;
     // With `replica identity full`, the old row has it.
-    const old = JsonObject.parse(envelope.get("before") ?? "")?.get(field.key) ?? "null";
-    if (old !== "null" && !isPlaceholder(old, field.key, rowType)) {
-      return field.text.slice(0, field.valueAt) + old;
-    }
-    absent.push(field.key);
+    const old = JsonObject.parse(envelope.get("before") ?? "")?.get(column) ?? "null";
+    if (old !== "null" && !isPlaceholder(old, column, rowType)) return prefix + old;
+    absent.push(column);
     return [];
   });
   if (op === "update" && absent.length > 0) metadata.set("unchanged", JSON.stringify(absent));

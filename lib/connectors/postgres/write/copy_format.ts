@@ -97,7 +97,7 @@ export function encodeLines(
 
 /** The ordinary statement parses the whole payload, with the fields that have no column. */
 function isValid(object: JsonObject, columnCount: number): boolean {
-  if (object.layout === undefined && !isJson(object.toString())) return false;
+  if (!object.isChecked && !isJson(object.toString())) return false;
   return object.names.length === columnCount || !object.toString().includes("\\u");
 }
 
@@ -130,7 +130,7 @@ function addLine(buffer: CopyBuffer, object: JsonObject, plan: Plan): boolean {
 }
 
 function valueOf(object: JsonObject, { name, index }: ColumnPlan): string {
-  return (index < 0 ? object.get(name)?.trim() : object.values[index]) ?? "null";
+  return (index < 0 ? object.get(name) : object.values[index]) ?? "null";
 }
 
 function planFor(

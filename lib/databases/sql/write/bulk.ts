@@ -1,14 +1,12 @@
 /** Records that are written together, without a `Row` for each. */
 import {
   CellRows,
-  type LayoutMatcher,
   type Lines,
   NULL_CELL,
   type RecordList,
 } from "../../../model/record/mod.ts";
 import { finish } from "../../../steps/in_slices.ts";
 import { isPartOfSourceName } from "../../../steps/options/job_target.ts";
-import type { OpenTargets } from "../../../steps/options/open_targets.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { type NameRules, type Row, type SinkOptions, toRows } from "../rows.ts";
 import type { Column, TableShape } from "../table_shape.ts";
@@ -26,11 +24,10 @@ export class Bulk implements Disposable {
     options: SinkOptions,
     rules: NameRules,
     context: StepContext,
-    matchers: OpenTargets<LayoutMatcher>,
   ): Bulk | undefined {
     const { table: template } = options;
     if (records.length === 0 || !template.expressions.every(isPartOfSourceName)) return undefined;
-    const [first] = finish(toRows(records.pick([0]), options, rules, context, matchers)).rows;
+    const [first] = finish(toRows(records.pick([0]), options, rules, context)).rows;
     return first && !first.shape?.table?.isOutdated ? new Bulk(records, first) : undefined;
   }
 

@@ -4,7 +4,6 @@ import {
   cachedByShape,
   checkWidth,
   type FieldType,
-  LayoutMatcher,
   type StepRecord,
 } from "../../../model/record/mod.ts";
 import type { ChangedValues } from "../../../steps/changed_values.ts";
@@ -41,7 +40,6 @@ const typesOf = cachedByShape(({ fields }): ReadonlyMap<string, FieldType> =>
 
 export class Sheet {
   readonly #columns = new Map<string, Column>();
-  readonly #matcher = new LayoutMatcher();
   /** With the header. */
   #rowCount = 1;
 
@@ -59,7 +57,6 @@ export class Sheet {
   /** Returns the XML of the next row. Throws RecordError, InvalidJsonError and SheetLimitError. */
   toRow(record: StepRecord): string {
     checkWidth(record);
-    record.findFields(this.#matcher);
     const { names, values } = record.object;
     const { sheetRows } = STEP_LIMITS;
     if (this.#rowCount >= sheetRows) {

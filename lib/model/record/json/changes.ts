@@ -1,117 +1,117 @@
-/** Changes the members of JSON objects along a path. */
+/** Changes the fields of rows along a path. Each function returns its input if nothing changes. */
 import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
-import { isLarge, membersYielding, rewriteEntries } from "./large_json.ts";
-import { type Entry, InvalidJsonError, itemsOf, membersOf, openerOf, quoteString } from "./scan.ts";
+import { cutRow, cutRowYielding } from "./cut_row.ts";
+import { isLarge, rewriteEntries } from "./large_json.ts";
+import { Layout, replaceItem, toPrefix } from "./layout.ts";
+import { ExtendedRow, joinRow, type Row } from "./row.ts";
+import { InvalidJsonError, itemsOf, openerOf } from "./scan.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
 
 export type RenameOutcome = "renamed" | "missing" | "taken";
 
-export function valueOf({ text, valueAt }: Entry): string {
-  return text.slice(valueAt);
+export interface Change {
+  /** Changes the field at `index`, and the earlier ones with its name. */
+  apply(row: Row, index: number): Row;
 }
 
-function withValue(entry: Entry, value: string): Entry {
-  if (value === valueOf(entry)) return entry;
-  const { text, key, valueAt } = entry;
-  return { text: text.slice(0, valueAt) + value, key, valueAt };
-}
+export class Editing implements Change {
+  isFound = false;
 
-function newMember(key: string, value: string): Entry {
-  const prefix = `${quoteString(key)}:`;
-  return { text: prefix + value, key, valueAt: prefix.length };
-}
+  constructor(private readonly edit: Edit) {}
 
-/** Changes the members of an object, one of which is `name`. Returns them as they are for no change. */
-export type Change = (members: Entry[], name: string) => Entry[];
-
-/** A change, and what it has found so far. */
-type Tracked<Outcome> = { readonly change: Change; outcome: Outcome };
-
-/** The outcome is whether there was a value. */
-export function editing(edit: Edit): Tracked<boolean> {
-  const tracked: Tracked<boolean> = {
-    outcome: false,
-    change: (members, name) =>
-      mapEntries(members, (member) => {
-        if (member.key !== name) return member;
-        tracked.outcome = true;
-        const value = edit(valueOf(member));
-        return value === undefined ? undefined : withValue(member, value);
-      }),
-  };
-  return tracked;
-}
-
-export function renaming(newName: string): Tracked<RenameOutcome> {
-  const tracked: Tracked<RenameOutcome> = {
-    outcome: "missing",
-    change(members, name) {
-      if (members.some(({ key }) => key === newName)) tracked.outcome = "taken";
-      else if (tracked.outcome === "missing") tracked.outcome = "renamed";
-      return mapEntries(members, (member) => {
-        return member.key === name ? newMember(newName, valueOf(member)) : member;
-      });
-    },
-  };
-  return tracked;
-}
-
-/** Applies `change` to every object that has the last member of `path`. */
-export function changeMembers(members: Entry[], path: string, change: Change): Entry[] {
-  const changed = members.some(({ key }) => key === path) ? change(members, path) : members;
-  if (!path.includes(".")) return changed;
-  return mapEntries(changed, (entry) => {
-    const { key } = entry;
-    if (path[key.length] !== "." || !path.startsWith(key)) return entry;
-    return withValue(entry, changeNested(valueOf(entry), path.slice(key.length + 1), change, 0));
-  });
-}
-
-export function changeNested(
-  value: string,
-  path: string,
-  change: Change,
-  listDepth: number,
-): string {
-  const members = membersOf(value);
-  if (members !== undefined) {
-    const changed = changeMembers(members, path, change);
-    return changed === members ? value : `{${joinTexts(changed)}}`;
+  apply(row: Row, index: number): Row {
+    this.isFound = true;
+    const { layout, values } = row;
+    if (layout.isRepeat(index)) return this.#editAll(row, layout.names[index] as string);
+    const value = this.edit(values[index] as string);
+    if (value === values[index]) return row;
+    if (value !== undefined) return { layout, values: replaceItem(values, index, trim(value)) };
+    return { layout: layout.without(index), values: values.toSpliced(index, 1) };
   }
+
+  #editAll(row: Row, name: string): Row {
+    const { layout: { names, prefixes }, values } = row;
+    const edited = values.map((value, i) => names[i] === name ? this.edit(value)?.trim() : value);
+    if (edited.every((value, i) => value === values[i])) return row;
+    const isKept = (_: unknown, i: number): boolean => edited[i] !== undefined;
+    return {
+      layout: new Layout(names.filter(isKept), prefixes.filter(isKept), "unshared"),
+      values: edited.filter((value) => value !== undefined),
+    };
+  }
+}
+
+export class Renaming implements Change {
+  outcome: RenameOutcome = "missing";
+
+  constructor(private readonly newName: string) {}
+
+  apply(row: Row, index: number): Row {
+    const { layout, values } = row;
+    if (layout.indexOf(this.newName) !== undefined) {
+      this.outcome = "taken";
+      return row;
+    }
+    if (this.outcome === "missing") this.outcome = "renamed";
+    if (layout.isRepeat(index)) return { layout: this.#renameAll(layout, index), values };
+    return { layout: layout.renamed(index, this.newName), values };
+  }
+
+  #renameAll({ names, prefixes }: Layout, index: number): Layout {
+    return new Layout(
+      names.map((name) => name === names[index] ? this.newName : name),
+      prefixes.map((prefix, i) => names[i] === names[index] ? toPrefix(this.newName) : prefix),
+      "unshared",
+    );
+  }
+}
+
+/** Applies `change` to every object that has the last field of `path`. */
+export function changeRow(given: Row, path: string, change: Change): Row {
+  const row = changeField(given, path, change);
+  if (!path.includes(".")) return row;
+  let values: string[] | undefined;
+  for (const { index, rest } of row.layout.findBranches(path)) {
+    const old = row.values[index] as string;
+    const value = changeNested(old, rest, change, 0);
+    if (value !== old) (values ??= row.values.slice())[index] = value;
+  }
+  return values === undefined ? row : { layout: row.layout, values };
+}
+
+function changeField(row: Row, name: string, change: Change): Row {
+  const index = row.layout.indexOf(name);
+  return index === undefined ? row : change.apply(row, index);
+}
+
+function changeNested(value: string, path: string, change: Change, listDepth: number): string {
+  const row = cutRow(value);
+  if (row === undefined) return changeItems(value, path, change, listDepth);
+  const changed = changeRow(row, path, change);
+  return changed === row ? value : joinRow(changed);
+}
+
+function changeItems(value: string, path: string, change: Change, listDepth: number): string {
   const items = itemsOf(value);
   if (items === undefined) return value;
   checkListDepth(listDepth);
-  const changed = mapEntries(items, (item) => {
-    return withValue(item, changeNested(valueOf(item), path, change, listDepth + 1));
-  });
-  return changed === items ? value : `[${joinTexts(changed)}]`;
+  const changed = items.map(({ text }) => changeNested(text, path, change, listDepth + 1));
+  return items.every(({ text }, i) => text === changed[i]) ? value : `[${changed.join()}]`;
 }
 
-/** The form of `changeMembers` that yields. */
-export function* changeMembersYielding(
-  members: Entry[],
-  path: string,
-  change: Change,
-): Work<Entry[]> {
-  let changed = members.some(({ key }) => key === path) ? change(members, path) : members;
-  for (let i = 0; i < changed.length; i++) {
-    const entry = changed[i] as Entry;
-    const { key } = entry;
-    if (path[key.length] !== "." || !path.startsWith(key)) continue;
+/** The form of `changeRow` that yields. */
+export function* changeRowYielding(given: Row, path: string, change: Change): Work<Row> {
+  const row = changeField(given, path, change);
+  let values: string[] | undefined;
+  for (const { index, rest } of row.layout.findBranches(path)) {
     yield;
-    const value = yield* changeNestedYielding(
-      valueOf(entry),
-      path.slice(key.length + 1),
-      change,
-      0,
-    );
-    if (value === valueOf(entry)) continue;
-    if (changed === members) changed = members.slice();
-    changed[i] = withValue(entry, value);
+    const old = row.values[index] as string;
+    const value = yield* changeNestedYielding(old, rest, change, 0);
+    if (value !== old) (values ??= row.values.slice())[index] = value;
   }
-  return changed;
+  return values === undefined ? row : { layout: row.layout, values };
 }
 
 function* changeNestedYielding(
@@ -121,10 +121,10 @@ function* changeNestedYielding(
   listDepth: number,
 ): Work<string> {
   if (!isLarge(value)) return changeNested(value, path, change, listDepth);
-  const members = yield* membersYielding(value);
-  if (members !== undefined) {
-    const changed = yield* changeMembersYielding(members, path, change);
-    return changed === members ? value : `{${joinTexts(changed)}}`;
+  const row = yield* cutRowYielding(value);
+  if (row !== undefined) {
+    const changed = yield* changeRowYielding(row, path, change);
+    return changed === row ? value : joinRow(changed);
   }
   if (openerOf(value) !== "[") return value;
   checkListDepth(listDepth);
@@ -142,36 +142,22 @@ export function checkListDepth(listDepth: number): void {
   );
 }
 
-/** Returns `entries` itself if nothing changes. `map` returns undefined to remove an entry. */
-function mapEntries(entries: Entry[], map: (entry: Entry) => Entry | undefined): Entry[] {
-  let mapped: Entry[] | undefined;
-  for (let i = 0; i < entries.length; i++) {
-    const entry = map(entries[i] as Entry);
-    if (entry !== entries[i]) mapped ??= entries.slice(0, i);
-    if (entry !== undefined) mapped?.push(entry);
-  }
-  return mapped ?? entries;
-}
-
-export function joinTexts(entries: readonly Entry[]): string {
-  return entries.map(({ text }) => text).join(",");
-}
-
-export function setMember(members: Entry[], path: string, value: string): Entry[] | undefined {
+/** Returns a new row, or undefined if a part of the path is not an object. */
+export function setInRow(row: Row, path: string, value: string): Row | undefined {
+  const { layout } = row;
+  const index = layout.indexOf(path);
+  if (index !== undefined) return { layout, values: replaceItem(row.values, index, trim(value)) };
   const dot = path.indexOf(".");
-  const isName = dot < 0 || members.some(({ key }) => key === path);
-  const name = isName ? path : path.slice(0, dot);
-  const index = members.findLastIndex(({ key }) => key === name);
-  const member = members[index];
-  const text = isName ? value : setNested(member && valueOf(member), path.slice(dot + 1), value);
-  if (text === undefined) return undefined;
-  if (member === undefined) return [...members, newMember(name, text)];
-  return members.with(index, withValue(member, text));
+  if (dot < 0) return new ExtendedRow(layout.with(path), row, trim(value));
+  const name = path.slice(0, dot);
+  const outer = layout.indexOf(name);
+  const inner = cutRow(outer === undefined ? "{}" : row.values[outer] as string);
+  const changed = inner && setInRow(inner, path.slice(dot + 1), value);
+  return changed && setInRow(row, name, joinRow(changed));
 }
 
-/** `object` is undefined for a new object. Returns undefined if it is not an object. */
-function setNested(object: string | undefined, path: string, value: string): string | undefined {
-  const members = object === undefined ? [] : membersOf(object);
-  const changed = members && setMember(members, path, value);
-  return changed && `{${joinTexts(changed)}}`;
+/** The readers of a row know the type of a value by its first character. */
+function trim(value: string): string {
+  const isPadded = value.charCodeAt(0) <= 0x20 || value.charCodeAt(value.length - 1) <= 0x20;
+  return isPadded ? value.trim() : value;
 }

@@ -2,7 +2,7 @@
 import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 import { parseForExpression } from "../../expressions/mod.ts";
 import { isJsonYielding } from "./find_error.ts";
-import { type Entry, InvalidJsonError, itemsOf, membersOf, openerOf, scanEntries } from "./scan.ts";
+import { type Entry, InvalidJsonError, itemsOf, openerOf, scanEntries } from "./scan.ts";
 
 /** Characters of small entries between two yields. */
 const YIELD_CHARS = 4_096;
@@ -15,7 +15,7 @@ export function isLarge({ length }: { readonly length: number }): boolean {
 }
 
 /** `text` is an object or a list. */
-function* forEachEntry(text: string, visit: (entry: Entry) => void): Work<void> {
+export function* forEachEntry(text: string, visit: (entry: Entry) => void): Work<void> {
   let chars = 0;
   for (const entry of scanEntries(text)) {
     if (entry) visit(entry);
@@ -23,14 +23,6 @@ function* forEachEntry(text: string, visit: (entry: Entry) => void): Work<void> 
     chars = 0;
     yield;
   }
-}
-
-/** Returns the fields of a JSON object as `membersOf` does, and yields in between. */
-export function* membersYielding(text: string): Work<Entry[] | undefined> {
-  if (!isLarge(text) || openerOf(text) !== "{") return membersOf(text);
-  const members: Entry[] = [];
-  yield* forEachEntry(text, (member) => void members.push(member));
-  return members;
 }
 
 /** The texts of the first `limit` items of a list, and the number of all. */

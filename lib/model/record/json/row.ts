@@ -1,4 +1,4 @@
-import type { Layout } from "./layout.ts";
+import { appendItem, type Layout } from "./layout.ts";
 import { endOfValue } from "./scan.ts";
 
 /** An object as the JSON texts of its values. */
@@ -54,13 +54,14 @@ export class ExtendedRow implements Row {
   constructor(readonly layout: Layout, readonly row: Row, readonly added: string) {}
 
   get values(): readonly string[] {
-    if (this.#values !== undefined) return this.#values;
-    // `concat` takes ten times as long.
-    const before = this.row.values;
-    const values = new Array<string>(before.length + 1);
-    for (let i = 0; i < before.length; i++) values[i] = before[i] as string;
-    values[before.length] = this.added;
-    return this.#values = values;
+    return this.#values ??= appendItem(this.row.values, this.added);
+  }
+
+  /** Returns the text of this row, given the compact text of the shorter one. */
+  extendText(text: string): string {
+    const { prefixes } = this.layout;
+    const comma = prefixes.length > 1 ? "," : "";
+    return `${text.slice(0, -1)}${comma}${prefixes[prefixes.length - 1]}${this.added}}`;
   }
 
   valueAt(index: number): string {
@@ -80,4 +81,17 @@ export function valueIn(row: Row, index: number): string {
   return row instanceof TextRow || row instanceof ExtendedRow
     ? row.valueAt(index)
     : row.values[index] as string;
+}
+
+/** Returns the last value with this name. */
+export function findValue(row: Row, name: string): string | undefined {
+  const index = row.layout.indexOf(name);
+  return index === undefined ? undefined : valueIn(row, index);
+}
+
+/** Returns the text of a row, without space between its fields. */
+export function joinRow({ layout: { separators }, values }: Row): string {
+  let text = "{";
+  for (let i = 0; i < values.length; i++) text += (separators[i] as string) + values[i];
+  return `${text}}`;
 }

@@ -32,34 +32,6 @@ export function itemsOf(text: string): Entry[] | undefined {
   return entriesOf(text, OPEN_BRACKET, CLOSE_BRACKET);
 }
 
-/** Where a member starts, where its value starts, and where both end. */
-export type MemberSpan = { readonly start: number; readonly valueAt: number; readonly end: number };
-
-/**
- * Finds a member of a valid object without making entries. Undefined unless the object has it once, and has
- * neither an escape in a name nor space between its members.
- */
-export function findPlain(object: string, name: string): MemberSpan | undefined {
-  if (object.charCodeAt(0) !== OPEN_BRACE) return undefined;
-  let place: MemberSpan | undefined;
-  for (let start = 1; object.charCodeAt(start) === QUOTE;) {
-    let at = start + 1;
-    for (let unit; (unit = object.charCodeAt(at)) !== QUOTE; at++) {
-      if (unit === BACKSLASH || at >= object.length) return undefined;
-    }
-    if (object.charCodeAt(at + 1) !== COLON) return undefined;
-    const valueAt = skipSpace(object, at + 2);
-    const end = endOfValue(object, valueAt);
-    if (at - start - 1 === name.length && object.startsWith(name, start + 1)) {
-      if (place !== undefined) return undefined;
-      place = { start, valueAt, end };
-    }
-    if (object.charCodeAt(end) !== COMMA) return end === object.length - 1 ? place : undefined;
-    start = end + 1;
-  }
-  return undefined;
-}
-
 function entriesOf(text: string, open: number, close: number): Entry[] | undefined {
   let at = skipSpace(text, 0);
   if (text.charCodeAt(at) !== open) return undefined;
@@ -122,7 +94,7 @@ export function openerOf(text: string): string {
   return text.charAt(skipSpace(text, 0));
 }
 
-function keyOf(text: string, start: number, end: number): string {
+export function keyOf(text: string, start: number, end: number): string {
   const key = text.slice(start + 1, end - 1);
   return key.includes("\\") ? stringOf(text.slice(start, end)) : key;
 }
@@ -137,12 +109,13 @@ export function stringOf(json: string): string {
   }
 }
 
-function skipSpace(text: string, from: number): number {
+export function skipSpace(text: string, from: number): number {
   let at = from;
-  for (;; at++) {
+  for (; at < text.length; at++) {
     const unit = text.charCodeAt(at);
-    if (unit !== 0x20 && unit !== 0x0a && unit !== 0x0d && unit !== 0x09) return at;
+    if (unit > 0x20 || (unit !== 0x20 && unit !== 0x0a && unit !== 0x0d && unit !== 0x09)) break;
   }
+  return at;
 }
 
 /** Returns the end of the string that starts at `start`. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Rng, seededRng } from "../../../base/mod.ts";
 import { JsonObject } from "./json_object.ts";
-import { LayoutMatcher, valuePattern } from "./layout.ts";
+import { LayoutMatcher, valuePattern } from "./layout_matcher.ts";
 
 const SCALARS = [
   ...["0", "-1.50", "12345678901234567890", "1E+3", "null", "true", "false"],
@@ -27,7 +27,8 @@ function damage(rng: Rng, text: string): string {
 }
 
 Deno.test("the pattern of values matches only what JSON.parse reads", () => {
-  const [rng, pattern] = [seededRng(1), new RegExp(`^(?:${valuePattern(3)})$`)];
+  const rng = seededRng(1);
+  const pattern = new RegExp(`^(?:${valuePattern(3)})$`);
   let damagedMatches = 0;
   for (let i = 0; i < 20_000; i++) {
     const text = valueOf(rng, 3);
@@ -43,7 +44,8 @@ Deno.test("the pattern of values matches only what JSON.parse reads", () => {
 Deno.test("edits of a matched row give the same text as those of a scanned object", () => {
   let matches = 0;
   for (let seed = 1; seed <= 40; seed++) {
-    const [rng, matcher] = [seededRng(seed), new LayoutMatcher()];
+    const rng = seededRng(seed);
+    const matcher = new LayoutMatcher();
     const names = NAMES.filter((_, i) => i === 0 || rng.next() < 0.6);
     const [colon, comma] = pick(rng, [[":", ","], [": ", ", "]]);
     for (let i = 0; i < 150; i++) {
@@ -54,10 +56,8 @@ Deno.test("edits of a matched row give the same text as those of a scanned objec
       if (match === undefined) continue;
       matches++;
       assert.doesNotThrow(() => JSON.parse(text), text);
-      const [row, scanned] = [
-        JsonObject.ofFit(match, text),
-        JsonObject.parse(text)!,
-      ];
+      const row = JsonObject.ofFit(match, text);
+      const scanned = JsonObject.parse(text)!;
       for (let edit = 0; edit < 3; edit++) {
         const path = pick(rng, ["id", "a", "a.b", "é", "new", "id.k0", "é.k0", "__proto__"]);
         const value = pick(rng, SCALARS);
