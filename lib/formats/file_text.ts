@@ -1,7 +1,14 @@
 /** What the formats of files have in common. They are pure: they get a part of a file and cut it. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { type Message, MessageError } from "../base/mod.ts";
-import { type CellReader, Layout, type LayoutMatcher, quoteString, RecordError, type Row } from "../model/record/mod.ts";
+import {
+  type CellReader,
+  Layout,
+  type LayoutMatcher,
+  quoteString,
+  RecordError,
+  type Row,
+} from "../model/record/mod.ts";
 import type { SkipReason } from "./skipped_rows.ts";
 import type { LinePattern } from "./typing/pattern_chain.ts";
 import type { TableLabel } from "./typing/typing.ts";

@@ -1,7 +1,7 @@
 /** Moves the fields of nested objects to the top, for the transform `flatten` and for the option of sources. */
 import { RECORD_LIMITS, STEP_LIMITS, type Work } from "../base/mod.ts";
 import {
-  cutRow,
+  cutNested,
   cutRowYielding,
   findLayout,
   isLarge,
@@ -9,6 +9,7 @@ import {
   RecordError,
   type Row,
   toPrefix,
+  unitAt,
 } from "../model/record/mod.ts";
 
 export const DEFAULT_SEPARATOR = "_";
@@ -16,8 +17,8 @@ export const DEFAULT_SEPARATOR = "_";
 /** Gets each field of the result: its name, and the names that lead to it. Throws to refuse the name. */
 export type OnField = (name: string, parents: readonly string[], key: string) => void;
 
-export function isObject(value: string): boolean {
-  return value[0] === "{";
+export function isObjectAt({ nested, values }: Row, index: number): boolean {
+  return nested?.[index] !== undefined || unitAt(values[index] as string, 0) === OPEN_BRACE;
 }
 
 /** An object whose fields are being moved. */
@@ -31,6 +32,7 @@ type Level = {
   next: number;
 };
 
+const OPEN_BRACE = 0x7b;
 const FIELDS_PER_YIELD = 256;
 /** A long name is repeated for each field below it, so its copies are counted while they are made. */
 const MAX_SHARED_START_CHARS = 256;
@@ -53,8 +55,8 @@ export function* flattenRow(row: Row, separator: string, onField?: OnField): Wor
     const key = level.row.layout.names[index] as string;
     const value = level.row.values[index] as string;
     const name = level.moved?.names[index] ?? level.start + key;
-    if (isObject(value)) {
-      const nested = isLarge(value) ? yield* cutRowYielding(value) : cutRow(value);
+    if (isObjectAt(level.row, index)) {
+      const nested = isLarge(value) ? yield* cutRowYielding(value) : cutNested(level.row, index);
       if (nested?.values.length) {
         checkDepth(levels.length);
         levels.push(enter(level, key, nested, name + separator));

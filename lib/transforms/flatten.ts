@@ -17,7 +17,7 @@ import {
   type StepRecord,
   withDerived,
 } from "../model/record/mod.ts";
-import { DEFAULT_SEPARATOR, flattenRow, isObject } from "../formats/flat_fields.ts";
+import { DEFAULT_SEPARATOR, flattenRow, isObjectAt } from "../formats/flat_fields.ts";
 import { reshapeEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({
@@ -38,7 +38,7 @@ export const FLATTEN = transform({
     reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
       const { object, shape } = record;
       const row = shape === undefined ? object.row : withNullRows(object.row, shape, "");
-      if (!row.values.some(isObject)) return [record];
+      if (!row.values.some((_, i) => isObjectAt(row, i))) return [record];
       if (record.isLarge) return flattenLarge(record, row, separator);
       const flat = finish(flattenRow(row, separator));
       if (!flat.layout.isShared) flat.layout.names.forEach(refuseRepeats());
@@ -65,7 +65,7 @@ function flattenShape(shape: Shape, separator: string): Shape {
 function withNullRows({ layout, values }: Row, shape: Shape, parent: string): Row {
   const filled = values.map((value, i) => {
     const path = parent + layout.names[i];
-    if (isObject(value) && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
+    if (value[0] === "{" && shape[NULL_ROWS]?.keys().some((it) => it.startsWith(`${path}.`))) {
       return joinRow(withNullRows(cutRow(value) as Row, shape, `${path}.`));
     }
     if (value !== "null") return value;

@@ -3,6 +3,7 @@ import type { Work } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   checkListDepth,
+  cutNested,
   cutRow,
   findLayout,
   isLarge,
@@ -39,7 +40,11 @@ export const KEEP = transform({
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));
     const found = new Set<string>();
-    const toOutput = (record: StepRecord, kept: JsonObject | string, missing: MissingFields): StepRecord => {
+    const toOutput = (
+      record: StepRecord,
+      kept: JsonObject | string,
+      missing: MissingFields,
+    ): StepRecord => {
       for (const path of paths) missing.note(path, found.has(path), record);
       return record.withPayload(kept);
     };
@@ -70,6 +75,8 @@ class Selection {
   /** The paths, as they are written, by what is left of them. */
   readonly #paths: ReadonlyMap<string, string>;
   readonly #parents: ReadonlySet<string>;
+  /** The lengths of all names that can match. A new name need not be hashed to rule it out. */
+  readonly #lengths: ReadonlySet<number>;
   readonly #below = new Map<string, Selection>();
   readonly #plans = new WeakMap<Layout, Plan>();
 
@@ -78,6 +85,7 @@ class Selection {
     this.#parents = new Set(
       paths.flatMap(([rest]) => [...rest.matchAll(/\./g)].map(({ index }) => rest.slice(0, index))),
     );
+    this.#lengths = new Set([...this.#paths.keys(), ...this.#parents].map(({ length }) => length));
   }
 
   /** The path that ends at the field. */
@@ -97,17 +105,19 @@ class Selection {
 
   /** Adds the paths that end at a field of `layout` to `found`. */
   findPlan(layout: Layout, found: Set<string>): Plan {
-    return this.#plans.get(layout) ?? this.#createPlan(layout, found);
+    return (layout.isShared && this.#plans.get(layout)) || this.#createPlan(layout, found);
   }
 
   #createPlan(layout: Layout, found: Set<string>): Plan {
     const fields: KeptField[] = [];
-    layout.names.forEach((name, index) => {
+    for (let index = 0; index < layout.names.length; index++) {
+      const name = layout.names[index] as string;
+      if (!this.#lengths.has(name.length)) continue;
       const path = this.pathTo(name);
       const below = this.below(name);
       if (path !== undefined) found.add(path);
       if (path !== undefined || below) fields.push({ index, isWhole: path !== undefined, below });
-    });
+    }
     const plan = { fields, layout: selectNames(layout, fields) };
     if (layout.isShared && plan.layout.isShared) this.#plans.set(layout, plan);
     return plan;
@@ -124,11 +134,16 @@ function selectNames({ names, prefixes }: Layout, fields: readonly KeptField[]):
 function keepFields(row: Row, selection: Selection, found: Set<string>): Row {
   const { fields, layout } = selection.findPlan(row.layout, found);
   const given = row.values;
-  const values = fields.map(({ index, isWhole, below }) => {
-    const part = below && keepBelow(given[index] as string, below, found, 0);
-    return isWhole ? given[index] : part;
+  const nested = new Array<Row | undefined>(fields.length);
+  const values = fields.map(({ index, isWhole, below }, i) => {
+    const value = given[index] as string;
+    if (below === undefined) return value;
+    const inner = isWhole ? undefined : cutNested(row, index);
+    if (inner !== undefined) return joinRow(nested[i] = keepFields(inner, below, found));
+    const part = keepBelow(value, below, found, 0);
+    return isWhole ? value : part;
   });
-  if (values.every(isKept)) return { layout, values };
+  if (values.every(isKept)) return { layout, values, nested };
   const kept = fields.filter((_, i) => isKept(values[i]));
   return { layout: selectNames(row.layout, kept), values: values.filter(isKept) };
 }

@@ -212,7 +212,6 @@ and in a registered schema. A field within an object has none.`,
   create: (members, context) => {
     const { [PAYLOAD]: parsePayload, ...rest } = members;
     const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);
-    const hasTimes = Object.values(members).some(isTime);
     const hasRegex = Object.values(members).some(({ isRegex }) => isRegex);
     const shapes = new ParsedShapes(parsers.map(([path, { type }]) => [path, type]));
     const toOutput = (record: StepRecord, object: JsonObject): StepRecord => {
@@ -222,7 +221,7 @@ and in a registered schema. A field within an object has none.`,
     };
     return transformEach(context, (record, missing, values) => {
       if (hasRegex) values.consumeSteps(record.size / 2);
-      const nowMs = hasTimes ? context.clock.wall() : 0;
+      const nowMs = values.nowMs ?? context.clock.wall();
       const parsed = parsePayload === undefined ? record : record.withPayload(
         parseWhole(record.text, parsePayload, nowMs, values.warn),
       );

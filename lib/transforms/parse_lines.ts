@@ -3,7 +3,14 @@ import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS, tryParseJson } from "../base/mod.ts";
 import { formatValue } from "../base/config/mod.ts";
 import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
-import { findLayout, Layout, quoteString, RecordError, type Row, toPrefix } from "../model/record/mod.ts";
+import {
+  findLayout,
+  Layout,
+  quoteString,
+  RecordError,
+  type Row,
+  toPrefix,
+} from "../model/record/mod.ts";
 import { parseCsvRow } from "../formats/csv/csv.ts";
 import { notA } from "./parse_values.ts";
 
@@ -67,7 +74,18 @@ const MONTHS: ReadonlyMap<string, string> = new Map(
 const CONTROLS: Readonly<Record<string, string>> = { b: "\b", n: "\n", r: "\r", t: "\t", v: "\v" };
 
 const ACCESS_LAYOUT = new Layout([
-  "client", "identity", "user", "time", "method", "path", "protocol", "status", "bytes", "referer", "user_agent", "extra",
+  "client",
+  "identity",
+  "user",
+  "time",
+  "method",
+  "path",
+  "protocol",
+  "status",
+  "bytes",
+  "referer",
+  "user_agent",
+  "extra",
 ]);
 
 /** The common and the combined format of Apache and nginx, and Apache's `vhost_combined`. */

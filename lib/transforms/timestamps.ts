@@ -52,11 +52,15 @@ export function isoParser(zone?: string): TimeParser {
 /** `pattern` has the directives of strftime. */
 export function patternParser(pattern: string, zone?: string): TimeParser {
   const read = compilePattern(pattern);
+  // The lines of a busy log have the same second.
+  let last: { readonly text: string; readonly nowMs: number; readonly json: string } | undefined;
   return (text, nowMs, warn) => {
+    if (last?.nowMs === nowMs && last.text === text) return last.json;
     const trimmed = text.trim();
     const parts = trimmed.length > MAX_CHARACTERS ? undefined : read(trimmed);
     const json = parts && toJson(parts, zone, nowMs, warn);
     if (json === undefined) throw notA(`a timestamp like ${pattern}`, text);
+    last = { text, nowMs, json };
     return json;
   };
 }

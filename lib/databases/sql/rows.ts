@@ -93,9 +93,7 @@ export function* toRows(
     if (isChange) transactions[index] = record.transaction;
     const isLike = last?.names === names && last.op === op && last.shape === shape &&
       last.layout === layout && last.isChange === isChange;
-    const kind = isLike
-      ? last
-      : { payloads, table, op, names, shape, layout, isChange };
+    const kind = isLike ? last : { payloads, table, op, names, shape, layout, isChange };
     if (!isLike) lastKinds.set(table, kind);
     const hasKey = op === "upsert" && !(deletes && shape?.table?.isOutdated);
     return new Row(

@@ -31,7 +31,6 @@ export function passesOf(
 
 /** Consecutive built-in transforms as one stage of the core. */
 export class TransformPass {
-
   constructor(
     private readonly members: readonly Member[],
     private readonly sentCounts: SentCounts,

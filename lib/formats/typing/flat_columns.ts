@@ -1,6 +1,13 @@
 /** The option `flatten`: the fields of nested objects become columns, before they get their types. */
 import { finish, STEP_LIMITS } from "../../base/mod.ts";
-import { cutRow, type Field, joinRow, membersOf, quoteString, type Shape } from "../../model/record/mod.ts";
+import {
+  cutRow,
+  type Field,
+  joinRow,
+  membersOf,
+  quoteString,
+  type Shape,
+} from "../../model/record/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
 import { DEFAULT_SEPARATOR, flattenRow } from "../flat_fields.ts";
 import type { Reshaping } from "./reshaped_objects.ts";

@@ -130,7 +130,7 @@ export class TypedTable {
             : cell === null || isNullWord(cell, this.options.nulls)
             ? "null"
             : jsonOf(cell);
-          json += (json === "{" ? layout.prefixes[i] : layout.separators[i]) + value;
+          json += (json === "{" ? layout.prefixes[i] : layout.separatorAt(i)) + value;
         }
         return `${json}}`;
       },

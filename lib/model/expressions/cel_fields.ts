@@ -33,7 +33,9 @@ export function compileFieldTest(node: ASTNode, scope: Scope, test: Program): Pr
 
 /** Undefined unless `node` is `record.json`, followed only by constant names. */
 function findPath(node: ASTNode, scope: Scope): FieldPath | undefined {
-  if (node.op !== "." && node.op !== ".?" && node.op !== "[]" && node.op !== "[?]") return undefined;
+  if (node.op !== "." && node.op !== ".?" && node.op !== "[]" && node.op !== "[?]") {
+    return undefined;
+  }
   const [owner, key] = node.args;
   if (owner.op === "id") {
     const isJson = node.op === "." && owner.args === "record" && key === "json";

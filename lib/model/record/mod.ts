@@ -19,7 +19,7 @@ export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
-export { cutRow, cutRowYielding } from "./json/cut_row.ts";
+export { cutNested, cutRow, cutRowYielding } from "./json/cut_row.ts";
 export * from "./json/find_error.ts";
 export * from "./json/large_json.ts";
 export { JsonObject } from "./json/json_object.ts";
@@ -30,11 +30,11 @@ export {
   type Fit,
   LayoutMatcher,
   MAX_MATCHED_CHARS,
-  valuePattern,
 } from "./json/layout_matcher.ts";
 export { findLayout } from "./json/layout_tree.ts";
-export { findValue, joinRow, type Row } from "./json/row.ts";
+export { joinRow, type Row, valueIn } from "./json/row.ts";
 export * from "./json/scan.ts";
+export { valuePattern } from "./json/valid_value.ts";
 export { checkWidth } from "./check_width.ts";
 export { countOutputs, describeGrowth, growthOf, Outputs, outputsOf } from "./outputs.ts";
 export { ENVELOPE_BYTES, RecordError, StepRecord } from "./record.ts";

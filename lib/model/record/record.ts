@@ -18,10 +18,10 @@ import {
   PAYLOAD_FIELD,
   ReadBatch,
 } from "./envelope.ts";
-import { FieldReader } from "./json/field_reader.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseYielding } from "./json/large_json.ts";
 import type { Layout } from "./json/layout.ts";
+import { readField } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
@@ -65,7 +65,6 @@ export class StepRecord implements ConditionRecord {
   #object: JsonObject | undefined;
   /** Set once the payload has been found to be no object. */
   #isNoObject = false;
-  #reader: FieldReader | undefined;
   #json: unknown = NOT_PARSED;
   /** Of a new payload, or of a stored record. */
   #shape: Shape | undefined;
@@ -132,7 +131,7 @@ export class StepRecord implements ConditionRecord {
   findField(path: readonly string[]): unknown {
     if (this.#json !== NOT_PARSED) return undefined;
     const row = this.validRow;
-    return row && (this.#reader ??= new FieldReader(row)).read(path, 0);
+    return row && readField(row, path);
   }
 
   /** Undefined if the payload is not known to be a valid object. A large one is not checked, since that cannot pause. */

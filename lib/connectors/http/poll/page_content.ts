@@ -8,10 +8,10 @@ import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
 import {
+  cutRowYielding,
   describeJsonErrorYielding,
   isJsonYielding,
   itemsYielding,
-  cutRowYielding,
 } from "../../../model/record/mod.ts";
 import type { Slices } from "../../../steps/in_slices.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";

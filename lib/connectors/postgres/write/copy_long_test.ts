@@ -48,6 +48,20 @@ Deno.test("COPY has the result of the ordinary statement", async (t) => {
     },
   );
 
+  await t.step("for objects with any space around their fields", async () => {
+    await reset(`create table t (id int, note text, ${VIA})`);
+    const forms = [
+      '{"id":#,"note":"n#"}',
+      '{ "id" : #,  "note":  "n#" }',
+      '\n{\n"id": #,\n"note": "n#"}',
+    ];
+    const texts = Array.from({ length: 120 }, (_, i) => forms[i % 3]!.replaceAll("#", `${i}`));
+    await writeInCalls({ url }, RecordList.of(texts.map((it) => record(it))), 120);
+    assert.deepEqual(await run("select via, count(*) from t where note = 'n' || id group by 1"), [
+      "copy,120",
+    ]);
+  });
+
   await t.step("defaults and identity columns work as they do there", async () => {
     await reset(`create table t (id int generated always as identity, n serial, ${VIA})`);
     await writeInCalls({ url }, hundred, 100);

@@ -1,10 +1,5 @@
 /** Records that are written together, without a `Row` for each. */
-import {
-  CellRows,
-  type Lines,
-  NULL_CELL,
-  type RecordList,
-} from "../../../model/record/mod.ts";
+import { CellRows, type Lines, NULL_CELL, type RecordList } from "../../../model/record/mod.ts";
 import { finish } from "../../../steps/in_slices.ts";
 import { isPartOfSourceName } from "../../../steps/options/job_target.ts";
 import type { StepContext } from "../../../steps/step.ts";

@@ -1,10 +1,11 @@
 /** Changes the fields of rows along a path. Each function returns its input if nothing changes. */
 import { STEP_LIMITS, type Work } from "../../../base/mod.ts";
-import { cutRow, cutRowYielding } from "./cut_row.ts";
+import { cutNested, cutRow, cutRowYielding } from "./cut_row.ts";
+import { removeItem, replaceItem } from "./items.ts";
 import { isLarge, rewriteEntries } from "./large_json.ts";
-import { Layout, replaceItem, toPrefix } from "./layout.ts";
+import { Layout, toPrefix } from "./layout.ts";
 import { ExtendedRow, joinRow, type Row } from "./row.ts";
-import { InvalidJsonError, itemsOf, openerOf } from "./scan.ts";
+import { InvalidJsonError, itemsOf, openerOf, unitAt } from "./scan.ts";
 
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
@@ -28,7 +29,7 @@ export class Editing implements Change {
     const value = this.edit(values[index] as string);
     if (value === values[index]) return row;
     if (value !== undefined) return { layout, values: replaceItem(values, index, trim(value)) };
-    return { layout: layout.without(index), values: values.toSpliced(index, 1) };
+    return { layout: layout.without(index), values: removeItem(values, index) };
   }
 
   #editAll(row: Row, name: string): Row {
@@ -75,7 +76,7 @@ export function changeRow(given: Row, path: string, change: Change): Row {
   let values: string[] | undefined;
   for (const { index, rest } of row.layout.findBranches(path)) {
     const old = row.values[index] as string;
-    const value = changeNested(old, rest, change, 0);
+    const value = changeNested(old, cutNested(row, index), rest, change, 0);
     if (value !== old) (values ??= row.values.slice())[index] = value;
   }
   return values === undefined ? row : { layout: row.layout, values };
@@ -86,8 +87,14 @@ function changeField(row: Row, name: string, change: Change): Row {
   return index === undefined ? row : change.apply(row, index);
 }
 
-function changeNested(value: string, path: string, change: Change, listDepth: number): string {
-  const row = cutRow(value);
+/** `row` is that of `value`, if it is an object. */
+function changeNested(
+  value: string,
+  row: Row | undefined,
+  path: string,
+  change: Change,
+  listDepth: number,
+): string {
   if (row === undefined) return changeItems(value, path, change, listDepth);
   const changed = changeRow(row, path, change);
   return changed === row ? value : joinRow(changed);
@@ -97,7 +104,9 @@ function changeItems(value: string, path: string, change: Change, listDepth: num
   const items = itemsOf(value);
   if (items === undefined) return value;
   checkListDepth(listDepth);
-  const changed = items.map(({ text }) => changeNested(text, path, change, listDepth + 1));
+  const changed = items.map(({ text }) =>
+    changeNested(text, cutRow(text), path, change, listDepth + 1)
+  );
   return items.every(({ text }, i) => text === changed[i]) ? value : `[${changed.join()}]`;
 }
 
@@ -120,7 +129,7 @@ function* changeNestedYielding(
   change: Change,
   listDepth: number,
 ): Work<string> {
-  if (!isLarge(value)) return changeNested(value, path, change, listDepth);
+  if (!isLarge(value)) return changeNested(value, cutRow(value), path, change, listDepth);
   const row = yield* cutRowYielding(value);
   if (row !== undefined) {
     const changed = yield* changeRowYielding(row, path, change);
@@ -151,13 +160,13 @@ export function setInRow(row: Row, path: string, value: string): Row | undefined
   if (dot < 0) return new ExtendedRow(layout.with(path), row, trim(value));
   const name = path.slice(0, dot);
   const outer = layout.indexOf(name);
-  const inner = cutRow(outer === undefined ? "{}" : row.values[outer] as string);
+  const inner = outer === undefined ? cutRow("{}") : cutNested(row, outer);
   const changed = inner && setInRow(inner, path.slice(dot + 1), value);
   return changed && setInRow(row, name, joinRow(changed));
 }
 
 /** The readers of a row know the type of a value by its first character. */
 function trim(value: string): string {
-  const isPadded = value.charCodeAt(0) <= 0x20 || value.charCodeAt(value.length - 1) <= 0x20;
+  const isPadded = unitAt(value, 0) <= 0x20 || unitAt(value, value.length - 1) <= 0x20;
   return isPadded ? value.trim() : value;
 }

@@ -3,11 +3,12 @@ import type { Work } from "../../../base/mod.ts";
 import { forEachEntry, isLarge } from "./large_json.ts";
 import { Layout } from "./layout.ts";
 import { addLayout, getRoot, listNames, type Names } from "./layout_tree.ts";
-import type { Row } from "./row.ts";
-import { type Entry, keyOf, membersOf, openerOf, skipSpace } from "./scan.ts";
+import { ExtendedRow, type Row, valueIn } from "./row.ts";
+import { type Entry, keyOf, membersOf, openerOf, skipSpace, unitAt } from "./scan.ts";
 import { skipValidPrefix, skipValidValue } from "./valid_value.ts";
 
 const SPACE = 0x20;
+const QUOTE = 0x22;
 const COMMA = 0x2c;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
@@ -29,6 +30,14 @@ export function cutRow(text: string): CutRow | undefined {
   return cutValidRow(text) ?? cutUncheckedRow(text);
 }
 
+/** Cuts the value at `index` as `cutRow` does, once for all steps. */
+export function cutNested(row: Row, index: number): Row | undefined {
+  if (row instanceof ExtendedRow && index < row.layout.names.length - 1) {
+    return cutNested(row.row, index);
+  }
+  return (row.nested ??= new Array(row.layout.names.length))[index] ??= cutRow(valueIn(row, index));
+}
+
 /** Cuts a large text, and yields in between. */
 export function* cutRowYielding(text: string): Work<CutRow | undefined> {
   if (!isLarge(text) || openerOf(text) !== "{") return cutRow(text);
@@ -37,10 +46,10 @@ export function* cutRowYielding(text: string): Work<CutRow | undefined> {
   return fields.toRow();
 }
 
-/** Undefined unless `text` is a valid object of a usual depth. */
+/** Undefined unless `text` is a valid object of a usual size and depth. */
 export function cutValidRow(text: string): CutRow | undefined {
   const open = skipSpace(text, 0);
-  if (text.charCodeAt(open) !== OPEN_BRACE) return undefined;
+  if (unitAt(text, open) !== OPEN_BRACE || isLarge(text)) return undefined;
   const values: string[] = [];
   let node = getRoot();
   /** All names so far, once one is not in the tree. */
@@ -48,7 +57,7 @@ export function cutValidRow(text: string): CutRow | undefined {
   let valueChars = 0;
   let blankCount = 0;
   let at = skipSpace(text, open + 1);
-  for (let hasMore = text.charCodeAt(at) !== CLOSE_BRACE; hasMore;) {
+  for (let hasMore = unitAt(text, at) !== CLOSE_BRACE; hasMore;) {
     const likely = unknown === undefined ? node.likely : undefined;
     if (likely !== undefined && hasPrefixAt(text, at, likely.prefix)) {
       node = likely;
@@ -66,13 +75,15 @@ export function cutValidRow(text: string): CutRow | undefined {
     if (end < 0) return undefined;
     values.push(text.slice(at, end));
     valueChars += end - at;
+    at = end + 1;
+    if (unitAt(text, end) === COMMA && unitAt(text, at) === QUOTE) continue;
     at = skipSpace(text, end);
-    hasMore = text.charCodeAt(at) === COMMA;
+    hasMore = unitAt(text, at) === COMMA;
     if (!hasMore) break;
-    if (text.charCodeAt(at + 1) === SPACE) blankCount++;
+    if (unitAt(text, at + 1) === SPACE) blankCount++;
     at = skipSpace(text, at + 1);
   }
-  const isWhole = text.charCodeAt(at) === CLOSE_BRACE && skipSpace(text, at + 1) === text.length;
+  const isWhole = unitAt(text, at) === CLOSE_BRACE && skipSpace(text, at + 1) === text.length;
   if (!isWhole) return undefined;
   let layout = unknown === undefined ? node.layout : undefined;
   if (layout === undefined) {
@@ -84,19 +95,15 @@ export function cutValidRow(text: string): CutRow | undefined {
   return { layout, values, spacing, isChecked: true };
 }
 
-/** A prefix includes all space before its value. `startsWith` takes longer than this loop. */
+/** A prefix includes all space before its value. */
 function hasPrefixAt(text: string, start: number, prefix: string): boolean {
   const end = start + prefix.length;
-  if (end >= text.length) return false;
-  for (let i = 0; i < prefix.length; i++) {
-    if (text.charCodeAt(start + i) !== prefix.charCodeAt(i)) return false;
-  }
-  return text.charCodeAt(end) > SPACE;
+  return text.slice(start, end) === prefix && unitAt(text, end) > SPACE;
 }
 
 function addName({ names, prefixes }: Names, prefix: string): void {
   let end = prefix.length - 1;
-  while (prefix[end - 1] !== '"') end--;
+  while (unitAt(prefix, end - 1) !== QUOTE) end--;
   names.push(keyOf(prefix, 0, end));
   prefixes.push(prefix);
 }

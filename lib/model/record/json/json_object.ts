@@ -11,7 +11,7 @@ import {
 import { type CutRow, cutRow, cutRowYielding, type Spacing } from "./cut_row.ts";
 import type { Layout } from "./layout.ts";
 import type { Fit } from "./layout_matcher.ts";
-import { ExtendedRow, findValue, joinRow, type Row, TextRow, valueChars } from "./row.ts";
+import { ExtendedRow, joinRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
 import { InvalidJsonError } from "./scan.ts";
 
 /**
@@ -119,7 +119,8 @@ export class JsonObject {
 
   /** The text of a field's value. If there are several with this name, the last counts. */
   get(name: string): string | undefined {
-    return findValue(this.#row, name);
+    const index = this.#row.layout.indexOf(name);
+    return index === undefined ? undefined : valueIn(this.#row, index);
   }
 
   /** Edits every value at `path`, and returns whether there is any. */

@@ -90,3 +90,10 @@ Deno.test("any object that is edited is the same as if its value was", () => {
     assert.deepEqual(JSON.parse(object.toString()), rest);
   }));
 });
+
+Deno.test("space around a new value is removed, so later steps know its type", () => {
+  const object = JsonObject.parse(`{"a":1}`)!;
+  object.edit("a", () => ' {"b": 1}\n');
+  object.set("c", "null ");
+  assert.deepEqual(object.values, ['{"b": 1}', "null"]);
+});

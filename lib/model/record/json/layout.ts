@@ -1,3 +1,4 @@
+import { appendItem, removeItem, replaceItem } from "./items.ts";
 import { LayoutBudget } from "./layout_budget.ts";
 import { quoteString } from "./scan.ts";
 
@@ -51,11 +52,11 @@ export class Layout {
     return this.#derived !== undefined;
   }
 
-  /** The text between the previous value, or the opening brace, and each value. */
-  get separators(): readonly string[] {
+  /** Returns the text between the previous value, or the opening brace, and this value. */
+  separatorAt(index: number): string {
     const derived = this.#derived;
-    if (derived === undefined) return this.prefixes.map(toSeparator);
-    return derived.separators ??= this.prefixes.map(toSeparator);
+    if (derived === undefined) return toSeparator(this.prefixes[index] as string, index);
+    return (derived.separators ??= this.prefixes.map(toSeparator))[index] as string;
   }
 
   /** Returns the last field with this name. */
@@ -93,7 +94,7 @@ export class Layout {
     const derived = this.#derived;
     const known = derived?.removals[index];
     if (known !== undefined) return known;
-    const layout = this.#derive(this.names.toSpliced(index, 1), this.prefixes.toSpliced(index, 1));
+    const layout = this.#derive(removeItem(this.names, index), removeItem(this.prefixes, index));
     if (derived && layout.isShared) derived.removals[index] = layout;
     return layout;
   }
@@ -153,19 +154,4 @@ function indexNames(names: readonly string[]): Map<string, number> {
   const indexes = new Map<string, number>();
   for (let i = 0; i < names.length; i++) indexes.set(names[i] as string, i);
   return indexes;
-}
-
-/** `concat` takes ten times as long. */
-export function appendItem(items: readonly string[], item: string): string[] {
-  const longer = new Array<string>(items.length + 1);
-  for (let i = 0; i < items.length; i++) longer[i] = items[i] as string;
-  longer[items.length] = item;
-  return longer;
-}
-
-/** `with` takes several times as long. */
-export function replaceItem(items: readonly string[], index: number, item: string): string[] {
-  const changed = items.slice();
-  changed[index] = item;
-  return changed;
 }

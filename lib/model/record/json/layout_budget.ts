@@ -5,8 +5,8 @@ const MAX_BYTES = 8 * MIB;
 const BYTES_PER_REFUSAL = 32;
 
 /**
- * Limits the memory of shared layouts, and the time to make them. Only refusals raise the allowance, so fewer than one in
- * a hundred records adds a layout if names never repeat. A frequent layout is soon among those.
+ * Limits the memory of shared layouts, and the time to make them. Only refusals raise the allowance, so only a few in
+ * a hundred records add a layout if names never repeat. A frequent layout is soon among those.
  */
 export class LayoutBudget {
   #usedBytes = 0;

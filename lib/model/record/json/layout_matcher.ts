@@ -4,17 +4,7 @@
  */
 import { cutRow, cutValidRow } from "./cut_row.ts";
 import { Layout } from "./layout.ts";
-
-const STRING = String.raw`"[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*"`;
-const SCALAR = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|null|true|false`;
-
-/** Matches only valid JSON, with at most `depth` objects or lists in each other. */
-export function valuePattern(depth: number): string {
-  if (depth === 0) return SCALAR;
-  const value = `(?:${valuePattern(depth - 1)})`;
-  return String.raw`${SCALAR}|\{(?:${STRING}: ?${value}(?:, ?(?=")|(?=\})))*\}` +
-    String.raw`|\[(?:${value}(?:, ?(?![ \]])|(?=\])))*\]`;
-}
+import { valuePattern } from "./valid_value.ts";
 
 /** A longer match could overflow the stack. */
 export const MAX_MATCHED_CHARS = 8_192;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { type Rng, seededRng } from "../../../base/mod.ts";
 import { JsonObject } from "./json_object.ts";
-import { LayoutMatcher, valuePattern } from "./layout_matcher.ts";
+import { LayoutMatcher } from "./layout_matcher.ts";
+import { valuePattern } from "./valid_value.ts";
 
 const SCALARS = [
   ...["0", "-1.50", "12345678901234567890", "1E+3", "null", "true", "false"],

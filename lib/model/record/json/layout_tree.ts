@@ -16,7 +16,11 @@ export class NameNode {
   /** Undefined while `likely` is the only child. */
   #children: Map<string, NameNode> | undefined;
 
-  constructor(readonly parent: NameNode | undefined, readonly name: string, readonly prefix: string) {}
+  constructor(
+    readonly parent: NameNode | undefined,
+    readonly name: string,
+    readonly prefix: string,
+  ) {}
 
   findChild(prefix: string): NameNode | undefined {
     if (this.likely?.prefix === prefix) return this.likely;

@@ -1,8 +1,16 @@
-import { appendItem, type Layout } from "./layout.ts";
-import { endOfValue } from "./scan.ts";
+import { appendItem } from "./items.ts";
+import type { Layout } from "./layout.ts";
+import { endOfValue, unitAt } from "./scan.ts";
 
 /** An object as the JSON texts of its values. */
-export type Row = { readonly layout: Layout; readonly values: readonly string[] };
+export type Row = {
+  readonly layout: Layout;
+  readonly values: readonly string[];
+  /** The rows of the values that have been cut, by index. */
+  nested?: (Row | undefined)[] | undefined;
+  /** The values that expressions have parsed, by index. */
+  parsed?: unknown[] | undefined;
+};
 
 const SPACE = 0x20;
 /** Skipping more values one by one costs as much as cutting out all. */
@@ -10,6 +18,7 @@ const MAX_SKIPPED_VALUES = 8;
 
 /** A valid JSON text with a known layout. Most pipelines read few of its values, so it is cut on demand. */
 export class TextRow implements Row {
+  nested: Row["nested"];
   #values: readonly string[] | undefined;
   #skippedCount = 0;
 
@@ -20,7 +29,7 @@ export class TextRow implements Row {
   }
 
   valueAt(index: number): string {
-    if (this.#values !== undefined || (this.#skippedCount += index) > MAX_SKIPPED_VALUES) {
+    if (this.#values !== undefined || (this.#skippedCount += index + 1) > MAX_SKIPPED_VALUES) {
       return this.values[index] as string;
     }
     const { text } = this;
@@ -42,13 +51,14 @@ export class TextRow implements Row {
 
   /** Where the value `index` starts. `at`: the brace or comma before its name. */
   #startAfter(at: number, index: number): number {
-    const name = this.text.charCodeAt(at + 1) === SPACE ? at + 2 : at + 1;
+    const name = unitAt(this.text, at + 1) === SPACE ? at + 2 : at + 1;
     return name + (this.layout.prefixes[index] as string).length;
   }
 }
 
 /** A row with a new last field. */
 export class ExtendedRow implements Row {
+  nested: Row["nested"];
   #values: readonly string[] | undefined;
 
   constructor(readonly layout: Layout, readonly row: Row, readonly added: string) {}
@@ -59,9 +69,8 @@ export class ExtendedRow implements Row {
 
   /** Returns the text of this row, given the compact text of the shorter one. */
   extendText(text: string): string {
-    const { prefixes } = this.layout;
-    const comma = prefixes.length > 1 ? "," : "";
-    return `${text.slice(0, -1)}${comma}${prefixes[prefixes.length - 1]}${this.added}}`;
+    const { layout } = this;
+    return text.slice(0, -1) + `${layout.separatorAt(layout.names.length - 1)}${this.added}}`;
   }
 
   valueAt(index: number): string {
@@ -83,15 +92,9 @@ export function valueIn(row: Row, index: number): string {
     : row.values[index] as string;
 }
 
-/** Returns the last value with this name. */
-export function findValue(row: Row, name: string): string | undefined {
-  const index = row.layout.indexOf(name);
-  return index === undefined ? undefined : valueIn(row, index);
-}
-
 /** Returns the text of a row, without space between its fields. */
-export function joinRow({ layout: { separators }, values }: Row): string {
+export function joinRow({ layout, values }: Row): string {
   let text = "{";
-  for (let i = 0; i < values.length; i++) text += (separators[i] as string) + values[i];
+  for (let i = 0; i < values.length; i++) text += layout.separatorAt(i) + values[i];
   return `${text}}`;
 }

@@ -34,10 +34,10 @@ export function itemsOf(text: string): Entry[] | undefined {
 
 function entriesOf(text: string, open: number, close: number): Entry[] | undefined {
   let at = skipSpace(text, 0);
-  if (text.charCodeAt(at) !== open) return undefined;
+  if (unitAt(text, at) !== open) return undefined;
   const entries: Entry[] = [];
   at = skipSpace(text, at + 1);
-  if (text.charCodeAt(at) !== close) {
+  if (unitAt(text, at) !== close) {
     for (;;) {
       const start = at;
       let key = "";
@@ -45,16 +45,16 @@ function entriesOf(text: string, open: number, close: number): Entry[] | undefin
         const end = skipString(text, at);
         key = keyOf(text, at, end);
         at = skipSpace(text, end);
-        if (text.charCodeAt(at) !== COLON) throw invalid(text, at);
+        if (unitAt(text, at) !== COLON) throw invalid(text, at);
         at = skipSpace(text, at + 1);
       }
       const end = skipValue(text, at);
       entries.push({ text: text.slice(start, end), key, valueAt: at - start });
       at = skipSpace(text, end);
-      if (text.charCodeAt(at) !== COMMA) break;
+      if (unitAt(text, at) !== COMMA) break;
       at = skipSpace(text, at + 1);
     }
-    if (text.charCodeAt(at) !== close) throw invalid(text, at);
+    if (unitAt(text, at) !== close) throw invalid(text, at);
   }
   if (skipSpace(text, at + 1) < text.length) throw invalid(text, at + 1);
   return entries;
@@ -66,26 +66,26 @@ function entriesOf(text: string, open: number, close: number): Entry[] | undefin
  */
 export function* scanEntries(text: string): Generator<Entry | void, void, void> {
   let at = skipSpace(text, 0);
-  const close = text.charCodeAt(at) === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
+  const close = unitAt(text, at) === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
   at = skipSpace(text, at + 1);
-  for (let hasMore = text.charCodeAt(at) !== close; hasMore;) {
+  for (let hasMore = unitAt(text, at) !== close; hasMore;) {
     const start = at;
     let key = "";
     if (close === CLOSE_BRACE) {
       const end = skipString(text, at);
       key = keyOf(text, at, end);
       at = skipSpace(text, end);
-      if (text.charCodeAt(at) !== COLON) throw invalid(text, at);
+      if (unitAt(text, at) !== COLON) throw invalid(text, at);
       at = skipSpace(text, at + 1);
     }
     const isNested = text[at] === "{" || text[at] === "[";
     const end = isNested ? yield* skipNestedYielding(text, at) : skipValue(text, at);
     yield { text: text.slice(start, end), key, valueAt: at - start };
     at = skipSpace(text, end);
-    hasMore = text.charCodeAt(at) === COMMA;
+    hasMore = unitAt(text, at) === COMMA;
     if (hasMore) at = skipSpace(text, at + 1);
   }
-  if (text.charCodeAt(at) !== close) throw invalid(text, at);
+  if (unitAt(text, at) !== close) throw invalid(text, at);
   if (skipSpace(text, at + 1) < text.length) throw invalid(text, at + 1);
 }
 
@@ -111,26 +111,27 @@ export function stringOf(json: string): string {
 
 export function skipSpace(text: string, from: number): number {
   let at = from;
+  // One read beyond the end would make V8 stop inlining all reads.
   for (; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit > 0x20 || (unit !== 0x20 && unit !== 0x0a && unit !== 0x0d && unit !== 0x09)) break;
+    const unit = unitAt(text, at);
+    if (unit !== 0x20 && unit !== 0x0a && unit !== 0x0d && unit !== 0x09) break;
   }
   return at;
 }
 
 /** Returns the end of the string that starts at `start`. */
 function skipString(text: string, start: number): number {
-  if (text.charCodeAt(start) !== QUOTE) throw invalid(text, start);
+  if (unitAt(text, start) !== QUOTE) throw invalid(text, start);
   for (let end = text.indexOf('"', start + 1); end > 0; end = text.indexOf('"', end + 1)) {
     let slashes = 0;
-    while (text.charCodeAt(end - 1 - slashes) === BACKSLASH) slashes++;
+    while (unitAt(text, end - 1 - slashes) === BACKSLASH) slashes++;
     if (slashes % 2 === 0) return end + 1;
   }
   throw invalid(text, text.length);
 }
 
 function skipValue(text: string, start: number): number {
-  const first = text.charCodeAt(start);
+  const first = unitAt(text, start);
   const end = endOfValue(text, start);
   const isScalar = first !== QUOTE && first !== OPEN_BRACE && first !== OPEN_BRACKET;
   if (isScalar && !SCALAR.test(text.slice(start, end))) throw invalid(text, start);
@@ -139,11 +140,11 @@ function skipValue(text: string, start: number): number {
 
 /** Returns the end of the value at `start`, without checking numbers and literals. */
 export function endOfValue(text: string, start: number): number {
-  const first = text.charCodeAt(start);
+  const first = unitAt(text, start);
   if (first === QUOTE) return skipString(text, start);
   if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
   let end = start;
-  while (end < text.length && !isEndOfScalar(text.charCodeAt(end))) end++;
+  while (end < text.length && !isEndOfScalar(unitAt(text, end))) end++;
   return end;
 }
 
@@ -170,7 +171,7 @@ function* skipNestedYielding(text: string, start: number): Work<number> {
 function advance(text: string, nesting: { at: number; depth: number }, until: number): boolean {
   let { at, depth } = nesting;
   for (; at < until; at++) {
-    const unit = text.charCodeAt(at);
+    const unit = unitAt(text, at);
     if (unit === QUOTE) at = skipString(text, at) - 1;
     else if (unit === OPEN_BRACE || unit === OPEN_BRACKET) depth++;
     else if ((unit === CLOSE_BRACE || unit === CLOSE_BRACKET) && --depth === 0) {
@@ -187,4 +188,9 @@ function advance(text: string, nesting: { at: number; depth: number }, until: nu
 function invalid(text: string, at: number): InvalidJsonError {
   const found = at >= text.length ? "the end" : JSON.stringify(text.slice(at, at + 10));
   return new InvalidJsonError(`invalid JSON at character ${at + 1}: ${found}`);
+}
+
+/** V8 has many kinds of strings. Where more than four occur, `text.charCodeAt` looks the method up at each call. */
+export function unitAt(text: string, at: number): number {
+  return String.prototype.charCodeAt.call(text, at);
 }

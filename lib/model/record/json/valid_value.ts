@@ -1,95 +1,61 @@
-/** Checks JSON while it finds the end of a value. Each function returns that end, or -1. */
-import { skipSpace } from "./scan.ts";
+/** Checks JSON while it finds the end of a value. A pattern does that several times as fast as a loop. */
+import { skipSpace, unitAt } from "./scan.ts";
 
-const QUOTE = 0x22;
-const PLUS = 0x2b;
+const STRING = String.raw`"[^"\\\0-\x1f]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[^"\\\0-\x1f]*)*"`;
+const SCALAR = String.raw`${STRING}|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|null|true|false`;
+
+/** Matches only valid JSON, with at most `depth` objects or lists in each other. */
+export function valuePattern(depth: number): string {
+  if (depth === 0) return SCALAR;
+  const value = `(?:${valuePattern(depth - 1)})`;
+  return String.raw`${SCALAR}|\{(?:${STRING}: ?${value}(?:, ?(?=")|(?=\})))*\}` +
+    String.raw`|\[(?:${value}(?:, ?(?![ \]])|(?=\])))*\]`;
+}
+
 const COMMA = 0x2c;
-const MINUS = 0x2d;
-const POINT = 0x2e;
-const ZERO = 0x30;
-const NINE = 0x39;
-const COLON = 0x3a;
-const CAPITAL_E = 0x45;
 const OPEN_BRACKET = 0x5b;
-const BACKSLASH = 0x5c;
 const CLOSE_BRACKET = 0x5d;
-const SMALL_E = 0x65;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
+const SCALAR_VALUE = new RegExp(SCALAR, "y");
+/** Each level doubles the time that V8 takes to compile the pattern, at its first use. */
+const SHALLOW_VALUE = new RegExp(valuePattern(3), "y");
+const PREFIX = new RegExp(String.raw`${STRING}[ \t\r\n]*:[ \t\r\n]*`, "y");
 /** A deeper value is refused, since each level is a call. */
 const MAX_DEPTH = 128;
-/** A pattern is several times as fast as a loop, but its call costs as much as so many characters. */
-const LOOPED_CHARS = 12;
-const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
-const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
-const LITERAL = /true|false|null/y;
 
+/** Returns the end of the value at `start`, or -1 if it is invalid. */
 export function skipValidValue(text: string, start: number, depth: number): number {
-  const first = text.charCodeAt(start);
-  if (first === QUOTE) return skipValidString(text, start);
-  if (first <= NINE) return skipNumber(text, first === MINUS ? start + 1 : start);
-  if (first === OPEN_BRACE) return skipEntries(text, start, CLOSE_BRACE, depth);
-  if (first === OPEN_BRACKET) return skipEntries(text, start, CLOSE_BRACKET, depth);
-  return skipMatch(LITERAL, text, start);
+  const first = unitAt(text, start);
+  if (first !== OPEN_BRACE && first !== OPEN_BRACKET) return skipMatch(SCALAR_VALUE, text, start);
+  const end = skipMatch(SHALLOW_VALUE, text, start);
+  return end < 0 && depth < MAX_DEPTH ? skipEntries(text, start, depth) : end;
 }
 
-/** Skips a name, its colon and the space around that. */
+/** Returns the start of the value whose name is at `start`, or -1. */
 export function skipValidPrefix(text: string, start: number): number {
-  const end = text.charCodeAt(start) === QUOTE ? skipValidString(text, start) : -1;
-  if (end < 0) return -1;
-  const colon = skipSpace(text, end);
-  return text.charCodeAt(colon) === COLON ? skipSpace(text, colon + 1) : -1;
-}
-
-function skipEntries(text: string, start: number, closer: number, depth: number): number {
-  if (depth === MAX_DEPTH) return -1;
-  let at = skipSpace(text, start + 1);
-  if (text.charCodeAt(at) === closer) return at + 1;
-  for (;;) {
-    if (closer === CLOSE_BRACE) at = skipValidPrefix(text, at);
-    if (at >= 0) at = skipValidValue(text, at, depth + 1);
-    if (at < 0) return -1;
-    at = skipSpace(text, at);
-    const next = text.charCodeAt(at);
-    if (next !== COMMA) return next === closer ? at + 1 : -1;
-    at = skipSpace(text, at + 1);
-  }
-}
-
-function skipValidString(text: string, start: number): number {
-  let at = start + 1;
-  while (at > 0 && at < text.length) {
-    const unit = text.charCodeAt(at);
-    if (unit === QUOTE) return at + 1;
-    if (unit < 0x20) return -1;
-    if (unit === BACKSLASH) at = skipMatch(ESCAPE, text, at);
-    else at = at - start < LOOPED_CHARS ? at + 1 : skipMatch(PLAIN_CHARACTERS, text, at);
-  }
-  return -1;
-}
-
-/** `start` is after the sign. */
-function skipNumber(text: string, start: number): number {
-  let at = text.charCodeAt(start) === ZERO ? start + 1 : skipDigits(text, start);
-  if (at >= 0 && text.charCodeAt(at) === POINT) at = skipDigits(text, at + 1);
-  if (at < 0) return -1;
-  const letter = text.charCodeAt(at);
-  if (letter !== SMALL_E && letter !== CAPITAL_E) return at;
-  const sign = text.charCodeAt(at + 1);
-  return skipDigits(text, sign === PLUS || sign === MINUS ? at + 2 : at + 1);
-}
-
-function skipDigits(text: string, start: number): number {
-  let at = start;
-  for (; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    if (unit < ZERO || unit > NINE) break;
-  }
-  return at > start ? at : -1;
+  return skipMatch(PREFIX, text, start);
 }
 
 function skipMatch(pattern: RegExp, text: string, start: number): number {
   pattern.lastIndex = start;
   return pattern.test(text) ? pattern.lastIndex : -1;
+}
+
+/** Skips an object or a list that is indented, or too deep for the pattern. */
+function skipEntries(text: string, start: number, depth: number): number {
+  const opener = unitAt(text, start);
+  const closer = opener === OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
+  let at = skipSpace(text, start + 1);
+  if (unitAt(text, at) === closer) return at + 1;
+  for (;;) {
+    if (opener === OPEN_BRACE) at = skipValidPrefix(text, at);
+    if (at >= 0) at = skipValidValue(text, at, depth + 1);
+    if (at < 0) return -1;
+    at = skipSpace(text, at);
+    const next = unitAt(text, at);
+    if (next !== COMMA) return next === closer ? at + 1 : -1;
+    at = skipSpace(text, at + 1);
+  }
 }
