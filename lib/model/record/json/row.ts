@@ -13,46 +13,35 @@ export type Row = {
 };
 
 const SPACE = 0x20;
-/** Skipping more values one by one costs as much as cutting out all. */
-const MAX_SKIPPED_VALUES = 8;
 
-/** A valid JSON text with a known layout. Most pipelines read few of its values, so it is cut on demand. */
+/** A valid JSON text with a known layout. Most pipelines read few of its values, so it is cut only up to those. */
 export class TextRow implements Row {
   nested: Row["nested"];
-  #values: readonly string[] | undefined;
-  #skippedCount = 0;
+  #values: string[] | undefined;
+  #cutCount = 0;
+  /** The brace or comma before the first field that is not cut. */
+  #at = 0;
 
   constructor(readonly layout: Layout, private readonly text: string) {}
 
   get values(): readonly string[] {
-    return this.#values ??= this.#cut();
+    return this.#cut(this.layout.names.length);
   }
 
   valueAt(index: number): string {
-    if (this.#values !== undefined || (this.#skippedCount += index + 1) > MAX_SKIPPED_VALUES) {
-      return this.values[index] as string;
-    }
-    const { text } = this;
-    let start = this.#startAfter(0, 0);
-    for (let i = 1; i <= index; i++) start = this.#startAfter(endOfValue(text, start), i);
-    return text.slice(start, endOfValue(text, start));
+    return this.#cut(index + 1)[index] as string;
   }
 
-  #cut(): string[] {
-    const { text } = this;
-    const values = new Array<string>(this.layout.names.length);
-    let end = 0;
-    for (let i = 0; i < values.length; i++) {
-      const start = this.#startAfter(end, i);
-      values[i] = text.slice(start, end = endOfValue(text, start));
+  #cut(count: number): string[] {
+    const { text, layout: { prefixes } } = this;
+    const values = this.#values ??= new Array<string>(prefixes.length);
+    for (; this.#cutCount < count; this.#cutCount++) {
+      const name = this.#at + (unitAt(text, this.#at + 1) === SPACE ? 2 : 1);
+      const start = name + (prefixes[this.#cutCount] as string).length;
+      this.#at = endOfValue(text, start);
+      values[this.#cutCount] = text.slice(start, this.#at);
     }
     return values;
-  }
-
-  /** Where the value `index` starts. `at`: the brace or comma before its name. */
-  #startAfter(at: number, index: number): number {
-    const name = unitAt(this.text, at + 1) === SPACE ? at + 2 : at + 1;
-    return name + (this.layout.prefixes[index] as string).length;
   }
 }
 

@@ -143,8 +143,9 @@ export function endOfValue(text: string, start: number): number {
   const first = unitAt(text, start);
   if (first === QUOTE) return skipString(text, start);
   if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
+  const { length } = text;
   let end = start;
-  while (end < text.length && !isEndOfScalar(unitAt(text, end))) end++;
+  while (end < length && !isEndOfScalar(unitAt(text, end))) end++;
   return end;
 }
 
