@@ -17,6 +17,9 @@ export type CopyResult = {
 /** The fields of a dead letter that differ between any two runs. */
 const VOLATILE_FIELDS = /"(id|failed_at|event_time|place)":"[^"]*",?/g;
 
+/** The time at which a problem has started differs between any two runs. */
+const PROBLEM_START = /"since": "[^"]*",/g;
+
 /** This warning appears only if the search takes long. */
 const SLOW_SEARCH = "searching a batch for the rows that the database refuses";
 
@@ -33,7 +36,7 @@ export async function runCopy(
   const { code, out, err } = await (program ? runProgram(program, all) : runInProcess(all));
   const messages = err.split("\n").filter((line) => !line.includes(SLOW_SEARCH)).sort();
   const deadLetters = readDeadLetters(await Deno.readTextFile(rejectsPath));
-  return { code, summary: out, messages, deadLetters };
+  return { code, summary: out.replace(PROBLEM_START, ""), messages, deadLetters };
 }
 
 async function runInProcess(args: readonly string[]): Promise<Ended> {
