@@ -9,7 +9,14 @@ export const OLDEST_DENO = "2.8.3";
 export async function findDeno(version: string): Promise<string> {
   if (version === Deno.version.deno) return Deno.execPath();
   const script = "console.log(Deno.execPath())";
-  return (await run("npx", "-y", `deno@${version}`, "eval", "--no-config", script)).trim();
+  const command = ["npx", "-y", `deno@${version}`, "eval", "--no-config", script];
+  // The other version would empty the caches of all running tests.
+  const cache = await Deno.makeTempDir({ prefix: "conveyor-deno-" });
+  try {
+    return (await run("env", `DENO_DIR=${cache}`, ...command)).trim();
+  } finally {
+    await Deno.remove(cache, { recursive: true });
+  }
 }
 
 /**
