@@ -83,7 +83,10 @@ async function runTier(run: Run): Promise<Verdict[]> {
   // Simulators use the time in which the clusters wait.
   const simulated = run.suites.filter((it) => isFull && alone.length > 0 && it.isSimulated);
   const together = run.suites.filter((it) => !alone.includes(it) && !simulated.includes(it));
-  const lanes = { count: PARALLEL_JOBS, measureIdleCores: isFull ? measureIdleCores : undefined };
+  const lanes: Lanes = {
+    count: PARALLEL_JOBS,
+    measureIdleCores: run.tier === "test:release" ? undefined : measureIdleCores,
+  };
   const first = await runSuites(together, lanes, run);
 
   const startedAt = elapsedSeconds();
@@ -93,7 +96,7 @@ async function runTier(run: Run): Promise<Verdict[]> {
     getWaitSeconds: (): number => (endedAt ?? elapsedSeconds()) - startedAt,
   };
   const last = await Promise.all([
-    runSuites(alone, { count: isFull ? PARALLEL_CLUSTERS : 1 }, run).finally(() =>
+    runSuites(alone, { ...lanes, count: isFull ? PARALLEL_CLUSTERS : 1 }, run).finally(() =>
       endedAt = elapsedSeconds()
     ),
     runSuites(simulated, { count: PARALLEL_JOBS }, { ...run, background }),

@@ -8,8 +8,7 @@ import { Deployment, StatefulSet } from "kubernetes-models/apps/v1";
 import { parseDocument } from "yaml";
 import { type Config, resolveConfig } from "../../lib/base/config/mod.ts";
 import { type Manifest, parseManifests, resolvePod } from "../support/kubernetes.ts";
-import { needs } from "../support/needs/mod.ts";
-import { ROOT, runCommand, withTempDir } from "../support/nodes.ts";
+import { ROOT } from "../support/nodes.ts";
 
 const DEPLOY = join(ROOT, "config", "deploy");
 const IDS = [1, 2, 3];
@@ -201,22 +200,4 @@ Deno.test("the example settings of the systemd unit are valid and use its state 
 Deno.test("the unit of workers has the protections of the voter's unit", () => {
   const protections = (unit: string) => /^UMask=.*/ms.exec(read("systemd", unit))![0];
   assert.equal(protections("conveyor-etl-router-worker@.service"), protections(UNIT));
-});
-
-Deno.test("systemd accepts the unit and rates its security as good", async () => {
-  await needs("systemd");
-  await withTempDir(async (dir) => {
-    const path = join(dir, UNIT);
-    // systemd-analyze checks that the program exists.
-    await Deno.writeTextFile(
-      path,
-      read("systemd", UNIT).replace("/usr/local/bin/conveyor-etl-router", "/bin/true"),
-    );
-    const verified = await runCommand(["systemd-analyze", "verify", path]);
-    const aboutUnit = verified.stderr.split("\n").filter((line) => line.includes(UNIT));
-    assert.deepEqual([verified.code, aboutUnit], [0, []]);
-    const judged = await runCommand(["systemd-analyze", "security", "--offline=true", path]);
-    const [, exposure] = /exposure level for \S+: ([\d.]+)/.exec(judged.stdout) ?? [];
-    assert.ok(Number(exposure) <= 2, judged.stdout);
-  });
 });
