@@ -30,6 +30,7 @@ import { tls } from "./bench/tls.ts";
 import { MissingTool } from "./bench/support/tools.ts";
 import { newWatch, unreadWatches } from "./bench/unread_watches.ts";
 import { webPage } from "./bench/web_page.ts";
+import { keyedWebhooks, webhooks } from "./bench/webhooks.ts";
 import { writes } from "./bench/writes.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
@@ -48,6 +49,8 @@ const BENCHES: readonly Bench[] = [
   backup,
   records,
   copies,
+  webhooks,
+  keyedWebhooks,
   delivery,
   steps,
   start,

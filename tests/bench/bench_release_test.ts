@@ -46,6 +46,13 @@ Deno.test("task bench records shows throughput and CPU time per record", async (
   assert.match(stdout, /^200 bytes, batches of 100 +[1-9]\d* +\d+\.\d/m);
 });
 
+Deno.test("task bench webhooks shows the CPU time of early and late requests", async () => {
+  const args = ["webhooks", "webhooks:keyed", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", ...args]);
+  assert.equal(code, 0, stderr);
+  assert.equal(stdout.match(/^conveyor( +[1-9]\d*){2} +\d+\.\d+( +[1-9]\d*){2}$/gm)?.length, 2);
+});
+
 Deno.test("task bench steps shows the time of each transform per record", async () => {
   const { code, stdout, stderr } = await runDeno([
     "task",
@@ -73,6 +80,7 @@ Deno.test("task bench shows what a node costs while nothing moves", async () => 
   const { code, stdout, stderr } = await runDeno(args);
   assert.equal(code, 0, stderr);
   assert.match(stdout, /^leader of 1, after light use +\d+\.\d+ +[1-9]\d*$/m);
+  assert.match(stdout, /^leader of 1, a minute after a file job +\d+\.\d+ +[1-9]\d*$/m);
   assert.match(stdout, /^http sink, closed port +\d+\.\d+ +[1-9]\d* +-$/m);
   assert.match(stdout, /^service, not registered +\d+\.\d+ +[1-9]\d* +\d+\.\d+$/m);
   assert.match(stdout, /^1000 +64 +64 +[1-9]\d* +\d+$/m);

@@ -1,0 +1,21 @@
+import { join } from "@std/path";
+import { NodeProcess } from "../../node_process.ts";
+import { PROGRAM, type Program } from "../../program.ts";
+
+/** Starts a node with the pipeline `job`. Its data, and the files of its steps, are in `dir`. */
+export async function startPipelineNode(
+  dir: string,
+  spec: object,
+  program: Program = PROGRAM,
+): Promise<NodeProcess> {
+  const manifests = join(dir, "pipelines");
+  const manifest = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "job" } };
+  await Deno.mkdir(manifests, { recursive: true });
+  await Deno.writeTextFile(join(manifests, "job.yaml"), JSON.stringify({ ...manifest, spec }));
+  return NodeProcess.start({
+    dataDir: join(dir, "data"),
+    flags: ["--pipelines", manifests],
+    env: { CONVEYOR_STEPS__PATHS: dir },
+    program,
+  });
+}
