@@ -7,19 +7,26 @@ import { tcpSocketOf } from "../../base/credentials/mod.ts";
  * its client, so that silent and slow clients cannot keep out others, such as health checks.
  */
 export class Connections {
-  /** With the response to their latest request, in the order of these requests. */
-  readonly #open = new Map<Socket, ServerResponse | undefined>();
+  /**
+   * The connections in the order of their latest requests, with the response to each. A response is no value of the
+   * map itself, since V8's earlier hash tables would keep it until the next major collection.
+   */
+  readonly #open = new Map<Socket, { response?: ServerResponse }>();
 
   /** `mustShed` can lower the limit. */
   constructor(server: Server, limit: number, mustShed: () => boolean = () => false) {
     server.on("connection", (socket: Socket) => {
-      this.#open.set(socket, undefined);
+      this.#open.set(socket, {});
       socket.once("close", () => this.#open.delete(socket));
       if (this.#open.size > limit || mustShed()) this.#closeOldestIdle();
     });
     server.on("request", (request: IncomingMessage, response: ServerResponse) => {
       const socket = tcpSocketOf(request.socket);
-      if (this.#open.delete(socket)) this.#open.set(socket, response);
+      const latest = this.#open.get(socket);
+      if (latest === undefined) return;
+      latest.response = response;
+      this.#open.delete(socket);
+      this.#open.set(socket, latest);
     });
   }
 
@@ -29,7 +36,7 @@ export class Connections {
 
   /** Closes the new connection if all others are being answered. */
   #closeOldestIdle(): void {
-    for (const [socket, response] of this.#open) {
+    for (const [socket, { response }] of this.#open) {
       if (response?.req.complete && !response.writableEnded) continue;
       this.#open.delete(socket);
       socket.destroy();

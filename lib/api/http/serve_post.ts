@@ -1,7 +1,7 @@
 /** Serves the requests to `http` sources. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { matchesNames } from "../../base/auth/mod.ts";
-import { type Admission, ConveyorError, HTTP_LIMITS, MIB } from "../../base/mod.ts";
+import { type Admission, type Cancel, ConveyorError, HTTP_LIMITS, MIB } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { PUSH_PERMISSION } from "../table/mod.ts";
 import { isSameOrigin, refuseHost } from "./browser_requests.ts";
@@ -25,18 +25,23 @@ export async function servePost(
   options: PostOptions,
 ): Promise<HttpResponse> {
   const { req: request } = response;
-  const cancel = systemTimers.after(HTTP_LIMITS.bodyMs, () => request.destroy());
-  request.once("end", cancel);
+  const route = await posts.waitFor(path, systemTimers);
+  const cancel = request.complete ? undefined : limitBodyTime(request);
   try {
-    const route = await posts.waitFor(path, systemTimers);
     const result = "reason" in route
       ? toResponse(route)
       : await posts.track(callRoute(route, response, options));
     if (result.status === 503) await discardBody(request, options.admission);
     return result;
   } finally {
-    cancel();
+    cancel?.();
   }
+}
+
+function limitBodyTime(request: IncomingMessage): Cancel {
+  const cancel = systemTimers.after(HTTP_LIMITS.bodyMs, () => request.destroy());
+  request.once("end", cancel);
+  return cancel;
 }
 
 function toResponse({ status, reason }: NoRoute): HttpResponse {

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import { Server as TcpServer } from "node:net";
@@ -135,13 +136,10 @@ async function handle(
     result = { status: 500, type: PLAIN_TEXT, body: "internal error\n" };
   }
   if (result === undefined) return;
-  const { status, type, headers } = result;
-  const body = typeof result.body === "string"
-    ? new TextEncoder().encode(result.body)
-    : result.body;
+  const { status, type, headers, body } = result;
   response.writeHead(status, {
     "content-type": type,
-    "content-length": String(body.length),
+    "content-length": String(Buffer.byteLength(body)),
     "cache-control": "no-store",
     ...PAGE_HEADERS,
     ...(status === 405 && { allow: "GET, HEAD" }),
