@@ -58,7 +58,7 @@ export function memoryUse(): MemoryUse {
   return { resident, limit: memoryLimit().bytes, heap, heapLimit };
 }
 
-/** Returns unused memory to the kernel, which neither V8 nor the allocator does by itself. Blocks the process. */
+/** Returns unused memory to the kernel, which V8 does only when idle, and the allocator never. Blocks the process. */
 export function freeUnusedMemory(effort: Effort): void {
   const { gc } = globalThis as { readonly gc?: CollectGarbage };
   if (effort === "young") gc?.({ type: "minor" });
