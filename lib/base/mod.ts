@@ -2,7 +2,7 @@
  * base: shared types and helpers without dependencies: ids, errors, limits, clock, timers, random
  * numbers.
  *
- * Pure, except `system.ts` (the system's clock, timers and randomness), `concurrency.ts` and `wait.ts`.
+ * Pure, except `system.ts` (the system's clock, timers and randomness), `concurrency.ts`, `shared_calls.ts` and `wait.ts`.
  */
 export * from "./admission.ts";
 export * from "./backoff.ts";

@@ -25,6 +25,7 @@ export type ResumePoint = Pick<SourceRecord, "sequence" | "position">;
 /**
  * Passes records to the engine, and resolves when the node has accepted them. For a source that serves requests,
  * they are then on disk. Such a source aborts `sender` when its client disconnects, which drops records that still wait.
+ * It can push concurrently, and the engine generates an `idempotencyKey` for each of its records that has none.
  */
 export type Push = (records: SourceRecords, sender?: AbortSignal) => Promise<PushOutcome | void>;
 

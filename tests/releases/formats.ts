@@ -10,7 +10,7 @@ import { nodeId } from "../../lib/base/mod.ts";
 import { encodeBackup } from "../../lib/cluster/backup/mod.ts";
 import { encodeDeadLetterInfo } from "../../lib/engine/store/dead_letter_info.ts";
 import { Audiences } from "../../lib/engine/store/audiences.ts";
-import { IdempotencyKeyLog } from "../../lib/engine/store/idempotency_key_log.ts";
+import { IdempotencyKeyLog, toBinaryString } from "../../lib/engine/store/idempotency_key_log.ts";
 import { encodeCopyHead, encodeItemHead } from "../../lib/engine/store/item_head.ts";
 import {
   encodeLedger,
@@ -145,7 +145,7 @@ async function writeRecords({ records }: DataDir): Promise<void> {
     }],
     notes: [
       ...audiences.unstoredDefinitions().notes,
-      ...new IdempotencyKeyLog().notesFor(new Map([["shop", [payload]]])).notes,
+      ...new IdempotencyKeyLog().notesFor(new Map([["shop", [toBinaryString(payload)]]])).notes,
       {
         key: NOTE_KEYS.ledger("orders"),
         value: encodeLedger({

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
+import { SharedCalls } from "../../base/shared_calls.ts";
 import { pollUntil } from "../../base/wait.ts";
 
 /** Time for the source of a pipeline that was just applied to start. */
@@ -42,6 +43,8 @@ const STOPPING: NoRoute = { status: 503, reason: "the node is stopping" };
 export class PostRoutes {
   readonly #routes = new Map<string, PostRoute>();
   readonly #running = new Set<Promise<unknown>>();
+  /** Waiting requests share a `catchUp` that starts after their arrival. */
+  #barrier: SharedCalls<void, boolean> | undefined;
   #isStopping = false;
 
   /**
@@ -70,10 +73,11 @@ export class PostRoutes {
   /** Returns the route of `path`, after a short wait for the latest pipelines and for a new path. */
   async waitFor(path: string, timers: Timers): Promise<PostRoute | NoRoute> {
     if (this.#isStopping) return STOPPING;
-    const late = new AbortController();
-    const cancel = timers.after(START_MS, () => late.abort());
+    this.#barrier ??= new SharedCalls(timers, async ({ length }) => {
+      return Array<boolean>(length).fill(await this.#tryCatchUp(timers));
+    });
     // An outdated source stores nothing: its push waits for the cluster too, and ends with the source.
-    const isCurrent = await this.catchUp(late.signal).then(() => true, () => false).finally(cancel);
+    const isCurrent = await this.#barrier.call();
     await pollUntil(timers, () => this.#routes.has(path), { timeoutMs: START_MS });
     return this.#isStopping ? STOPPING : this.get(path) ?? this.#explain(path, isCurrent);
   }
@@ -94,6 +98,12 @@ export class PostRoutes {
 
   get(path: string): PostRoute | undefined {
     return this.#routes.get(path);
+  }
+
+  #tryCatchUp(timers: Timers): Promise<boolean> {
+    const late = new AbortController();
+    const cancel = timers.after(START_MS, () => late.abort());
+    return this.catchUp(late.signal).then(() => true, () => false).finally(cancel);
   }
 
   #explain(path: string, isCurrent: boolean): NoRoute {

@@ -63,3 +63,18 @@ Deno.test("a stop refuses new requests, and waits for running ones up to its gra
     assert.ok(hasStopped);
   }
 });
+
+Deno.test("waiting requests share one read, which starts after their arrival", async () => {
+  const time = new VirtualTime();
+  const reads: (() => void)[] = [];
+  const routes = new PostRoutes(() => new Promise((resolve) => reads.push(resolve)));
+  const remove = routes.add("/push/a", accept, "old");
+  const waiting = [1, 2, 3].map(() => routes.waitFor("/push/a", time));
+  reads[0]?.();
+  await time.advance(1);
+  assert.equal(reads.length, 2);
+  remove();
+  routes.add("/push/a", accept, "new");
+  reads[1]?.();
+  assert.deepEqual((await Promise.all(waiting)).map(outcomeOf), ["old", "new", "new"]);
+});

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { createHash, hash, randomUUID, timingSafeEqual } from "node:crypto";
+import { createHash, hash, timingSafeEqual } from "node:crypto";
 import * as z from "zod";
 import {
   concatBytes,
@@ -336,16 +336,16 @@ function* toRecords(
     position: NO_BYTES,
     payload,
     metadata,
-    idempotencyKey: Buffer.from(`${prefix}/${i}`),
+    idempotencyKey: prefix === undefined ? undefined : Buffer.from(`${prefix}/${i}`),
   }));
 }
 
 /**
- * Records need a key, since they have no number. Those of a request with other records differ in all
- * keys: otherwise a part of it would be taken for a repeat.
+ * Returns how the keys of a request's records begin. Two requests with different records differ in all
+ * keys: otherwise a part of one would be taken for a repeat.
  */
-function* keyPrefix(key: string, payloads: readonly Uint8Array[]): Work<string> {
-  if (key === "" || key === '""') return randomUUID();
+function* keyPrefix(key: string, payloads: readonly Uint8Array[]): Work<string | undefined> {
+  if (key === "" || key === '""') return undefined;
   if (payloads.length === 1) return key;
   const digest = createHash("sha256").update(key);
   yield* forEachYielding(payloads, (payload) => digest.update("\n").update(payload));

@@ -98,13 +98,11 @@ Deno.test("a response comes when the records are on disk", async () => {
   }, write);
 });
 
-Deno.test("every record has a key, since it has no number", () =>
+Deno.test("a request without a key leaves the keys of its records to the engine", () =>
   withSource({}, async (run, post) => {
     await post("[1, 2]");
-    await post("1");
-    const keys = new Set(run.records.map(({ idempotencyKey }) => String(idempotencyKey)));
-    assert.equal(keys.size, 3);
-    assert.ok(!keys.has("undefined"));
+    for (const key of ["", '""']) await post("1", { "idempotency-key": key });
+    assert.deepEqual(run.records.map((it) => it.idempotencyKey), Array(4).fill(undefined));
   }));
 
 Deno.test("equal records of a large request have different keys", () =>
@@ -112,7 +110,7 @@ Deno.test("equal records of a large request have different keys", () =>
     // More records than a push, a slice of work or a 16-bit counter holds.
     const items = Array(2 ** 16 + 1).fill("{}");
     await post(`[${items}]`, { "idempotency-key": "list" });
-    await post(items.join("\n"));
+    await post(items.join("\n"), { "idempotency-key": "lines" });
     const keys = new Set(run.records.map(({ idempotencyKey }) => String(idempotencyKey)));
     assert.equal(keys.size, 2 * items.length);
   }));
@@ -132,7 +130,6 @@ Deno.test("with an Idempotency-Key, all records of a request are repeats or none
     assert.equal(await countNewKeys("[2,3]", "abc"), 0);
     assert.equal(await countNewKeys("[2, 3]", "other"), 2);
     assert.equal(await countNewKeys("[4, 5, 6]", "abc"), 3);
-    assert.equal(await countNewKeys("1", "") + await countNewKeys("1", ""), 2);
     assert.equal((await post("1", { "idempotency-key": "x".repeat(247) }))[0], 400);
   }));
 

@@ -168,7 +168,7 @@ Deno.test("above the limit of pending watermarks a new one replaces the newest",
 });
 
 Deno.test("the key window keeps the newest keys", () => {
-  const keys = new KeyWindow(3);
+  const keys = new KeyWindow("src", () => {}, 3);
   for (const key of ["a", "b", "c", "d"]) keys.add(key);
   assert.deepEqual(["a", "b", "c", "d"].map((key) => keys.has(key)), [false, true, true, true]);
 });

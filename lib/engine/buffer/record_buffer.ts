@@ -14,6 +14,7 @@ import {
   type Status,
   type StatusRange,
 } from "./record_run.ts";
+import type { KeyWindow } from "./key_window.ts";
 import { SourceState } from "./source.ts";
 import { ProvisionalRuns } from "./provisional_runs.ts";
 import { Receipts } from "./receipts.ts";
@@ -36,6 +37,8 @@ export class RecordBuffer {
   onRepeated: (pipelineId: string, count: number) => void = () => {};
   /** Called when a backlog or a source is created, which a late message can do after a deletion. */
   onAdded: () => void = () => {};
+  /** Called when a source gets a key that has to expire. */
+  onTransientKey: (window: KeyWindow) => void = () => {};
   /** Pipelines whose totals may differ from the replicated ones. Their reader removes those that do not. */
   readonly uncommittedTotals = new Set<string>();
   readonly #sources = new Map<string, SourceState>();
@@ -58,7 +61,7 @@ export class RecordBuffer {
   source(id: string): SourceState {
     let source = this.#sources.get(id);
     if (source === undefined) {
-      this.#sources.set(id, source = new SourceState(id));
+      this.#sources.set(id, source = new SourceState(id, (keys) => this.onTransientKey(keys)));
       this.onAdded();
     }
     return source;

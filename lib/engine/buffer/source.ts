@@ -3,10 +3,12 @@ import { Partition } from "./partition.ts";
 
 /** State of one source on this node. */
 export class SourceState {
-  readonly keys = new KeyWindow();
+  readonly keys: KeyWindow;
   readonly #partitions = new Map<number, Partition>();
 
-  constructor(readonly id: string) {}
+  constructor(readonly id: string, onTransientKey: (window: KeyWindow) => void) {
+    this.keys = new KeyWindow(id, onTransientKey);
+  }
 
   partitions(): Iterable<Partition> {
     return this.#partitions.values();

@@ -19,11 +19,12 @@ import { publicSourceOf } from "../../cluster/state/mod.ts";
 import type { DiskUse, NoteChange, RecordStore } from "../../cluster/storage/mod.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Audiences } from "../store/audiences.ts";
-import { type IdempotencyKeyLog, toBinaryString } from "../store/idempotency_key_log.ts";
+import type { IdempotencyKeyLog } from "../store/idempotency_key_log.ts";
 import { encodeWatermarks, NOTE_KEYS } from "../store/notes.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
 import type { RecordBatch } from "../wire/record_batch.ts";
+import { KeyExpiry } from "./key_expiry.ts";
 import { type PushClient, PushProgress, type PushResult } from "./push.ts";
 import {
   type PendingWrite,
@@ -112,6 +113,7 @@ const HOLDER_CHECK_MS: Millis = 100;
 export class Intake {
   readonly #options: IntakeOptions;
   readonly #admitter: PushAdmitter;
+  readonly #keyExpiry: KeyExpiry;
   /** Resumes pushes that wait for capacity in these pipelines. */
   readonly #waiting = new Map<() => void, SourcePipelines>();
   /** How often capacity was released. */
@@ -126,6 +128,7 @@ export class Intake {
     const takesWhole = (id: string, sourceId: string) =>
       this.#takesPosts(id, sourceId) && pipelines.get(id)?.spec.whenFull === "pause";
     this.#admitter = new PushAdmitter(buffer, audiences, placement, copier, takesWhole);
+    this.#keyExpiry = new KeyExpiry(buffer, options.timers);
   }
 
   /** Whether a post waits for more room than the pipeline has. */
@@ -243,6 +246,7 @@ export class Intake {
   /** Pushes that wait fail with `unavailable`. */
   stop(): void {
     this.#isStopped = true;
+    this.#keyExpiry.stop();
     this.onCapacityReleased();
   }
 
@@ -348,7 +352,7 @@ export class Intake {
       }
     }
     for (const [sourceId, sourceKeys] of keys) {
-      for (const key of sourceKeys) buffer.source(sourceId).keys.delete(toBinaryString(key));
+      for (const key of sourceKeys) buffer.source(sourceId).keys.delete(key);
     }
   }
 

@@ -40,7 +40,7 @@ export class PendingWrite {
   /** The records of `runs`, in the same order. */
   readonly items: PushedItems[] = [];
   /** New idempotency keys by source. */
-  readonly keys = new Map<string, Uint8Array[]>();
+  readonly keys = new Map<string, string[]>();
   readonly watermarks: BatchWatermark[] = [];
   /** Number of accepted records by source. */
   readonly recordCounts = new Map<string, number>();
@@ -184,8 +184,10 @@ export class PushAdmitter {
     const isBegun = write.recordCounts.has(source.id);
     if (capacity < rest && !isBegun && this.#waitsForAll(pipelineIds, source.id, rest)) return;
     if (key !== "") {
-      source.keys.add(key, partition.epoch);
-      if (!isInternal) appendTo(write.keys, id.sourceId, id.key);
+      // An earlier owner can repeat its hand-over at any time, and only the key identifies these records.
+      if (isHandOver && numbers === undefined) source.keys.addLasting(key, partition.epoch);
+      else source.keys.add(key, partition.epoch);
+      if (!isInternal) appendTo(write.keys, id.sourceId, key);
     }
     const audience = this.audiences.get(pipelineIds);
     write.recordCounts.set(source.id, (write.recordCounts.get(source.id) ?? 0) + count);

@@ -15,6 +15,7 @@ export class ClusterNode extends TestNode {
       answerPeer({
         ...this.router.copies.createHandlers(),
         push: (push) => this.router.pushes.acceptForwarded(push),
+        copy_problem: () => this.router.intakeProblem ?? "",
       }, request)
     );
   }

@@ -102,6 +102,27 @@ export class PushRouter {
     return await this.#pushBatches(batches, client, sourceIds);
   }
 
+  /**
+   * Makes one attempt to push records of one partition that have no numbers, and does not wait for room. Returns the
+   * results of the first records; none if `isWithdrawn` holds when the owner is known.
+   */
+  async offer(
+    batch: RecordBatch,
+    client: PushClient,
+    isWithdrawn: () => boolean,
+  ): Promise<readonly ResultRange[]> {
+    const { nodeId, intake, lease } = this.#options;
+    await this.#catchUp(client);
+    const { partitions } = await this.#partitionsOf([batch], client);
+    const [owner = nodeId] = (await this.#findOwners(partitions, client)).values();
+    if ((owner === nodeId && !await lease.renewIfExpired()) || isWithdrawn()) return [];
+    if (owner === nodeId) {
+      return (await intake.push([batch], client, { canWait: false })).results.flat();
+    }
+    const indexes = Array.from({ length: batch.records.length }, (_, index) => index);
+    return await this.#pushPart(owner, batch, { indexes, hasWatermark: false }, client) ?? [];
+  }
+
   /** Pushes that wait fail with `unavailable`. */
   stop(): void {
     this.#stop.abort();

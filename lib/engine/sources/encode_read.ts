@@ -22,15 +22,10 @@ export function toBatch(read: ReadBatch): RecordBatch {
   return decodeBatch(encodeBatch(read));
 }
 
-/** Encodes a post, which can be large, in parts. `prepare` gets each part of its records. */
-export function* toBatchYielding(
-  records: SourceRecords,
-  origin: Origin,
-  prepare: (part: SourceRecords) => SourceRecords,
-): Work<RecordBatch> {
+/** Encodes a post, which can be large, in parts. */
+export function* toBatchYielding(records: SourceRecords, origin: Origin): Work<RecordBatch> {
   const { unpausedRecords } = RECORD_LIMITS;
-  const read = (part: SourceRecords): ReadBatch =>
-    new ReadBatch(toSourceBatch(prepare(part)), origin);
+  const read = (part: SourceRecords): ReadBatch => new ReadBatch(toSourceBatch(part), origin);
   if (records instanceof SourceBatch || records.length <= unpausedRecords) {
     return toBatch(read(records));
   }

@@ -1,21 +1,14 @@
-import { Buffer } from "node:buffer";
 import {
   type Backoff,
   backoffPause,
-  type Clock,
-  ConveyorError,
   type FailureKind,
   messageOf,
   type Millis,
-  type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition } from "../buffer/mod.ts";
-import type { ControlPlane } from "../../cluster/node/api.ts";
-import { SourceBatch, type SourceRecords } from "../../model/record/mod.ts";
 import {
   findFailureKind,
-  inSlices,
   type Progress,
   type Push,
   type SourceStep,
@@ -23,22 +16,13 @@ import {
   type Storage,
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
-import type { RecordRouter } from "../record_router.ts";
-import { toBatchYielding } from "./encode_read.ts";
-import { pushUnlessStalled } from "./stalled_push.ts";
+import { Posts, type PostsOptions } from "./posts.ts";
 import { UnfinishedPushes } from "./unfinished_pushes.ts";
 import { openPosition } from "../catalog/mod.ts";
 
-export type PartitionRunOptions = {
+export type PartitionRunOptions = PostsOptions & {
   readonly source: SourceStep;
-  readonly sourceId: string;
-  /** See `SourceStage`. */
-  readonly createdRevision: number;
   readonly status: StepStatus;
-  readonly records: RecordRouter;
-  readonly plane: ControlPlane;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly logger: Logger;
   /** `isRebased`: see `Progress.rebase`. */
   readonly storage: (isRebased: boolean) => Storage;
@@ -49,8 +33,6 @@ export type PartitionRunOptions = {
   readonly flush: () => void;
   /** Whether this failure of the source ends the run. */
   readonly failsForGood: (error: unknown) => boolean;
-  /** Whether the source may push after its stop. See `PushSource`. */
-  readonly mayDrain: () => boolean;
   readonly onStopped: () => void;
   readonly onEnded: () => void;
 };
@@ -68,7 +50,7 @@ export class PartitionRun {
   /** Why it has ended early. */
   failure: string | undefined;
   readonly #abort = new AbortController();
-  #skippedCount = 0;
+  #posts: Posts | undefined;
   #unfinished: UnfinishedPushes | undefined;
   #mustStay: (() => boolean) | undefined;
 
@@ -149,12 +131,13 @@ export class PartitionRun {
 
   async #read(onProgress: () => void): Promise<void> {
     if (this.partition !== undefined) return await this.#readOwned(this.partition, onProgress);
+    const { signal } = this.#abort;
+    const posts = this.#posts ??= new Posts(this.options, this.number, signal);
     const push: Push = async (records, sender) => {
-      const duplicateCount = records.length === 0 ? 0 : await this.#post(records, sender);
+      const duplicateCount = records.length === 0 ? 0 : await posts.post(records, sender);
       onProgress();
       return { duplicateCount };
     };
-    const { signal } = this.#abort;
     await this.options.source.run({ partition: this.number, from: undefined, push, signal });
   }
 
@@ -205,55 +188,4 @@ export class PartitionRun {
     const from = latest && { sequence, position: unseal(latest.bytes) };
     await source.run({ partition: this.number, from, push, signal, progress });
   }
-
-  /** For a client that waits for the answer. Returns the number of duplicates. */
-  async #post(records: SourceRecords, sender: AbortSignal | undefined): Promise<number> {
-    const { sourceId, createdRevision, clock, status } = this.options;
-    const { number } = this;
-    const isDraining = this.isOutdated && this.options.mayDrain();
-    if (!isDraining) this.#abort.signal.throwIfAborted();
-    const origin = { sourceId, partition: number, wallMs: clock.wall() };
-    const batch = await inSlices(
-      this.options,
-      toBatchYielding(records, origin, (part) => scopeKeys(part, createdRevision)),
-    );
-    const signals = [...isDraining ? [] : [this.#abort.signal], ...sender ? [sender] : []];
-    const { results } = await pushUnlessStalled(this.options, origin, batch, signals, isDraining);
-    let duplicateCount = 0;
-    for (const { result, count } of results.flat()) {
-      if (result.status === "duplicate") duplicateCount += count;
-      if (result.status !== "rejected") continue;
-      // The pipeline was disabled or deleted: the records must be read again.
-      if (!await this.#isTaken()) throw new ConveyorError("unavailable", result.reason);
-      this.#skippedCount += count;
-      const reason = `partition ${number}: invalid records were skipped: ${result.reason}`;
-      status.report({
-        kind: "skipped",
-        code: "records_dropped",
-        key: `run ${number}`,
-        count: this.#skippedCount,
-        text: reason,
-      });
-    }
-    return duplicateCount;
-  }
-
-  async #isTaken(): Promise<boolean> {
-    const { records, sourceId } = this.options;
-    const pipelines = await records.intake.findPipelines([sourceId]);
-    return (pipelines.get(sourceId)?.length ?? 0) > 0;
-  }
-}
-
-/**
- * Adds the creation of the pipeline to each idempotency key. Absent nodes and late copies can still have the keys
- * of a deleted pipeline with the same id.
- */
-function scopeKeys(records: SourceRecords, createdRevision: number): SourceRecords {
-  if (createdRevision === 0 || records instanceof SourceBatch) return records;
-  const scope = Buffer.from(`@${createdRevision.toString(36)}`);
-  return records.map((record) => {
-    const { idempotencyKey: key } = record;
-    return key === undefined ? record : { ...record, idempotencyKey: Buffer.concat([key, scope]) };
-  });
 }

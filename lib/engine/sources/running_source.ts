@@ -61,6 +61,7 @@ export type RunningSourceOptions =
     | "flush"
     | "failsForGood"
     | "mayDrain"
+    | "hasExactlyOnce"
     | "onStopped"
     | "onEnded"
   >
@@ -185,6 +186,7 @@ export class RunningSource {
         const { createdRevision = 0 } = options.plane.localState.pipelines.get(pipelineId) ?? {};
         return this.drains && createdRevision === found.createdRevision;
       },
+      hasExactlyOnce: context.hasExactlyOnce,
       onStopped: () => this.update(),
       onEnded: () => options.listener.onRunsChanged(),
     };
@@ -196,7 +198,6 @@ export class RunningSource {
         ...retention,
         findGone: (positions) => source.use((it) => it.findGone(positions)),
         isJob: origin.isJob,
-        hasExactlyOnce: context.hasExactlyOnce,
       })
       : undefined;
   }

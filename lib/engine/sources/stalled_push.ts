@@ -1,17 +1,39 @@
 /** Ends the push of a client that waits for an answer, when its records cannot be stored. */
-import { ConveyorError, RECORD_LIMITS, type Timers } from "../../base/mod.ts";
+import {
+  type Cancel,
+  type Clock,
+  ConveyorError,
+  type Millis,
+  RECORD_LIMITS,
+  type Timers,
+} from "../../base/mod.ts";
 import { unlessAborted } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { getOwnership, type PartitionId } from "../../cluster/state/mod.ts";
-import type { PushClient, PushResult } from "../intake/push.ts";
+import type { PushClient, ResultRange } from "../intake/push.ts";
 import { prepareCall } from "../peer_requests.ts";
 import type { RecordRouter } from "../record_router.ts";
-import type { RecordBatch } from "../wire/record_batch.ts";
 
 export type StalledPushOptions = {
   readonly records: RecordRouter;
   readonly plane: ControlPlane;
+  readonly clock: Clock;
   readonly timers: Timers;
+};
+
+/** What decides whether a post that fails can have been accepted. */
+type PushHistory = {
+  readonly hasStored: boolean;
+  /** An owner that has failed meanwhile can have stored the records. */
+  readonly hadOutage: boolean;
+};
+
+/** How a post waits. It has a history if it was in an earlier push. */
+export type PostWait = Partial<PushHistory> & {
+  readonly signals: readonly AbortSignal[];
+  /** The monotonic time at which the wait began; now by default. */
+  readonly since?: Millis;
+  readonly isDraining?: boolean;
 };
 
 const UNKNOWN = "outcome unknown, retry with the same Idempotency-Key";
@@ -23,18 +45,19 @@ const UNKNOWN = "outcome unknown, retry with the same Idempotency-Key";
 export async function pushUnlessStalled(
   options: StalledPushOptions,
   id: PartitionId,
-  batch: RecordBatch,
-  signals: readonly AbortSignal[],
-  isDraining = false,
-): Promise<PushResult> {
-  const { records, timers } = options;
-  const [abort, stalled] = [new AbortController(), new AbortController()];
+  push: (client: PushClient) => Promise<readonly ResultRange[]>,
+  wait: PostWait,
+): Promise<PushHistory & { readonly results: readonly ResultRange[] }> {
+  const { records, clock, timers } = options;
+  const { signals, since, isDraining = false } = wait;
+  const abort = new AbortController();
+  const stalled = new AbortController();
   const stop = () => abort.abort();
-  const startTimer = () => timers.after(RECORD_LIMITS.postWaitMs, () => stalled.abort());
-  let cancelTimer = startTimer();
-  let [hasStored, waitsForRoom] = [false, false];
-  // An owner that has failed meanwhile can have stored the records.
-  let hadOutage = false;
+  const startTimer = (waitedMs: Millis = 0): Cancel =>
+    timers.after(Math.max(0, RECORD_LIMITS.postWaitMs - waitedMs), () => stalled.abort());
+  let cancelTimer = startTimer(since === undefined ? 0 : Math.floor(clock.monotonic() - since));
+  let { hasStored = false, hadOutage = false } = wait;
+  let waitsForRoom = false;
   const client: PushClient = {
     isBuiltIn: true,
     isDraining,
@@ -52,20 +75,20 @@ export async function pushUnlessStalled(
   };
   for (const signal of signals) signal.addEventListener("abort", stop);
   if (signals.some(({ aborted }) => aborted)) stop();
-  const pushed = records.pushes.push([batch], client).catch((error: unknown) => {
+  const pushed = push(client).catch((error: unknown) => {
     if (!(error instanceof ConveyorError) || error.code !== "unavailable") throw error;
     throw new ConveyorError("unavailable", `${error.message}; ${UNKNOWN}`);
   });
   try {
-    const result = await unlessAborted(pushed, stalled.signal);
-    if (result !== undefined) return result;
+    const results = await unlessAborted(pushed, stalled.signal);
+    if (results !== undefined) return { results, hasStored, hadOutage };
     stop();
     // A write that is under way decides the outcome.
     const [outcome, obstacle] = await Promise.all([
       briefly(timers, pushed.catch(() => "dropped" as const)),
       briefly(timers, findObstacle(options, id).catch(() => undefined)),
     ]);
-    if (typeof outcome === "object") return outcome;
+    if (typeof outcome === "object") return { results: outcome, hasStored, hadOutage };
     const lacksRoom = obstacle === "" && outcome === "dropped" && waitsForRoom;
     const reason = obstacle ||
       (lacksRoom

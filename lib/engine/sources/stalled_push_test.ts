@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ConveyorError, RECORD_LIMITS } from "../../base/mod.ts";
 import type { Backpressure } from "../buffer/mod.ts";
 import { TestCluster } from "../ownership/fixtures_test.ts";
-import { batchOf } from "../fixtures_test.ts";
+import type { PushClient } from "../intake/push.ts";
 import { pushUnlessStalled } from "./stalled_push.ts";
 
 const OUTAGE: Backpressure = {
@@ -19,13 +19,14 @@ async function stallAfter(signals: readonly Backpressure[]): Promise<string> {
   const cluster = await TestCluster.start(3);
   await cluster.allowCopies();
   const { router: records, member: plane } = cluster.node(1);
-  records.pushes.push = (_, client) =>
+  const push = (client: PushClient): Promise<never> =>
     new Promise((_, reject) => {
       for (const signal of signals) client.onBackpressure(signal);
       client.signal.onabort = () => reject(new ConveyorError("cancelled", "dropped"));
     });
   const id = { sourceId: "src", partition: 0 };
-  const failure = pushUnlessStalled({ records, plane, timers: cluster.time }, id, batchOf([]), [])
+  const options = { records, plane, clock: cluster.time, timers: cluster.time };
+  const failure = pushUnlessStalled(options, id, push, { signals: [] })
     .then(() => "", String);
   await cluster.time.advance(2 * RECORD_LIMITS.postWaitMs);
   return await failure;

@@ -1,25 +1,27 @@
 import { Buffer } from "node:buffer";
-import { RECORD_LIMITS } from "../../base/mod.ts";
-import type { SourceState } from "../buffer/mod.ts";
+import { Queue, RECORD_LIMITS } from "../../base/mod.ts";
+import { type SourceState, transientPrefixOf } from "../buffer/mod.ts";
 import type { NoteChange } from "../../cluster/storage/mod.ts";
 import { NOTE_KEYS } from "./notes.ts";
 
 /** One note with the keys of a write. */
 type Segment = { readonly number: number; readonly keyCount: number };
 
-/** Keeps the most recent idempotency keys of each source in the store. */
+/** Keeps the most recent idempotency keys of each source in the store, except the transient ones. */
 export class IdempotencyKeyLog {
-  readonly #segments = new Map<string, { list: Segment[]; keyCount: number }>();
+  readonly #segments = new Map<string, { list: Queue<Segment>; keyCount: number }>();
   #lastNumber = 0;
 
   /** Notes that add the keys of one write, by source. Call `markStored` once it has succeeded. */
-  notesFor(keysBySource: ReadonlyMap<string, readonly Uint8Array[]>): {
+  notesFor(keysBySource: ReadonlyMap<string, readonly string[]>): {
     readonly notes: NoteChange[];
     markStored(): void;
   } {
     const notes: NoteChange[] = [];
     const added: [sourceId: string, segment: Segment][] = [];
-    for (const [sourceId, keys] of keysBySource) {
+    for (const [sourceId, all] of keysBySource) {
+      const transientPrefix = transientPrefixOf(sourceId);
+      const keys = all.filter((key) => !key.startsWith(transientPrefix));
       for (const { value, keyCount } of encodeSegments(keys)) {
         const number = ++this.#lastNumber;
         notes.push({ key: NOTE_KEYS.idempotencyKeys(sourceId, number), value });
@@ -32,11 +34,13 @@ export class IdempotencyKeyLog {
 
   /** Notes that delete all keys of a source. */
   notesToForget(sourceId: string): NoteChange[] {
-    const { list = [] } = this.#segments.get(sourceId) ?? {};
+    const list = this.#segments.get(sourceId)?.list;
     this.#segments.delete(sourceId);
-    return list.map(({ number }) => {
-      return { key: NOTE_KEYS.idempotencyKeys(sourceId, number), value: undefined };
-    });
+    const notes: NoteChange[] = [];
+    for (let segment = list?.shift(); segment !== undefined; segment = list?.shift()) {
+      notes.push({ key: NOTE_KEYS.idempotencyKeys(sourceId, segment.number), value: undefined });
+    }
+    return notes;
   }
 
   /** Adds a note from the store. The notes of a source must come in ascending order. */
@@ -52,7 +56,7 @@ export class IdempotencyKeyLog {
   }
 
   #add(sourceId: string, segment: Segment): void {
-    const segments = this.#segments.get(sourceId) ?? { list: [], keyCount: 0 };
+    const segments = this.#segments.get(sourceId) ?? { list: new Queue<Segment>(), keyCount: 0 };
     this.#segments.set(sourceId, segments);
     segments.list.push(segment);
     segments.keyCount += segment.keyCount;
@@ -63,7 +67,7 @@ export class IdempotencyKeyLog {
     const segments = this.#segments.get(sourceId);
     const notes: NoteChange[] = [];
     for (;;) {
-      const first = segments?.list[0];
+      const first = segments?.list.first;
       if (segments === undefined || first === undefined) break;
       const rest = segments.keyCount - first.keyCount + newKeyCount;
       if (rest < RECORD_LIMITS.idempotencyKeysPerSource) break;
@@ -86,20 +90,20 @@ export function fromBinaryString(key: string): Uint8Array {
 }
 
 /** Keys with their lengths in two bytes each, in as few notes as possible. */
-function encodeSegments(keys: readonly Uint8Array[]): { value: Uint8Array; keyCount: number }[] {
+function encodeSegments(keys: readonly string[]): { value: Uint8Array; keyCount: number }[] {
   const segments: { value: Uint8Array; keyCount: number }[] = [];
-  let parts: Uint8Array[] = [];
+  let parts: string[] = [];
   let bytes = 0;
   const finishSegment = () => {
     if (parts.length > 0) {
-      segments.push({ value: Buffer.concat(parts), keyCount: parts.length / 2 });
+      segments.push({ value: fromBinaryString(parts.join("")), keyCount: parts.length / 2 });
     }
     parts = [];
     bytes = 0;
   };
   for (const key of keys) {
     if (bytes + 2 + key.length > RECORD_LIMITS.noteBytes) finishSegment();
-    parts.push(Uint8Array.of(key.length >> 8, key.length & 0xff), key);
+    parts.push(String.fromCharCode(key.length >> 8, key.length & 0xff), key);
     bytes += 2 + key.length;
   }
   finishSegment();

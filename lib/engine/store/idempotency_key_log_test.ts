@@ -11,7 +11,7 @@ const KEYS_PER_WRITE = KEY_LIMIT / 4;
 Deno.test("the store keeps the newest idempotency keys only", () => {
   const log = new IdempotencyKeyLog();
   const disk = new Map<string, Uint8Array>();
-  const key = (i: number) => new TextEncoder().encode(`key ${i}`);
+  const key = (i: number) => `key ${i}`;
   const total = 7 * KEYS_PER_WRITE;
   for (let from = 0; from < total; from += KEYS_PER_WRITE) {
     const keys = Array.from({ length: KEYS_PER_WRITE }, (_, i) => key(from + i));

@@ -25,7 +25,7 @@ import {
 } from "../../cluster/storage/mod.ts";
 import type { DeadLetterIndex } from "./dead_letter_index.ts";
 import { encodeDeadLetterInfo, letterIdOf } from "./dead_letter_info.ts";
-import { fromBinaryString, type IdempotencyKeyLog } from "./idempotency_key_log.ts";
+import type { IdempotencyKeyLog } from "./idempotency_key_log.ts";
 import { LedgerWrites } from "./ledger_writes.ts";
 import { LoadedRecords } from "./loaded_records.ts";
 import { encodeJson, encodeWatermarks, NOTE_KEYS } from "./notes.ts";
@@ -327,7 +327,7 @@ export class RecordWriter {
   notesForKeys(sourceId: string, keys: readonly string[]): NoteChange[] {
     if (keys.length === 0) return [];
     const { notes, markStored } = this.#options.keys
-      .notesFor(new Map([[sourceId, keys.map(fromBinaryString)]]));
+      .notesFor(new Map([[sourceId, keys]]));
     markStored();
     return notes;
   }

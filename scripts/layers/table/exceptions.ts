@@ -6,6 +6,7 @@ export const ENTRIES: readonly string[] = [
   "base/system.ts",
   // Apart from base/mod.ts, so that pure folders cannot wait.
   "base/concurrency.ts",
+  "base/shared_calls.ts",
   "base/wait.ts",
   // Apart from engine/mod.ts, which loads the whole engine.
   "engine/trial/mod.ts",
@@ -46,7 +47,11 @@ export const CLOCK_FILES: readonly string[] = [
 ];
 
 /** Files of a pure folder that may use promises. */
-export const ASYNC_FILES: readonly string[] = ["lib/base/concurrency.ts", "lib/base/wait.ts"];
+export const ASYNC_FILES: readonly string[] = [
+  "lib/base/concurrency.ts",
+  "lib/base/shared_calls.ts",
+  "lib/base/wait.ts",
+];
 
 /** They compose a node from all parts, so they may import everything but a connector. */
 export const ROOT_FILES: readonly string[] = [
