@@ -16,6 +16,7 @@ const SENDERS = 64;
 const PATH = "/push/job";
 /** The number of requests at the end of each phase. V8 compiles during the warm-up. */
 const PHASES = { warmUp: 20_000, first: 70_000, aging: 200_000, later: 250_000 } as const;
+const PRIMING_SCALE = 0.001;
 
 type Server = { readonly address: string; readonly pid: number; stop(): Promise<unknown> };
 type Start = (dir: string, output: string) => Promise<Server>;
@@ -35,6 +36,8 @@ function benchOf(name: string, hasKeys: boolean): Bench {
         findServers(),
         ([name, start]) => ({ name, start, runs: [] as Run[] }),
       );
+      // The first start fills the cache of Deno, which raises the memory of that process.
+      for (const it of programs) await measure(it.name, it.start, PRIMING_SCALE, hasKeys);
       for (let round = 0; round < rounds; round++) {
         for (const it of programs) it.runs.push(await measure(it.name, it.start, scale, hasKeys));
       }
