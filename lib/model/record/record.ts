@@ -134,9 +134,9 @@ export class StepRecord implements ConditionRecord {
     return row && readField(row, path);
   }
 
-  /** Undefined if the payload is not known to be a valid object. A large one is not checked, since that cannot pause. */
+  /** Undefined if the payload is not known to be a valid object. A large one needs `prepareObject` first. */
   get validRow(): Row | undefined {
-    const object = this.isLarge ? undefined : this.#findObject();
+    const object = this.isLarge ? this.#object : this.#findObject();
     return object?.isChecked ? object.row : undefined;
   }
 

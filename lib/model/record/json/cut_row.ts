@@ -27,7 +27,7 @@ export type CutRow = Row & {
  * value, such as a nested `NaN`, is passed on as it is.
  */
 export function cutRow(text: string): CutRow | undefined {
-  return cutValidRow(text) ?? cutUncheckedRow(text);
+  return cutValidRow(text) ?? cutUnusualRow(text);
 }
 
 /** Cuts the value at `index` as `cutRow` does, once for all steps. */
@@ -41,7 +41,7 @@ export function cutNested(row: Row, index: number): Row | undefined {
 /** Cuts a large text, and yields in between. */
 export function* cutRowYielding(text: string): Work<CutRow | undefined> {
   if (!isLarge(text) || openerOf(text) !== "{") return cutRow(text);
-  const fields = new UncheckedFields();
+  const fields = new RowBuilder();
   yield* forEachEntry(text, fields.add);
   return fields.toRow();
 }
@@ -108,27 +108,31 @@ function addName({ names, prefixes }: Names, prefix: string): void {
   prefixes.push(prefix);
 }
 
-function cutUncheckedRow(text: string): CutRow | undefined {
+function cutUnusualRow(text: string): CutRow | undefined {
   const members = membersOf(text);
   if (members === undefined) return undefined;
-  const fields = new UncheckedFields();
+  const fields = new RowBuilder();
   members.forEach(fields.add);
   return fields.toRow();
 }
 
-class UncheckedFields {
+/** Makes a row of fields that are separated already, and checks those of a usual size. */
+class RowBuilder {
   readonly #names: string[] = [];
   readonly #prefixes: string[] = [];
   readonly #values: string[] = [];
+  #isChecked = true;
 
   readonly add = ({ text, key, valueAt }: Entry): void => {
     this.#names.push(key);
     this.#prefixes.push(text.slice(0, valueAt));
     this.#values.push(text.slice(valueAt));
+    this.#isChecked &&= !isLarge(text) && skipValidPrefix(text, 0) === valueAt &&
+      skipValidValue(text, valueAt, 0) === text.length;
   };
 
   toRow(): CutRow {
     const layout = new Layout(this.#names, this.#prefixes, "unshared");
-    return { layout, values: this.#values, spacing: "other", isChecked: false };
+    return { layout, values: this.#values, spacing: "other", isChecked: this.#isChecked };
   }
 }

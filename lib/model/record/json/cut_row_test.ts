@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { seededRng, STEP_LIMITS } from "../../../base/mod.ts";
+import { finish, seededRng, STEP_LIMITS } from "../../../base/mod.ts";
 import { cutRow, cutValidRow } from "./cut_row.ts";
 import { isJson } from "./find_error.ts";
 import { JsonObject } from "./json_object.ts";
@@ -27,6 +27,7 @@ Deno.test("the scanner accepts exactly the objects that JSON.parse reads, and ke
     }
     const row = cutValidRow(text);
     assert.equal(row !== undefined, isJson(text) && text.trim().startsWith("{"), text);
+    assert.equal(JsonObject.parse(text)?.isChecked ?? false, row !== undefined, text);
     if (row === undefined) continue;
     validCount++;
     spacings.add(row.spacing);
@@ -52,6 +53,13 @@ Deno.test("values that are invalid within, or very deep, are edited around but n
     assert.equal(`${object}`, `{"a":${value}}`);
     assert.deepEqual([object.isChecked, object.layout], [false, undefined]);
   }
+});
+
+Deno.test("a wide object is checked field by field, so that no expression parses all of it", () => {
+  const fields = Array.from({ length: 10_000 }, (_, i) => `"k${i}":[${i}]`).join();
+  const checks = ['"a":1', '"a":[1,]', '"\t":1']
+    .map((last) => finish(JsonObject.parseYielding(`{${fields},${last}}`))?.isChecked);
+  assert.deepEqual(checks, [true, false, false]);
 });
 
 Deno.test("the longest checked values do not overflow the stack of a pattern", () => {

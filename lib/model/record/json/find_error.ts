@@ -4,7 +4,8 @@ import { finish, STEP_LIMITS, type Work } from "../../../base/mod.ts";
 const SPACE = /[ \t\r\n]*/y;
 const SCALAR = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
-const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
+/** Escapes with the text after each. More could overflow the stack. */
+const ESCAPES = /(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[ !#-[\]-\uffff]*){1,1024}/y;
 
 type Expected = "value" | "key" | "colon" | "comma";
 
@@ -73,7 +74,7 @@ function* findError(text: string): Work<number | undefined> {
       expected = "value";
     } else if (character === '"') {
       at++;
-      do skip(PLAIN_CHARACTERS); while (text[at] === "\\" && skip(ESCAPE));
+      do skip(PLAIN_CHARACTERS); while (text[at] === "\\" && skip(ESCAPES));
       if (text[at] !== '"') return at;
       expected = expected === "key" ? "colon" : "comma";
     } else if (expected === "key") {
