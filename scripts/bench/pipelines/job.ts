@@ -1,8 +1,8 @@
 /** What the jobs of the benchmark `pipelines` share: their records, steps and programs. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { join } from "@std/path";
-import { NodeProcess } from "../../node_process.ts";
 import type { Program } from "../../program.ts";
+import { startPipelineNode } from "../support/pipeline_node.ts";
 import { isInstalled } from "../support/tools.ts";
 import { type Usage, usageOf } from "../support/usage.ts";
 
@@ -72,18 +72,8 @@ export async function runNode(
   count: number,
   program?: Program,
 ): Promise<Run> {
-  const dataDir = join(dir, "data");
-  const manifests = join(dir, "pipelines");
-  const manifest = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "job" } };
-  await Deno.mkdir(manifests, { recursive: true });
-  await Deno.writeTextFile(join(manifests, "job.yaml"), JSON.stringify({ ...manifest, spec }));
   const start = performance.now();
-  const node = NodeProcess.start({
-    dataDir,
-    flags: ["--pipelines", manifests],
-    env: { CONVEYOR_STEPS__PATHS: dir },
-    ...(program && { program }),
-  });
+  const node = await startPipelineNode(dir, spec, program);
   try {
     const { http } = await node.event("serving");
     let [livezMs, countAt] = [0, 0];
@@ -110,7 +100,7 @@ export async function runNode(
     return { seconds: (performance.now() - start) / 1_000, usage: usageOf(node.pid), livezMs };
   } finally {
     await node.stop();
-    await Deno.remove(dataDir, { recursive: true });
+    await Deno.remove(join(dir, "data"), { recursive: true });
   }
 }
 
