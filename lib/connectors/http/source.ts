@@ -117,7 +117,7 @@ Without \`token\` and \`signature\`, a node with authentication requires a token
 
 Refused requests are a [problem](../alerts.md), with their count and the last reason. It becomes advice once requests succeed again.
 
-The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two. A request that cannot be
+The response \`{"accepted": 1}\` comes when the records are on disk, in a cluster on two; the count includes duplicates. A request that cannot be
 stored within ${
     RECORD_LIMITS.postWaitMs / 1_000
   } s gets status 503 and is dropped; \`error\` names the cause, such as a full pipeline, disk or memory. Send it
