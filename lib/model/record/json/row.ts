@@ -1,6 +1,6 @@
 import { appendItem } from "./items.ts";
 import type { Layout } from "./layout.ts";
-import { endOfValue, unitAt } from "./scan.ts";
+import { skipKnownValue, unitAt } from "./scan.ts";
 
 /** An object as the JSON texts of its values. */
 export type Row = {
@@ -38,7 +38,7 @@ export class TextRow implements Row {
     for (; this.#cutCount < count; this.#cutCount++) {
       const name = this.#at + (unitAt(text, this.#at + 1) === SPACE ? 2 : 1);
       const start = name + (prefixes[this.#cutCount] as string).length;
-      this.#at = endOfValue(text, start);
+      this.#at = skipKnownValue(text, start);
       values[this.#cutCount] = text.slice(start, this.#at);
     }
     return values;

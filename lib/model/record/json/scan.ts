@@ -132,21 +132,22 @@ function skipString(text: string, start: number): number {
 
 function skipValue(text: string, start: number): number {
   const first = unitAt(text, start);
-  const end = endOfValue(text, start);
-  const isScalar = first !== QUOTE && first !== OPEN_BRACE && first !== OPEN_BRACKET;
-  if (isScalar && !SCALAR.test(text.slice(start, end))) throw invalid(text, start);
-  return end;
-}
-
-/** Returns the end of the value at `start`, without checking numbers and literals. */
-export function endOfValue(text: string, start: number): number {
-  const first = unitAt(text, start);
   if (first === QUOTE) return skipString(text, start);
   if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
   const { length } = text;
   let end = start;
   while (end < length && !isEndOfScalar(unitAt(text, end))) end++;
+  if (!SCALAR.test(text.slice(start, end))) throw invalid(text, start);
   return end;
+}
+
+/** Returns the end of a value of a valid object that has no space before its commas and its closing brace. */
+export function skipKnownValue(text: string, start: number): number {
+  const first = unitAt(text, start);
+  if (first === QUOTE) return skipString(text, start);
+  if (first === OPEN_BRACE || first === OPEN_BRACKET) return skipNested(text, start);
+  const comma = text.indexOf(",", start);
+  return comma < 0 ? text.length - 1 : comma;
 }
 
 function isEndOfScalar(unit: number): boolean {
