@@ -87,7 +87,7 @@ function changeField(row: Row, name: string, change: Change): Row {
   return index === undefined ? row : change.apply(row, index);
 }
 
-/** `row` is that of `value`, if it is an object. */
+/** `row` has the fields of `value`, if that is an object. */
 function changeNested(
   value: string,
   row: Row | undefined,

@@ -1,6 +1,6 @@
 /**
  * Most records of a source have the same fields in the same order. One pattern then checks them,
- * which is several times faster than parsing or scanning each.
+ * which is faster than scanning each.
  */
 import { cutRow, cutValidRow } from "./cut_row.ts";
 import { Layout } from "./layout.ts";
@@ -51,7 +51,7 @@ export class LayoutMatcher {
     return undefined;
   }
 
-  /** As `fieldsOf`, and several times as fast for the known layout. */
+  /** Returns the fields as `fieldsOf` does, but faster for the known layout. */
   cut(text: string): Fields | undefined {
     const match = text.length <= MAX_MATCHED_CHARS ? this.#cutter?.exec(text) : undefined;
     if (match) {
