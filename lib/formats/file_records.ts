@@ -19,6 +19,8 @@ type OtherRecord = FileRecord & {
   readonly lineBreaks: number;
   /** Its bytes, if only the end of the file has ended it. */
   readonly openBytes: number;
+  /** The event time, in RFC 3339. */
+  readonly time?: string | undefined;
 };
 
 const NO_TEXT = new FileText(Buffer.alloc(0), "final");
@@ -57,9 +59,10 @@ export class FileRecords implements Records {
     error: string | undefined,
     line: number,
     mark: Mark,
+    time?: string,
   ): FileRecords {
     const records = new FileRecords(NO_TEXT, mark);
-    records.add({ payload, error, line, end: 0, lineBreaks: mark.lineBreaks, openBytes: 0 });
+    records.add({ payload, error, line, time, end: 0, lineBreaks: mark.lineBreaks, openBytes: 0 });
     return records;
   }
 
@@ -122,7 +125,8 @@ export class FileRecords implements Records {
       const metadata = new Map(common).set("line", `${lines[index]}`);
       if (table !== undefined) metadata.set("table", table);
       if (isListFormat(detected)) metadata.set("array_item", "true");
-      const error = others.get(index)?.error;
+      const { error, time } = others.get(index) ?? {};
+      if (time !== undefined) return { metadata, eventTimeMs: Date.parse(time) || undefined };
       if (error === undefined) return { metadata };
       const place = `${detected === LIST_ITEMS ? " item " : ""}${lines[index]}`;
       return { metadata, error: `${name}:${place}: ${error}` };

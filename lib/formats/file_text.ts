@@ -57,12 +57,18 @@ export type Cut = {
   readonly skipped?: SkipReason;
   /** It could have gone on if the file had not ended. */
   readonly isOpenEnded?: boolean;
+  /** The number of the record's first line, if that is an earlier one. */
+  readonly line?: number;
+  /** The event time, in RFC 3339. */
+  readonly time?: string;
 };
 
 /** The end of a record is not in the text. */
 export type Incomplete = { readonly waitsFor: string };
 
 export const NO_LINE_END: Incomplete = { waitsFor: "the end of the line" };
+/** With `multiline`, only the next line or a timeout ends a record. */
+export const NO_NEXT_LINE: Incomplete = { waitsFor: "the next line" };
 
 /** `detected` of a file that is read with `items`. Its lines count the items. */
 export const LIST_ITEMS = "items";
@@ -75,6 +81,8 @@ export function isListFormat(detected: string | undefined): boolean {
 export type PlainLines = {
   /** Sticky; for one character per byte. A line in UTF-8 that it matches whole is a valid record. */
   readonly pattern: LinePattern;
+  /** Returns false if later lines can belong to the record of this one. */
+  readonly isWhole?: ((text: FileText, start: number, end: number) => boolean) | undefined;
   /** Without it, the line is the payload. */
   readonly toRow?: (line: string) => Row;
   readonly cells?: CellReader | undefined;
@@ -92,8 +100,8 @@ export interface RecordFormat {
   /** For the ordinary lines, which need no `cut`. */
   readonly plain?: PlainLines | undefined;
   readonly label?: TableLabel | undefined;
-  /** `start` is not in an empty line. */
-  cut(text: FileText, start: number): Cut | Incomplete;
+  /** `start` is not in an empty line. `line` is the number of its line in a file. */
+  cut(text: FileText, start: number, line?: number): Cut | Incomplete;
   /** Whether the records so far are the items of a list that has not been closed. */
   readonly isInList?: (() => boolean) | undefined;
   /** Gets the last lines of a complete file. The first can be cut. */
@@ -104,6 +112,7 @@ export interface RecordFormat {
 export type DetectFormat = (head: FileText, detected?: string) => RecordFormat | undefined;
 
 const [NEWLINE, RETURN] = [0x0a, 0x0d];
+const NOT_ASCII = /[\x80-\xff]/;
 /** Three times as fast as a Buffer for text with accents. */
 const UTF8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -214,6 +223,14 @@ export class FileText {
         "as windows-1252",
       options: [["encoding", this.decoder ? undefined : "windows-1252"]],
     });
+  }
+
+  /** Like `decode`, but invalid bytes become U+FFFD. */
+  decodeLossy(start: number, end: number): string {
+    const chars = this.chars.slice(start, end);
+    if (this.isAscii || !NOT_ASCII.test(chars)) return chars;
+    const decoder = this.decoder ? new TextDecoder(this.decoder.encoding) : UTF8;
+    return decoder.decode(this.view(start, end));
   }
 
   #find(character: string, from: number): number {

@@ -3,10 +3,11 @@ import type { Buffer } from "node:buffer";
 import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv/csv_format.ts";
-import { type DetectFormat, RAW_LINES, TEXT_LINES } from "./file_text.ts";
+import type { DetectFormat } from "./file_text.ts";
 import { withDocumentHints } from "./items/document_hints.ts";
 import { JSON_LIST_OUTPUT } from "./json/json_list_output.ts";
 import { ITEM_LINES, jsonValues } from "./json/json_format.ts";
+import { linesOf } from "./lines/joined_lines.ts";
 import { CSV_OUTPUT, type FormatOutput, JSON_LINES_OUTPUT } from "./output.ts";
 import type { ReadableFile } from "./input.ts";
 import type { FormatOptions } from "./read_options.ts";
@@ -87,12 +88,12 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
   text: {
     ...{ kind: "text", extensions: [], since: 1 },
     record: 'each line, as `{"line": "…"}`',
-    cut: ({ typing }) => withTyping(TEXT_LINES, typing),
+    cut: (options) => withTyping(linesOf("text", options), options.typing),
   },
   raw: {
     ...{ kind: "text", extensions: [], since: 3 },
     record: "each line as it is, unchecked",
-    cut: ({ typing }) => withTyping(RAW_LINES, typing),
+    cut: (options) => withTyping(linesOf("raw", options), options.typing),
   },
   parquet: {
     ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i, since: 4 },

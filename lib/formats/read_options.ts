@@ -1,6 +1,7 @@
 import type { Message, ProblemCode } from "../base/mod.ts";
 import type { RecordError } from "../model/record/mod.ts";
 import type { StepStatus } from "../steps/step.ts";
+import type { Multiline } from "./lines/multiline.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
 
 /** What the reader of one input reports. */
@@ -51,6 +52,7 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly skipRows?: number;
   /** Lines with a value at its end that are ignored. */
   readonly skipFooter?: number | undefined;
+  readonly multiline?: Multiline | undefined;
   /** The path of the list in a JSON document whose items are the records. */
   readonly items?: string | undefined;
   /** Whether the step has that option, so that a message can name it. */

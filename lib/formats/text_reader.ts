@@ -9,6 +9,7 @@ import {
   type Ending,
   FileText,
   NO_LINE_END,
+  NO_NEXT_LINE,
   type RecordFormat,
 } from "./file_text.ts";
 import { findFooter } from "./footer.ts";
@@ -125,7 +126,10 @@ export class TextReader implements RecordReader {
   }
 
   readRest(fileEnding: FileEnding): FileRecords {
-    return this.#format === undefined ? FileRecords.NONE : this.#cut(this.#format, fileEnding);
+    if (this.#format === undefined) return FileRecords.NONE;
+    const records = this.#cut(this.#format, fileEnding);
+    const isJoining = records.length === 0 && this.waitsFor === NO_NEXT_LINE.waitsFor;
+    return isJoining ? this.#cut(this.#format, "resting") : records;
   }
 
   #cutEnd(format: RecordFormat, fileEnding: FileEnding): FileRecords {
@@ -234,7 +238,7 @@ export class TextReader implements RecordReader {
       if (plainEnd < 0 && pattern !== undefined) {
         if ((plainEnd = plainEndAt(text, at, pattern)) > 0) records.fit = undefined;
       }
-      if (plainEnd > 0) {
+      if (plainEnd > 0 && plain?.isWhole?.(text, at, plainEnd) !== false) {
         const end = text.nextLine(plainEnd);
         records.addPlain(at, plainEnd, end, ++lineBreaks);
         at = end;
@@ -244,26 +248,26 @@ export class TextReader implements RecordReader {
       if (start > at) lineBreaks += text.countLineBreaks(at, start);
       at = start;
       if (start === bytes.length) break;
-      const cut = format.cut(text, start);
+      const cut = format.cut(text, start, lineBreaks + 1);
       if ("waitsFor" in cut) {
         this.waitsFor = cut.waitsFor;
         if (ending !== "limit" || start > 0) break;
         this.#longLine = { excerpt: excerptOf(bytes), start: from };
         return this.#skipLongLine(text, this.#longLine);
       }
-      const line = lineBreaks + 1;
+      const { line = lineBreaks + 1, error, time } = cut;
       const end = at = text.lineEnd(cut.end) === cut.end ? text.nextLine(cut.end) : cut.end;
       const count = lineBreaks += text.countLineBreaks(start, end);
       if (cut.skipped !== undefined) this.#skipped.add(cut.skipped);
       if (cut.cause !== undefined) this.options.notices?.onError(cut.cause);
-      const payload = cut.error === undefined
+      const payload = error === undefined
         ? cut.payload
         : cut.excerpt ?? bytes.subarray(start, cut.end);
       if (payload !== undefined) {
         payloadBytes += payload.length;
         const endsFile = cut.isOpenEnded && ending !== "more" && ending !== "limit";
         const openBytes = endsFile ? end - start : 0;
-        records.add({ payload, error: cut.error, line, end, openBytes, lineBreaks: count });
+        records.add({ payload, error, line, time, end, openBytes, lineBreaks: count });
       }
       // The limit concerns the first record only.
       if (ending === "limit") break;

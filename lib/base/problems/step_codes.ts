@@ -72,8 +72,8 @@ export const STEP_CODES = {
   },
   line_split: {
     effect: "changed",
-    meaning: "One line of a file has arrived as several records.",
-    remedy: "remove the partial records from the target",
+    meaning: "A line, or a record of joined lines, has arrived as several records.",
+    remedy: "join or remove the partial records in the target",
   },
   out_of_order: {
     effect: "changed",

@@ -1,5 +1,6 @@
 /** Opens a reader in the middle of a file. */
 import { hash } from "node:crypto";
+import { NO_NEXT_LINE } from "../../formats/file_text.ts";
 import type { Mark, ReadableFile, RecordReader } from "../../formats/input.ts";
 import type { HeadPosition } from "./file_position.ts";
 
@@ -52,6 +53,7 @@ export async function skipExisting(
 ): Promise<void> {
   if (!reader.isPlain) {
     while ((await reader.read(reader.isCompressed ? "final" : "growing")).length > 0);
+    if (reader.waitsFor === NO_NEXT_LINE.waitsFor) await reader.read("resting");
     return;
   }
   for (let end = size; end > 0; end -= SEARCHED_BYTES) {

@@ -8,7 +8,7 @@ import { incrementOf, type SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./load/file_source.ts";
-import { LOGS_SINCE, startOfSeries } from "./follow/log_position.ts";
+import { findEarliestOffset, LOGS_SINCE } from "./follow/log_position.ts";
 import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";
 import { checkChoice, PATH_LISTS_SINCE, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
@@ -37,7 +37,7 @@ export const FILE_SOURCE = source({
     // Only reading from its start gives the checksum of a file up to the offset.
     rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
     earliestOffset: (current) =>
-      startOfSeries(current.position) ?? decodeFilePosition(current)?.base ?? 0n,
+      findEarliestOffset(current) ?? decodeFilePosition(current)?.base ?? 0n,
     since: ({ path, follow = false }) => {
       if (typeof path !== "string") return 5;
       return isStandardInput(path) ? undefined : follow === false ? 4 : 5;

@@ -22,7 +22,7 @@ ambiguous, the stage shows as blocked with the reason, but other files are still
 With \`format: container\`, the source reads the files of Docker's \`json-file\` driver, containerd and CRI-O, at
 \`/var/lib/docker/containers/*/*-json.log\` or \`/var/log/pods/*/*/*.log\`. A [record](../container-logs.md) has \`time\`,
 \`stream\`, \`message\` and \`container.name\`. Docker adds \`id\`, \`image\` and \`labels\` to \`container\`. The record of a pod also has the fields \`namespace\` and \`pod\`.
-Long lines are joined, up to 4 MiB. A line without its last part arrives after 5 quiet minutes, or when its container is removed.
+\`time\` is also the event time. Long lines are joined, up to 4 MiB. A line without its last part arrives after 5 quiet minutes, or when its container is removed.
 
 ### Choosing files and lines
 

@@ -12,6 +12,7 @@ import { FORMAT_NAMES, type FormatName } from "../../formats/formats.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
 import type { Config, Finding } from "../../steps/step.ts";
 import { type FileChoice, isPattern } from "./file_pattern.ts";
+import { MULTILINE } from "../../formats/options/multiline_option.ts";
 import { TYPING } from "../../formats/options/typing_options.ts";
 import { itemsOf } from "../../steps/options/record_key.ts";
 import { patterns } from "../../steps/options/schema.ts";
@@ -69,6 +70,7 @@ export const SOURCE_OPTIONS = z.strictObject({
   format: z.enum([...FORMAT_NAMES, "container"]).optional().meta({
     description: FORMAT_DESCRIPTION,
   }),
+  multiline: MULTILINE,
   ...FILE_DIALECT,
   ...TYPING,
 });
@@ -86,7 +88,9 @@ const NOT_FOR_CONTAINERS: readonly string[] = [
   ...Object.keys(TYPING),
 ];
 
-/** Checks `since`, `exclude` and `format: container`. */
+const JOINED_FORMATS: readonly unknown[] = ["text", "raw", "container"];
+
+/** Checks `since`, `exclude`, `multiline` and `format: container`. */
 export function checkChoice(written: Readonly<Record<string, unknown>>): Finding[] {
   const { path, since, exclude, format } = written;
   const isStream = typeof path === "string" && isStandardInput(path);
@@ -99,6 +103,9 @@ export function checkChoice(written: Readonly<Record<string, unknown>>): Finding
   }
   if (since === "latest" && (isStream || written.unzip)) {
     refuse("since", "needs files that stay, not standard input or an archive; remove it");
+  }
+  if (written.multiline !== undefined && !JOINED_FORMATS.includes(format)) {
+    refuse("multiline", "joins lines of text; set format to text, raw or container");
   }
   if (format !== "container") return findings;
   if (isStream) refuse("format", "needs the path of a log file, which names its container");

@@ -27,9 +27,7 @@ export class Framer {
 
   *add(chunk: Uint8Array): Generator<Frame> {
     this.#append(chunk);
-    for (let frame; this.#skipRest() && (frame = this.#next());) {
-      if (frame.bytes.length > 0) yield frame;
-    }
+    for (let frame; this.#skipRest() && (frame = this.#next());) yield frame;
   }
 
   /** Returns the last message if it has no end. `isOrderly` says that the sender has closed the stream. */

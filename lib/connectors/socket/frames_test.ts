@@ -13,7 +13,7 @@ function cut(chunks: Iterable<string>, isSyslog = true, isOrderly = true): strin
 
 Deno.test("a message ends with its line, or has a length before it", () => {
   const input = "a\r\n\n6 <1>a\nb5 <1>c\n12 cats\nend";
-  assert.deepEqual(cut([input]), ["a", "<1>a\nb", "<1>c", "12 cats", "end"]);
+  assert.deepEqual(cut([input]), ["a", "", "<1>a\nb", "<1>c", "12 cats", "end"]);
   assert.deepEqual(cut(["3 <1>a\n"], false), ["3 <1>a"]);
 });
 
@@ -42,6 +42,6 @@ Deno.test("the frames do not depend on the chunks", () => {
 
 Deno.test("a null character ends a syslog message without a length", () => {
   const input = "<1>a\0<1>b\n\0<1>far too long\0" + "6 <1>c\0d";
-  assert.deepEqual(cut(input), ["<1>a", "<1>b", "!<1>far t", "<1>c\0d"]);
+  assert.deepEqual(cut(input), ["<1>a", "<1>b", "", "!<1>far t", "<1>c\0d"]);
   assert.deepEqual(cut("a\0b\n", false), ["a\0b"]);
 });

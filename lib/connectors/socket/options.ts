@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { parseAddress } from "../../base/config/mod.ts";
+import { MULTILINE } from "../../formats/options/multiline_option.ts";
 import { isTimeZone } from "../../model/expressions/mod.ts";
 import { integer } from "../../steps/options/schema.ts";
 import { SOCKET_LIMITS as LIMITS } from "./limits.ts";
@@ -14,6 +15,7 @@ export const OPTIONS = z.strictObject({
   }),
   zone: z.string().refine(isTimeZone, { error: "must be a time zone such as Europe/Berlin" })
     .optional().meta({ description: "Time zone of syslog times that have none; UTC by default" }),
+  multiline: MULTILINE,
   tls: z.strictObject({ cert: z.string(), key: z.string() }).optional().meta({
     description: "`cert` and `key` with which a TCP source requires TLS",
   }),
@@ -26,6 +28,9 @@ export const OPTIONS = z.strictObject({
 }).refine(({ protocol, tls }) => protocol === "tcp" || tls === undefined, {
   path: ["tls"],
   error: "needs protocol: tcp",
+}).refine(({ protocol, multiline }) => protocol === "tcp" || multiline === undefined, {
+  path: ["multiline"],
+  error: "needs protocol: tcp, since datagrams have no order",
 });
 
 export type Options = z.output<typeof OPTIONS>;

@@ -1,12 +1,14 @@
 import type { Address } from "../../base/config/mod.ts";
-import { messageOf, type ProblemCode, STEP_LIMITS } from "../../base/mod.ts";
+import { type Cancel, messageOf, type ProblemCode, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { descriptorLimit } from "../../formats/files/descriptor_limit.ts";
+import { toJoining } from "../../formats/lines/multiline.ts";
 import { Slices } from "../../steps/in_slices.ts";
 import type { SourceContext } from "../../steps/step.ts";
 import { toClientTls } from "../../steps/tls_option.ts";
-import { Framer } from "./frames.ts";
+import { type Frame, Framer } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
+import { JoinedFrames } from "./joined_frames.ts";
 import { SOCKET_LIMITS } from "./limits.ts";
 import { type Connection, type Handlers, listen } from "./listeners.ts";
 import type { Options } from "./options.ts";
@@ -102,9 +104,24 @@ export class TcpReceiver {
   }
 
   async #read(connection: Connection): Promise<void> {
-    const { options: { maxLineBytes, format }, inbox } = this;
+    const { options: { maxLineBytes, format }, context: { clock, timers }, inbox } = this;
     const metadata = new Map([["peer", connection.peer]]);
     const framer = new Framer(maxLineBytes, format === "syslog");
+    const joined = this.#createJoining(connection.peer);
+    const addAll = async (frames: Iterable<Frame>): Promise<void> => {
+      for (const frame of joined?.add(frames) ?? frames) {
+        while (inbox.isFull) await inbox.freed;
+        if (frame.bytes.length > 0) inbox.add(frame, metadata);
+      }
+      // `endRecord` runs in a timer, which cannot wait for room.
+      while (joined && inbox.isFull) await inbox.freed;
+    };
+    const endRecord = (): void => {
+      for (const frame of joined?.end() ?? []) {
+        if (frame.bytes.length > 0) inbox.add(frame, metadata);
+      }
+    };
+    let cancelWait: Cancel | undefined;
     const reading: Reading = { quietCount: 0 };
     this.#readings.set(connection, reading);
     let isOrderly = true;
@@ -112,22 +129,31 @@ export class TcpReceiver {
       if (connection.shakeHands && !await this.#shakeHands(connection)) return;
       for await (const chunk of connection.chunks()) {
         reading.quietCount = undefined;
-        for (const frame of framer.add(chunk)) {
-          while (inbox.isFull) await inbox.freed;
-          inbox.add(frame, metadata);
-        }
+        cancelWait?.();
+        await addAll(framer.add(chunk));
         if (this.#slices.isOver()) await this.#slices.pause();
         reading.quietCount = 0;
+        const waitMs = joined?.startWait(clock.monotonic());
+        if (waitMs !== undefined) cancelWait = timers.after(waitMs, endRecord);
       }
     } catch {
       isOrderly = false;
     }
+    cancelWait?.();
     if (reading.stop === "cut" || (reading.stop === "asked" && !isOrderly)) inbox.cutCount++;
     // A sender that was asked to close can do so within a message.
-    for (const frame of framer.end(isOrderly && reading.stop === undefined)) {
-      while (inbox.isFull) await inbox.freed;
-      inbox.add(frame, metadata);
-    }
+    await addAll(framer.end(isOrderly && reading.stop === undefined));
+    endRecord();
+  }
+
+  #createJoining(peer: string): JoinedFrames | undefined {
+    const { options: { multiline, format }, context: { status } } = this;
+    if (multiline === undefined) return undefined;
+    const joining = toJoining(multiline, (problem) => {
+      const text = `${peer}: ${problem}`;
+      status.report({ kind: "warning", code: "line_split", isEvent: true, key: problem, text });
+    });
+    return new JoinedFrames(joining, multiline.timeoutMs, format === "syslog");
   }
 
   async #shakeHands(connection: Connection): Promise<boolean> {

@@ -29,7 +29,7 @@ function withTyping(
       // The known lines are payloads, which a line of text is not even if it looks like one.
       if (format.plain === undefined || format.plain.toRow !== undefined) return undefined;
       const pattern = knownLines?.();
-      return pattern && { pattern };
+      return pattern && { pattern, isWhole: format.plain.isWhole };
     },
     cut(text, start) {
       const cut = format.cut(text, start);

@@ -32,6 +32,7 @@ export const FORMATS: Layers = {
       csv: { purpose: "CSV and TSV", folders: ["header", "typing"] },
       json: { purpose: "JSON lines and lists", folders: ["typing"] },
       items: { purpose: "The list in a JSON document, as lines", folders: ["json"] },
+      lines: { purpose: "Joining the lines of a log entry or stack trace", folders: [] },
       parquet: { purpose: "Parquet", folders: ["schemas"] },
       xlsx: { purpose: "Excel workbooks", folders: ["header", "typing", "zip"] },
       zip: { purpose: "Zip archives", folders: [] },
@@ -40,7 +41,7 @@ export const FORMATS: Layers = {
       typing: { purpose: "Detecting and converting the types of columns", folders: ["steps/plan"] },
       options: {
         purpose: "The options of formats, and those that a file's name implies",
-        folders: ["header", "typing", "steps/options", "steps/places"],
+        folders: ["header", "lines", "typing", "steps/options", "steps/places"],
       },
       files: {
         purpose: "Which files a step may use; opening and appending; standard input",

@@ -1,22 +1,18 @@
 import { Buffer } from "node:buffer";
 import { MIB, type Millis } from "../../../base/mod.ts";
 import { FileRecords } from "../../../formats/file_records.ts";
-import {
-  type Cut,
-  type FileText,
-  NO_LINE_END,
-  type RecordFormat,
-} from "../../../formats/file_text.ts";
+import type { Cut } from "../../../formats/file_text.ts";
 import type { Mark, ReadableFile, RecordReader } from "../../../formats/input.ts";
-import { TextReader } from "../../../formats/text_reader.ts";
+import { type Joining, joinTexts } from "../../../formats/lines/line_joiner.ts";
+import { type Multiline, toJoining } from "../../../formats/lines/multiline.ts";
 import type { StepContext } from "../../../steps/step.ts";
-import { hasOpenLine, type LogFile, type LogState, type OpenLine } from "../follow/core/mod.ts";
+import type { LogFile, LogState, OpenLine } from "../follow/core/mod.ts";
+import { ContainerStream, MAX_LINE_BYTES } from "./container_stream.ts";
 import { parseEntry, withoutEnvironment } from "./entries.ts";
-import { type JoinedLine, LineJoiner, MAX_LINE_BYTES } from "./line_joiner.ts";
+import { openEntries, readOpenEntries } from "./entry_reader.ts";
 import { DOCKER_SETTINGS, findOrigin } from "./origin.ts";
 
-/** Makes a record of the line that starts at `offset` in its file. */
-type CutLine = (line: Buffer, offset: number) => Omit<Cut, "end">;
+type JoinedRecord = { readonly payload: Uint8Array; readonly line: number; readonly time: string };
 
 type Change = { readonly offset: number; readonly openLines: readonly OpenLine[] };
 
@@ -25,13 +21,17 @@ const ORIGIN_MS: Millis = 10_000;
 const NOT_AN_ENTRY = "is not an entry of Docker's json-file driver or of a Kubernetes runtime; " +
   "choose another format, or exclude the file";
 
-/** The format `container` for one log. A position has only the start of an unfinished line, whose parts are read again. */
+/** The format `container` for one log. A position has only the start of an unfinished record, whose entries are read again. */
 export class ContainerLog {
-  /** Undefined if the parts have to be read again. */
-  #joiner: LineJoiner | undefined;
+  readonly #joining: Joining | undefined;
+  #streams: ContainerStream[] = [];
+  /** Whether the entries of the open lines have to be read again. */
+  #isStale = true;
+  /** The time of the last entry. */
+  #time = "";
   /** The file that is being read. */
   #key = 0;
-  /** The open lines at the start of this read, and after each entry that has changed them. */
+  /** The open lines at the start of this read, and after each entry that can have changed them. */
   #changes: Change[] = [];
   #path: string | undefined;
   /** The end of each record's JSON. */
@@ -39,7 +39,14 @@ export class ContainerLog {
     | { readonly json: string; readonly isComplete: boolean; readonly readAt: Millis }
     | undefined;
 
-  constructor(private readonly name: string, private readonly context: StepContext) {}
+  constructor(
+    private readonly name: string,
+    private readonly multiline: Multiline | undefined,
+    private readonly context: StepContext,
+  ) {
+    this.#joining = multiline &&
+      toJoining(multiline, (text) => this.#warnOfSplit("long record", `${name}: ${text}`));
+  }
 
   /** Call as soon as the log is found: its lines outlive the removal of a container, but its settings do not. */
   async identify(path: string): Promise<void> {
@@ -56,7 +63,7 @@ export class ContainerLog {
   }
 
   open(file: ReadableFile): Promise<RecordReader> {
-    return openLines(file, (line, offset) => this.#cut(line, offset));
+    return openEntries(file, (bytes, offset, line) => this.#cut(bytes, offset, line));
   }
 
   /** Call before each read of the file `key`. */
@@ -76,101 +83,94 @@ export class ContainerLog {
         text,
       });
     }
-    this.#joiner ??= await readParts(state, find);
+    if (this.#isStale) {
+      this.#streams = [];
+      await readOpenEntries(state, find, (it, place) => this.#streamOf(it.stream).add(it, place));
+      this.#isStale = false;
+    }
     this.#key = key;
-    this.#changes = [{ offset: -1, openLines: this.#joiner.openLines }];
+    this.#resetChanges();
   }
 
-  /** Returns the open lines by the offset at which a record of the read ends. */
+  /** Returns the open lines by the offset at which a record of the read ends; Infinity is the end of the read. */
   endRead({ openLines }: LogState): (offset: number) => readonly OpenLine[] {
-    const changes = this.#joiner === undefined ? [] : this.#changes;
-    return (offset) => changes.findLast((it) => it.offset < offset)?.openLines ?? openLines;
+    if (this.#isStale) return () => openLines;
+    const changes = this.#changes;
+    const timeoutMs = this.multiline?.timeoutMs ?? 0;
+    // One stream can be quiet in a file that never is.
+    const last = this.#findOpenLines().map((it): OpenLine =>
+      this.#streamOf(it.stream).isDue(timeoutMs, this.#time) ? { ...it, waitsFor: "nothing" } : it
+    ).sort((a, b) => a.key - b.key || a.offset - b.offset);
+    return (offset) =>
+      offset === Infinity
+        ? last
+        : (changes.findLast((it) => it.offset < offset) as Change).openLines;
   }
 
   /** Call if the result of a read is not used. */
-  forgetParts(): void {
-    this.#joiner = undefined;
+  forgetEntries(): void {
+    this.#isStale = true;
   }
 
-  /** Returns the oldest open line as a record at `mark`. */
-  endOpenLine(mark: Mark): FileRecords {
-    const joiner = this.#joiner as LineJoiner;
-    const line = joiner.end(joiner.openLines[0]?.stream ?? "");
-    this.#changes = [{ offset: -1, openLines: joiner.openLines }];
-    if (line === undefined) return FileRecords.NONE;
-    return FileRecords.ofOne(this.#toPayload(line), undefined, mark.lineBreaks, mark);
+  /** For `since: latest`: drops the whole lines that were read so far. */
+  dropLines(): void {
+    for (const stream of this.#streams) {
+      while (stream.openLine?.waitsFor === "line") stream.take();
+    }
+    this.#resetChanges();
   }
 
-  #cut(bytes: Buffer, offset: number): Omit<Cut, "end"> {
+  /** Returns the oldest record of a stream, complete or not, as a record at `mark`. */
+  endOpenLine(name: string, mark: Mark): FileRecords {
+    const stream = this.#streamOf(name);
+    if (stream.openLine === undefined) return FileRecords.NONE;
+    const { payload, line, time } = this.#take(stream);
+    return FileRecords.ofOne(payload, undefined, line, mark, time);
+  }
+
+  /** A record gets its number from the entry that ends it, so an entry ends at most one. */
+  #cut(bytes: Buffer, offset: number, line: number): Omit<Cut, "end"> {
     const entry = parseEntry(bytes);
     if (entry === undefined) return { error: NOT_AN_ENTRY, excerpt: withoutEnvironment(bytes) };
-    const joiner = this.#joiner as LineJoiner;
-    const line = joiner.add(entry, this.#key, offset);
-    const { openLines } = joiner;
-    if (openLines !== this.#changes.at(-1)?.openLines) this.#changes.push({ offset, openLines });
-    if (line === undefined) return {};
-    if (entry.isPartial) {
+    this.#time = entry.time;
+    const stream = this.#streamOf(entry.stream);
+    if (stream.add(entry, { key: this.#key, offset, line })) {
       const text = `${this.name} has a line of more than ${MAX_LINE_BYTES / MIB} MiB, which ` +
         "arrives as several records";
-      this.context.status.report({
-        kind: "warning",
-        code: "line_split",
-        isEvent: true,
-        key: "long line",
-        text,
-      });
+      this.#warnOfSplit("long line", text);
     }
-    return { payload: this.#toPayload(line) };
-  }
-
-  #toPayload(line: JoinedLine): Uint8Array {
-    return Buffer.from(`${JSON.stringify(line).slice(0, -1)},${this.#origin?.json}`);
-  }
-}
-
-/** Only LF ends an entry: the runtimes of Kubernetes leave a CR in the output as it is. */
-async function openLines(file: ReadableFile, cutLine: CutLine): Promise<RecordReader> {
-  const cut: RecordFormat["cut"] = ({ chars, bytes, ending }: FileText, start) => {
-    const found = chars.indexOf("\n", start);
-    if (found < 0 && ending !== "final") return NO_LINE_END;
-    const end = found < 0 ? chars.length : found;
-    let first = start;
-    // A power failure leaves NUL bytes before the next entry.
-    while (bytes[first] === 0) first++;
-    if (first === end) return { end };
-    // The mark of the reader is at the start of the text.
-    const record = cutLine(bytes.subarray(first, end), reader.mark.offset + start);
-    return { ...record, end, isOpenEnded: found < 0 };
-  };
-  const detectFormat = (): RecordFormat => ({ start: 0, detected: "", cut });
-  const options = { detectFormat, encoding: "utf-8", skipRows: 0, skipsHole: true };
-  const reader: RecordReader = await TextReader.open(file, options);
-  return reader;
-}
-
-/** Reads the parts of the open lines again. The follower has reported a file that is gone. */
-async function readParts(
-  state: LogState,
-  find: (file: LogFile) => ReadableFile | undefined,
-): Promise<LineJoiner> {
-  const joiner = new LineJoiner();
-  /** By stream: where its open line starts in the current file. */
-  const starts = new Map<string, number>();
-  for (const file of state.files.filter((it) => hasOpenLine(state, it))) {
-    for (const stream of starts.keys()) starts.set(stream, 0);
-    for (const line of state.openLines) {
-      if (line.key === file.key) starts.set(line.stream, line.offset);
+    const record = stream.hasRecord ? this.#take(stream) : {};
+    const openLines = this.#findOpenLines();
+    if (openLines.length > 0 || this.#changes.at(-1)?.openLines.length !== 0) {
+      this.#changes.push({ offset, openLines });
     }
-    const end = file.cursor.mark.offset;
-    const held = find(file);
-    if (held === undefined || end === 0) continue;
-    const reader = await openLines(held, (line, offset) => {
-      const entry = offset < end ? parseEntry(line) : undefined;
-      if (entry && offset >= (starts.get(entry.stream) ?? end)) joiner.add(entry, file.key, offset);
-      return { payload: line };
-    });
-    await reader.skipTo(Math.min(...starts.values()));
-    while (reader.mark.offset < end && (await reader.read("final")).length > 0);
+    return record;
   }
-  return joiner;
+
+  #take(stream: ContainerStream): JoinedRecord {
+    const lines = stream.take();
+    const { time, place: { line } } = lines[0];
+    const json = JSON.stringify({ time, stream: stream.name, message: joinTexts(lines) });
+    return { payload: Buffer.from(`${json.slice(0, -1)},${this.#origin?.json}`), line, time };
+  }
+
+  #streamOf(name: string): ContainerStream {
+    let stream = this.#streams.find((it) => it.name === name);
+    if (stream === undefined) this.#streams.push(stream = new ContainerStream(name, this.#joining));
+    return stream;
+  }
+
+  #findOpenLines(): OpenLine[] {
+    const lines: OpenLine[] = [];
+    for (const { openLine } of this.#streams) if (openLine !== undefined) lines.push(openLine);
+    return lines;
+  }
+
+  #resetChanges(): void {
+    this.#changes = [{ offset: -1, openLines: this.#findOpenLines() }];
+  }
+
+  #warnOfSplit(key: string, text: string): void {
+    this.context.status.report({ kind: "warning", code: "line_split", isEvent: true, key, text });
+  }
 }

@@ -69,12 +69,16 @@ export async function followLog(run: LogRun): Promise<void> {
   const { partition } = read;
   const { state, identity, isOfOtherPath } = await findStart(run);
   const known = Object.assign(logs.get(partition), { name, isUnfinished: true });
-  const settings = { name, isMatch: pattern !== undefined, lifetime: LIFETIMES[context.mode.kind] };
+  const { format, multiline } = run.options;
+  const settings: LogSettings = {
+    name,
+    isMatch: pattern !== undefined,
+    lifetime: LIFETIMES[context.mode.kind],
+    joinMs: multiline?.timeoutMs,
+  };
   const log = new FollowedLog(state, { settings, identity, known, logs, context });
   const folder = new LogFolder({ ...run, matches: (path) => pattern?.matches(path) === true });
-  const container = run.options.format === "container"
-    ? new ContainerLog(name, context)
-    : undefined;
+  const container = format === "container" ? new ContainerLog(name, multiline, context) : undefined;
   const reading = createReading(run, container);
   const abort = new AbortController();
   const watcher = new LogWatcher({
@@ -149,6 +153,7 @@ async function findStart(run: LogRun): Promise<Start> {
     id,
     moves: isMoved ? moved.identity.moves + 1 : own?.identity?.moves ?? 0,
     startedMs,
+    joinsLines: run.options.multiline !== undefined,
   };
   let state = isMoved
     ? { ...moved.state, series: undefined }
@@ -187,6 +192,7 @@ function createReading(run: LogRun, container: ContainerLog | undefined): LogRea
     optionsChecksum: checksumOfOptions(options),
     clock,
     parsedBytes: container === undefined ? 0 : MIB,
+    onSkipped: () => container?.dropLines(),
     logCount: () => Math.max(1, logs.paths.size),
     onContinuedLine: () =>
       status.report({

@@ -125,7 +125,7 @@ export class LogFollower {
     const { log: { state, settings }, watcher, polls, context: { clock, timers } } = this.options;
     const isPending = state.atPath === "taken" || state.atPath === "undecided";
     const waitMs = Math.min(
-      nextLookAt(state) - clock.monotonic(),
+      nextLookAt(settings, state) - clock.monotonic(),
       isPending ? LOG_LIMITS.restMs : Infinity,
     );
     const cancel = waitMs === Infinity

@@ -37,6 +37,8 @@ export type LogIdentity = {
   readonly moves: number;
   /** When the source first ran. */
   readonly startedMs: Millis;
+  /** Whether the source has `multiline`. */
+  readonly joinsLines?: boolean;
 };
 
 export type StoredLog = { readonly identity: LogIdentity | undefined; readonly state: LogState };
@@ -61,7 +63,7 @@ const FILE = z.object({
   phase: z.enum(["finished", "foreign"]).optional(),
 });
 
-/** `series` and `lines` name a file by its index. */
+/** `series` and `lines` name a file by its index. Only `multiline`, of feature version 8, writes `joins` and "line". */
 const LOG = z.object({
   name: z.string().optional(),
   id: z.string(),
@@ -70,14 +72,15 @@ const LOG = z.object({
   forgotten: z.tuple([N, N]).readonly().optional(),
   shape: z.string().optional(),
   truncated: z.literal(true).optional(),
+  joins: z.literal(true).optional(),
   series: z.tuple([N, z.string().regex(/^-?\d+$/), z.int()]).optional(),
-  lines: z.array(z.tuple([z.string(), N, N])).default([]),
+  lines: z.array(z.tuple([z.string(), N, N, z.literal("line").optional()])).default([]),
   files: z.array(FILE),
 });
 
 export function encodeLog(
   state: LogState,
-  { name, id, moves, startedMs }: LogIdentity,
+  { name, id, moves, startedMs, joinsLines }: LogIdentity,
   sequence: bigint,
 ): Uint8Array {
   const { series, openLines } = state;
@@ -91,10 +94,15 @@ export function encodeLog(
     forgotten,
     shape: name && state.shape,
     truncated: state.isTruncated || undefined,
+    joins: joinsLines || undefined,
     series: series && [indexOf(series.key), String(series.base), series.firstOffset],
     lines: openLines.length === 0
       ? undefined
-      : openLines.map(({ stream, key, offset }) => [stream, indexOf(key), offset]),
+      : openLines.map(({ stream, key, offset, waitsFor }) =>
+        waitsFor === "part"
+          ? [stream, indexOf(key), offset]
+          : [stream, indexOf(key), offset, "line"]
+      ),
     files: files.map(encodeFile),
   };
   const newest = toFilePosition(state, sequence);
@@ -144,15 +152,23 @@ export function decodeLog(
     isTruncated: log.truncated === true,
     series: series &&
       { key: series[0], base: BigInt(series[1]), firstOffset: series[2], isResumed: true },
-    openLines: log.lines.map(([stream, key, offset]) => ({ stream, key, offset })),
+    openLines: log.lines.map(([stream, key, offset, waitsFor = "part" as const]) => ({
+      stream,
+      key,
+      offset,
+      waitsFor,
+    })),
   };
   return { identity: { name, id, moves, startedMs: fields.origin?.[1] ?? log.since }, state };
 }
 
-/** The number after which the last series of a log starts. Undefined before version 3. */
-export function startOfSeries(position: Uint8Array): bigint | undefined {
-  const series = LOG.safeParse(parsePosition(position).log).data?.series;
-  return series && BigInt(series[1]) + BigInt(series[2]);
+/**
+ * The number after which a second read gives the same records: the start of the last series. It would not repeat the
+ * timeouts of `multiline`. Undefined before version 3.
+ */
+export function findEarliestOffset({ position, sequence }: ResumePoint): bigint | undefined {
+  const { series, joins } = LOG.safeParse(parsePosition(position).log).data ?? {};
+  return joins ? sequence : series && BigInt(series[1]) + BigInt(series[2]);
 }
 
 function isStarted({ cursor }: LogFile): boolean {

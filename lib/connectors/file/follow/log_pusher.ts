@@ -62,7 +62,7 @@ export class LogPusher {
     const now = log.state.files.find((it) => it.key === key);
     const isCurrent = now?.phase.kind === phase.kind && handleOf(now) === handleOf(task.file);
     if (batch !== undefined && isCurrent) return await this.#push(task, batch);
-    container?.forgetParts();
+    container?.forgetEntries();
     // The reader is ahead of the cursor, or its file is another one now.
     if (batch !== undefined) this.#readers.delete(key);
     if (isCurrent) log.step({ kind: "changed", task });
@@ -97,7 +97,8 @@ export class LogPusher {
     try {
       await container?.startRead(log.state, key, (file) => folder.get(handleOf(file)));
       if (task.kind === "open_line") {
-        return { ...empty, records: container?.endOpenLine(cursor.mark) ?? FileRecords.NONE };
+        const records = container?.endOpenLine(task.stream, cursor.mark) ?? FileRecords.NONE;
+        return { ...empty, records };
       }
       // The rest of a container's file is parsed, since its raw text can have environment variables.
       const ending = container && task.kind === "rest" ? "final" : task.ending;
@@ -106,7 +107,7 @@ export class LogPusher {
       if (error instanceof FileChangedError) return task.kind === "file" ? undefined : empty;
       if (!(error instanceof FileError)) throw error;
       this.#readers.delete(key);
-      container?.forgetParts();
+      container?.forgetEntries();
       const problem = error.about(log.settings.name).text;
       const isIncomplete = error instanceof BrokenCompressionError;
       return { ...empty, backlog: { kind: "unreadable", problem, isIncomplete } };
@@ -138,7 +139,9 @@ export class LogPusher {
     if (records.length === 0) return;
     // A restart must give the records the same numbers, also if only some were committed.
     await (isNewSeries ? this.store(before) : log.reported);
-    if (isNewSeries) progress?.rebase();
+    // After a restart, a record that a timeout has ended could have further lines, and so another number.
+    const canBeTimedOut = log.settings.joinMs !== undefined && task.ending !== "growing";
+    if (isNewSeries || canBeTimedOut) progress?.rebase();
     const base = before.series?.base ?? 0n;
     const { identity } = log;
     const version = this.#featureVersion;

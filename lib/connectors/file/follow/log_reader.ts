@@ -21,6 +21,7 @@ export type LogReaderOptions = {
   readonly optionsChecksum: number;
   /** Bytes at the end of what `since: latest` skips that are parsed, since a record can start in them. */
   readonly parsedBytes: number;
+  readonly onSkipped: () => void;
   readonly clock: Clock;
   /** The logs of the source, which share the rate at which files are compared again. */
   readonly logCount: () => number;
@@ -106,7 +107,7 @@ export class LogReader implements ReadableFile {
   }
 
   async #prepare(file: LogFile): Promise<void> {
-    const { open, onContinuedLine, parsedBytes } = this.options;
+    const { open, onContinuedLine, onSkipped, parsedBytes } = this.options;
     const { cursor, skipBytes } = file;
     const hasGrown = file.info.size !== this.file.info.size;
     this.file = file;
@@ -125,6 +126,7 @@ export class LogReader implements ReadableFile {
     if (skipBytes > 0) {
       await skipExisting(reader, this, Math.max(0, size - parsedBytes));
       while (parsedBytes > 0 && (await reader.read("growing")).length > 0);
+      onSkipped();
     }
     this.file = file;
     this.#reader = reader;

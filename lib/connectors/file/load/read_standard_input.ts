@@ -1,4 +1,4 @@
-import { NO_BYTES, STEP_LIMITS } from "../../../base/mod.ts";
+import { type Millis, NO_BYTES, STEP_LIMITS, type Timers } from "../../../base/mod.ts";
 import {
   type PartitionRead,
   PermanentError,
@@ -6,8 +6,9 @@ import {
   type ResumePoint,
   type StepContext,
 } from "../../../steps/step.ts";
-import { ContentError, FileError } from "../../../formats/file_text.ts";
-import type { RecordReader } from "../../../formats/input.ts";
+import { ContentError, FileError, NO_NEXT_LINE } from "../../../formats/file_text.ts";
+import type { FileEnding, RecordReader } from "../../../formats/input.ts";
+import { findDueTime } from "../../../formats/lines/multiline.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { openReader, type ReadOptions } from "../../../formats/record_reader.ts";
 import type { InputStream } from "../../../steps/input_stream.ts";
@@ -34,14 +35,17 @@ export async function readStandardInput(
     // A pause in the input would look like the end of a document.
     const needsAll = hasTyping(options) || options.items !== undefined;
     if (needsAll) return await readSpooled(input, options, context, { from, push });
-    for (let size = 0;; await input.waitForMore(size)) {
-      const { state } = input;
-      size = input.size;
+    const timeoutMs = options.multiline?.timeoutMs ?? Infinity;
+    let joiningSinceAt: Millis | undefined;
+    for (let isDue = false;;) {
+      const { state, size } = input;
       if (reader?.detected === undefined) {
         reader = await openReader(input, { ...options, notices: noticesFor(context.status, NAME) });
       }
-      const ending = state === "ended" ? "final" : "growing";
-      for (let records; (records = await reader.read(ending)).length > 0;) {
+      for (;; isDue = false) {
+        const records = await reader.read(endingOf(state, options, isDue));
+        if (records.length === 0) break;
+        joiningSinceAt = undefined;
         input.isForwardOnly = true;
         const { detected = "" } = reader;
         await push(
@@ -49,13 +53,40 @@ export async function readStandardInput(
         );
         status.setProgress(0, input.size, undefined);
       }
-      if (state === "open") continue;
-      if (reader.waitsFor === "") return;
-      throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
+      if (state !== "open") break;
+      if (reader.waitsFor === NO_NEXT_LINE.waitsFor) {
+        const now = clock.monotonic();
+        const waitMs = findDueTime(timeoutMs, joiningSinceAt ??= now, now) - now;
+        isDue = waitMs <= 0 || await staysQuiet(input, size, context.timers, waitMs);
+      } else await input.waitForMore(size);
     }
+    if (reader.waitsFor === "") return;
+    throw new ContentError(`line ${reader.mark.lineBreaks + 1} lacks ${reader.waitsFor}`);
   } catch (error) {
     throw error instanceof FileError ? new PermanentError(error.about(NAME)) : error;
   }
+}
+
+/** After a signal, the last line can be incomplete. */
+function endingOf(
+  state: InputStream["state"],
+  { multiline }: ReadOptions,
+  isDue: boolean,
+): FileEnding {
+  if (state === "ended") return "final";
+  return multiline !== undefined && (isDue || state === "closed") ? "resting" : "growing";
+}
+
+function staysQuiet(
+  input: InputStream,
+  size: number,
+  timers: Timers,
+  waitMs: Millis,
+): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const cancel = timers.after(waitMs, () => resolve(true));
+    input.waitForMore(size).finally(cancel).then(() => resolve(false), reject);
+  });
 }
 
 /** Keeps all of the input in a temporary file. */
@@ -68,8 +99,7 @@ async function readSpooled(
   const spool = new SpooledFiles(context.spoolDir);
   try {
     const content = await spool.add(partsOf(input));
-    // After a signal, the last line can be incomplete.
-    const ending = input.state === "ended" ? "final" : "growing";
+    const ending = endingOf(input.state, options, false);
     await readWholeFiles([{ name: NAME, content }], options, context, read, ending);
   } finally {
     spool[Symbol.dispose]();

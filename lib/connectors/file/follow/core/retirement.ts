@@ -1,6 +1,7 @@
 /** Decides when a rotated file is closed, and when it is forgotten. */
 import type { Millis } from "../../../../base/mod.ts";
 import type { Outcome, Report } from "./effects.ts";
+import { findJoinEnd } from "./joining.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { noticeKey } from "./losses.ts";
 import { isLeft, isQuiet, lastEventOf } from "./reading.ts";
@@ -33,13 +34,15 @@ export function retireFiles(settings: LogSettings, state: LogState): Outcome {
 }
 
 /** When time alone changes what the follower does. */
-export function nextLookAt(state: LogState): Millis {
+export function nextLookAt(settings: LogSettings, state: LogState): Millis {
   const { restMs, lateMs } = LOG_LIMITS;
   const times = state.files.filter(isFollowed).flatMap((file) => {
     const isWaiting = file.backlog.kind !== "none";
     const canEnd = isWaiting || file.movedAt !== undefined || state.openLines.length > 0;
     return [
       ...isWaiting ? [file.changedAt + restMs] : [],
+      // The look is planned before the read that shows whether a record waits.
+      ...settings.joinMs === undefined ? [] : [findJoinEnd(settings, file)],
       ...canEnd ? [lastEventOf(file) + restMs, lastEventOf(file) + lateMs] : [],
     ];
   });

@@ -57,6 +57,8 @@ export type LogFile = {
   /** Whether the last listing had the file or its copy. */
   readonly isInFolder: boolean;
   readonly changedAt: Millis;
+  /** Since when the text at the cursor has waited for its next line, for `multiline`. */
+  readonly joiningSinceAt?: Millis | undefined;
   /** When the file left the path. Undefined while it is there. */
   readonly movedAt: Millis | undefined;
 };
@@ -70,8 +72,14 @@ export type Series = {
   readonly isResumed: boolean;
 };
 
-/** The first part of a container's line whose last part is still to come. */
-export type OpenLine = { readonly stream: string; readonly key: number; readonly offset: number };
+/** The first entry of a container's stream that is in no record yet. */
+export type OpenLine = {
+  readonly stream: string;
+  readonly key: number;
+  readonly offset: number;
+  /** The last `part` of a long line, the next `line` for `multiline`, or `nothing` if the record is due. */
+  readonly waitsFor: "part" | "line" | "nothing";
+};
 
 export type LogState = {
   /** The oldest first. */
@@ -103,6 +111,8 @@ export type LogSettings = {
   readonly isMatch: boolean;
   /** Whether the run ends with its input, and whether a later run continues it. */
   readonly lifetime: "endless" | "continued" | "single";
+  /** The timeout of `multiline`. */
+  readonly joinMs?: Millis | undefined;
 };
 
 export const START: Cursor = {

@@ -1,4 +1,5 @@
 /** What the state of a log means for its stage. */
+import { isJoining } from "./joining.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { isLeft } from "./reading.ts";
 import { isFollowed, type LogSettings, type LogState } from "./state.ts";
@@ -18,12 +19,12 @@ export function statusOf(settings: LogSettings, state: LogState): LogStatus {
     state.files.every(({ phase }) => phase.kind !== "open");
   let problem = isAbsent ? `${name} does not exist` : undefined;
   let warning: string | undefined;
-  let isSettling = false;
+  let isSettling = state.openLines.some(({ waitsFor }) => waitsFor !== "part");
   for (const file of state.files.filter(isFollowed)) {
     const { backlog, cursor, changedAt } = file;
     const isAtRest = lifetime !== "endless" || state.observedAt >= changedAt + LOG_LIMITS.restMs;
     if (backlog.kind === "unread" || backlog.kind === "none") continue;
-    if (isLeft(settings, state, file)) isSettling = true;
+    if (isJoining(backlog) || isLeft(settings, state, file)) isSettling = true;
     else if (backlog.kind === "unreadable") {
       // A file that is still being copied is no problem.
       if (isAtRest || !backlog.isIncomplete) problem = backlog.problem;

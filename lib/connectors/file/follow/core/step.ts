@@ -1,6 +1,7 @@
 import type { Millis } from "../../../../base/mod.ts";
 import type { Outcome, Report } from "./effects.ts";
 import { applyGrowth } from "./growth.ts";
+import { isJoining } from "./joining.ts";
 import { noticeKey } from "./losses.ts";
 import { isUnchanged, type Observation, type Search } from "./observation.ts";
 import type { ReadTask } from "./reading.ts";
@@ -87,8 +88,11 @@ function apply(settings: LogSettings, state: LogState, input: Input, now: Millis
       };
     }
     case "read": {
-      const reports = input.isCutLine ? reportCutLine(settings, state, input.task) : [];
-      return { state: stateAt(state, input.task, input.point), reports };
+      const { task, point, isCutLine } = input;
+      const reports = isCutLine ? reportCutLine(settings, state, task) : [];
+      const joiningSinceAt = isJoining(point.backlog) ? task.file.joiningSinceAt ?? now : undefined;
+      const next = withFile(stateAt(state, task, point), task.file.key, { joiningSinceAt });
+      return { state: next, reports };
     }
     case "changed": {
       const phase = { kind: "missing", cause: "change" } as const;
