@@ -9,10 +9,13 @@ import { ON_NODE, type Progress, type Push, type ResumePoint } from "../../../li
 import type { Random } from "../random.ts";
 import type { Scenario } from "./scenario.ts";
 
+/** A line that has arrived. */
 export type Delivery = {
   readonly partition: number;
   readonly sequence: bigint;
   readonly text: string;
+  /** All lines of its record. */
+  readonly record: readonly string[];
   readonly at: number;
   /** False if a crash has lost its position. */
   readonly isCommitted: boolean;
@@ -54,7 +57,7 @@ export class SourceHost {
   constructor(private readonly options: HostOptions) {}
 
   start(): void {
-    const { scenario: { path, format }, folder, clock, timers, trace } = this.options;
+    const { scenario: { path, format, multiline }, folder, clock, timers, trace } = this.options;
     const abort = new AbortController();
     const toReport = (text: string): Report => {
       trace(`report: ${text}`);
@@ -77,7 +80,12 @@ export class SourceHost {
       positions: () =>
         new Map(this.#committed.keys().map((it) => [it, this.#latest(it)!.position])),
     });
-    const options = { path: `${folder}/${path}`, follow: true, format };
+    const options = {
+      path: `${folder}/${path}`,
+      follow: true,
+      format,
+      ...multiline && { multiline },
+    };
     const source = openSource(FILE_SOURCE, options, context);
     this.#listing = { abort, ended: this.#list(source, abort.signal) };
   }
@@ -177,6 +185,9 @@ export class SourceHost {
   #deliver(partition: number, { point: { sequence }, text }: Accepted, isCommitted: boolean): void {
     if (text === undefined) return;
     const at = this.options.clock.monotonic();
-    this.deliveries.push({ partition, sequence, text, at, isCommitted });
+    const record = this.options.scenario.multiline ? text.split("\n") : [text];
+    for (const text of record) {
+      this.deliveries.push({ partition, sequence, text, record, at, isCommitted });
+    }
   }
 }

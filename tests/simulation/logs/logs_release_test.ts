@@ -9,6 +9,9 @@ const REQUIRED = [
   "late lines",
   "lost lines",
   "lines joined over a rotation",
+  "joined lines",
+  "traces joined over a rotation",
+  "split traces",
   "runs without a notice",
 ];
 

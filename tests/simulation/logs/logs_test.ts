@@ -3,8 +3,14 @@ import { simulateLogs } from "./run.ts";
 import { drawLogScenario } from "./scenario.ts";
 import { assertLogsPass } from "./sweep.ts";
 
+async function assertSingleLinesPass(seed: number) {
+  const { violation } = await simulateLogs({ ...drawLogScenario(seed), multiline: undefined });
+  assert.equal(violation, undefined);
+}
+
 Deno.test("rotated logs arrive whole and once, or with a notice", async () => {
-  await assertLogsPass(1, 45, "memory");
+  const counts = await assertLogsPass(1, 45, "memory");
+  assert.ok(counts.has("joined lines") && counts.has("traces joined over a rotation"));
 });
 
 Deno.test("rotated logs arrive also from a real folder", async () => {
@@ -12,7 +18,7 @@ Deno.test("rotated logs arrive also from a real folder", async () => {
 });
 
 Deno.test("a file of the same length is not taken for the copy of a log that has just grown", async () => {
-  await assertLogsPass(1_152, 1_152, "memory");
+  await assertSingleLinesPass(1_152);
 });
 
 Deno.test("a seed of the simulator of logs repeats its run", async () => {
@@ -21,5 +27,5 @@ Deno.test("a seed of the simulator of logs repeats its run", async () => {
 });
 
 Deno.test("a late line does not hide the next rotated file on a disk without times of creation", async () => {
-  await assertLogsPass(366252372, 366252372, "memory");
+  await assertSingleLinesPass(366252372);
 });

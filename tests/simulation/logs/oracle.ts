@@ -3,12 +3,15 @@ import { LOG_LIMITS } from "../../../lib/connectors/file/follow/core/mod.ts";
 import type { Delivery, Report, SourceHost } from "./host.ts";
 import type { Generation } from "./log_files.ts";
 import type { Fault, Scenario } from "./scenario.ts";
+import { findMisplaced, findOverdue } from "./traces.ts";
 import { BANNER, type Line, type LogWriters } from "./writers.ts";
 
 export const LOG_CHECKS = {
   whole: "each record is a whole line",
   once: "only a crash repeats a line",
   order: "lines keep their order",
+  joined: "a trace is one record, unless a pause or a rotation parts it",
+  prompt: "the last record arrives after its timeout",
   silent: "a lost line has a notice",
   avoidable: "a line is lost only if the source could not read it",
   needless: "a notice has a cause",
@@ -60,6 +63,11 @@ export function* judge(history: History): Generator<Violation> {
   for (const log of logs) {
     yield* judgeOrder(log, deliveries, scenario);
     yield* judgeLosses(log, byText, history);
+    for (const { text } of findMisplaced(log.lines, byText, scenario, history.count)) {
+      yield { check: LOG_CHECKS.joined, detail: text.slice(0, 16) };
+    }
+    const overdue = findOverdue(log.lines, byText, scenario);
+    if (overdue) yield { check: LOG_CHECKS.prompt, detail: overdue.text.slice(0, 16) };
   }
   const problem = host.errors[0] ??
     host.warnings.find(({ text }) => !isExpected(text, scenario))?.text;
@@ -81,16 +89,17 @@ function hasStaleCopy({ delay }: Scenario): boolean {
 }
 
 function withoutKnownNumbers(deliveries: readonly Delivery[]): Delivery[] {
-  const highest = new Map<number, bigint>();
-  return deliveries.filter(({ partition, sequence }) =>
-    sequence > (highest.get(partition) ?? 0n) && highest.set(partition, sequence)
-  );
+  const last = new Map<number, Delivery>();
+  return deliveries.filter((it) => {
+    const { sequence = 0n, record } = last.get(it.partition) ?? {};
+    return (it.sequence > sequence || it.record === record) && last.set(it.partition, it);
+  });
 }
 
 function* judgeOrder(
   { lines }: LogWriters,
   deliveries: readonly Delivery[],
-  { hasLateWriter, style, delay }: Scenario,
+  { hasLateWriter, style, delay, multiline }: Scenario,
 ): Generator<Violation> {
   const hasOneWriter = !hasLateWriter && delay?.event !== "late line";
   // A single writer finishes the old file first, so its late lines are in order too.
@@ -98,14 +107,16 @@ function* judgeOrder(
     // A line that a truncation has parted from its line break arrives when its file is quiet.
     .filter((it) => style !== "copytruncate" || (it.files.size === 1 && !it.isErased));
   const ranks = new Map(ordered.map(({ text }, rank) => [text, rank]));
-  const last = new Map<number, number>();
+  const last = new Map<string, number>();
   for (const { text, partition, isCommitted } of deliveries) {
     const rank = ranks.get(text);
     if (rank === undefined || !isCommitted) continue;
-    if (rank < (last.get(partition) ?? 0)) {
+    // A record that waits for its next line lets the other stream pass.
+    const key = `${partition} ${multiline ? ordered[rank]!.stream : ""}`;
+    if (rank < (last.get(key) ?? 0)) {
       yield { check: LOG_CHECKS.order, detail: text.slice(0, 12) };
     }
-    last.set(partition, rank);
+    last.set(key, rank);
   }
 }
 
@@ -115,12 +126,16 @@ function* judgeLosses(
   { host, outages, scenario, count }: History,
 ): Generator<Violation> {
   const notices = [...host.notices.values()].filter(({ text }) => text.includes(`/${files.stem}`));
+  // With `multiline`, a record of one stream can still wait in a file that the other has left.
+  const streams = [...Map.groupBy(lines, (it) => scenario.multiline && it.stream).values()];
   /** When a line of a later file was first committed. */
   const passedAt = ({ index }: Generation): number =>
-    Math.min(
-      ...lines.filter((it) => it.files.values().every((file) => file.index > index))
-        .map(({ text }) => byText.get(text)?.find((it) => it.isCommitted)?.at ?? Infinity),
-    );
+    Math.max(...streams.map((own) =>
+      Math.min(
+        ...own.filter((it) => it.files.values().every((file) => file.index > index))
+          .map(({ text }) => byText.get(text)?.find((it) => it.isCommitted)?.at ?? Infinity),
+      )
+    ));
   const hasOutage = (from: number, to: number): boolean =>
     outages.some((it) => it.to + NOTICED_MS >= from && it.from <= to);
   const wasRestarted = ({ bornAt }: Generation): boolean =>

@@ -27,6 +27,8 @@ export type Scenario = FileSystemTraits & {
   readonly path: "app.log" | "*.log" | "*.log*";
   readonly logNames: readonly string[];
   readonly format: "raw" | "container";
+  /** The option `multiline`. With it, the program writes stack traces. */
+  readonly multiline: "traces" | { readonly start: string } | undefined;
   /** Whether each file starts with the same line. */
   readonly hasBanner: boolean;
   readonly lineBytes: number;
@@ -76,5 +78,8 @@ export function drawLogScenario(seed: number): Scenario {
     // More files than a position lists.
     ...random.chance(0.04) &&
       { rotationCount: 60, keptCount: 70, linesPerFile: 2, lineBytes: 10, logNames: ["app"] },
+    multiline: random.chance(0.4)
+      ? random.pick(["traces", { start: "^[<#]" }] as const)
+      : undefined,
   };
 }

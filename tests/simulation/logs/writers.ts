@@ -7,9 +7,15 @@ import { EXTERNAL, ROTATIONS } from "./rotations.ts";
 import type { Scenario } from "./scenario.ts";
 
 export const BANNER = "# version 1";
+export const FRAME = "\tat ";
 
 export type Line = {
   readonly text: string;
+  readonly stream: string;
+  /** The line above, if this one is a frame of a stack trace. */
+  readonly previous: Line | undefined;
+  readonly startedAt: number;
+  endedAt: number;
   /** The files that have its parts. */
   readonly files: Set<Generation>;
   /** Whether a part was written to a file that was already rotated. */
@@ -39,6 +45,8 @@ export class LogWriters {
   #isMidLine = false;
   /** For containers: by stream, the line that lacks parts, and its rest. */
   readonly #unfinished = new Map<string, { readonly line: Line; readonly rest: string }>();
+  /** By stream: the last line of the main process. */
+  readonly #last = new Map<string, Line>();
 
   constructor(
     readonly files: LogFiles,
@@ -159,26 +167,44 @@ export class LogWriters {
   }
 
   #nextLine(): { line: Line; entry: string; isLast: boolean } {
-    const line = this.#startLine();
+    const line = this.#continueStream("");
     return { line, entry: line.text, isLast: true };
   }
 
   /** An entry of the format of Kubernetes' runtimes. */
   #nextPart(): { line: Line; entry: string; isLast: boolean } {
     const stream = this.random.pick(["stdout", "stderr"]);
-    const { line = this.#startLine(), rest = line.text } = this.#unfinished.get(stream) ?? {};
+    const { line = this.#continueStream(stream), rest = line.text } =
+      this.#unfinished.get(stream) ?? {};
     const isLast = this.random.chance(0.6);
     const length = isLast ? rest.length : rest.length >> 1;
     if (isLast) this.#unfinished.delete(stream);
     else this.#unfinished.set(stream, { line, rest: rest.slice(length) });
-    const entry = `2026-12-31T18:00:00.1Z ${stream} ${isLast ? "F" : "P"} ${rest.slice(0, length)}`;
+    const time = new Date(this.clock.wall()).toISOString();
+    const entry = `${time} ${stream} ${isLast ? "F" : "P"} ${rest.slice(0, length)}`;
     return { line, entry, isLast };
   }
 
-  #startLine(): Line {
+  #continueStream(stream: string): Line {
+    const isFrame = this.scenario.multiline !== undefined && this.random.chance(0.6);
+    const line = this.#startLine(stream, isFrame ? this.#last.get(stream) : undefined);
+    this.#last.set(stream, line);
+    return line;
+  }
+
+  #startLine(stream = "", previous?: Line): Line {
     const id = `${this.files.stem}:${this.#startedCount++}`;
     const padding = `é${id}`.repeat(this.random.integer(0, this.scenario.lineBytes / 4));
-    return { text: `<${id} ${padding}>`, files: new Set(), isLate: false, isErased: false };
+    return {
+      text: `${previous ? FRAME : ""}<${id} ${padding}>`,
+      stream,
+      previous,
+      startedAt: this.clock.monotonic(),
+      endedAt: Infinity,
+      files: new Set(),
+      isLate: false,
+      isErased: false,
+    };
   }
 
   #write(log: OpenLog, line: Line, bytes: Uint8Array): void {
@@ -190,6 +216,7 @@ export class LogWriters {
     }
     appender.write(bytes);
     generation.size += bytes.length;
+    line.endedAt = this.clock.monotonic();
     line.files.add(generation);
     line.isLate ||= generation.rotatedAt !== undefined;
     line.isErased ||= generation.copiedSize !== undefined;
