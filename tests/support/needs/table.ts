@@ -256,6 +256,11 @@ go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@v1.6.2`,
     debian: ["default-jdk-headless", "maven"],
     isMet: hasPrograms("javac", "mvn"),
   },
+  dotnet: {
+    description: "the SDK of .NET",
+    isForRelease: true,
+    ...downloaded("dotnet", fromCondaForge("dotnet-sdk=10")),
+  },
   "node-grpc": {
     description: "gRPC for Node.js",
     ...downloaded("node-grpc", `npm install --no-audit --prefix . ${GRPC_PACKAGES.join(" ")}`),
