@@ -12,6 +12,7 @@ import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
 import { fromLakeJob, toLakeJob } from "./pipelines/lake_job.ts";
 import { accessLogJob, regexLogJob } from "./pipelines/log_jobs.ts";
+import { multilineContainerJob, multilineTextJob } from "./pipelines/multiline_jobs.ts";
 import { lookupJob } from "./pipelines/lookup_job.ts";
 import { mysqlJob } from "./pipelines/mysql_job.ts";
 import { postgresJob } from "./pipelines/postgres_job.ts";
@@ -43,6 +44,8 @@ function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
 export const JOBS: readonly Job[] = [
   fileJob,
   followJob,
+  multilineTextJob,
+  multilineContainerJob,
   nestedJob,
   mixedJob,
   newKeysJob,

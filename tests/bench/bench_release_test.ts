@@ -111,9 +111,16 @@ Deno.test("task bench runs the jobs on events and logs", async () => {
 });
 
 Deno.test("task bench compares following with loading, and shows the cost of quiet logs", async () => {
-  const args = ["pipelines:follow", "logs", "--scale=0.01", "--rounds=1"];
+  const args = [
+    "pipelines:follow",
+    "pipelines:multiline_container",
+    "logs",
+    "--scale=0.01",
+    "--rounds=1",
+  ];
   const { code, stdout, stderr } = await runDeno(["task", "--quiet", "bench", ...args]);
   assert.equal(code, 0, stderr);
+  assert.match(stdout, /^multiline_container +single +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^follow +loading +[1-9]\d* +\d+\.\d+ x /m);
   assert.match(stdout, /^10 quiet +\d+\.\d+ +10 +[1-9]\d*$/m);
 });
