@@ -18,7 +18,10 @@ import type { EvaluationContext } from "./record.ts";
 import { type Compiled, compileRegex, failed, type PatternBudget, type Regex } from "./regex.ts";
 
 /** The feature versions that changed what compiles. */
-const [OLDER_VERSIONS, NEWEST_VERSION] = [[1, 3], 4];
+const OLDER_VERSIONS: readonly number[] = [1, 3];
+/** Later versions have only added functions. */
+const SYNTAX_VERSION = 4;
+const NEWEST_VERSION = 8;
 const ENVIRONMENTS = new Map<number, Environment>();
 
 /** Throws EvaluationError if it cannot be evaluated for the record. */
@@ -125,11 +128,12 @@ export function featureVersionOf(expression: string): number {
   const versions = [...nodesIn(ast)].map((node) => {
     const [name = "", args = []] = callOf(node) ?? [];
     const receiver = node.op === "rcall" ? constantOf(node.args[1]) : undefined;
-    return FUNCTIONS.get(name)?.sinceFor?.(args.map(constantOf), receiver) ?? 1;
+    const { since = 1, sinceFor } = FUNCTIONS.get(name) ?? {};
+    return sinceFor?.(args.map(constantOf), receiver) ?? (since > SYNTAX_VERSION ? since : 1);
   });
   const oldest = OLDER_VERSIONS.find((version) => environmentOf(version).check(expression).valid);
   return Math.max(
-    oldest ?? (parseNewest(expression).check().valid ? NEWEST_VERSION : 1),
+    oldest ?? (parseNewest(expression).check().valid ? SYNTAX_VERSION : 1),
     ...versions,
   );
 }

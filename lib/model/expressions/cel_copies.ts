@@ -1,10 +1,12 @@
 /** Finds the parts of a result that are copies of the payload. A double would not keep their digits. */
 import { type ASTNode, Optional } from "@marcbachmann/cel-js";
-import type { Program } from "./cel_macros.ts";
+import { compileMacro, type Program } from "./cel_macros.ts";
+import { METER } from "./cel_meter.ts";
 import { compileChoice, compileList, compileMap, compileNode } from "./cel_program.ts";
 import { constantOf } from "./cel_syntax.ts";
 import { numberOf } from "./cel_values.ts";
-import { Verbatim } from "./json_text.ts";
+import { findImplementation } from "./functions/table.ts";
+import { openVerbatim, Verbatim } from "./json_text.ts";
 import type { EvaluationContext } from "./record.ts";
 
 /** Names and indexes below `record.json`. */
@@ -25,7 +27,7 @@ export function compileCopying(root: ASTNode, readText: ReadText): Program {
     if (node.op === "list") return compileList(node.args, scope, compile);
     if (node.op === "map") return compileMap(node.args, scope, compile);
     if (node.op === "?:") return compileChoice(node.args, scope, compile);
-    const program = compileNode(node, scope);
+    const program = compileMapCall(node, compile) ?? compileNode(node, scope);
     const path = pathOf(node.op === "rcall" && node.args[0] === "orValue" ? node.args[1] : node);
     if (path === undefined) return program;
     const verbatim = (value: unknown, context: EvaluationContext): unknown => {
@@ -39,6 +41,28 @@ export function compileCopying(root: ASTNode, readText: ReadText): Program {
     return (context) => verbatim(program(context), context);
   };
   return compile(root);
+}
+
+/** `merge` and `transformKeys` move values without reading them, so their operands can be copies. */
+function compileMapCall(node: ASTNode, compile: (node: ASTNode) => Program): Program | undefined {
+  if (node.op !== "rcall") return undefined;
+  const [name, receiver, args] = node.args;
+  if (name === "transformKeys") {
+    return compileMacro(
+      { name, receiver, args },
+      new Map(),
+      (part, scope) => part === receiver ? compile(part) : compileNode(part, scope),
+    );
+  }
+  if (name !== "merge") return undefined;
+  const merge = findImplementation(name, true);
+  const operands = [receiver, ...args].map(compile);
+  return (context) =>
+    merge(operands.map((operand) => {
+      const value = METER.chargeDeep(openVerbatim(operand(context)));
+      // A number is no operand of `merge`, and the error names its type.
+      return value instanceof Verbatim ? Number(value.text) : value;
+    }));
 }
 
 export function copyOf(node: ASTNode): Projection | undefined {

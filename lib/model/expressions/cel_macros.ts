@@ -5,6 +5,7 @@ import { nodesIn } from "./cel_syntax.ts";
 import { findMember, isMap, keysOf, kindOf, type List } from "./cel_values.ts";
 import { toBool, toOptional } from "./evaluation_error.ts";
 import { sortByKeys } from "./functions/lists.ts";
+import { joinEntries, renameKeys } from "./functions/maps.ts";
 import type { EvaluationContext } from "./record.ts";
 import { CostLimitError } from "./regex.ts";
 
@@ -80,6 +81,7 @@ const COMPREHENSIONS: ReadonlyMap<string, (loop: Loop) => unknown> = new Map(Obj
   map: transform,
   transformList: transform,
   transformMap,
+  transformMapEntry: (loop: Loop) => joinEntries(transform(loop)),
   sortBy,
 }));
 
@@ -105,6 +107,12 @@ export function compileMacro(call: Call, scope: Scope, compile: Compile): Progra
   if (name === "bind" && second !== undefined && third !== undefined) {
     const [value, body] = [compile(second, scope), compileBound(first, third, scope, compile)];
     return (context) => body(context, value(context));
+  }
+  if (name === "transformKeys" && second !== undefined) {
+    const target = compile(receiver, scope);
+    const rename = compileBound(first, second, scope, compile);
+    const nodeCount = [...nodesIn(second)].length;
+    return (context) => renameKeys(target(context), (key) => rename(context, key), nodeCount);
   }
   const role = `the value before ${name}()`;
   if (name === "or" || name === "orValue") {

@@ -27,6 +27,8 @@ const MACROS = [
   [4, "list", "existsOne", [2, 3], "bool"],
   [4, "list", "transformList", [3, 4], "list"],
   [4, "list", "transformMap", [3, 4], "map"],
+  [8, "list", "transformMapEntry", [3, 4], "map"],
+  [8, "list", "transformKeys", [2], "dyn"],
 ] as const;
 
 const NUMBERS: readonly unknown[] = ["int", "uint", "double"];

@@ -1,6 +1,7 @@
 import { Optional } from "@marcbachmann/cel-js";
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
 import { KIB, RECORD_LIMITS } from "../../base/mod.ts";
+import { METER } from "./cel_meter.ts";
 import { isMap } from "./cel_values.ts";
 import { Duration, Time } from "./time/values.ts";
 
@@ -18,6 +19,17 @@ type Printing = {
 /** JSON that stays as it is written. */
 export class Verbatim {
   constructor(readonly text: string) {}
+}
+
+/** Returns the value of a Verbatim map or list, in which only the numbers stay Verbatim. Other values pass. */
+export function openVerbatim(value: unknown): unknown {
+  if (!(value instanceof Verbatim && /^\s*[[{]/.test(value.text))) return value;
+  METER.chargeFlat(value.text);
+  return JSON.parse(
+    value.text,
+    (_key, item, context?: { readonly source: string }) =>
+      typeof item === "number" && context ? new Verbatim(context.source) : item,
+  );
 }
 
 /**

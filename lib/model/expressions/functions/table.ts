@@ -8,6 +8,7 @@ import type { CelFunction, FunctionGroup } from "./cel_function.ts";
 import { CONVERSIONS } from "./conversions.ts";
 import { ENCODERS } from "./encoders.ts";
 import { LISTS } from "./lists.ts";
+import { MAPS } from "./maps.ts";
 import { MATH } from "./math.ts";
 import { OPTIONALS } from "./optionals.ts";
 import { PATTERNS } from "./patterns.ts";
@@ -22,6 +23,7 @@ export const FUNCTION_GROUPS: Readonly<Record<string, FunctionGroup>> = {
   "Regular expressions": PATTERNS,
   "Numbers": MATH,
   "Lists": LISTS,
+  "Maps": MAPS,
   "Times": TIMES,
   "Encodings and ids": ENCODERS,
 };
