@@ -1,4 +1,4 @@
-/** Values that a sink has changed, as its target demands. None is changed without a warning. */
+/** Counts the values that a step has changed or left unparsed. A sink changes none without a warning. */
 import type { Message, Warning } from "../base/mod.ts";
 import { cachedByShape, type Field, type Shape } from "../model/record/mod.ts";
 import { MissingFields } from "./missing_fields.ts";
@@ -6,7 +6,7 @@ import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
 
-export type ChangeCode = "values_changed" | "values_adapted";
+export type ChangeCode = "values_changed" | "values_adapted" | "text_unparsed";
 
 export class ChangedValues {
   readonly #counts = new Map<string, Warning & { count: number }>();

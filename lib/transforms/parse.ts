@@ -1,139 +1,29 @@
-import * as z from "zod";
-import { formatName } from "../base/config/mod.ts";
-import { EvaluationError, isTimeZone, patternError, type Warn } from "../model/expressions/mod.ts";
-import { parseCsvRow } from "../formats/csv/csv.ts";
-import { transform } from "../steps/define_step.ts";
 import {
-  type FieldType,
   joinRow,
   JsonObject,
-  quoteString,
   RecordError,
   type Row,
   type Shape,
   type StepRecord,
-  stringOf,
   withoutFields,
 } from "../model/record/mod.ts";
-import { nonEmptyMap } from "../steps/options/schema.ts";
-import { type Finding, StepUnavailableError } from "../steps/step.ts";
-import { checkKey, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
-import { csvParser, parseAccessLog, parseLogfmt, regexParser } from "./parse_lines.ts";
-import { numberParser, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
-import { dateParser, isoParser, patternParser } from "./timestamps.ts";
-import { PARSED_TYPES, ParsedShapes } from "./parsed_shapes.ts";
-import { editFields } from "./edit_fields.ts";
+import { ChangedValues } from "../steps/changed_values.ts";
+import { transform } from "../steps/define_step.ts";
+import { fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
+import type { PassStep, StepContext } from "../steps/step.ts";
+import { editFields, type FieldEdit } from "./edit_fields.ts";
+import { Misfit } from "./misfit.ts";
+import { parseField, parsePayload } from "./parse_formats.ts";
+import {
+  checkRules,
+  findNewerValues,
+  MAX_FORMATS,
+  type Rule,
+  RULES,
+  type Rules,
+} from "./parse_options.ts";
+import { ParsedShapes } from "./parsed_shapes.ts";
 import { transformEach } from "./transform_each.ts";
-
-/** Returns a row, or other JSON as text. Throws RecordError for text that is not in the format. */
-type Parser = ((text: string, nowMs: number, warn?: Warn) => Row | string) & {
-  /** Of its results, if they have one. */
-  readonly type?: FieldType;
-  /** Its cost per character can be high. */
-  readonly isRegex?: true;
-  /** Texts that become null, in lower case. */
-  readonly nulls?: ReadonlySet<string>;
-};
-
-/** A new function, which can take other properties. */
-function copyOf(parse: Parser): Parser {
-  return (text, nowMs, warn) => parse(text, nowMs, warn);
-}
-
-function typed(name: keyof typeof PARSED_TYPES, parse: Parser): Parser {
-  const type = PARSED_TYPES[name];
-  return Object.assign(copyOf(parse), { type });
-}
-
-/** It also reads values that are not text. */
-function isTime({ type }: Parser): boolean {
-  return type?.kind === "date" || type?.kind === "timestamp";
-}
-
-const PARSERS = {
-  json: parseJson,
-  csv: (text) => JSON.stringify(parseCsvRow(text, ",")),
-  number: typed("number", parseNumber),
-  boolean: typed("boolean", parseBoolean),
-  timestamp: typed("timestamp", isoParser()),
-  date: typed("date", dateParser()),
-  access_log: parseAccessLog,
-  logfmt: parseLogfmt,
-} as const satisfies Record<string, Parser>;
-
-const FORMATS = Object.keys(PARSERS) as (keyof typeof PARSERS)[];
-
-const NEWER_FORMATS: ReadonlyMap<unknown, number> = new Map(
-  Object.entries({ access_log: 3, logfmt: 3, date: 4 }),
-);
-
-const FORMAT_ERROR = `must be one of ${FORMATS.join(", ")}, { csv: [COLUMN, ...] }, ` +
-  '{ regex: PATTERN }, { decimal: "," }, { timestamp: "%d/%m/%Y %R" }, { date: "%d/%m/%Y" }, ' +
-  "{ zone: Europe/Berlin } or { format: number, nulls: [N/A] }";
-
-/** YAML reads NULL without quotes as null. */
-const nulls = z.array(z.union([z.string(), z.number(), z.null()])).min(1).optional()
-  .meta({ since: 4 });
-
-/** The format of a map with these keys, and `nulls`. */
-function mapOf<Shape extends z.ZodRawShape>(
-  shape: Shape,
-  create: (options: z.output<z.ZodObject<Shape>>) => Parser,
-): z.ZodType<Parser> {
-  return z.strictObject({ ...shape, nulls }).transform((options) => {
-    const parse = create(options as z.output<z.ZodObject<Shape>>);
-    const words = (options as { nulls?: readonly unknown[] }).nulls;
-    if (words === undefined) return parse;
-    const nulls = new Set(words.map((word) => String(word).trim().toLowerCase()));
-    return Object.assign(copyOf(parse), parse, { nulls });
-  });
-}
-
-const zone = z.string().refine(isTimeZone).meta({ since: 3 });
-
-/** `check` refuses a wrong pattern, unless it comes from a reference. */
-function matching(regex: string): Parser {
-  const parser = regexParser(regex);
-  if (parser.ok) return Object.assign(parser.value, { isRegex: true as const });
-  return () => {
-    throw new StepUnavailableError(`the regex ${parser.error}`);
-  };
-}
-
-const format = z.union([
-  z.enum(FORMATS).transform((name): Parser => PARSERS[name]),
-  mapOf(
-    { csv: z.array(z.string().min(1)).min(1), delimiter: z.string().length(1).default(",") },
-    ({ csv, delimiter }) => csvParser(csv, delimiter),
-  ),
-  mapOf(
-    { decimal: z.enum([",", "."]).meta({ since: 3 }) },
-    (it) => typed("number", numberParser(it.decimal)),
-  ),
-  mapOf({ zone }, ({ zone }) => typed("timestamp", isoParser(zone))),
-  mapOf(
-    { timestamp: z.string().min(1), zone: zone.optional() },
-    ({ timestamp, zone }) => typed("timestamp", patternParser(timestamp, zone)),
-  ),
-  mapOf(
-    { date: z.string().min(1).meta({ since: 4 }), zone: zone.optional() },
-    ({ date, zone }) => typed("date", dateParser(date, zone)),
-  ),
-  mapOf({ regex: z.string().min(1).meta({ since: 3 }) }, ({ regex }) => matching(regex)),
-  mapOf(
-    { format: z.enum([...FORMATS, "text"]).meta({ since: 4 }) },
-    ({ format }) => format === "text" ? typed("text", quoteString) : PARSERS[format],
-  ),
-], { error: ({ input }) => formatError(input) });
-
-function formatError(input: unknown): string {
-  const { zone, decimal, nulls: words }: Readonly<Record<string, unknown>> = Object(input);
-  if (!nulls.safeParse(words).success) return "must have a list in nulls, such as [N/A, none]";
-  if (typeof zone === "string" && !isTimeZone(zone)) {
-    return "must have a zone such as Europe/Berlin, UTC or +01:00";
-  }
-  return decimal === undefined ? FORMAT_ERROR : 'must be { decimal: "," } or { decimal: "." }';
-}
 
 export const PARSE = transform({
   name: "parse",
@@ -197,90 +87,110 @@ Values that are not text stay as they are, except for timestamps and dates. A re
 a dead letter.
 
 A field that is parsed as a date, timestamp, number or boolean has that [type](../types.md) in a new SQL column, in Parquet
-and in a registered schema. A field within an object has none.`,
+and in a registered schema. A field within an object has none.
+
+## Mixed lines
+
+\`\`\`yaml
+parse:
+  message:
+    format:
+      - json
+      - logfmt
+      - regex: '(?s)^(?P<level>[A-Z]+) +(?P<msg>.*)'
+    otherwise: keep
+    merge: true
+\`\`\`
+
+| Option            | Effect                                                                                   |
+| ----------------- | ---------------------------------------------------------------------------------------- |
+| \`format: [A, B]\`  | tries up to ${MAX_FORMATS} formats, and uses the first that fits                                     |
+| \`otherwise: keep\` | leaves text that fits no format as it is, and counts it in the advice \`text_unparsed\`    |
+| \`merge: true\`     | adds the parsed fields to the top level of the payload, and leaves the text in its field |
+
+\`otherwise\` and \`merge\` also work beside one format: \`{ regex: PATTERN, merge: true }\`. With any of the three options, \`logfmt\`
+fits only one line in which every word is \`key=value\`, so \`Listening on port=80\` is prose. With \`merge\`, \`json\` fits only an
+object, not \`42\` or \`[1]\`.
+
+A field that is missing, null, empty or not text adds no fields, and is not counted. With \`otherwise\`, a field has no type.
+A payload that is not UTF-8, or is not an object although a field is named, is still a dead letter.
+
+**\`merge\` overwrites no field**, not even one that is null. A parsed value whose name is taken stays only in the text. To get the
+\`message\` and \`time\` that an application wrote, rename those of the container first:
+
+\`\`\`yaml
+- rename: { message: line, time: written_at }
+- parse: { line: { format: [json, logfmt], otherwise: keep, merge: true } }
+- set: { message: record.json.?message.orValue(record.json.line) }
+\`\`\`
+
+**A stack trace adds lines to a message.** A regex keeps only what it captures; start it with \`(?s)\`, so that \`.\` matches line
+breaks. \`json\`, \`logfmt\` and \`access_log\` do not fit such a message, and \`csv\` keeps the lines in its values. With \`merge\`, a format
+that does not fit the whole text is tried on the first line, and the trace stays in the field.`,
   example: `parse:
   net: number
   ordered_at: { timestamp: "%d/%m/%Y" }`,
-  options: nonEmptyMap(format, "must be a map from fields to formats, such as { net: number }"),
-  newerValues: (written) =>
-    Object.entries(written).map(([field, format]) => ({
-      name: `${field}: ${format}`,
-      since: NEWER_FORMATS.get(format) ?? 1,
-    })),
-  check: (formats) => Object.entries(formats).flatMap(([key, one]) => checkFormat(key, one)),
-  rows: { reshape: (shape, members) => parsedIn(shape, members) },
-  create: (members, context) => {
-    const { [PAYLOAD]: parsePayload, ...rest } = members;
-    const parsers = Object.entries(rest).map(([key, parse]) => [fieldPath(key), parse] as const);
-    const hasRegex = Object.values(members).some(({ isRegex }) => isRegex);
-    const shapes = new ParsedShapes(parsers.map(([path, { type }]) => [path, type]));
-    const toOutput = (record: StepRecord, object: JsonObject): StepRecord => {
-      const output = record.withPayload(object);
-      output.adoptShape(shapes.of(record.shape, object));
-      return output;
-    };
-    return transformEach(context, (record, missing, values) => {
-      if (hasRegex) values.consumeSteps(record.size / 2);
-      const nowMs = values.nowMs ?? context.clock.wall();
-      const parsed = parsePayload === undefined ? record : record.withPayload(
-        parseWhole(record.text, parsePayload, nowMs, values.warn),
-      );
-      if (parsers.length === 0) return [parsed];
-      const edits = parsers.map(([path, parse]) => ({
-        path,
-        edit(value: string): string {
-          // Before the value can fail.
-          missing.note(path, true, parsed);
-          return parseMember(path, value, parse, nowMs, values.warn);
-        },
-      }));
-      return editFields(parsed, edits, missing, toOutput);
-    });
-  },
+  options: RULES,
+  newerValues: findNewerValues,
+  check: checkRules,
+  rows: { reshape: (shape, rules) => parsedIn(shape, rules) },
+  create: (rules, context) => createParse(rules, context),
 });
 
-function parsedIn(shape: Shape, members: object): Shape | undefined {
-  return PAYLOAD in members ? undefined : withoutFields(shape, Object.keys(members).map(fieldPath));
-}
+function createParse(rules: Rules, context: StepContext): PassStep {
+  const { [PAYLOAD]: payloadRule, ...rest } = rules;
+  const fields = Object.entries(rest).map(([key, rule]) => [fieldPath(key), rule] as const);
+  const hasRegex = Object.values(rules).some(({ formats }) => formats.some((it) => it.isRegex));
+  const shapes = new ParsedShapes(
+    fields.filter(([, { merges }]) => !merges).map(([path, { type }]) => [path, type]),
+  );
+  const kept = new ChangedValues();
 
-function checkFormat(key: string, written: unknown): Finding[] {
-  const { timestamp, date, regex } = written as Readonly<Record<string, unknown>>;
-  const parser = typeof regex === "string" ? regexParser(regex) : undefined;
-  if (parser?.ok === false) {
-    return [{ severity: "error", path: `${formatName(key)}.regex`, message: parser.error }];
+  function keepOrThrow(misfit: Misfit, path: string, { keepsMisfits }: Rule): void {
+    const isPayload = path === PAYLOAD;
+    if (!keepsMisfits) throw new RecordError((isPayload ? "" : `${path}: `) + misfit.explain());
+    const describe = (): string =>
+      `kept unparsed in ${isPayload ? "the payload" : path}, since no format fits`;
+    kept.note("text_unparsed", path, describe);
   }
-  const [name, pattern] = date === undefined ? ["timestamp", timestamp] : ["date", date];
-  const message = typeof pattern === "string" ? patternError(pattern) : undefined;
-  if (message === undefined) return checkKey(key);
-  return [...checkKey(key), { severity: "error", path: `${formatName(key)}.${name}`, message }];
-}
 
-function isNull(text: string, { nulls }: Parser): boolean {
-  return nulls?.has(text.trim().toLowerCase()) ?? false;
-}
-
-function parseWhole(text: string, parse: Parser, nowMs: number, warn: Warn): JsonObject | string {
-  const parsed = isNull(text, parse) ? "null" : parse(text, nowMs, warn);
-  return typeof parsed === "string" ? parsed : JsonObject.ofRow(parsed);
-}
-
-function parseMember(
-  path: string,
-  value: string,
-  parse: Parser,
-  nowMs: number,
-  warn: Warn,
-): string {
-  const isText = value.startsWith('"');
-  const text = isText ? stringOf(value) : value;
-  if (isNull(text, parse)) return "null";
-  if (!isText && !isTime(parse)) return value;
-  if (text.trim() === "" || text === "null") return "null";
-  try {
-    const parsed = parse(text, nowMs, warn);
-    return typeof parsed === "string" ? parsed : joinRow(parsed);
-  } catch (error) {
-    if (!(error instanceof RecordError || error instanceof EvaluationError)) throw error;
-    throw new RecordError(`${path}: ${error.message}`);
+  function toOutput(record: StepRecord, object: JsonObject): StepRecord {
+    const output = record.withPayload(object);
+    output.adoptShape(shapes.of(record.shape, object));
+    return output;
   }
+
+  return transformEach(context, (input, missing, values) => {
+    if (hasRegex) values.consumeSteps(input.size / 2);
+    const nowMs = values.nowMs ?? context.clock.wall();
+    let record = input;
+    if (payloadRule !== undefined) {
+      const parsed = parsePayload(input.text, payloadRule.formats, nowMs, values.warn);
+      if (parsed instanceof Misfit) keepOrThrow(parsed, PAYLOAD, payloadRule);
+      else {record = input.withPayload(
+          typeof parsed === "string" ? parsed : JsonObject.ofRow(parsed),
+        );}
+    }
+    if (fields.length === 0 || (payloadRule !== undefined && record === input)) return [record];
+    const edits = fields.map(([path, rule]): FieldEdit => {
+      const merged: Row[] | undefined = rule.merges ? [] : undefined;
+      const edit = (value: string): string => {
+        // The field is noted before its value can fail.
+        missing.note(path, true, record);
+        const parsed = parseField(value, rule.formats, nowMs, values.warn);
+        if (parsed instanceof Misfit) keepOrThrow(parsed, path, rule);
+        else if (merged === undefined) return typeof parsed === "string" ? parsed : joinRow(parsed);
+        else if (typeof parsed !== "string") merged.push(parsed);
+        return value;
+      };
+      return { path, edit, merged };
+    });
+    return editFields(record, edits, missing, toOutput);
+  }, (_count, _signal, pass) => pass().finally(() => kept.report(context.status)));
+}
+
+function parsedIn(shape: Shape, rules: Rules): Shape | undefined {
+  if (PAYLOAD in rules) return undefined;
+  const replaced = Object.entries(rules).filter(([, { merges }]) => !merges);
+  return withoutFields(shape, replaced.map(([key]) => fieldPath(key)));
 }

@@ -3,18 +3,11 @@ import { Buffer, isUtf8 } from "node:buffer";
 import { PIPELINE_LIMITS, STEP_LIMITS, tryParseJson } from "../base/mod.ts";
 import { formatValue } from "../base/config/mod.ts";
 import { type Compiled, compileRegex } from "../model/expressions/mod.ts";
-import {
-  findLayout,
-  Layout,
-  quoteString,
-  RecordError,
-  type Row,
-  toPrefix,
-} from "../model/record/mod.ts";
-import { parseCsvRow } from "../formats/csv/csv.ts";
-import { notA } from "./parse_values.ts";
+import { findLayout, Layout, quoteString, type Row, toPrefix } from "../model/record/mod.ts";
+import { trySplitRow } from "../formats/csv/csv.ts";
+import { Misfit, notA } from "./misfit.ts";
 
-export function regexParser(pattern: string): Compiled<(text: string) => Row> {
+export function regexParser(pattern: string): Compiled<(text: string) => Row | Misfit> {
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
   const compiled = compileRegex(pattern, budget, STEP_LIMITS.linePatternLength);
   if (!compiled.ok) return compiled;
@@ -25,15 +18,15 @@ export function regexParser(pattern: string): Compiled<(text: string) => Row> {
   }
   const maxLength = Math.floor(STEP_LIMITS.lineSearchSteps / regex.instructions);
   const layout = new Layout(regex.names.map(([name]) => name));
-  const value = (text: string): Row => {
+  const value = (text: string): Row | Misfit => {
     if (text.length > maxLength) {
-      throw new RecordError(
-        `the text is ${text.length} characters; the limit for this pattern is ${maxLength}`,
+      return new Misfit(() =>
+        `the text is ${text.length} characters; the limit for this pattern is ${maxLength}`
       );
     }
     const bounds = regex.findBounds(text);
     if (bounds === undefined) {
-      throw new RecordError(`${formatValue(text)} does not match the regex`);
+      return new Misfit(() => `${formatValue(text)} does not match the regex`);
     }
     const values = groups.map((group) => {
       const start = bounds[2 * group] ?? -1;
@@ -44,12 +37,22 @@ export function regexParser(pattern: string): Compiled<(text: string) => Row> {
   return { ok: true, value };
 }
 
-export function csvParser(columns: readonly string[], delimiter: string): (text: string) => Row {
+export function parseCsvList(text: string): string | Misfit {
+  const cells = trySplitRow(text, ",", '"');
+  return typeof cells === "string" ? new Misfit(() => cells) : JSON.stringify(cells);
+}
+
+export function csvParser(
+  columns: readonly string[],
+  delimiter: string,
+): (text: string) => Row | Misfit {
   const prefixes = columns.map(toPrefix);
   return (text) => {
-    const values = parseCsvRow(text, delimiter).map(quoteString);
+    const cells = trySplitRow(text, delimiter, '"');
+    if (typeof cells === "string") return new Misfit(() => cells);
+    const values = cells.map(quoteString);
     if (values.length === columns.length) return { layout: findLayout(columns, prefixes), values };
-    throw new RecordError(`the row has ${values.length} values for ${columns.length} columns`);
+    return new Misfit(() => `the row has ${values.length} values for ${columns.length} columns`);
   };
 }
 
@@ -89,7 +92,7 @@ const ACCESS_LAYOUT = new Layout([
 ]);
 
 /** The common and the combined format of Apache and nginx, and Apache's `vhost_combined`. */
-export function parseAccessLog(text: string): Row {
+export function parseAccessLog(text: string): Row | Misfit {
   const line = text.trim();
   let match = matchAccessLog(line);
   const host = match === null ? VIRTUAL_HOST.exec(line)?.[0] : undefined;
@@ -97,7 +100,7 @@ export function parseAccessLog(text: string): Row {
   if (host !== undefined && !isAddress(match?.[1] ?? "")) match = null;
   const time = match === null ? undefined : timeOf(match);
   if (match === null || time === undefined) {
-    throw notA("in the common or combined log format; read other formats with { regex: … }", text);
+    return notA("in the common or combined log format; read other formats with { regex: … }", text);
   }
   const request = REQUEST.exec(match[10] ?? "");
   const status = match[11];
@@ -169,24 +172,31 @@ const PAIR = new RegExp(
   String.raw`\s*([^\s="]+)(?:=(?:${QUOTED}|${SINGLE_QUOTED}|(?!")(\S*)))?(?=\s|$)`,
   "y",
 );
+/** The start of a pair on the same line. It excludes URLs, paths and flags, and the padding of base64. */
+const PLAIN_PAIR = /^[ \t]*[\p{L}_@][\p{L}\d_.@#/[\]-]*=(?!=$)/u;
 
-/** A key that has no value anywhere in the line is true. Of several values the last counts. */
-export function parseLogfmt(text: string): Row {
+/**
+ * Of several values of a key, the last counts. With `words`, a key that has no value anywhere in the line is true.
+ * With `pairs`, such a word shows that the text is prose.
+ */
+export function parseLogfmt(text: string, accepts: "words" | "pairs"): Row | Misfit {
   const line = text.trimEnd();
   const values = new Map<string, string>();
   let hasValue = false;
   let count = 0;
   for (let at = PAIR.lastIndex = 0; at < line.length; at = PAIR.lastIndex) {
-    if (++count > MAX_PAIRS) throw notA(`logfmt within the limit of ${MAX_PAIRS} keys`, text);
+    if (++count > MAX_PAIRS) return notA(`logfmt within the limit of ${MAX_PAIRS} keys`, text);
     const match = PAIR.exec(line);
-    if (match === null) throw notA(`logfmt: there is no key=value at character ${at + 1}`, text);
+    if (match === null || (accepts === "pairs" && !PLAIN_PAIR.test(match[0]))) {
+      return notA(`logfmt: there is no key=value at character ${at + 1}`, text);
+    }
     const key = match[1] ?? "";
     const quoted = match[2] ?? match[3]?.replaceAll(/\\./g, (it) => it === "\\'" ? "'" : it);
     const value = quoted === undefined ? match[4] : unquote(quoted);
-    hasValue ||= value !== undefined;
+    hasValue ||= value !== undefined && (accepts === "words" || match[4] !== "");
     values.set(key, value === undefined ? values.get(key) ?? "true" : quoteString(value));
   }
-  if (!hasValue) throw notA("logfmt: it has no key=value", text);
+  if (!hasValue) return notA("logfmt: it has no key=value", text);
   return { layout: findLayout([...values.keys()]), values: [...values.values()] };
 }
 

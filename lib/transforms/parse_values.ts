@@ -1,5 +1,5 @@
-import { formatValue } from "../base/config/mod.ts";
-import { isJson, RecordError } from "../model/record/mod.ts";
+import { cutValidRow, hasJsonError, isJson, type Row } from "../model/record/mod.ts";
+import { type Misfit, notA } from "./misfit.ts";
 
 const BOOLEANS: ReadonlyMap<string, string> = new Map([
   ...["true", "t", "yes", "y", "on", "1"].map((text) => [text, "true"] as const),
@@ -21,26 +21,31 @@ let currencyCodes: readonly string[] | undefined;
 
 export type DecimalMark = "." | ",";
 
-export function parseJson(text: string): string {
+export function parseJson(text: string): string | Misfit {
   if (isJson(text)) return text;
-  throw notA("JSON", text);
+  return notA("JSON", text);
+}
+
+/** Parses text of which much is not JSON. */
+export function detectJson(text: string): Row | string | Misfit {
+  return cutValidRow(text) ?? (hasJsonError(text) ? notA("JSON", text) : text);
 }
 
 /** All digits are kept. */
-export function parseNumber(text: string): string {
+export function parseNumber(text: string): string | Misfit {
   if (JSON_NUMBER.test(text)) return text;
   const json = toNumber(text.trim().replaceAll(MINUS, "-"));
   if (json !== undefined) return json;
   const marks = ([",", "."] as const).filter((mark) => withMark(text, mark) !== undefined);
   const options = marks.map((mark) => `{ decimal: "${mark}" }`).join(" or ");
-  throw notA(`a number${options && `; name its decimal mark with ${options}`}`, text);
+  return notA(`a number${options && `; name its decimal mark with ${options}`}`, text);
 }
 
 /** For numbers whose digits may be grouped. */
-export function numberParser(mark: DecimalMark): (text: string) => string {
+export function numberParser(mark: DecimalMark): (text: string) => string | Misfit {
   return (text) => {
     const json = withMark(text, mark);
-    if (json === undefined) throw notA(`a number with the decimal mark "${mark}"`, text);
+    if (json === undefined) return notA(`a number with the decimal mark "${mark}"`, text);
     return json;
   };
 }
@@ -84,12 +89,8 @@ function toNumber(text: string): string | undefined {
   return `${sign === "-" ? "-" : ""}${digits}${fraction ? `.${fraction}` : ""}${exponent}`;
 }
 
-export function parseBoolean(text: string): string {
+export function parseBoolean(text: string): string | Misfit {
   const value = BOOLEANS.get(text.trim().toLowerCase());
-  if (value === undefined) throw notA("true or false", text);
+  if (value === undefined) return notA("true or false", text);
   return value;
-}
-
-export function notA(type: string, text: string): RecordError {
-  return new RecordError(`${formatValue(text)} is not ${type}`);
 }

@@ -7,7 +7,7 @@ import {
   toPlainDate,
   type Warn,
 } from "../model/expressions/mod.ts";
-import { notA } from "./parse_values.ts";
+import { type Misfit, notA } from "./misfit.ts";
 
 /**
  * Seconds from 1973 to 2286, or milliseconds from 1973. Fewer digits are rather a year, a day of a
@@ -29,7 +29,7 @@ const FORMAT_HINT = '; name its format, as in { timestamp: "%d/%m/%Y %H:%M", zon
 const DIGITS_HINT = '; name its format, such as { timestamp: "%Y%m%d%H%M" }, or "%s" for seconds ' +
   'and "%Q" for milliseconds since 1970';
 
-export type TimeParser = (text: string, nowMs: number, warn?: Warn) => string;
+export type TimeParser = (text: string, nowMs: number, warn?: Warn) => string | Misfit;
 
 /** For ISO 8601 and times since 1970. `zone` is that of times without an offset. */
 export function isoParser(zone?: string): TimeParser {
@@ -38,7 +38,7 @@ export function isoParser(zone?: string): TimeParser {
     const parts = readIso(trimmed) ?? readEpoch(trimmed, nowMs);
     const json = parts && toJson(parts, zone, nowMs, warn);
     if (json === undefined) {
-      throw notA(
+      return notA(
         `a timestamp${parts ? "" : /^-?\d+$/.test(trimmed) ? DIGITS_HINT : FORMAT_HINT}`,
         text,
       );
@@ -59,7 +59,7 @@ export function patternParser(pattern: string, zone?: string): TimeParser {
     const trimmed = text.trim();
     const parts = trimmed.length > MAX_CHARACTERS ? undefined : read(trimmed);
     const json = parts && toJson(parts, zone, nowMs, warn);
-    if (json === undefined) throw notA(`a timestamp like ${pattern}`, text);
+    if (json === undefined) return notA(`a timestamp like ${pattern}`, text);
     last = { text, nowMs, json };
     return json;
   };
@@ -77,7 +77,7 @@ export function dateParser(pattern?: string, zone?: string): TimeParser {
     const trimmed = text.trim();
     const parts = trimmed.length > MAX_CHARACTERS ? undefined : read(trimmed, nowMs);
     const date = parts && toPlainDate(parts, zone, nowMs);
-    if (date === undefined) throw notA(expected, text);
+    if (date === undefined) return notA(expected, text);
     return `"${date}"`;
   };
 }

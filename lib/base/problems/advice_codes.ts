@@ -53,6 +53,12 @@ export const ADVICE_CODES = {
     meaning: "Values were written in the notation of the target, which a reader can misread.",
     remedy: "check how the target shows them",
   },
+  text_unparsed: {
+    effect: "advice",
+    meaning:
+      "Text fits no format of `parse`, and has passed unchanged because of `otherwise: keep`.",
+    remedy: "if you need its fields, add a format",
+  },
   expression_doubtful: {
     effect: "advice",
     meaning:

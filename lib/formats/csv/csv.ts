@@ -40,16 +40,30 @@ function split(
   quote: string | undefined,
   quoted: Set<number> | undefined,
 ): string[] {
+  const values = trySplitRow(row, delimiter, quote, quoted);
+  if (typeof values === "string") throw new RecordError(values);
+  return values;
+}
+
+/** Returns the values of a row without escapes, or why its quotes are invalid. */
+export function trySplitRow(
+  row: string,
+  delimiter: string,
+  quote: string | undefined,
+  quoted?: Set<number>,
+): string[] | string {
   if (quote === undefined || !row.includes(quote)) return row.split(delimiter);
   const values: string[] = [];
   let at = 0;
   while (at <= row.length) {
     const start = skipSpaces(row, at, delimiter);
     if (row[start] === quote) {
-      const { value, end: quoteEnd } = readQuoted(row, start);
+      const read = readQuoted(row, start);
+      if (read === undefined) return "a quote is not closed";
+      const { value, end: quoteEnd } = read;
       const end = skipBlanks(row, quoteEnd, delimiter);
       if (end < row.length && row[end] !== delimiter) {
-        throw new RecordError(`value ${values.length + 1} continues after its closing quote`);
+        return `value ${values.length + 1} continues after its closing quote`;
       }
       quoted?.add(values.length);
       values.push(value);
@@ -77,12 +91,15 @@ function skipBlanks(row: string, from: number, delimiter: string): number {
   return at;
 }
 
-function readQuoted(row: string, start: number): { readonly value: string; readonly end: number } {
+function readQuoted(
+  row: string,
+  start: number,
+): { readonly value: string; readonly end: number } | undefined {
   const mark = row[start] as string;
   let value = "";
   for (let from = start + 1;;) {
     const quote = row.indexOf(mark, from);
-    if (quote < 0) throw new RecordError("a quote is not closed");
+    if (quote < 0) return undefined;
     value += row.slice(from, quote);
     if (row[quote + 1] !== mark) return { value, end: quote + 1 };
     value += mark;

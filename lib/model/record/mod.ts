@@ -19,7 +19,7 @@ export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
 export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
-export { cutNested, cutRow, cutRowYielding } from "./json/cut_row.ts";
+export { cutNested, cutRow, cutRowYielding, cutValidRow } from "./json/cut_row.ts";
 export * from "./json/find_error.ts";
 export * from "./json/large_json.ts";
 export { JsonObject } from "./json/json_object.ts";

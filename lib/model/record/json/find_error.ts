@@ -18,6 +18,11 @@ export function isJson(text: string): boolean {
   }
 }
 
+/** The opposite of `isJson`, for text that is likely not JSON: a failure of JSON.parse costs a stack trace. */
+export function hasJsonError(text: string): boolean {
+  return !/^\s*[-\d"[{tfn]/.test(text) || finish(findError(text)) !== undefined;
+}
+
 /** The form of `isJson` that yields. A large text is not parsed, which would take many times its size in memory. */
 export function* isJsonYielding(text: string): Work<boolean> {
   if (text.length <= STEP_LIMITS.unpausedParseChars) return isJson(text);

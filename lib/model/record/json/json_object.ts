@@ -11,6 +11,7 @@ import {
 import { type CutRow, cutRow, cutRowYielding, type Spacing } from "./cut_row.ts";
 import type { Layout } from "./layout.ts";
 import type { Fit } from "./layout_matcher.ts";
+import { findLayout } from "./layout_tree.ts";
 import { ExtendedRow, joinRow, type Row, TextRow, valueChars, valueIn } from "./row.ts";
 import { InvalidJsonError } from "./scan.ts";
 
@@ -159,6 +160,27 @@ export class JsonObject {
     this.#replace(row);
     if (text !== undefined && row instanceof ExtendedRow) this.#text = row.extendText(text);
     return true;
+  }
+
+  /** Adds the fields of `rows` whose names are not taken. Their values must be valid JSON. */
+  addMissing(rows: readonly Row[]): void {
+    if (rows.length === 0) return;
+    const names = [...this.names];
+    const prefixes = [...this.prefixes];
+    const values = [...this.values];
+    const taken = new Set(names);
+    for (const row of rows) {
+      const { layout } = row;
+      for (const name of layout.names) {
+        if (taken.has(name)) continue;
+        const index = layout.indexOf(name) as number;
+        taken.add(name);
+        names.push(name);
+        prefixes.push(layout.prefixes[index] as string);
+        values.push(valueIn(row, index));
+      }
+    }
+    this.#replace({ layout: findLayout(names, prefixes), values });
   }
 
   toString(): string {

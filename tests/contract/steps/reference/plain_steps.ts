@@ -96,6 +96,23 @@ function editing(path: string, edit: Parameters<typeof change>[2]): PlainStep["r
   return (payload) => [change(asObject(payload), path, edit)];
 }
 
+function parseMixed(value: Tree): Tree | undefined {
+  if (!isString(value)) return undefined;
+  return Object.values(PARSED).map((results) => results[JSON.parse(value)]).find(Boolean);
+}
+
+function mergeParsed(payload: Tree, path: string): Tree {
+  const fields = [...asObject(payload).fields];
+  change(payload, path, (field) => {
+    const parsed = parseMixed(field[1]);
+    if (isObject(parsed)) {
+      fields.push(...parsed.fields.filter((it) => !get({ fields }, nameOf(it))));
+    }
+    return [field];
+  });
+  return { fields };
+}
+
 function stepsFor(path: string, other: string): PlainStep[] {
   const optional = `record.json.?${path.replaceAll(".", ".?")}`;
   const parent = path.slice(0, -2);
@@ -146,6 +163,19 @@ function stepsFor(path: string, other: string): PlainStep[] {
           return [[name, value === '""' ? "null" : results[JSON.parse(value)] ?? fail()]];
         }),
       )
+    ),
+    step(
+      "parse",
+      { [path]: { format: Object.keys(PARSED), otherwise: "keep" } },
+      editing(
+        path,
+        ([name, value]) => [[name, value === '""' ? "null" : parseMixed(value) ?? value]],
+      ),
+    ),
+    step(
+      "parse",
+      { [path]: { format: Object.keys(PARSED), otherwise: "keep", merge: true } },
+      (it) => [mergeParsed(it, path)],
     ),
     step("split", { field: "a" }, (it) => {
       const lists = asObject(it).fields.filter((field) => nameOf(field) === "a");
