@@ -74,6 +74,9 @@ For lines of logs, such as the field \`line\` of a [file](file.md#formats) with 
 | \`{ regex: PATTERN }\` | the groups \`(?P<name>…)\` of the first match, as strings or null; the syntax is RE2's      |
 | \`logfmt\`             | each \`key=value\` as a string, also in \`"\` or \`'\`; a key without any value is \`true\`       |
 | \`access_log\`         | those of the common and combined formats of Apache and nginx; \`-\` is null, or 0 for bytes |
+| \`syslog\`             | those of the [\`socket\` source](socket.md#formats), also for the lines of /var/log/syslog  |
+
+\`{ format: syslog, zone: Europe/Berlin }\` names the zone of times without an offset. A line must start with a priority or a time.
 
 \`access_log\` gives \`client\`, \`identity\`, \`user\`, \`time\` (RFC 3339), \`method\`, \`path\`, \`protocol\`, the numbers
 \`status\` and \`bytes\`, \`referer\`, \`user_agent\`, and \`extra\` for the rest of the line. A request that is not HTTP is all in
@@ -110,7 +113,7 @@ parse:
 
 \`otherwise\` and \`merge\` also work beside one format: \`{ regex: PATTERN, merge: true }\`. With any of the three options, \`logfmt\`
 fits only one line in which every word is \`key=value\`, so \`Listening on port=80\` is prose. With \`merge\`, \`json\` fits only an
-object, not \`42\` or \`[1]\`.
+object, not \`42\` or \`[1]\`. Among mixed lines, \`syslog\` needs a priority, or a time with a host and a tag.
 
 A field that is missing, null, empty or not text adds no fields, and is not counted. With \`otherwise\`, a field has no type.
 A payload that is not UTF-8, or is not an object although a field is named, is still a dead letter.
@@ -125,7 +128,7 @@ A payload that is not UTF-8, or is not an object although a field is named, is s
 \`\`\`
 
 **A stack trace adds lines to a message.** A regex keeps only what it captures; start it with \`(?s)\`, so that \`.\` matches line
-breaks. \`json\`, \`logfmt\` and \`access_log\` do not fit such a message, and \`csv\` keeps the lines in its values. With \`merge\`, a format
+breaks. \`json\`, \`logfmt\` and \`access_log\` do not fit such a message, while \`csv\` and \`syslog\` keep all lines. With \`merge\`, a format
 that does not fit the whole text is tried on the first line, and the trace stays in the field.`,
   example: `parse:
   net: number

@@ -4,6 +4,7 @@ import { EvaluationError, type Warn } from "../model/expressions/mod.ts";
 import { cutRow, type FieldType, quoteString, type Row, stringOf } from "../model/record/mod.ts";
 import { Misfit, notA } from "./misfit.ts";
 import { parseAccessLog, parseCsvList, parseLogfmt } from "./parse_lines.ts";
+import { syslogDetector, syslogParser } from "./parse_syslog.ts";
 import { detectJson, parseBoolean, parseJson, parseNumber } from "./parse_values.ts";
 import { PARSED_TYPES } from "./parsed_shapes.ts";
 import { dateParser, isoParser } from "./timestamps.ts";
@@ -31,6 +32,10 @@ export function typed(name: keyof typeof PARSED_TYPES, parse: Parser): Format {
   return { parse, type: PARSED_TYPES[name] };
 }
 
+export function syslogFormat(zone?: string): Format {
+  return { parse: syslogParser(zone), detect: syslogDetector(zone), hasFields: true };
+}
+
 export const FORMATS = {
   json: { parse: parseJson, detect: detectJson, hasFields: true },
   csv: { parse: parseCsvList },
@@ -44,6 +49,7 @@ export const FORMATS = {
     detect: (text) => parseLogfmt(text, "pairs"),
     hasFields: true,
   },
+  syslog: syslogFormat(),
 } as const satisfies Record<string, Format>;
 
 export const TEXT: Format = typed("text", quoteString);

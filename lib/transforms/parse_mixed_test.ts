@@ -123,3 +123,17 @@ Deno.test("validation names what is wrong with a list, otherwise or merge", () =
     assert.match(findings.map(({ path, message }) => `${path} ${message}`).join(), expected);
   }
 });
+
+Deno.test("syslog reads the lines of a file in a zone, and leaves those of applications", async () => {
+  const syslog = { format: "syslog", zone: "Europe/Berlin" };
+  const mixed = { format: ["json", syslog], otherwise: "keep" };
+  for (const rule of [syslog, mixed]) {
+    const output = await parse(rule, `Jan  2 09:00:00 2027 web shop[7]: failed${TRACE}`);
+    const { time, host, message } = Object(output.message);
+    assert.deepEqual([time, host, message], ["2027-01-02T08:00:00Z", "web", `failed${TRACE}`]);
+  }
+  for (const message of [...PROSE, "2027-01-02T09:00:00Z INFO shop: up"]) {
+    assert.deepEqual(await parse(mixed, message), { message });
+  }
+  assert.match((await run({ ".": "syslog" }, ["Starting"])).join(), /is not syslog/);
+});

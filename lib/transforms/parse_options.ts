@@ -6,7 +6,7 @@ import type { FieldType } from "../model/record/mod.ts";
 import { checkKey, PAYLOAD } from "../steps/options/field_paths.ts";
 import { nonEmptyMap } from "../steps/options/schema.ts";
 import { type Feature, type Finding, StepUnavailableError, type Written } from "../steps/step.ts";
-import { type Format, FORMATS, forMerge, TEXT, typed } from "./parse_formats.ts";
+import { type Format, FORMATS, forMerge, syslogFormat, TEXT, typed } from "./parse_formats.ts";
 import { csvParser, regexParser } from "./parse_lines.ts";
 import { numberParser } from "./parse_values.ts";
 import { dateParser, isoParser, patternParser } from "./timestamps.ts";
@@ -28,7 +28,7 @@ export const MAX_FORMATS = 16;
 const NAMES = Object.keys(FORMATS) as (keyof typeof FORMATS)[];
 
 const NEWER_FORMATS: ReadonlyMap<unknown, number> = new Map(
-  Object.entries({ access_log: 3, logfmt: 3, date: 4 }),
+  Object.entries({ access_log: 3, logfmt: 3, date: 4, syslog: 8 }),
 );
 
 const FORMAT_ERROR = `must be one of ${NAMES.join(", ")}, { csv: [COLUMN, ...] }, ` +
@@ -83,6 +83,10 @@ function listForms(common: z.ZodRawShape): z.ZodType<Choice>[] {
     mapOf(
       { format: z.enum([...NAMES, "text"]).meta({ since: 4 }) },
       ({ format }) => format === "text" ? TEXT : FORMATS[format],
+    ),
+    mapOf(
+      { format: z.enum(["syslog"]).meta({ since: 4 }), zone },
+      ({ zone }) => syslogFormat(zone),
     ),
   ];
 }

@@ -1,9 +1,9 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
+import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import { describeJsonError, isJson, type SourceRecord } from "../../model/record/mod.ts";
 import type { Frame } from "./frames.ts";
 import type { Options } from "./options.ts";
-import { parseSyslog } from "./syslog.ts";
 
 export type Content = Pick<SourceRecord, "payload" | "eventTimeMs" | "error">;
 

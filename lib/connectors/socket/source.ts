@@ -52,9 +52,23 @@ syslog message. By TCP, a syslog message ends with a newline or a null character
 }
 \`\`\`
 
-A missing part is null, and text that fits neither RFC stays in \`message\`. A repeated parameter becomes a list. \`time\` is also the
+A missing part is null, and text that is not recognized stays whole in \`message\`. A repeated parameter becomes a list. \`time\` is also the
 event time. Without a year, it is the last such time that is at most three days ahead. A time that the clocks skip gets the offset
 from before their change.
+
+### Devices
+
+A header can lack its priority, host or tag. Its time can have a fraction and a year, or be in ISO 8601.
+
+| Sender                        | Result                                                                                                             |
+| ----------------------------- | ------------------------------------------------------------------------------------------------------------------ |
+| Cisco IOS, IOS XR, NX-OS, ASA | \`app\` is the tag, such as \`%LINK-3-UPDOWN\`; \`structured_data.cisco\` has \`counter\`, \`sequence\`, \`node\`, \`clock\`, \`zone\` |
+| FortiGate                     | \`time\` and \`host\` come from its pairs, which all stay in \`message\`                                                 |
+| Palo Alto, CEF, JSON          | all after the host is in \`message\`                                                                                 |
+| Python, MikroTik              | without a header, all after the priority is in \`message\`                                                           |
+
+If Cisco's name of a zone is unknown or ambiguous, such as CST, the option \`zone\` applies. A header with an uptime in place of a time
+stays in \`message\`. [\`parse\`](parse.md#mixed-lines) gets the fields of a message, and reads syslog from other sources.
 
 ## What a sender can lose
 

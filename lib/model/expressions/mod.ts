@@ -27,3 +27,4 @@ export { readIso } from "./time/iso.ts";
 export { isTimeZone, toEpochMs, toPlainDate } from "./time/parts.ts";
 export type { Warn } from "./warn.ts";
 export { compilePattern, patternError } from "./time/pattern.ts";
+export { offsetOfName } from "./time/zone_names.ts";

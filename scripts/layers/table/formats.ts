@@ -35,6 +35,7 @@ export const FORMATS: Layers = {
       lines: { purpose: "Joining the lines of a log entry or stack trace", folders: [] },
       parquet: { purpose: "Parquet", folders: ["schemas"] },
       xlsx: { purpose: "Excel workbooks", folders: ["header", "typing", "zip"] },
+      syslog: { purpose: "Syslog messages", folders: [] },
       zip: { purpose: "Zip archives", folders: [] },
       schemas: { purpose: "Avro, Protobuf and JSON Schema to JSON text and back", folders: [] },
       header: { purpose: "Finding the header and the footer of a table", folders: [] },

@@ -4,7 +4,7 @@ import { BELOW_STEPS } from "./steps.ts";
 export const TRANSFORMS: Layers = {
   transforms: impure({
     purpose: "One file per transform",
-    folders: [...BELOW_STEPS, "steps/options", "formats", "formats/csv"],
+    folders: [...BELOW_STEPS, "steps/options", "formats", "formats/csv", "formats/syslog"],
     packages: ["zod"],
     subfolders: {
       lookup: {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SOCKET } from "./source.ts";
+import { SOCKET } from "../../connectors/socket/source.ts";
 import { parseSyslog } from "./syslog.ts";
 
 const NOW_MS = Date.parse("2027-01-01T00:00:00Z");
