@@ -6,7 +6,7 @@ import { fuzz } from "./fuzz.ts";
 
 function check(frame: Frame): void {
   const options = { format: "syslog", zone: "Europe/Berlin" } as const;
-  const { payload, error, eventTimeMs } = toContent(frame, options, 1.8e12);
+  const { payload, error, eventTimeMs } = toContent(frame, options, 1.8e12, { report() {} });
   if (error !== undefined) return;
   const { message } = JSON.parse(String(payload));
   assert(String(frame.bytes).replace(/\0$/, "").endsWith(message));
@@ -20,7 +20,7 @@ fuzz("syslog", {
     "19 <13>1 - - - - - - a4 <1>b",
   ],
   parse(input) {
-    const framer = new Framer(SOCKET_LIMITS.lineBytesMax, true);
+    const framer = new Framer(SOCKET_LIMITS.lineBytesMax, "syslog");
     for (let at = 0; at < input.length; at += 50) {
       framer.add(input.subarray(at, at + 50)).forEach(check);
     }

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
+import type { Options } from "./options.ts";
 
 /** `bytes` are valid only until the next frame. With `error`, they are the start of the message. */
 export type Frame = { readonly bytes: Buffer; readonly error?: string };
@@ -23,7 +24,7 @@ export class Framer {
   /** The rest of a message that is too long: a count of bytes, or all up to its end. */
   #skip: number | "line" = 0;
 
-  constructor(private readonly maxBytes: number, private readonly isSyslog: boolean) {}
+  constructor(private readonly maxBytes: number, private readonly format: Options["format"]) {}
 
   *add(chunk: Uint8Array): Generator<Frame> {
     this.#append(chunk);
@@ -89,16 +90,16 @@ export class Framer {
     return toFrame(rest.subarray(0, rest[at] === NULL ? at : at + 1), this.maxBytes);
   }
 
-  /** Python and glibc end a syslog message with a null character. */
+  /** Python and glibc end a syslog message with a null character, and GELF ends its JSON with one. */
   #findEnd(bytes: Buffer, from: number): number {
     const newlineAt = bytes.indexOf(NEWLINE, from);
-    if (!this.isSyslog) return newlineAt;
+    if (this.format === "text" || this.format === "raw") return newlineAt;
     const nullAt = (newlineAt < 0 ? bytes : bytes.subarray(0, newlineAt)).indexOf(NULL, from);
     return nullAt < 0 ? newlineAt : nullAt;
   }
 
   #headOf(bytes: Buffer): string {
-    return this.isSyslog ? bytes.toString("latin1", 0, LENGTH_BYTES) : "";
+    return this.format === "syslog" ? bytes.toString("latin1", 0, LENGTH_BYTES) : "";
   }
 }
 

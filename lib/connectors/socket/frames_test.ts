@@ -2,10 +2,15 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
 import { type Frame, Framer } from "./frames.ts";
+import type { Options } from "./options.ts";
 
 /** A frame with an error starts with `!`. The limit is 8 bytes. */
-function cut(chunks: Iterable<string>, isSyslog = true, isOrderly = true): string[] {
-  const framer = new Framer(8, isSyslog);
+function cut(
+  chunks: Iterable<string>,
+  format: Options["format"] = "syslog",
+  isOrderly = true,
+): string[] {
+  const framer = new Framer(8, format);
   const show = ({ bytes, error }: Frame): string => `${error ? "!" : ""}${bytes}`;
   const frames = [...chunks].flatMap((it) => Array.from(framer.add(Buffer.from(it)), show));
   return [...frames, ...framer.end(isOrderly).map(show)];
@@ -14,7 +19,7 @@ function cut(chunks: Iterable<string>, isSyslog = true, isOrderly = true): strin
 Deno.test("a message ends with its line, or has a length before it", () => {
   const input = "a\r\n\n6 <1>a\nb5 <1>c\n12 cats\nend";
   assert.deepEqual(cut([input]), ["a", "", "<1>a\nb", "<1>c", "12 cats", "end"]);
-  assert.deepEqual(cut(["3 <1>a\n"], false), ["3 <1>a"]);
+  assert.deepEqual(cut(["3 <1>a\n"], "text"), ["3 <1>a"]);
 });
 
 Deno.test("a message above the limit costs only itself", () => {
@@ -25,17 +30,21 @@ Deno.test("a message above the limit costs only itself", () => {
 
 Deno.test("a message that is cut off is an error", () => {
   assert.deepEqual(cut(["7 <1>a"]), ["!7 <1>a"]);
-  assert.deepEqual(cut(["a\nb"], true, false), ["a", "!b"]);
+  assert.deepEqual(cut(["a\nb"], "syslog", false), ["a", "!b"]);
 });
 
 Deno.test("the frames do not depend on the chunks", () => {
   const token = fc.constantFrom("1", "9", "0", " ", "<", "3 <", "12 <", "\n", "\r", "\0", "abcd");
   fc.assert(
-    fc.property(fc.array(token, { size: "medium" }), fc.boolean(), (tokens, isSyslog) => {
-      const whole = cut([tokens.join("")], isSyslog);
-      assert.deepEqual(cut(tokens, isSyslog), whole);
-      assert.deepEqual(cut(tokens.join(""), isSyslog), whole);
-    }),
+    fc.property(
+      fc.array(token, { size: "medium" }),
+      fc.constantFrom("syslog", "json", "text"),
+      (tokens, format) => {
+        const whole = cut([tokens.join("")], format);
+        assert.deepEqual(cut(tokens, format), whole);
+        assert.deepEqual(cut(tokens.join(""), format), whole);
+      },
+    ),
     { numRuns: 300 },
   );
 });
@@ -43,5 +52,9 @@ Deno.test("the frames do not depend on the chunks", () => {
 Deno.test("a null character ends a syslog message without a length", () => {
   const input = "<1>a\0<1>b\n\0<1>far too long\0" + "6 <1>c\0d";
   assert.deepEqual(cut(input), ["<1>a", "<1>b", "", "!<1>far t", "<1>c\0d"]);
-  assert.deepEqual(cut("a\0b\n", false), ["a\0b"]);
+  assert.deepEqual(cut("a\0b\n", "text"), ["a\0b"]);
+});
+
+Deno.test("a null character ends the JSON of GELF", () => {
+  assert.deepEqual(cut('{"a":1}\0{"a":2}\n\0{}\0', "json"), ['{"a":1}', '{"a":2}', "", "{}"]);
 });

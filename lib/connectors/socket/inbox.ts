@@ -57,7 +57,7 @@ export class Inbox {
   }
 
   add(frame: Frame, metadata: ReadonlyMap<string, string>): void {
-    const content = toContent(frame, this.options, this.context.clock.wall());
+    const content = toContent(frame, this.options, this.context.clock.wall(), this.context.status);
     const idempotencyKey = Buffer.from(`${this.#keyPrefix}/${this.#addedCount++}`);
     this.#records.push({ sequence: 0n, position: NO_BYTES, metadata, idempotencyKey, ...content });
     this.#bytes += content.payload.length;

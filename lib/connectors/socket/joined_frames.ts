@@ -2,8 +2,8 @@ import { Buffer, isAscii } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
 import { type Joining, type Line, LineJoiner } from "../../formats/lines/line_joiner.ts";
 import { findDueTime } from "../../formats/lines/multiline.ts";
+import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import type { Frame } from "./frames.ts";
-import { parseSyslog } from "./syslog.ts";
 
 /** `header` and `body` have one character per byte, which keeps bytes that are not UTF-8. */
 type FrameLine = Line & {
@@ -14,6 +14,7 @@ type FrameLine = Line & {
 };
 
 const PRIORITY = /^<\d{1,3}>/;
+const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
 
 /** Applies `multiline` to the messages of a connection. A syslog record keeps the header of its first line. */
 export class JoinedFrames {
@@ -68,13 +69,13 @@ export class JoinedFrames {
     const chars = bytes.toString("latin1");
     const hasHeader = this.isSyslog && PRIORITY.test(chars);
     const parsed = hasHeader ? parseSyslog(chars, undefined, 0) : undefined;
-    const body = parsed && chars.endsWith(parsed.message) ? parsed.message : chars;
+    const body = parsed?.message.replace(BYTE_ORDER_MARK, "") ?? chars;
     const headerBytes = chars.length - body.length;
     const sender = parsed
       ? `${parsed.host} ${parsed.app} ${parsed.process_id}`
       : this.#joiner.last?.sender;
     return {
-      text: isAscii(bytes) ? body : bytes.toString("utf8", headerBytes).replace(/^\ufeff/, ""),
+      text: isAscii(bytes) ? body : bytes.toString("utf8", headerBytes),
       byteCount: bytes.length,
       // A handler that frames by line breaks sends the further lines of a message without a header.
       isContinuation: !hasHeader && sender !== undefined,

@@ -2,20 +2,34 @@ import { Buffer, isUtf8 } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
 import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import { describeJsonError, isJson, type SourceRecord } from "../../model/record/mod.ts";
+import type { Notice, Reporter } from "../../steps/step.ts";
 import type { Frame } from "./frames.ts";
 import type { Options } from "./options.ts";
 
 export type Content = Pick<SourceRecord, "payload" | "eventTimeMs" | "error">;
+
+const NOT_UTF8: Notice = {
+  kind: "count",
+  code: "format_doubtful",
+  key: "not UTF-8",
+  count: 1,
+  unit: "record",
+  text: "given U+FFFD for bytes that are not UTF-8; send UTF-8, or set format to raw to keep them",
+};
 
 /** The result shares no memory with the frame. */
 export function toContent(
   { bytes, error }: Frame,
   { format, zone }: Pick<Options, "format" | "zone">,
   nowMs: Millis,
+  status: Reporter,
 ): Content {
   const unchanged = (error?: string): Content => ({ payload: Buffer.from(bytes), error });
   if (error !== undefined || format === "raw") return unchanged(error);
-  if (!isUtf8(bytes)) return unchanged("the message is not UTF-8; set format to raw");
+  if (!isUtf8(bytes)) {
+    if (format === "text" || format === "syslog") status.report(NOT_UTF8);
+    else return unchanged("the message is not UTF-8, as JSON must be; set format to text or raw");
+  }
   const text = bytes.toString();
   switch (format) {
     case "json":

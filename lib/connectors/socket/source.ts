@@ -33,8 +33,10 @@ The messages of a connection keep their order.
 | \`raw\`                     | each line as it is, unchecked            |
 | \`syslog\`                  | each message of RFC 5424 or 3164, parsed |
 
-Empty lines are left out. Except with \`raw\`, a line that is not UTF-8 becomes a dead letter. A datagram has any number of lines, or one
-syslog message. By TCP, a syslog message ends with a newline or a null character, or follows its length.
+Empty lines are left out. A datagram has any number of lines, or one syslog message. By TCP, a syslog message ends with a newline or a
+null character, or follows its length. A null character also ends JSON by TCP, as in GELF.
+
+With \`text\` and \`syslog\`, bytes that are not UTF-8 become U+FFFD, and a warning counts those records. Such JSON is a dead letter.
 
 \`<28>1 2026-12-17T10:00:00Z web-1 backup 4711 - [disk name="sda"] disk is full\` becomes:
 

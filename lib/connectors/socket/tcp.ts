@@ -106,7 +106,7 @@ export class TcpReceiver {
   async #read(connection: Connection): Promise<void> {
     const { options: { maxLineBytes, format }, context: { clock, timers }, inbox } = this;
     const metadata = new Map([["peer", connection.peer]]);
-    const framer = new Framer(maxLineBytes, format === "syslog");
+    const framer = new Framer(maxLineBytes, format);
     const joined = this.#createJoining(connection.peer);
     const addAll = async (frames: Iterable<Frame>): Promise<void> => {
       for (const frame of joined?.add(frames) ?? frames) {

@@ -103,7 +103,7 @@ export class LogWriters {
     while (this.#isRotating) {
       yield 2 * this.#lineMs;
       if (this.#isMidLine || !this.isFollowed()) continue;
-      const line = this.#startLine();
+      const line = this.#startLine("");
       this.#write(log, line, Buffer.from(`${line.text}\n`));
       this.lines.push(line);
       const behindCount = this.files.current.index - log.generation.index;
@@ -120,7 +120,7 @@ export class LogWriters {
     const { generation } = log;
     while (generation.rotatedAt === undefined || generation.writerCount > 1) yield this.#lineMs;
     yield* this.files.delay.wait("late line");
-    const line = this.#startLine();
+    const line = this.#startLine("");
     line.isUnwatched = this.files.current.index > WATCHED.newestFiles &&
       this.clock.monotonic() - generation.rotatedAt >= WATCHED.quietMs;
     this.#write(log, line, Buffer.from(`${line.text}\n`));
@@ -192,7 +192,7 @@ export class LogWriters {
     return line;
   }
 
-  #startLine(stream = "", previous?: Line): Line {
+  #startLine(stream: string, previous?: Line): Line {
     const id = `${this.files.stem}:${this.#startedCount++}`;
     const padding = `é${id}`.repeat(this.random.integer(0, this.scenario.lineBytes / 4));
     return {
