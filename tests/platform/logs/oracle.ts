@@ -18,7 +18,7 @@ export function assertDocuments(
   for (const [name, own] of byName) {
     for (const { time, stream: _stream, message: _message, ...fields } of own) {
       assert.match(time, /^\d{4}-\d\d-\d\dT/);
-      assert.deepEqual(fields, { host: Deno.hostname(), ...writers.get(name) });
+      assert.deepEqual(fields, { host: Deno.hostname(), fields: null, ...writers.get(name) });
     }
     const end = own.find(({ message }) => message.startsWith("end ")) ?? assert.fail(name);
     const written = listWrittenLines(fill, Number(end.message.slice("end ".length)));
