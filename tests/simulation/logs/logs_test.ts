@@ -21,6 +21,10 @@ Deno.test("a file of the same length is not taken for the copy of a log that has
   await assertSingleLinesPass(1_152);
 });
 
+Deno.test("the last record of a quiet log arrives after the timeout of multiline", async () => {
+  await assertLogsPass(101, 101, "memory");
+});
+
 Deno.test("a seed of the simulator of logs repeats its run", async () => {
   const { trace } = await simulateLogs(drawLogScenario(4));
   assert.deepEqual((await simulateLogs(drawLogScenario(4))).trace, trace);
