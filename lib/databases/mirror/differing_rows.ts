@@ -6,9 +6,9 @@ import { both, RANGE_ROWS, rangesOf, SliceSearch, type UnequalSlice } from "./un
 
 /** The copy equals its source once it has lost the rows of `removed`, and got those of `read`. */
 export type DifferingRows = {
-  /** As the source writes them. */
+  /** The keys in the source's notation. */
   readonly read: readonly Key[];
-  /** As the copy writes them. */
+  /** The keys in the copy's notation. */
   readonly removed: readonly Key[];
   /** The rows that are in both lists. */
   readonly changedCount: number;

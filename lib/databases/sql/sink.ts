@@ -1,6 +1,6 @@
 /** The sink for every SQL database. */
 import { isPartOfSourceName, matchTargets } from "../../steps/options/job_target.ts";
-import { type RecordList } from "../../model/record/mod.ts";
+import type { RecordList } from "../../model/record/mod.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import type { Replica } from "../../steps/capabilities/mirror_ports.ts";
 import {
@@ -48,7 +48,6 @@ export class SqlSink<C extends Column> implements Step {
   /** The next pause of cells, in calls, and what is left of the current one. */
   #pauseCalls = 0;
   #pausedCalls = 0;
-  /** By table. */
 
   constructor(
     private readonly dialect: Dialect<C>,

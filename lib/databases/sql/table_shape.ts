@@ -34,7 +34,7 @@ export type Table<C> = {
 };
 
 export type ColumnRules = {
-  /** As in the `native` type of a field. */
+  /** The name of the dialect, which the `native` type of a field also has. */
   readonly name: string;
   readonly maxColumns: number;
   /** Names with the same result are the same column. */

@@ -60,7 +60,7 @@ export class TableComparison {
     return await this.#describe(compared, keys);
   }
 
-  /** As `checkRows`, for all rows. */
+  /** Checks all rows in the way of `checkRows`. */
   async checkTable(): Promise<string | undefined> {
     const { reader } = this.source;
     const compared = await this.#pairUp();

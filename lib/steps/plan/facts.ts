@@ -65,7 +65,7 @@ export type SinkRules = {
 };
 
 export type DatabaseRules = {
-  /** As in the `native` type of a field. */
+  /** The name of the dialect, which the `native` type of a field also has. */
   readonly dialect?: string;
   readonly key: readonly string[];
   /** Whether the sink creates tables and columns. */

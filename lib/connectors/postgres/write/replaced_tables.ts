@@ -33,7 +33,7 @@ type Target = {
   readonly hasRules: boolean;
   /** The table and its child tables, as far as their triggers do not fire for a replica. */
   readonly triggered: readonly string[];
-  /** It has a trigger that fires also for a replica. */
+  /** Whether a trigger of the table also fires on a replica. */
   readonly firesAlways: boolean;
   /** A replica checks no deferrable unique key, and a view or rule passes rows to tables that are not checked here. */
   readonly needsTriggers: boolean;
