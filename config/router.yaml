@@ -117,7 +117,7 @@ records:
   # Allowed: an integer from 1048576 to 1099511627776
   max_dead_letter_bytes: 1073741824
 
-  # Dead letters without a success in between after which a stage pauses itself. The command
+  # Dead letters without a success in between after which their partition is paused. The command
   # `resume` ends the pause.
   # Allowed: an integer from 1 to 1000000000
   max_dead_letters_in_a_row: 1000

@@ -13,10 +13,20 @@ export class Semaphore {
     try {
       return await task();
     } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.free++;
-      else next();
+      this.#release();
     }
+  }
+
+  /** Allows one more task until `ended` resolves, in place of one that waits for a long time. */
+  widenUntil(ended: Promise<void>): void {
+    this.#release();
+    void ended.then(() => this.free--);
+  }
+
+  #release(): void {
+    const next = this.free < 0 ? undefined : this.#waiting.shift();
+    if (next === undefined) this.free++;
+    else next();
   }
 }
 

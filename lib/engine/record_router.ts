@@ -50,6 +50,7 @@ import { StoreRepair } from "./store/store_repair.ts";
 import { Unconfirmed } from "./store/unconfirmed.ts";
 import { storeProgress } from "./store_progress.ts";
 import { LateWrites } from "./sources/late_writes.ts";
+import { PausedReads } from "./sources/paused_reads.ts";
 import { ReadIntake } from "./sources/read_intake.ts";
 
 export type RecordRouterOptions = {
@@ -111,6 +112,7 @@ export class RecordRouter {
   readonly #repair: StoreRepair;
   readonly #committer: OffsetCommitter;
   readonly #lease: OwnerLease;
+  readonly #pausedReads: PausedReads;
   readonly #leftovers: Leftovers;
   readonly #unwatchState: () => void;
   readonly #unwatchOwnership: () => void;
@@ -123,6 +125,7 @@ export class RecordRouter {
     const { buffer } = recovered;
     this.#options = options;
     this.buffer = buffer;
+    const pausedReads = this.#pausedReads = new PausedReads(buffer);
     const repair = this.#repair = new StoreRepair(options);
     const unconfirmed = new Unconfirmed(buffer, recovered.unconfirmedNotes);
     const { plane, nodeId, store, clock, timers, logger, hasLateWrites = true } = options;
@@ -171,8 +174,10 @@ export class RecordRouter {
       hasJoined: recovered.hasJoined,
     });
     const common = { ...options, ...recovered, repair, writer, start, pipelines: this.pipelines };
-    const onStored = (partition: Partition, pipelineIds: Iterable<string>) =>
+    const onStored = (partition: Partition, pipelineIds: Iterable<string>): void => {
+      pausedReads.recount(partition);
       this.#listener?.onRecords(partition, pipelineIds);
+    };
     const pushTo = (owner: NodeId, push: RemotePush) =>
       owner === nodeId
         ? this.pushes.acceptForwarded(push)
@@ -231,6 +236,7 @@ export class RecordRouter {
       ...common,
       intake,
       lateWrites,
+      pausedReads,
       unstoredSourceBytes: options.unstoredSourceBytes,
       positions,
       lease,
@@ -351,6 +357,7 @@ export class RecordRouter {
   onProgress(partition: Partition): void {
     // Before, its ledgers may have less than the replicated state.
     if (!this.nodeStart.isStarting) this.#committer.add(partition);
+    this.#pausedReads.recount(partition);
     this.#onCapacityReleased();
   }
 
@@ -399,7 +406,8 @@ export class RecordRouter {
 
   /** Reads the pipelines from this node's replicated state. */
   refresh(): void {
-    this.pipelines.update(this.#options.plane.localState);
+    this.pipelines.update(this.state);
+    if (this.#pausedReads.update(this.state)) this.#onCapacityReleased();
   }
 
   /** Accepts no more records. Resolves when the progress so far is on disk. */
@@ -455,6 +463,7 @@ export class RecordRouter {
   }
 
   #resumePartition(partition: Partition): void {
+    this.#pausedReads.recount(partition);
     this.#committer.add(partition);
     this.#listener?.onRecords(partition, partition.pipelineIds());
   }

@@ -51,4 +51,8 @@ export interface Progress {
   stayWhile?(condition: () => boolean): void;
   /** Says since when the next records have been in the source, for the lag. By default, their event time counts. */
   setWaitingSince?(wallMs: number): void;
+  /** Names the input of the partition in problems. The name must be redacted. */
+  setName?(name: string): void;
+  /** Calls `listener` when a push starts to wait for the end of a pause. Other partitions must not wait for that push. */
+  onPause?(listener: (ended: Promise<void>) => void): void;
 }

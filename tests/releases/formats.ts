@@ -40,6 +40,7 @@ import {
 } from "../../lib/cluster/state/mod.ts";
 import type { DataDir, NoteChange } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
+import { pipelineOf } from "../support/pipelines.ts";
 import {
   commandEntry,
   MEMBERSHIP,
@@ -270,9 +271,24 @@ const WORKER_HISTORY: readonly Command[] = [
   },
 ];
 
+const PARTITION_PAUSE: Command = {
+  type: "pause_pipeline",
+  pipelineId: "p",
+  stageId: "out",
+  reason: "r",
+  only: { sourceId: "s", partition: 4_000_000_000, name: "a.log" },
+};
+
+const PAUSE_HISTORY: readonly Command[] = [
+  { type: "raise_feature_version", version: FEATURE_VERSION },
+  { type: "create_pipeline", spec: pipelineOf("p", [["src", "out"]]) },
+  PARTITION_PAUSE,
+];
+
 /** Fields that the generators leave out. */
 const NEWER_FIELDS: readonly Command[] = [
   { type: "forget_node", nodeId: nodeId(4), members: [], isUnstarted: false, keepsRecords: true },
+  PARTITION_PAUSE,
 ];
 
 /** Up to three small commands of each type. */
@@ -295,7 +311,7 @@ function sampleSnapshots(): string[] {
   const histories = [commandHistory, sidecarHistory, sourceHistory, noticeHistory]
     .flatMap((history) => fc.sample(history, { numRuns: 300, seed: 1 }));
   histories.push([{ type: "raise_feature_version", version: FEATURE_VERSION }], RETENTION_HISTORY);
-  histories.push(WORKER_HISTORY);
+  histories.push(WORKER_HISTORY, PAUSE_HISTORY);
   return histories.flatMap((history) => {
     const state = new ReplicatedState();
     history.forEach((command, i) => state.apply({ at: 1_000 + i, command }, i + 1));

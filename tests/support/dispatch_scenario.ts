@@ -153,13 +153,16 @@ export class Scenario {
     switch (effect.type) {
       case "take": {
         const count = this.#batches[this.#takenCount]?.length;
-        if (count === undefined) return [{ type: "not_taken", refusal: "empty" }];
+        if (count === undefined || this.pauses.length > 0) {
+          return [{ type: "not_taken", refusal: "empty" }];
+        }
         const batch = this.#takenCount++;
         const size = { count, bytes: count };
         return [{ type: "taken", batch, size, receipts: this.#receipts[batch] }];
       }
       case "load": {
         const { batch } = effect;
+        if (this.pauses.length > 0) return [{ type: "ended", batch }];
         const entered = this.#route(undefined, this.#batches[batch]!);
         return [{ type: "loaded", batch, entered, unreadable: [], isReplay: false }];
       }

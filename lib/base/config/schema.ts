@@ -181,7 +181,7 @@ const records = z.strictObject({
     details: "Above it, stages with new dead letters wait until some are replayed or discarded.",
   }),
   max_dead_letters_in_a_row: integer(CONFIG_LIMITS.maxDeadLettersInARow).default(1_000).meta({
-    description: "Dead letters without a success in between after which a stage pauses itself",
+    description: "Dead letters without a success in between after which their partition is paused",
     details: "The command `resume` ends the pause.",
   }),
 }).describe("Records that sources push to the cluster.");

@@ -7,6 +7,8 @@ export const PIPELINE_LIMITS = {
   alertMs: 366 * 86_400_000,
   /** Pipelines in the cluster. Above it a request fails with RESOURCE_EXHAUSTED. */
   pipelines: 10_000,
+  /** Paused partitions of a pipeline. With one more, the whole stage pauses. */
+  pausedPartitions: 100,
   stages: 1_000,
   edges: 10_000,
   /** Routing rules of all stages. */

@@ -136,8 +136,10 @@ export const DELIVERY_LIMITS = {
   retries: 3,
   initialBackoffMs: 100,
   maxBackoffMs: 10_000,
-  /** Dead letters without a success in between after which a stage pauses itself. */
+  /** Dead letters of a partition without a success in between, after which it is paused. */
   deadLettersInARow: 1_000,
+  /** If so many partitions share those dead letters, the whole stage pauses. */
+  failingPartitions: 100,
   /**
    * Bytes of the dead letters on a node, if the configuration doesn't say otherwise. Above it, stages with
    * new ones are blocked.

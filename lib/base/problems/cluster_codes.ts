@@ -21,7 +21,7 @@ export const CLUSTER_CODES = {
   },
   stage_halted: {
     effect: "stalled",
-    meaning: "A stage has paused itself after too many dead letters in a row.",
+    meaning: "A stage has paused a partition, or itself, after too many dead letters in a row.",
     remedy: 'correct the cause, then run "resume pipeline PIPELINE"',
     quotesNoRecord: true,
   },

@@ -22,6 +22,7 @@ import * as groups from "./groups/rules.ts";
 import * as problems from "./problems/rules.ts";
 import * as notices from "./notices/rules.ts";
 import type { PipelineChange } from "./pipelines/pipeline.ts";
+import { forgetPartitionPauses } from "./pipelines/partition_pauses.ts";
 import * as pipelines from "./pipelines/rules.ts";
 import { isSameDefinition } from "./pipelines/spec_changes.ts";
 import * as retention from "./retention/rules.ts";
@@ -266,8 +267,11 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: retention.ageState(parts, command, context) };
     case "delete_group_offsets":
       return { outcome: retention.deleteGroupOffsets(parts, command) };
-    case "retire_partitions":
-      return retention.retirePartitions(parts, command, context);
+    case "retire_partitions": {
+      const effect = retention.retirePartitions(parts, command, context);
+      forgetPartitionPauses(parts.pipelines, effect.ownershipChanges ?? [], context.revision);
+      return effect;
+    }
     case "restore_state":
       return restoreState(parts.offsets, parts.checkpoints, command);
     case "create_token":

@@ -37,6 +37,7 @@ export {
   FIRST_FEATURE_VERSION,
   LOAD_VERSION,
   NOTICES_VERSION,
+  PARTITION_PAUSES_VERSION,
   PLACES_VERSION,
   PRESENCE_VERSION,
   PROBLEMS_VERSION,
@@ -56,7 +57,15 @@ export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
 export * from "./groups/queries.ts";
 export type { TimedRevoke } from "./groups/timed_revokes.ts";
 export type * from "./pipelines/commands.ts";
-export { getPause, type Pipeline, WHOLE_PIPELINE } from "./pipelines/pipeline.ts";
+export type { PausePipeline } from "./pipelines/commands.ts";
+export {
+  getPause,
+  getStagePauses,
+  type NamedPartition,
+  type PartitionPause,
+  type Pipeline,
+  WHOLE_PIPELINE,
+} from "./pipelines/pipeline.ts";
 export { checkPipelineCommand, findUnchanged, type StoreCommand } from "./pipelines/rules.ts";
 export type * from "./retention/commands.ts";
 export { findExpiredTokens, findIdleGroups } from "./retention/rules.ts";

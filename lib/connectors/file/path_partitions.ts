@@ -1,8 +1,9 @@
 /** Each path that a pattern finds is a partition. */
 import { hash } from "node:crypto";
+import type { Semaphore } from "../../base/concurrency.ts";
 import { readState } from "../../formats/files/open_file.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import type { SourceContext, StepStatus } from "../../steps/step.ts";
+import type { Progress, SourceContext, StepStatus } from "../../steps/step.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
 /** Derived from the path alone, so that it stays the same when other files come and go. */
@@ -33,6 +34,16 @@ export function toPartitions(
   }
   status.report({ kind: "wait", key: "pattern", text: problem });
   return paths;
+}
+
+/** A paused partition is shown with its file. Its push waits within a slot, so the other files get one more. */
+export function prepareForPause(
+  progress: Progress | undefined,
+  shownName: string,
+  slots: Semaphore,
+): void {
+  progress?.setName?.(shownName);
+  progress?.onPause?.((ended) => slots.widenUntil(ended));
 }
 
 /** Nothing identifies a forgotten file, but it cannot be newer than its removal. */

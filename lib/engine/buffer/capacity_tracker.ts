@@ -12,6 +12,7 @@ function levelStarts(limit: number, threshold: number): number[] {
  */
 export class CapacityTracker {
   #used = 0;
+  #exemptCount = 0;
   #level = 0;
   readonly #starts: readonly number[];
   /** A quarter of a step, and at least 1. */
@@ -27,8 +28,17 @@ export class CapacityTracker {
     return this.#used;
   }
 
+  get exemptCount(): number {
+    return this.#exemptCount;
+  }
+
+  /** The part of `used` that counts against the limit. */
+  get counted(): number {
+    return Math.max(0, this.#used - this.#exemptCount);
+  }
+
   get free(): number {
-    return Math.max(0, this.limit - this.#used);
+    return Math.max(0, this.limit - this.counted);
   }
 
   get level(): BackpressureLevel {
@@ -38,27 +48,37 @@ export class CapacityTracker {
   /** Scales credits: 1 below the threshold, then falls to 0 at the limit. */
   get creditFactor(): number {
     if (this.threshold >= 1) return 1;
-    const above = this.#used / this.limit - this.threshold;
+    const above = this.counted / this.limit - this.threshold;
     return Math.min(1, Math.max(0, 1 - above / (1 - this.threshold)));
   }
 
   /** Number of records that must leave until the level is "none". */
   get excess(): number {
-    return Math.max(0, this.#used - Math.max(0, (this.#starts[1] ?? 0) - this.#hysteresis));
+    return Math.max(0, this.counted - Math.max(0, (this.#starts[1] ?? 0) - this.#hysteresis));
   }
 
   /** `count` is negative when records leave. */
   add(count: number): void {
     this.#used += count;
-    while (this.#level < 4 && this.#used > 0 && this.#hasReached(this.#level + 1)) this.#level++;
+    this.#updateLevel();
+  }
+
+  /** Takes records out of the limit. With a negative `count`, they count again. */
+  exempt(count: number): void {
+    this.#exemptCount += count;
+    this.#updateLevel();
+  }
+
+  #updateLevel(): void {
+    while (this.#level < 4 && this.counted > 0 && this.#hasReached(this.#level + 1)) this.#level++;
     while (this.#level > 0 && this.#isBelow(this.#level)) this.#level--;
   }
 
   #hasReached(level: number): boolean {
-    return this.#used >= (this.#starts[level] ?? Infinity);
+    return this.counted >= (this.#starts[level] ?? Infinity);
   }
 
   #isBelow(level: number): boolean {
-    return this.#used === 0 || this.#used <= (this.#starts[level] ?? 0) - this.#hysteresis;
+    return this.counted === 0 || this.counted <= (this.#starts[level] ?? 0) - this.#hysteresis;
   }
 }

@@ -40,6 +40,12 @@ export class FlowControl {
     this.#quotas.add(pipelineId, count);
   }
 
+  /** Takes waiting records out of the limits of their pipeline and of the node. See `CapacityTracker.exempt`. */
+  exempt({ capacity }: PipelineBacklog, count: number): void {
+    capacity.exempt(count);
+    this.capacity.exempt(count);
+  }
+
   /** Number of records that can be admitted to all of these pipelines. */
   freeCapacity(pipelines: readonly PipelineBacklog[]): number {
     let free = this.#freeInBuffer(pipelines);
@@ -55,7 +61,7 @@ export class FlowControl {
     priority: CreditPriority,
     now: Millis,
   ): number {
-    const least = this.#quotas.leastRoomOf(idsOf(pipelines), this.capacity.used);
+    const least = this.#quotas.leastRoomOf(idsOf(pipelines), this.capacity.counted);
     const required: RequiredCapacity[] = [
       { capacity: this.capacity, available: this.#freeInBuffer(pipelines), least },
       ...pipelines.map(({ capacity }) => ({ capacity, available: Infinity })),
@@ -80,7 +86,7 @@ export class FlowControl {
   }
 
   #freeInBuffer(pipelines: readonly PipelineBacklog[]): number {
-    return this.#quotas.roomOf(idsOf(pipelines), this.capacity.used);
+    return this.#quotas.roomOf(idsOf(pipelines), this.capacity.counted);
   }
 }
 
@@ -96,7 +102,7 @@ function highestLevel(capacities: readonly CapacityTracker[]): BackpressureLevel
 }
 
 function fullestOf(pipelines: readonly PipelineBacklog[]): PipelineBacklog | undefined {
-  const usage = ({ capacity }: PipelineBacklog) => capacity.used / capacity.limit;
+  const usage = ({ capacity }: PipelineBacklog) => capacity.counted / capacity.limit;
   return pipelines.reduce<PipelineBacklog | undefined>(
     (fullest, one) => fullest === undefined || usage(one) > usage(fullest) ? one : fullest,
     undefined,

@@ -14,7 +14,7 @@ export type { Backpressure, BackpressureLevel } from "./backpressure.ts";
 export { CREDIT_TTL_MS, type CreditPriority } from "./credit_manager.ts";
 export { type KeyWindow, transientPrefixOf } from "./key_window.ts";
 export type { LedgerChange, LedgerCounts, StoredLedger } from "./ledger.ts";
-export { type HandOverPart, Partition } from "./partition.ts";
+export { type HandOverPart, Partition, partitionKey } from "./partition.ts";
 export { type PendingWatermark, PendingWatermarks } from "./pending_watermarks.ts";
 export { PipelineBacklog, type ReplayCounts } from "./pipeline_backlog.ts";
 export {

@@ -8,6 +8,10 @@ export type HandOverPart = RunPart & { readonly pipelineIds: readonly string[] }
 
 export type TakeOptions = { readonly isOwner?: boolean; readonly isOrdered?: boolean };
 
+export function partitionKey(sourceId: string, number: number): string {
+  return `${number} ${sourceId}`;
+}
+
 /** The records of one source partition that this node stores. */
 export class Partition {
   /** Records with sequence numbers, in their order. They stay until the offset has passed them. */
@@ -47,6 +51,8 @@ export class Partition {
   departure: "draining" | "halted" | "resting" | undefined;
   /** Up to this number, its records have had a copy since the start of the node. */
   copiedUpTo = 0n;
+  /** The name of its input, if its built-in source has given one. */
+  name = "";
   #committedOffset = 0n;
   /** The highest offset that this node has proposed in its epoch. */
   #proposedOffset = 0n;
@@ -61,7 +67,7 @@ export class Partition {
   readonly key: string;
 
   constructor(readonly sourceId: string, readonly number: number) {
-    this.key = `${number} ${sourceId}`;
+    this.key = partitionKey(sourceId, number);
   }
 
   /** As in the replicated state. */
@@ -135,6 +141,16 @@ export class Partition {
       for (const { run } of log.parts()) for (const id of run.audience.pipelineIds) ids.add(id);
     }
     return ids;
+  }
+
+  /** Counts the numbered records that wait for the pipeline. */
+  countWaiting(pipelineId: string): number {
+    let count = 0;
+    for (const { run, from, to } of this.numbered.parts()) {
+      const slot = run.slotOf(pipelineId);
+      if (slot >= 0) count += run.countWaiting(slot, from, to);
+    }
+    return count;
   }
 
   /** The watermark is reached once all records so far are finished. */

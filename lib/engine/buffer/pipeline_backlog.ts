@@ -73,8 +73,9 @@ export class PipelineBacklog {
   /** Records above a lower limit stay. */
   setLimit(limit: number): void {
     if (limit === this.#capacity.limit) return;
-    const { used } = this.#capacity;
+    const { used, exemptCount } = this.#capacity;
     this.#capacity = new CapacityTracker(limit, this.threshold);
+    this.#capacity.exempt(exemptCount);
     this.#capacity.add(used);
   }
 }

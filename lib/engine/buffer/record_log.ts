@@ -38,7 +38,7 @@ type Reader = {
   /** Index of the part, and of the record in its run. */
   part: number;
   index: number;
-  /** Records that were inserted before that position. */
+  /** Records that were inserted before that position, or were given back. */
   readonly missed: Writable<RunPart>[];
 };
 
@@ -185,6 +185,20 @@ export class RecordLog {
     if (reader.missed.length === 0) this.#read(reader, pipelineId, limits, slice);
     if (slice.count === 0) return undefined;
     return { log: this, pipelineId, ...slice, generation: this.#generation };
+  }
+
+  /** Undoes `take`: the pipeline gets the records of the slice again, before later ones. O(parts of the log). */
+  giveBack({ pipelineId, parts }: Slice): void {
+    const reader = this.#readerOf(pipelineId);
+    const byRun = Map.groupBy([...reader.missed.splice(0), ...parts], ({ run }) => run);
+    // Only the log has the order of records without numbers, and it can have split a part since the take.
+    for (const { run, ...own } of this.parts()) {
+      for (const part of byRun.get(run)?.sort((a, b) => a.from - b.from) ?? []) {
+        const from = Math.max(own.from, part.from);
+        const to = Math.min(own.to, part.to);
+        if (from < to) reader.missed.push({ run, from, to });
+      }
+    }
   }
 
   /** Whether the records after the last one that the pipeline has taken exceed `bytes`. */

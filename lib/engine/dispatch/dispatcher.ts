@@ -34,7 +34,7 @@ import {
   type PipelineRunnerOptions,
   type RunnerEvents,
 } from "./pipeline_runner.ts";
-import { getOwnedPartitions, publicSourceOf } from "../../cluster/state/mod.ts";
+import { getOwnedPartitions, type PausePipeline, publicSourceOf } from "../../cluster/state/mod.ts";
 
 export type DispatcherOptions = {
   readonly records: RecordRouter;
@@ -283,11 +283,11 @@ export class Dispatcher implements RunnerEvents {
   }
 
   /** Only a replicated pause can be resumed. */
-  async replicatePause(pipelineId: string, stageId: string, reason: string): Promise<void> {
+  async replicatePause(command: PausePipeline): Promise<void> {
     const { plane, timers, limits, signal } = this.#options;
     while (!signal.aborted) {
       try {
-        await plane.propose({ type: "pause_pipeline", pipelineId, stageId, reason });
+        await plane.propose(command);
         return await plane.read(() => {}, { consistency: "linearizable" });
       } catch (error) {
         if (error instanceof ConveyorError && error.code === "not_found") return;
@@ -302,7 +302,7 @@ export class Dispatcher implements RunnerEvents {
     for (const id of pipelineIds) {
       const routes = records.pipelines.get(id);
       if (!this.#runners.has(id) && routes !== undefined) {
-        const hasAll = countWaiting(partition, id) === records.buffer.backlog(id).waiting;
+        const hasAll = partition.countWaiting(id) === records.buffer.backlog(id).waiting;
         this.#startRunners([id], hasAll ? [partition] : undefined);
       }
       this.#runners.get(id)?.add(partition);
@@ -386,15 +386,6 @@ export class Dispatcher implements RunnerEvents {
     // What is left waits for space, or goes to a new pipeline with the same id.
     this.#updatePipelines();
   }
-}
-
-function countWaiting(partition: Partition, pipelineId: string): number {
-  let count = 0;
-  for (const { run, from, to } of partition.numbered.parts()) {
-    const slot = run.slotOf(pipelineId);
-    if (slot >= 0) count += run.countWaiting(slot, from, to);
-  }
-  return count;
 }
 
 function wake(runners: Set<PipelineRunner>): void {

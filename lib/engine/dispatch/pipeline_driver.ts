@@ -37,6 +37,8 @@ export interface TakenBatch {
   readonly receipts?: readonly Receipt[];
   /** `later` while its partition may have got another owner; `never` once it has one. */
   permission(): "now" | "later" | "never";
+  /** Returns its records to their partition if that is paused, and says whether it has. */
+  giveBackIfPaused?(): boolean;
   /** Undefined if the pipeline is not to deliver it any more. */
   load(router: BatchRouter): Promise<readonly Entry[] | undefined>;
   /** Returns a reason instead if the node cannot store its dead letters. */
@@ -68,7 +70,7 @@ export interface PipelinePorts {
   /** Why sources wait for the pipeline; undefined if they do not. */
   whyFull(): string | undefined;
   discard(lanes: readonly LaneKey[], error: string): Promise<boolean>;
-  pause(stageId: string, reason: string): void;
+  pause(stageId: string, reason: string, lane: LaneKey | undefined): void;
   warn(stageId: string, error: string): void;
   /** The core has no more inputs for now. */
   onIdle(): void;
@@ -232,7 +234,7 @@ export class PipelineDriver {
         return void ports.discard(effect.lanes, effect.error)
           .then((hasDiscarded) => hasDiscarded && this.send({ type: "discarded" }));
       case "pause":
-        return ports.pause(effect.stageId, effect.reason);
+        return ports.pause(effect.stageId, effect.reason, effect.lane);
       case "warn":
         return ports.warn(effect.stageId, effect.error);
       default: {
@@ -245,6 +247,7 @@ export class PipelineDriver {
   async #load(batch: number): Promise<void> {
     const open = this.#open(batch);
     const { taken } = open;
+    if (taken.giveBackIfPaused?.()) return this.#end(batch);
     const router = open.router = this.#router;
     const entries = await taken.load(router);
     if (entries === undefined) return this.#end(batch);

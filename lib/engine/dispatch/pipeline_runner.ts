@@ -7,10 +7,15 @@ import {
   type Deferral,
   type LaneKey,
   type Refusal,
+  type StageStatus,
   type TakeRequest,
 } from "./core/mod.ts";
 import type { RecordList, StepRecord } from "../../model/record/mod.ts";
-import { isInternalSource } from "../../cluster/state/mod.ts";
+import {
+  isInternalSource,
+  type PartitionPause,
+  type PausePipeline,
+} from "../../cluster/state/mod.ts";
 import {
   type Backlog,
   NO_PROBLEMS,
@@ -32,6 +37,7 @@ import {
   type PipelineVersion,
   type TakenBatch,
 } from "./pipeline_driver.ts";
+import { PipelinePauses } from "./pipeline_pauses.ts";
 import { PipelineWarnings } from "./pipeline_warnings.ts";
 import { calledStages, planOf } from "./plan.ts";
 import { passesOf, type TransformPass } from "./transform_pass.ts";
@@ -56,7 +62,7 @@ export type PipelineRunnerOptions =
 export interface RunnerEvents {
   readonly isStopping: boolean;
   /** Resolves once this node has applied the pause. */
-  replicatePause(pipelineId: string, stageId: string, reason: string): Promise<void>;
+  replicatePause(command: PausePipeline): Promise<void>;
   onDeferred(runner: PipelineRunner, deferral: Deferral): void;
   /** `hasRecovered`: the service had failed before. */
   onCallEnded(hasRecovered: boolean): void;
@@ -73,11 +79,10 @@ export class PipelineRunner implements PipelinePorts {
   readonly driver: PipelineDriver;
   readonly sentCounts: SentCounts = new Map();
   readonly warnings: PipelineWarnings;
+  readonly pauses: PipelinePauses;
   #pools = new Map<string, ServicePool>();
   readonly #deadLetterListeners = new WeakMap<ServicePool, (record: StepRecord) => void>();
   #passes: ReadonlyMap<string, TransformPass> = new Map();
-  /** Reasons of pauses that the replicated state does not have yet, by stage. */
-  readonly #pendingPauses = new Map<string, string>();
   /** The stored pipeline that the plan was made of. */
   #planned: unknown;
   #isDeleted = false;
@@ -98,6 +103,7 @@ export class PipelineRunner implements PipelinePorts {
     const pipelineId = routes.spec.id;
     this.#firstBacklog = this.backlog;
     this.warnings = new PipelineWarnings(pipelineId, options);
+    this.pauses = new PipelinePauses(pipelineId, options);
     this.#slices = new Slices(options);
     this.#sinkCalls = new SinkCalls(options.timers, options.limits.formerTargetMs);
     this.#deliveries = new Deliveries(options.plane, options.clock.wall());
@@ -111,6 +117,12 @@ export class PipelineRunner implements PipelinePorts {
   /** Whether a new pipeline has its id. The runner then finishes its batches, and leaves the rest to a new one. */
   get isSucceeded(): boolean {
     return this.backlog !== this.#firstBacklog;
+  }
+
+  /** The status that the core has, with the pauses of partitions. */
+  statusOf(stageId: string): StageStatus {
+    const status = this.driver.core.statusOf(stageId);
+    return { ...status, blockage: status.blockage ?? this.pauses.blockageOf(stageId) };
   }
 
   /** Undefined unless the stage has a built-in step. */
@@ -221,7 +233,7 @@ export class PipelineRunner implements PipelinePorts {
     options.held.check(partition);
     // A stale batch must end first: the next batch has the same records, and needs its receipts.
     if (this.driver.endStaleBatches(lane)) return "empty";
-    const available = backlog.waiting - recordsInProgress -
+    const available = backlog.waiting - recordsInProgress - backlog.capacity.exemptCount -
       options.held.countOf(backlog.pipelineId);
     const hasTooFew = available > 0 && available < request.minRecords &&
       partition.departure === undefined;
@@ -234,7 +246,7 @@ export class PipelineRunner implements PipelinePorts {
       backlog.pipelineId,
       { records: request.records, bytes: limits.batchBytes, needsCopy },
       {
-        isOwner: !this.#isElsewhere && records.mayDeliver(partition),
+        isOwner: !this.#isElsewhere && !this.pauses.has(partition) && records.mayDeliver(partition),
         isOrdered: request.isOrdered,
       },
     );
@@ -243,6 +255,7 @@ export class PipelineRunner implements PipelinePorts {
       partition,
       slice,
       () => this.#isDeleted,
+      () => this.pauses.has(partition),
       this.#deliveries,
       options,
       this.#onDeadLetter,
@@ -340,7 +353,8 @@ export class PipelineRunner implements PipelinePorts {
 
   async discard(lanes: readonly LaneKey[], error: string): Promise<boolean> {
     const { records, plane, limits: { batchRecords, batchBytes: bytes } } = this.options;
-    for (const partition of lanes as readonly Partition[]) {
+    const paused = this.#findPartitions(this.pauses.partitions);
+    for (const partition of [...paused, ...lanes as readonly Partition[]]) {
       const slice = partition.take(this.backlog.pipelineId, { records: batchRecords, bytes }, {
         isOwner: records.mayDeliver(partition),
       });
@@ -353,12 +367,9 @@ export class PipelineRunner implements PipelinePorts {
     return false;
   }
 
-  pause(stageId: string, reason: string): void {
-    const { backlog: { pipelineId }, options: { logger, events } } = this;
-    logger.error("stage paused itself", { pipeline: pipelineId, stage: stageId, reason });
-    this.#pendingPauses.set(stageId, reason);
-    void events.replicatePause(pipelineId, stageId, reason).then(() => {
-      this.#pendingPauses.delete(stageId);
+  pause(stageId: string, reason: string, lane: LaneKey | undefined): void {
+    this.#planned = undefined;
+    void this.pauses.add(stageId, reason, lane as Partition | undefined).then(() => {
       // It may have been resumed meanwhile.
       this.#planned = undefined;
       this.driver.send({ type: "tick" });
@@ -372,7 +383,10 @@ export class PipelineRunner implements PipelinePorts {
 
   onIdle(): void {
     const { events } = this.options;
-    if (!this.#isDeleted) this.backlog.bottleneck = this.driver.core.bottleneck;
+    const { core } = this.driver;
+    const [pause] = this.pauses.partitions;
+    const bottleneck = pause === undefined || core.isBlocked ? core.bottleneck : pause.stageId;
+    if (!this.#isDeleted) this.backlog.bottleneck = bottleneck;
     if (this.isOver) queueMicrotask(() => events.onOver(this));
     events.onIdle();
   }
@@ -409,13 +423,15 @@ export class PipelineRunner implements PipelinePorts {
     }));
     for (const [id, pool] of previous) if (!this.#pools.has(id)) pool.close();
     this.#passes = passesOf(routes, (id) => this.#pools.get(id)?.step, this.sentCounts);
-    const plan = planOf(routes, options.limits, (id) => {
-      const reason = this.#pendingPauses.get(id) ??
-        (stored?.pauses.get("") ?? stored?.pauses.get(id))?.reason;
-      return reason === undefined ? undefined : reason === "" ? "paused" : `paused: ${reason}`;
-    });
+    for (const resumed of this.#findPartitions(this.pauses.update(stored))) this.add(resumed);
+    const plan = planOf(routes, options.limits, (id) => this.pauses.reasonOf(id));
     const routing = { ...options, warnings: this.warnings.conditions };
     return { plan, router: new BatchRouter(routes, this.sentCounts, routing) };
+  }
+
+  #findPartitions(pauses: Iterable<PartitionPause>): Partition[] {
+    const { buffer } = this.options.records;
+    return [...pauses].flatMap((it) => buffer.findPartition(it.sourceId, it.partition) ?? []);
   }
 
   #lendBacklog(): Backlog | undefined {

@@ -160,7 +160,7 @@ export class PipelineStatsReader {
       const runner = this.dispatcher.runner(pipelineId);
       if (runner === undefined) continue;
       const { enabled, whenFull, stages } = runner.routes.spec;
-      const blockage = runner.driver.core.statusOf(bottleneck).blockage;
+      const blockage = runner.statusOf(bottleneck).blockage;
       if (blockage === undefined || !enabled || whenFull !== "pause") continue;
       for (const { stageType, selector } of stages) {
         if (stageType === "source") {
@@ -262,7 +262,7 @@ function markAsDlq(problem: StageProblem): StageProblem {
 }
 
 function statsOf(stageId: string, runner: PipelineRunner | undefined): StageStats {
-  const status = runner?.driver.core.statusOf(stageId);
+  const status = runner?.statusOf(stageId);
   const notices = runner?.noticesOf(stageId);
   const ofEngine = join(runner?.reportRepeats(stageId), runner?.warnings.conditions.of(stageId));
   const { health, blockage = notices?.wait } = status ?? {};

@@ -42,11 +42,13 @@ export class StoredBatch implements TakenBatch {
   #wasLoaded = false;
   #isHeld = false;
   #isKept = false;
+  #isGivenBack = false;
 
   constructor(
     readonly lane: Partition,
     public size: Slice,
     private readonly isDeleted: () => boolean,
+    private readonly isPaused: () => boolean,
     private readonly deliveries: Deliveries,
     private readonly options: StoredBatchOptions,
     private readonly onDeadLetter: (record: StepRecord) => void,
@@ -67,6 +69,15 @@ export class StoredBatch implements TakenBatch {
     if (this.lane.departure === "resting" && !this.isReplay) return "later";
     // Dead letters are replayed by the node that has them. Without a majority the call says so.
     return this.isReplay || !records.mayCall || records.mayDeliver(this.lane) ? "now" : "later";
+  }
+
+  giveBackIfPaused(): boolean {
+    const { lane, size: slice } = this;
+    if (this.isReplay || this.isDeleted() || !this.isPaused()) return false;
+    if (!slice.log.isCurrent(slice)) return false;
+    slice.log.giveBack(slice);
+    this.deliveries.onRepeat(lane);
+    return this.#isGivenBack = true;
   }
 
   async load({ routes }: BatchRouter): Promise<readonly Entry[] | undefined> {
@@ -119,7 +130,8 @@ export class StoredBatch implements TakenBatch {
 
   mayComeAgain(): boolean {
     const isFreed = this.lane.isUnstored && !this.isReplay;
-    return !this.#isKept && ((this.#isHeld && !isFreed) || !this.size.log.isCurrent(this.size));
+    const staysWaiting = this.#isGivenBack || (this.#isHeld && !isFreed);
+    return !this.#isKept && (staysWaiting || !this.size.log.isCurrent(this.size));
   }
 
   keep(receipts: readonly Receipt[]): void {

@@ -1,5 +1,5 @@
 import { HISTORY_LIMITS, type Millis } from "../../base/mod.ts";
-import type { Pipeline } from "../../cluster/state/mod.ts";
+import { getStagePauses, type Pipeline } from "../../cluster/state/mod.ts";
 
 export const EVENT_TYPES = [
   ...["created", "edited", "enabled", "disabled", "paused", "resumed"] as const,
@@ -40,17 +40,19 @@ export function eventOf(type: EventType, at: Millis, rest: Partial<HistoryEvent>
 }
 
 export function toKnown(pipeline: Pipeline): KnownPipeline {
-  const { createdAt, modifiedRevision: revision, version, spec, pauses } = pipeline;
-  const paused = Array.from(pauses, ([id, { since }]) => [id, since] as const);
+  const { createdAt, modifiedRevision: revision, version, spec } = pipeline;
+  const paused = Array.from(getStagePauses(pipeline), ([id, { since }]) => [id, since] as const);
   return { createdAt, revision, version, isEnabled: spec.enabled, pauses: paused };
 }
 
 /** The changes since `known`, which is undefined at first sight. */
 export function findChanges(
   known: KnownPipeline | undefined,
-  { createdAt, updatedAt, version, spec: { enabled }, pauses }: Pipeline,
+  pipeline: Pipeline,
   now: Millis,
 ): HistoryEvent[] {
+  const { createdAt, updatedAt, version, spec: { enabled } } = pipeline;
+  const pauses = getStagePauses(pipeline);
   const events = known === undefined ? [eventOf("created", createdAt, {})] : [];
   if (known !== undefined && version !== known.version) {
     const change = { key: version, message: `version ${version}` };

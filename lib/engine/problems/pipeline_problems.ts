@@ -15,6 +15,7 @@ import {
   WHOLE_PIPELINE,
   withLosses,
 } from "../../cluster/state/mod.ts";
+import { describePartition } from "../dispatch/pipeline_pauses.ts";
 
 export type PipelineFacts = {
   readonly pipeline: Pipeline;
@@ -50,6 +51,7 @@ export function findPipelineProblems(
     ...findMissingNodes(facts),
     ...facts.reported.filter(({ effect }) => effect !== "loss"),
     ...findPauses(facts.pipeline),
+    ...findPartitionPauses(facts.pipeline),
     ...findDelays(facts, now),
   ].filter(({ lastAt = now }) => now - lastAt < quietMs);
   const pipelineId = facts.pipeline.spec.id;
@@ -113,6 +115,15 @@ function findPauses({ pauses }: Pipeline): Problem[] {
     return reason === ""
       ? createProblem("pipeline_paused", pause)
       : createProblem("stage_halted", { ...pause, detail: reason });
+  });
+}
+
+function findPartitionPauses({ partitionPauses = [] }: Pipeline): Problem[] {
+  return partitionPauses.map((pause) => {
+    const { sourceId, partition, stageId, since, reason: detail } = pause;
+    const key = `${partition} ${sourceId}`;
+    const text = `paused for ${describePartition(pause)}`;
+    return createProblem("stage_halted", { stageId, key, since, text, detail });
   });
 }
 

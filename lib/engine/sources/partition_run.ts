@@ -17,6 +17,7 @@ import {
 } from "../../steps/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { Posts, type PostsOptions } from "./posts.ts";
+import type { Reading } from "./read_intake.ts";
 import { UnfinishedPushes } from "./unfinished_pushes.ts";
 import { openPosition } from "../catalog/mod.ts";
 
@@ -149,6 +150,7 @@ export class PartitionRun {
     let sequence = latest?.sequence ?? 0n;
     let isRebased = false;
     let waitingSince: Millis | undefined;
+    let onPause: Reading["onPause"];
     const unfinished = this.#unfinished = new UnfinishedPushes(() => partition.committedOffset);
     const push: Push = async (records) => {
       signal.throwIfAborted();
@@ -157,7 +159,7 @@ export class PartitionRun {
       const last = records.at(-1)?.sequence ?? sequence;
       const since = waitingSince ?? records.at(0)?.eventTimeMs;
       if (since !== undefined && since > 0) unfinished.add(last, since);
-      const reading = { signal, seal, storage: storage(isRebased) };
+      const reading = { signal, seal, storage: storage(isRebased), onPause };
       isRebased = false;
       const duplicateCount = await router.reads.add(partition, records, reading);
       sequence = last;
@@ -170,6 +172,8 @@ export class PartitionRun {
       rebase: () => void (isRebased = true),
       flush: this.options.flush,
       setWaitingSince: (at) => waitingSince = at,
+      setName: (name) => partition.name = name,
+      onPause: (listener) => onPause = listener,
       stayWhile: (condition) => this.#mustStay = condition,
       committed: () => {
         const current = plane.localState.offsets.get(sourceId)?.get(this.number);

@@ -24,12 +24,14 @@ import type { SourcePositions } from "../progress/source_positions.ts";
 import type { Audiences } from "../store/audiences.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
 import type { LateWrites } from "./late_writes.ts";
+import type { PausedReads } from "./paused_reads.ts";
 
 export type ReadIntakeOptions = NodeParts & {
   readonly intake: Intake;
   readonly admission?: Admission | undefined;
   readonly lateWrites: LateWrites | undefined;
   readonly unstoredSourceBytes?: number | undefined;
+  readonly pausedReads: PausedReads;
   readonly positions: SourcePositions;
   readonly audiences: Audiences;
   readonly repair: StoreRepair;
@@ -44,6 +46,8 @@ export type Reading = {
   /** Returns the stored form of a position. */
   readonly seal: (state: Uint8Array) => Uint8Array;
   readonly storage: Storage;
+  /** See `Progress.onPause`. */
+  readonly onPause?: ((ended: Promise<void>) => void) | undefined;
 };
 
 /** How long a source waits for records of earlier owners that have no copy, before it reads them again. */
@@ -92,6 +96,12 @@ export class ReadIntake {
     for (let from = knownCount; from < records.length;) {
       const pipelineIds = await this.#waitForNode(partition, signal);
       signal.throwIfAborted();
+      if (this.options.pausedReads.has(partition)) {
+        const ended = this.#waitForResume(partition, signal);
+        reading.onPause?.(ended);
+        await ended;
+        continue;
+      }
       const to = findEnd(given, from, this.#findRoom(partition, pipelineIds));
       if (to === from) {
         await this.#waitForRoom(partition, pipelineIds, signal);
@@ -180,6 +190,11 @@ export class ReadIntake {
       ? numbered.last?.run.provisional !== undefined
       : provisional.bytesOf(sourceId) > 0;
     return isAtLimit && hasBatch;
+  }
+
+  async #waitForResume(partition: Partition, signal: AbortSignal): Promise<void> {
+    const { intake, pausedReads } = this.options;
+    while (pausedReads.has(partition) && !signal.aborted) await intake.whenReleased(signal);
   }
 
   async #waitForRoom(

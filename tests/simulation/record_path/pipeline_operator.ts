@@ -1,4 +1,4 @@
-import type { Command } from "../../../lib/cluster/state/mod.ts";
+import { type Command, getStagePauses } from "../../../lib/cluster/state/mod.ts";
 import type { Machine, NodeProcess } from "../machine.ts";
 import type { World } from "../world.ts";
 import { ClusterClient } from "./cluster_client.ts";
@@ -85,7 +85,7 @@ export class PipelineOperator extends ClusterClient {
       return { type: "create_pipeline", spec: this.#specOf(pipelineId, { ...graph, generated }) };
     }
     if (!current.isEnabled) return { type: "set_pipeline_enabled", pipelineId, enabled: true };
-    const { pauses } = this.world.ledger.reference.pipelines.get(pipelineId)!;
+    const pauses = getStagePauses(this.world.ledger.reference.pipelines.get(pipelineId)!);
     return pauses.size > 0 ? { type: "resume_pipeline", pipelineId, stageId: "" } : undefined;
   }
 

@@ -54,7 +54,7 @@ export function addPipelineSummaries(
 
 /** A pipeline that never had records has no `summary`. */
 function toSummary(
-  { spec, version, pauses }: Pipeline,
+  { spec, version, pauses, partitionPauses }: Pipeline,
   summary: PipelineSummary | undefined,
   missing: MissingRecords | undefined,
   wallMs: Millis,
@@ -68,7 +68,7 @@ function toSummary(
     metadata: Object.fromEntries(spec.metadata),
     enabled: spec.enabled,
     version,
-    paused: pauses.size > 0,
+    paused: pauses.size > 0 || partitionPauses !== undefined,
     ledger: {
       ...summary?.ledger,
       on_one_disk: summary?.onOneDisk ?? 0,

@@ -22,7 +22,8 @@ import type { Command, CommandType } from "../command.ts";
  *    removals that keep all records; retention; the time of the state follows the leader's clock;
  *    the revision at which a pipeline was created; fences by registration, and revoke timeouts.
  * 7: the plan of all partitions; workers; siblings of a registration; options with `since: 7`.
- * 8: a worker's records are on two voters; nodes report their load; losses, alerts and the time of the last record.
+ * 8: a worker's records are on two voters; nodes report their load; losses, alerts and the time of the last record;
+ *    pauses of partitions.
  */
 export const FEATURE_VERSION = 8;
 
@@ -85,6 +86,9 @@ export const LOAD_VERSION = 8;
 /** The state has the losses of steps, open alerts, and the time of each pipeline's last record. */
 export const PROBLEMS_VERSION = 8;
 
+/** A pause can be for one partition. */
+export const PARTITION_PAUSES_VERSION = 8;
+
 /** Commands can name a registration, and members of a group can have a revoke timeout. */
 export const FENCING_VERSION = 6;
 
@@ -121,8 +125,13 @@ const INTRODUCED_IN: Readonly<Partial<Record<CommandType, number>>> = {
 
 /** Throws ConveyorError `failed_precondition` if some members may not know the command. */
 export function checkFeature(command: Command, clusterVersion: number): void {
-  const needed = hasFence(command) ? FENCING_VERSION : INTRODUCED_IN[command.type];
-  requireFeatureVersion(needed ?? FIRST_FEATURE_VERSION, clusterVersion);
+  requireFeatureVersion(findNeededVersion(command), clusterVersion);
+}
+
+function findNeededVersion(command: Command): number {
+  if (command.type === "pause_pipeline" && command.only) return PARTITION_PAUSES_VERSION;
+  if (hasFence(command)) return FENCING_VERSION;
+  return INTRODUCED_IN[command.type] ?? FIRST_FEATURE_VERSION;
 }
 
 function hasFence(command: Command): boolean {

@@ -1,5 +1,6 @@
 /** Commands that change pipelines, and their results. Their specs are validated before. */
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
+import type { NamedPartition } from "./pipeline.ts";
 
 /**
  * Adds a pipeline, at version 1. Changes nothing if it exists and differs at most in its metadata.
@@ -54,10 +55,12 @@ export type PausePipeline = {
   readonly stageId: string;
   /** Such as "1000 dead letters in a row"; "" for a pause by an operator. */
   readonly reason: string;
+  /** Pauses only this partition, unless `PIPELINE_LIMITS.pausedPartitions` are paused already. */
+  readonly only?: NamedPartition | undefined;
 };
 
 /**
- * Ends the pause of one stage, or all pauses of a pipeline.
+ * Ends the pauses of one stage and of its partitions, or all pauses of a pipeline.
  * Errors: `not_found` (no such pipeline or stage), `failed_precondition` (one stage of a pipeline
  * that is paused as a whole).
  */

@@ -14,6 +14,8 @@ export type Pipeline = {
   readonly pauses: Pauses;
   /** Distinguishes pipelines that have had the same id. Undefined before `CREATION_REVISIONS_VERSION`. */
   readonly createdRevision?: Revision | undefined;
+  /** The oldest comes first. Undefined if there are none. */
+  readonly partitionPauses?: readonly PartitionPause[] | undefined;
 };
 
 /** By stage; `WHOLE_PIPELINE` pauses all of them. */
@@ -21,13 +23,31 @@ export type Pauses = ReadonlyMap<string, Pause>;
 
 export type Pause = { readonly reason: string; readonly since: Millis };
 
+export type NamedPartition = {
+  readonly sourceId: string;
+  readonly partition: number;
+  /** The name of its input, such as a file; "" if it is unknown. */
+  readonly name: string;
+};
+
+/** The pipeline delivers no records of the partition, since too many have failed in the stage. */
+export type PartitionPause = NamedPartition & Pause & { readonly stageId: string };
+
 export const WHOLE_PIPELINE = "";
 
 export const NO_PAUSES: Pauses = new Map();
 
-/** Why records do not enter the stage; undefined if it is not paused. */
-export function getPause({ pauses }: Pipeline, stageId: string): Pause | undefined {
+/** Why records of some or all partitions do not enter the stage; undefined if none is paused. */
+export function getPause(pipeline: Pipeline, stageId: string): Pause | undefined {
+  const pauses = getStagePauses(pipeline);
   return pauses.get(WHOLE_PIPELINE) ?? pauses.get(stageId);
+}
+
+/** Returns `pauses`, and for each other stage the oldest pause of a partition. */
+export function getStagePauses({ pauses, partitionPauses }: Pipeline): Pauses {
+  if (partitionPauses === undefined) return pauses;
+  const ofPartitions = partitionPauses.toReversed().map((it) => [it.stageId, it] as const);
+  return new Map<string, Pause>([...ofPartitions, ...pauses]);
 }
 
 /** A change of one pipeline. A command causes at most one. */

@@ -20,11 +20,13 @@ import type {
 } from "./commands.ts";
 import {
   NO_PAUSES,
+  type Pause,
   type Pauses,
   type Pipeline,
   type PipelineChange,
   WHOLE_PIPELINE,
 } from "./pipeline.ts";
+import { addPartitionPause, keepPartitionPauses } from "./partition_pauses.ts";
 import type { PipelineTable, ReadonlyPipelineTable } from "./pipeline_table.ts";
 import { changedFields } from "./spec_changes.ts";
 
@@ -158,7 +160,11 @@ function replaceSpec(
   const version = previous.version + 1;
   const times = { updatedAt: time, modifiedRevision: revision };
   const pauses = keepPauses(previous.pauses, spec);
-  return store(table, { ...previous, spec, version, ...times, pauses }, previous);
+  const kept = keepPartitionPauses(
+    previous,
+    (it) => spec.stages.some(({ id }) => id === it.stageId),
+  );
+  return store(table, { ...kept, spec, version, ...times, pauses }, previous);
 }
 
 /** A stage that was removed loses its pause. */
@@ -174,15 +180,21 @@ export function pausePipeline(
   command: PausePipeline,
   { revision, time }: ApplyContext,
 ): Outcome<PausePipeline> {
-  const { pipelineId, stageId, reason } = command;
+  const { pipelineId, stageId, reason, only } = command;
   const pipeline = table.get(pipelineId);
   const refusal = checkPipelineCommand(table, command);
   if (refusal !== undefined) return refusal;
   if (pipeline === undefined) return noSuchPipeline(pipelineId);
-  if (pipeline.pauses.has(stageId)) return { ok: true, result: { changed: false } };
-  const pauses = new Map([...pipeline.pauses, [stageId, { reason, since: time }]]);
-  table.put({ ...pipeline, pauses, modifiedRevision: revision });
-  return { ok: true, result: { changed: true } };
+  const pause = { reason, since: time };
+  const withPartition = only && addPartitionPause(pipeline, { ...only, ...pause, stageId });
+  const next = withPartition ?? addStagePause(pipeline, stageId, pause);
+  if (next !== pipeline) table.put({ ...next, modifiedRevision: revision });
+  return { ok: true, result: { changed: next !== pipeline } };
+}
+
+function addStagePause(pipeline: Pipeline, stageId: string, pause: Pause): Pipeline {
+  if (pipeline.pauses.has(stageId)) return pipeline;
+  return { ...pipeline, pauses: new Map([...pipeline.pauses, [stageId, pause]]) };
 }
 
 export function resumePipeline(
@@ -195,12 +207,12 @@ export function resumePipeline(
   const refusal = checkPipelineCommand(table, command);
   if (refusal !== undefined) return refusal;
   if (pipeline === undefined) return noSuchPipeline(pipelineId);
-  const pauses = new Map(
-    [...pipeline.pauses].filter(([paused]) => stageId !== WHOLE_PIPELINE && paused !== stageId),
-  );
-  if (pauses.size === pipeline.pauses.size) return { ok: true, result: { changed: false } };
-  table.put({ ...pipeline, pauses, modifiedRevision: revision });
-  return { ok: true, result: { changed: true } };
+  const stays = (paused: string): boolean => stageId !== WHOLE_PIPELINE && paused !== stageId;
+  const pauses = new Map([...pipeline.pauses].filter(([paused]) => stays(paused)));
+  const kept = keepPartitionPauses(pipeline, (it) => stays(it.stageId));
+  const changed = kept !== pipeline || pauses.size < pipeline.pauses.size;
+  if (changed) table.put({ ...kept, pauses, modifiedRevision: revision });
+  return { ok: true, result: { changed } };
 }
 
 function keep({ version }: Pipeline): StoreEffect {

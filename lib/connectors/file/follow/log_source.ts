@@ -17,7 +17,7 @@ import { TableWarnings } from "../find_tables.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FILE_LIMITS } from "../limits.ts";
-import { partitionOf, toPartitions, warnIfForgotten } from "../path_partitions.ts";
+import { partitionOf, prepareForPause, toPartitions, warnIfForgotten } from "../path_partitions.ts";
 import { QuickStat } from "../quick_stat.ts";
 import type { SourceOptions } from "../source_options.ts";
 import { findParentNames } from "./core/mod.ts";
@@ -104,6 +104,7 @@ export class LogSource implements SourceStep {
     if (this.#matched === undefined) await this.partitions();
     const name = shared.logs.paths.get(partition);
     if (name === undefined) return;
+    prepareForPause(read.progress, context.redact?.(name) ?? name, shared.readSlots);
     const pattern = this.#pattern;
     if (pattern === undefined) await context.files.resolve(name);
     else if (read.from === undefined) await warnIfForgotten(partition, name, context);

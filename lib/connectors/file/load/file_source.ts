@@ -11,7 +11,7 @@ import { FileWatcher } from "../file_watcher.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FileLoader } from "./file_loader.ts";
-import { toPartitions, warnIfForgotten } from "../path_partitions.ts";
+import { prepareForPause, toPartitions, warnIfForgotten } from "../path_partitions.ts";
 import { checksumOfOptions } from "../repair.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
 import { InputTables } from "../../../formats/typing/input_tables.ts";
@@ -214,6 +214,7 @@ export class FileSource implements SourceStep {
     const { path: _, since, ...format } = this.options;
     const { running, slots, watcher } = this.#shared;
     const shownName = context.redact?.(name) ?? name;
+    prepareForPause(progress, shownName, slots);
     if (isMatch && from === undefined) await warnIfForgotten(partition, name, context);
     // The run continues while its file is missing, since the file can return before the next listing.
     const onPresence = (isPresent: boolean) => {

@@ -12,6 +12,7 @@ import {
   type RecordList,
   type Result,
 } from "../../../model/record/mod.ts";
+import type { Streak } from "./failure_streaks.ts";
 import { findRoundEnd } from "./growth.ts";
 import { countForCall, type OpenRequests } from "./open_requests.ts";
 import { OutageDetector } from "./outage_detector.ts";
@@ -88,6 +89,8 @@ export class Delivery<R extends Item> {
     readonly isReplay: boolean,
     /** The unanswered request that each record without a result was last sent in, if any. */
     readonly requests: OpenRequests = new Map(),
+    /** Undefined if its dead letters cause no pause. */
+    private readonly streak: Streak | undefined = undefined,
   ) {
     this.results = new Array(records.length);
     this.detector = new OutageDetector(stage.health, stage.limits, isReplay);
@@ -438,6 +441,7 @@ export class Delivery<R extends Item> {
         if (this.#waitsForRetries && index < this.#overtakenEnd) health.onLateSuccess(now.wall);
       }
       if (index > this.#overtakenEnd) this.#overtakenEnd = index;
+      this.streak?.reset();
       return health.onSuccess();
     }
     const { error, isRetryable, isInconclusive } = verdict;
@@ -468,7 +472,7 @@ export class Delivery<R extends Item> {
     this.results[index] = { kind: "dead", error, attempts: this.#attempts.get(index) ?? 0 };
     this.requests.delete(index);
     health.deadLetterCount++;
-    if (!this.isReplay) health.deadLettersInARow++;
+    this.streak?.add(error);
   }
 }
 

@@ -39,6 +39,8 @@ export class Lane<R extends Item> {
   /** Loads, calls and routings whose end has not been reported. */
   openWork = 0;
   #isGoingBack = false;
+  /** See `haltAt`. */
+  #halt: { readonly stage: Stage<R>; readonly spared: number | undefined } | undefined;
   /** In the order in which they have entered their stages. */
   readonly #early = new Map<Visit<R>, Job<R>>();
 
@@ -50,6 +52,15 @@ export class Lane<R extends Item> {
 
   goBack(): void {
     this.#isGoingBack ||= this.batches.some(({ hasResult }) => !hasResult);
+  }
+
+  /**
+   * The stage gets no more calls, apart from those of the batch `spared`. The first batches finish if they have passed
+   * it. Then the lane goes back.
+   */
+  haltAt(stage: Stage<R>, spared: number | undefined): void {
+    // A second halt cannot replace the first, whose jobs are cancelled.
+    this.#halt ??= { stage, spared };
   }
 
   load(batch: Batch<R>, { emit }: LaneContext<R>): void {
@@ -72,11 +83,24 @@ export class Lane<R extends Item> {
       batch.state = { kind: "settling" };
       context.emit({ type: "settle", batch: batch.id, result: batch.result });
     }
+    if (this.#halt !== undefined) this.#goBackIfHalted(this.#halt.stage);
     if (this.#isGoingBack && this.openWork === 0) this.#restart(context);
+  }
+
+  #goBackIfHalted(stage: Stage<R>): void {
+    const first = this.batches.find(({ hasResult }) => !hasResult);
+    if (first === undefined) return void (this.#halt = undefined);
+    const kind = first.visits.get(stage.plan.id)?.state.kind;
+    if (this.#isHalted(first, stage) && kind !== "routing" && kind !== "passed") this.goBack();
+  }
+
+  #isHalted({ id }: Batch<R>, stage: Stage<R>): boolean {
+    return this.#halt?.stage === stage && this.#halt.spared !== id;
   }
 
   #restart(context: LaneContext<R>): void {
     this.#isGoingBack = false;
+    this.#halt = undefined;
     this.#early.clear();
     let isBehind = false;
     this.batches.forEach((batch, i) => {
@@ -152,9 +176,11 @@ export class Lane<R extends Item> {
     for (const { reason, count } of resumed?.repeats ?? []) {
       stage.health.countRepeats(reason, count);
     }
-    const delivery = new Delivery(stage, visit.records, batch.isReplay, resumed?.requests);
+    const mayPause = !batch.isReplay && stage.plan.id !== DEAD_LETTER_STAGE;
+    const streak = mayPause ? stage.health.streaks.of(this.key) : undefined;
+    const delivery = new Delivery(stage, visit.records, batch.isReplay, resumed?.requests, streak);
     batch.startDelivery(visit, sorted, delivery);
-    const isCancelled = () => this.#isGoingBack || hasPassed(visit);
+    const isCancelled = () => this.#isGoingBack || hasPassed(visit) || this.#isHalted(batch, stage);
     const followers = () =>
       this.#early.entries().flatMap(([it, job]) => it.stage === stage ? [job] : []);
     const job = { batch: batch.id, delivery, isCancelled, isEarly, followers };

@@ -326,6 +326,7 @@ export class PipelineCore<R extends Item> {
     const { health, plan } = stage;
     const { lastError, processedCount } = health;
     const before = call.jobs.map(({ delivery }) => delivery.growthBytes);
+    this.#countTail(stage, call, outcome);
     stage.onEnded(call, outcome, now);
     call.jobs.forEach(({ batch, delivery }, i) =>
       this.#find(batch).batch.growth.add(delivery.growthBytes - (before[i] ?? 0))
@@ -337,28 +338,52 @@ export class PipelineCore<R extends Item> {
       this.#healthOf(stageId).lastError = error;
       this.#effects.push({ type: "warn", stageId, error: error?.message ?? "" });
     }
-    const [own, ...ofTail] = outcome.counts ?? [];
+    const [own] = outcome.counts ?? [];
     // Replayed records can have entered behind it.
     if (own !== undefined) health.processedCount = processedCount + own.processed;
-    const isReplay = call.jobs.some(({ delivery }) => delivery.isReplay);
-    ofTail.forEach(({ processed, lastFailures }, i) => {
-      const { id = "" } = plan.tail[i] ?? {};
-      this.#healthOf(id).onPass(processed, isReplay ? 0 : lastFailures);
-      if (lastFailures > 0) this.#pauseIfFailing(stage, id, lastErrorIn(outcome, id), now);
-    });
-    this.#pauseIfFailing(stage, plan.id, health.lastError?.message ?? "", now);
+    for (const { batch } of call.jobs) {
+      for (const { id } of [plan, ...plan.tail]) this.#pauseIfFailing(stage, id, batch, now);
+    }
     this.#endCallWork(call);
   }
 
-  #pauseIfFailing(stage: Stage<R>, stageId: string, error: string, now: Instant): void {
-    const health = this.#healthOf(stageId);
-    const { deadLettersInARow } = this.options.limits;
-    if (health.deadLettersInARow < deadLettersInARow || stageId === DEAD_LETTER_STAGE) return;
-    const reason = `${deadLettersInARow} records in a row failed, the last one with: ${error}`;
-    health.deadLettersInARow = 0;
-    stage.culprit = stageId;
-    stage.health.block("paused", `paused: ${reason}`, now.wall);
-    this.#effects.push({ type: "pause", stageId, reason });
+  /** Call it before the deliveries get their verdicts, while they still know their records in the call. */
+  #countTail({ plan }: Stage<R>, { jobs }: Call<R>, { verdicts, counts }: CallOutcome<R>): void {
+    plan.tail.forEach(({ id }, i) => {
+      const health = this.#healthOf(id);
+      const processed = counts?.[i + 1]?.processed ?? 0;
+      health.processedCount += processed;
+      let at = 0;
+      for (const { batch, delivery: { state, isReplay } } of jobs) {
+        const own = verdicts.slice(at, at += state.kind === "sending" ? state.indexes.length : 0);
+        if (!isReplay) {
+          health.streaks.of(this.#find(batch).lane.key).addPass(id, own, processed > 0);
+        }
+      }
+    });
+  }
+
+  #pauseIfFailing(stage: Stage<R>, stageId: string, batch: number, now: Instant): void {
+    const { limits } = this.options;
+    const { lane } = this.#find(batch);
+    const streak = this.#healthOf(stageId).streaks.of(lane.key);
+    const scope = streak.takePause(limits);
+    if (scope === undefined) return;
+    const reason =
+      `${limits.deadLettersInARow} records in a row failed, the last one with: ${streak.lastError}`;
+    if (scope === "lane") {
+      // Failures in a tail leave no receipts. Unless their batch finishes, each resume would stop at the same record.
+      lane.haltAt(stage, stageId === stage.plan.id ? undefined : batch);
+    } else {
+      stage.culprit = stageId;
+      stage.health.block("paused", `paused: ${reason}`, now.wall);
+    }
+    this.#effects.push({
+      type: "pause",
+      stageId,
+      reason,
+      lane: scope === "lane" ? lane.key : undefined,
+    });
   }
 
   #healthOf(stageId: string): StageHealth {
@@ -450,10 +475,4 @@ export class PipelineCore<R extends Item> {
     this.#calls.delete(id);
     return open;
   }
-}
-
-function lastErrorIn({ verdicts }: CallOutcome<Item>, tailId: string): string {
-  const last = verdicts.flatMap((verdict) => verdict?.kind === "outputs" ? verdict.inner ?? [] : [])
-    .findLast(({ stageId }) => stageId === tailId)?.result;
-  return last?.kind === "failed" ? last.error : "";
 }

@@ -136,7 +136,7 @@ Deno.test("the node stores only the dead letters that their sink rejects", () =>
   assert.deepEqual(run.deadLetters, ["c in out after 1: bad; dead-letter service: bad"]);
 });
 
-Deno.test("too many dead letters in a row pause the stage", () => {
+Deno.test("too many dead letters in a row pause their lane", () => {
   const run = new Scenario(plan([OUT]), { deadLettersInARow: 3 });
   run.push("ab", "c", "d");
   run.answer("out ab", { rejected: "ab" });

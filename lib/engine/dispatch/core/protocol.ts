@@ -113,8 +113,8 @@ export type CallOutcome<R> = {
   readonly doubt?: Doubt | undefined;
   /** A fault of the service that concerns no record of the call. */
   readonly warning?: string;
-  /** Of the stage and its tail. `lastFailures`: after the last record that it has processed. */
-  readonly counts?: readonly { readonly processed: number; readonly lastFailures: number }[];
+  /** Of the stage and its tail. */
+  readonly counts?: readonly { readonly processed: number }[];
 };
 
 /** Why a call cannot start. It is made again at `until`, or after the input `wake`. */
@@ -178,8 +178,16 @@ export type Effect<R extends Item> =
   | { readonly type: "check_full" }
   /** Turns one batch of records that no stage has got into dead letters. Answered by `discarded`. */
   | { readonly type: "discard"; readonly lanes: readonly LaneKey[]; readonly error: string }
-  /** So many records in a row have failed that records cannot be the cause. */
-  | { readonly type: "pause"; readonly stageId: string; readonly reason: string }
+  /**
+   * Too many records in a row have failed. Without `lane`, the whole stage is paused. During the pause of a lane, each
+   * `take` is to be refused, and each `load` answered by `ended`.
+   */
+  | {
+    readonly type: "pause";
+    readonly stageId: string;
+    readonly reason: string;
+    readonly lane: LaneKey | undefined;
+  }
   | { readonly type: "warn"; readonly stageId: string; readonly error: string };
 
 export type Input<R extends Item> =

@@ -1,4 +1,5 @@
 import type { FailureKind, Millis } from "../../../base/mod.ts";
+import { FailureStreaks } from "./failure_streaks.ts";
 import { describeRepeat, type RepeatReason } from "./repeat_reasons.ts";
 
 /** Why the records of a stage wait. `since` is on the wall clock. */
@@ -36,8 +37,7 @@ export class StageHealth {
   /** Failed attempts. */
   errorCount = 0;
   deadLetterCount = 0;
-  /** Without a success in between, and without replayed ones. */
-  deadLettersInARow = 0;
+  readonly streaks: FailureStreaks = new FailureStreaks();
   lastError: StageError | undefined;
 
   get state(): StageState {
@@ -74,13 +74,6 @@ export class StageHealth {
   onSuccess(): void {
     this.onVerdict();
     this.processedCount++;
-    this.deadLettersInARow = 0;
-  }
-
-  /** In the tail of a pass. `lastFailures`: after the last record that it has processed. */
-  onPass(processed: number, lastFailures: number): void {
-    this.processedCount += processed;
-    this.deadLettersInARow = (processed > 0 ? 0 : this.deadLettersInARow) + lastFailures;
   }
 
   /** An attempt has failed. */

@@ -40,7 +40,7 @@ export interface PipelineStatus {
    */
   "rejections"?: (_conveyor_etl_router_Rejection)[];
   /**
-   * All stages if the whole pipeline is paused.
+   * Includes stages that have paused a partition. All stages if the whole pipeline is paused.
    */
   "paused_stages"?: (string)[];
   /**
@@ -79,7 +79,7 @@ export interface PipelineStatus__Output {
    */
   "rejections": (_conveyor_etl_router_Rejection__Output)[];
   /**
-   * All stages if the whole pipeline is paused.
+   * Includes stages that have paused a partition. All stages if the whole pipeline is paused.
    */
   "paused_stages": (string)[];
   /**

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../../lib/base/mod.ts";
+import { type Pipeline, publicSourceOf } from "../../../../lib/cluster/state/mod.ts";
 import type { PipelineReport } from "../../../../lib/engine/mod.ts";
 import type { World } from "../../world.ts";
 import { ClusterClient } from "../cluster_client.ts";
@@ -12,6 +13,18 @@ export const PATIENCE_MS: Millis = 5_000;
 
 export function isDeadLetterLimit(reason: string): boolean {
   return reason.includes("dead letters") && !/^paused|cannot send dead letters/.test(reason);
+}
+
+/** Unless the whole stage is paused, `reason` must name a partition that is. */
+function isPaused(
+  { pauses, partitionPauses = [] }: Pipeline,
+  stageId: string,
+  reason: string,
+): boolean {
+  if (pauses.has("") || pauses.has(stageId)) return true;
+  return partitionPauses.filter((it) => it.stageId === stageId).some((it) =>
+    reason.includes(`(for partition ${it.partition} of ${publicSourceOf(it.sourceId)}`)
+  );
 }
 
 /** Reads what `describe` shows. While the cluster itself is healthy, it must be the truth. */
@@ -107,8 +120,10 @@ export class StatusWatcher extends ClusterClient {
   #isTrue(pipeline: PipelineHistory, stageId: string, reason: string, waiting: number): boolean {
     const { services, history, disks } = this.surroundings;
     const { id } = pipeline;
-    const pauses = this.world.ledger.reference.pipelines.get(id)?.pauses;
-    if (reason.startsWith("paused")) return !!pauses?.has("") || !!pauses?.has(stageId);
+    const stored = this.world.ledger.reference.pipelines.get(id);
+    if (reason.startsWith("paused")) {
+      return stored !== undefined && isPaused(stored, stageId, reason);
+    }
     if (reason.includes("the same source")) return history.pipelines.length > 1;
     if (reason.includes("nearly full")) return disks.isFull;
     if (/cannot be (read|written)/.test(reason)) return disks.isFailing;
