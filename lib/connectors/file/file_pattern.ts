@@ -1,11 +1,13 @@
-import { basename, join, resolve } from "@std/path";
+import { join, resolve } from "@std/path";
 import { Minimatch } from "minimatch";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
+import { isBelow } from "../../formats/files/real_path.ts";
 import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
-import { PermanentError, type StepContext } from "../../steps/step.ts";
-import { FolderListings } from "./folder_listings.ts";
+import { endsWithInput, PermanentError, type StepContext } from "../../steps/step.ts";
+import { excluding, excludingFolders } from "./exclusions.ts";
+import { FolderListings, isDenied } from "./folder_listings.ts";
 import { LinkedFiles } from "./linked_files.ts";
 
 export type FileChoice = {
@@ -30,23 +32,6 @@ export function patternOf(choice: FileChoice, context: StepContext): FilePattern
   return isPattern(choice.path) ? new FilePattern(choice, context) : undefined;
 }
 
-/** An exclusion without a slash is for the name of a file. Others are for its path, or that of a folder above it. */
-export function excluding(patterns: readonly string[] = []): (path: string) => boolean {
-  const options = { ...PATTERN_OPTIONS, dot: true };
-  const tests = patterns.flatMap((text) => {
-    const isPath = text.includes("/");
-    const whole = isPath && !text.startsWith("**") ? resolve(text) : text.replace(/\/$/, "");
-    return (isPath ? [whole, `${whole}/**`] : [whole]).map((it) => {
-      const pattern = new Minimatch(it, options);
-      return (path: string): boolean => {
-        const subject = isPath ? resolve(path) : basename(path);
-        return subject === it || pattern.match(subject);
-      };
-    });
-  });
-  return (path) => tests.some((test) => test(path));
-}
-
 /** Finds the files that match a pattern. */
 export class FilePattern {
   readonly #patterns: readonly Minimatch[];
@@ -55,6 +40,7 @@ export class FilePattern {
   /** The items of a list that have not matched a file yet. */
   readonly #unmatched: Set<Minimatch>;
   readonly #isExcluded: (path: string) => boolean;
+  readonly #isExcludedFolder: (path: string) => boolean;
   readonly #folders: FolderListings;
   /** Undefined for logs: only the first log that sees a file reads it. */
   readonly #linked: LinkedFiles | undefined;
@@ -62,6 +48,10 @@ export class FilePattern {
   readonly #links = new Set<string>();
   readonly #lock = new Semaphore(1);
   #files: readonly string[] | undefined;
+  /** The folders that the last `match` could not list. */
+  #unlisted: readonly string[] = [];
+  /** Whether the walk of the current item has passed an excluded folder. */
+  #hasSkipped = false;
 
   constructor({ path, exclude, follow }: FileChoice, private readonly context: StepContext) {
     const { clock, files } = context;
@@ -70,6 +60,7 @@ export class FilePattern {
     this.#normalized = paths.map((it) => new Minimatch(join(it), PATTERN_OPTIONS));
     this.#unmatched = new Set(paths.length > 1 ? this.#patterns : []);
     this.#isExcluded = excluding(exclude);
+    this.#isExcludedFolder = excludingFolders(exclude);
     this.#linked = follow ? undefined : new LinkedFiles();
     this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
@@ -95,6 +86,11 @@ export class FilePattern {
       !this.#isExcluded(path);
   }
 
+  /** Whether `match` can lack the file because a folder cannot be listed. A file without a path can be in any folder. */
+  mayHide(path: string | undefined): boolean {
+    return this.#unlisted.some((folder) => path === undefined || isBelow(path, folder));
+  }
+
   /** The last change of the folders that `match` has listed. Undefined if none of them exists. */
   get changedMs(): Millis | undefined {
     return this.#folders.changedMs;
@@ -106,16 +102,33 @@ export class FilePattern {
   }
 
   async #walkAll(found: Set<string>): Promise<void> {
+    const items = new Map<Minimatch, boolean>();
     for (const pattern of this.#patterns) {
       // Compares absolute paths, since a list can mix relative and absolute patterns.
       const earlier = new Set(found.values().map((path) => resolve(path)));
       const own = new Set<string>();
+      this.#hasSkipped = false;
       await this.#walkPattern(pattern, own);
       for (const path of own) {
         if (earlier.size === 0 || !earlier.has(resolve(path))) found.add(path);
       }
-      if (this.#unmatched.has(pattern)) this.#checkItem(pattern, own.size > 0);
+      if (this.#unmatched.has(pattern)) items.set(pattern, own.size > 0 || this.#hasSkipped);
     }
+    this.#checkFolders();
+    for (const [item, hasFiles] of items) this.#checkItem(item, hasFiles);
+  }
+
+  /** A node reads the other folders. A job fails, since it could replace a table with a part of its input. */
+  #checkFolders(): void {
+    const { mode, status } = this.context;
+    const { failures } = this.#folders;
+    this.#unlisted = [...failures.keys()].sort();
+    const [first, ...others] = this.#unlisted;
+    const more = others.length > 0 ? ` (and ${others.length} more)` : "";
+    const text = first &&
+      `cannot list ${first}${more}: ${failures.get(first)}; make it readable, or exclude it`;
+    if (text !== undefined && endsWithInput(mode)) throw new PermanentError(text);
+    status.report({ kind: "wait", key: "folders", text });
   }
 
   /** Both paths are read, since a path can decide on the table and the columns of its records. */
@@ -161,6 +174,7 @@ export class FilePattern {
     if (typeof part === "string" && !isPattern(text) && rest.length > 0) {
       return await this.#walk(join(folder, part), rest, found);
     }
+    if (this.#isExcludedFolder(folder)) return void (this.#hasSkipped = true);
     const entries = await this.#folders.list(folder);
     if (typeof part === "symbol") {
       await this.#walk(folder, rest.length > 0 ? rest : ANY_NAME, found);
@@ -185,6 +199,9 @@ export class FilePattern {
       else if (isFile || (isSymlink && await isLinkToFile(path))) {
         found.add(path);
         if (isSymlink) this.#links.add(path);
+      } else if (isSymlink && !this.#isExcluded(path) && await isDenied(path)) {
+        // The link leads into a closed folder. Its failed listing is reported, and is tried again.
+        await this.#folders.list(path);
       }
     }
   }

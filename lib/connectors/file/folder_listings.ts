@@ -1,5 +1,5 @@
 import { join } from "@std/path";
-import type { Clock, Millis } from "../../base/mod.ts";
+import { type Clock, messageOf, type Millis } from "../../base/mod.ts";
 import {
   type FileInfo,
   type FileState,
@@ -18,10 +18,14 @@ const BUSY_MS: Millis = 60_000;
 /** Checks within which each of many folders has its turn. */
 const MAX_TURNS = 30;
 
+const DENIED = "permission denied";
+
 type Listing = {
   readonly state: FileInfo | undefined;
   readonly entries: readonly Deno.DirEntry[];
   readonly isSettled: boolean;
+  /** Why the folder cannot be listed. */
+  readonly failure?: string;
 };
 
 /** Whether each later change of the folder shows in its state. */
@@ -59,6 +63,13 @@ export class FolderListings {
     );
   }
 
+  /** Why folders cannot be listed, by their path. */
+  get failures(): ReadonlyMap<string, string> {
+    return new Map(
+      this.#current.entries().flatMap(([path, { failure }]) => failure ? [[path, failure]] : []),
+    );
+  }
+
   /** Forgets the folders that have changed, and returns whether there was one. Many quiet folders take turns. */
   async dropChanged(): Promise<boolean> {
     const { size } = this.#current;
@@ -67,12 +78,13 @@ export class FolderListings {
     const turn = this.#turn++ % turns;
     let busyCount = 0;
     let index = 0;
-    for (const [path, { state, isSettled }] of this.#current) {
+    for (const [path, listing] of this.#current) {
+      const { state, isSettled } = listing;
       const isBusy = (state?.changedMs ?? 0) > busySinceMs &&
         busyCount++ < FILE_LIMITS.foldersPerListing;
       const isDue = index === 0 || index % turns === turn || isBusy;
       index++;
-      if (!isSettled || (isDue && !isSameState(state, await this.#stat.read(path, state)))) {
+      if (!isSettled || (isDue && await this.#hasChanged(path, listing))) {
         this.#current.delete(path);
       }
     }
@@ -92,7 +104,7 @@ export class FolderListings {
   async mayList(folder: string): Promise<boolean> {
     if (this.#earlier.has(folder)) return true;
     this.#allowed = await this.checkFolder(folder).then(() => folder, () => undefined);
-    return this.#allowed !== undefined;
+    return this.#allowed !== undefined || await isDenied(folder);
   }
 
   async list(folder: string): Promise<readonly Deno.DirEntry[]> {
@@ -102,16 +114,43 @@ export class FolderListings {
     return listing.entries;
   }
 
-  async #read(folder: string): Promise<Listing> {
-    if (folder !== this.#allowed) await this.checkFolder(folder);
-    const wallMs = this.clock.wall();
-    const state = await this.#stat.read(folder, undefined);
-    const isSettled = wallMs - (state?.changedMs ?? 0) > FOLDER_SETTLE_MS;
+  async #hasChanged(folder: string, { state, failure }: Listing): Promise<boolean> {
     try {
-      return { state, isSettled, entries: await this.#stat.list(folder, state) };
-    } catch (error) {
-      if (isMissing(error)) return { state, isSettled, entries: [] };
-      throw error;
+      // The cause of a failure can be above the folder, or in its file system.
+      if (failure !== undefined) return (await this.#read(folder)).failure !== failure;
+      return !isSameState(state, await this.#stat.read(folder, state));
+    } catch {
+      return true;
     }
   }
+
+  async #read(folder: string): Promise<Listing> {
+    try {
+      if (folder !== this.#allowed) await this.checkFolder(folder);
+    } catch (error) {
+      if (!await isDenied(folder)) throw error;
+      return { state: undefined, isSettled: true, entries: [], failure: DENIED };
+    }
+    const wallMs = this.clock.wall();
+    let state: FileInfo | undefined;
+    let entries: readonly Deno.DirEntry[] = [];
+    try {
+      state = await this.#stat.read(folder, undefined);
+      // A folder without the permission x shows its names, but refuses to look up any, even a missing one.
+      await this.#stat.read(join(folder, ".conveyor-probe"), state);
+      entries = await this.#stat.list(folder, state);
+    } catch (error) {
+      const failure = error instanceof Deno.errors.PermissionDenied ? DENIED : messageOf(error);
+      if (!isMissing(error)) return { state, isSettled: true, entries, failure };
+    }
+    return { state, isSettled: wallMs - (state?.changedMs ?? 0) > FOLDER_SETTLE_MS, entries };
+  }
+}
+
+/** Whether a folder on the way to the path, or to the target of its link, may not be entered. */
+export function isDenied(path: string): Promise<boolean> {
+  return Deno.stat(path).then(
+    () => false,
+    (error) => error instanceof Deno.errors.PermissionDenied,
+  );
 }

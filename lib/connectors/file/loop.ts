@@ -1,7 +1,7 @@
 /** A pipeline that reads its own files would never end. */
 import { wouldRead } from "../../formats/files/would_read.ts";
 import type { ConfiguredStep, Finding } from "../../steps/step.ts";
-import { excluding } from "./file_pattern.ts";
+import { excluding } from "./exclusions.ts";
 import { samplePath } from "./sample_path.ts";
 import { pathsIn } from "./source_options.ts";
 

@@ -3,6 +3,7 @@ import { basename, dirname, extname, join } from "@std/path";
 import type { FileInfo } from "../../../formats/files/open_file.ts";
 import { compressionOfName } from "../../../formats/compression.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";
+import { isDenied } from "../folder_listings.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { listEntries } from "../moved_file.ts";
 import {
@@ -82,7 +83,9 @@ async function listArchives(
     const names = (await listEntries(subfolder)).filter((it) => it.isFile).map(({ name }) => name);
     // Such a folder has a log of its own.
     if (names.includes(own)) continue;
-    paths.push(...names.filter((it) => parseName(log, it)).map((it) => join(subfolder, it)));
+    const rotated = names.filter((it) => parseName(log, it)).map((it) => join(subfolder, it));
+    // A subfolder that shows its names, but may not be entered, must not hold up the log.
+    if (rotated[0] !== undefined && !await isDenied(rotated[0])) paths.push(...rotated);
   }
   return paths;
 }

@@ -88,6 +88,7 @@ export class LogSource implements SourceStep {
         continue;
       }
       const name = decodeLog({ position }, undefined, 0)?.identity?.name;
+      if (this.#pattern.mayHide(name)) continue;
       if (!await wasRemoved(lastChangeOf(position), name, changedMs)) continue;
       gone.add(partition);
       // Until the logs have started, the file can still turn up under another name.

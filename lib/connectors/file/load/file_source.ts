@@ -146,6 +146,7 @@ export class FileSource implements SourceStep {
       if (matched.has(partition) || isUnfinished(position) || partition === MARKER_PARTITION) {
         continue;
       }
+      if (this.#pattern.mayHide(left.get(partition))) continue;
       if (!await wasRemoved(lastChangeOf(position), left.get(partition), changedMs)) continue;
       gone.add(partition);
       left.delete(partition);
@@ -273,6 +274,11 @@ export class FileSource implements SourceStep {
 
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */
   async #runRemoved(partition: number, unread: UnreadInput, signal: AbortSignal): Promise<void> {
+    while (unread.exists && this.#pattern?.mayHide(unread.file.name)) {
+      await sleep(this.context.timers, REMOVED_POLL_MS, signal);
+      await this.partitions(signal);
+      if (this.#paths.has(partition)) return;
+    }
     if (unread.exists && !await unread.isElsewhere()) {
       const { name = `a file that matched ${this.#path}` } = unread.file;
       await unread.reportVanished(
