@@ -132,9 +132,35 @@ Deno.test("the recipe for Loki keeps equal lines apart, and their text a value",
   );
   const records = [1, 2].map((sequence) => record(line, { sequence, eventTimeMs: 1798000000123 }));
   assert.deepEqual(await sink.send(records), ["done", "done"]);
-  const streams = ["1798000000123000001", "1798000000123000002"]
-    .map((time) => ({ stream: { job: "conveyor" }, values: [[time, line]] }));
-  assert.deepEqual(JSON.parse(sink.bodies.join()), { streams });
+  const body = sink.bodies.join().replaceAll(/"record_id":"[-\da-f]{36}"/g, '"record_id":"ID"');
+  const streams = ["1798000000123000001", "1798000000123000002"].map((time) => ({
+    stream: { job: "conveyor", input: "0" },
+    values: [[time, line, { record_id: "ID" }]],
+  }));
+  assert.deepEqual(JSON.parse(body), { streams });
+});
+
+Deno.test("the recipe for Loki stores each line once, whatever its source", async () => {
+  // Loki ignores an entry with the same labels, time, line and metadata.
+  const stored = new Set<string>();
+  await using sink = openSink((it) => recipe("Loki", it), (body) => {
+    for (const entry of JSON.parse(body).streams) stored.add(JSON.stringify(entry));
+    return new Response(null, { status: 204 });
+  });
+  const records = [
+    { sequence: 999_999, metadata: { line: "7" } },
+    { sequence: 1_000_004, metadata: { line: "8" } },
+    { sequence: 0, idempotencyKey: "a", metadata: { peer: "192.0.2.1" } },
+    { sequence: 0, idempotencyKey: "b", metadata: { peer: "192.0.2.1" } },
+  ].map((fields) => record("same", { ...fields, eventTimeMs: 1798000000000 }));
+  await sink.send(records);
+  await sink.send(records.slice(1));
+  assert.equal(stored.size, records.length);
+  assert.match(
+    [...stored].join(),
+    /"1798000000000000007".*"1798000000000000008".*"input":"192.0.2.1"/,
+  );
+  assert.deepEqual(await sink.send([record("without a time")]), ["done"]);
 });
 
 Deno.test("a record is one line after its action, with all its digits", async () => {
