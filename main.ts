@@ -90,7 +90,9 @@ export async function main(): Promise<number> {
     (await import("./lib/formats/files/descriptor_limit.ts")).readDescriptorLimit();
   }
   if (program.kind !== "command") {
-    (await import("./lib/base/udp/mod.ts")).openUdpTables();
+    const udp = await import("./lib/base/udp/mod.ts");
+    udp.openUdpTables();
+    udp.loadSocketOptions();
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
   for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });

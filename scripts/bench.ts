@@ -26,6 +26,7 @@ import { restart } from "./bench/restart.ts";
 import { scaleParts, scaling } from "./bench/scale.ts";
 import { start } from "./bench/start.ts";
 import { steps } from "./bench/steps.ts";
+import { syslog } from "./bench/syslog.ts";
 import { tls } from "./bench/tls.ts";
 import { MissingTool } from "./bench/support/tools.ts";
 import { newWatch, unreadWatches } from "./bench/unread_watches.ts";
@@ -49,6 +50,7 @@ const BENCHES: readonly Bench[] = [
   backup,
   records,
   copies,
+  syslog,
   webhooks,
   keyedWebhooks,
   delivery,

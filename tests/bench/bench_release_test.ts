@@ -53,6 +53,14 @@ Deno.test("task bench webhooks shows the CPU time of early and late requests", a
   assert.equal(stdout.match(/^conveyor( +[1-9]\d*){2} +\d+\.\d+( +[1-9]\d*){2}$/gm)?.length, 2);
 });
 
+Deno.test("task bench syslog compares the dropped datagrams with those of rsyslog", async () => {
+  await needs("syslog");
+  const args = ["task", "--quiet", "bench", "syslog", "--scale=0.01", "--rounds=1"];
+  const { code, stdout, stderr } = await runDeno(args);
+  assert.equal(code, 0, stderr);
+  assert.equal(stdout.match(/^(conveyor|rsyslog) +[1-9]\d*( +\d+\.\d+){2}$/gm)?.length, 2);
+});
+
 Deno.test("task bench steps shows the time of each transform per record", async () => {
   const { code, stdout, stderr } = await runDeno([
     "task",

@@ -28,3 +28,12 @@ Deno.test("patch_tls_flow: a paused TLS socket keeps reading", () =>
 
 Deno.test("patch_udp_turns: queued UDP packets delay all other work", () =>
   assertDefect("udp_turns.ts", { plain: /^\d{3} packets/, patched: /^10 packets/ }));
+
+Deno.test("patch_udp_buffer: the receive buffer of a UDP socket keeps its size", () =>
+  assertDefect("udp_buffer.ts", {
+    plain: /^grows: false/,
+    patched: /^grows: true, shrinks: false$/,
+  }));
+
+Deno.test("patch_udp_memory: each UDP packet holds 64 KiB of its own", () =>
+  assertDefect("udp_memory.ts", { plain: /^abc in 196608 bytes$/, patched: /^abc in 0 bytes$/ }));

@@ -5,16 +5,13 @@
 import type { Socket } from "node:dgram";
 // Deno emits no `close` of a UDP socket unless this module is loaded.
 import "node:process";
-import { assertInvariant, type Timers } from "../mod.ts";
+import type { Timers } from "../mod.ts";
 import { yieldToIo } from "../wait.ts";
-
-type Handle = { recvStart(): void; recvStop(): void };
+import { findUdpState } from "./udp_handle.ts";
 
 /** Pauses the socket regularly. The kernel drops the packets that do not fit into its buffer meanwhile. */
 export function readInTurns(socket: Socket, timers: Timers, packetsPerTurn: number): void {
-  const state: { readonly handle: Handle | null } | undefined = Object.getOwnPropertySymbols(socket)
-    .map((key) => Reflect.get(socket, key)).find((value) => value?.handle);
-  assertInvariant(state !== undefined, "a UDP socket has no handle");
+  const state = findUdpState(socket);
   let packetCount = 0;
   socket.on("message", () => {
     if (++packetCount % packetsPerTurn !== 0) return;

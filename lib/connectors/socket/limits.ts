@@ -11,6 +11,8 @@ export const SOCKET_LIMITS = {
   /** Records and bytes that wait for the disk. */
   inboxRecords: 20_000,
   inboxBytes: 8 * 1_048_576,
+  /** The receive buffer that a UDP socket asks for. It holds over 10,000 short messages. */
+  udpBufferBytes: 8 * 1_048_576,
   /** Time from a stop for which connections are read, and for which their messages may wait for the disk. */
   drainMs: 3_000,
   storeMs: 15_000,

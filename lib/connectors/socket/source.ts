@@ -82,6 +82,7 @@ stays in \`message\`. [\`parse\`](parse.md#mixed-lines) gets the fields of a mes
   } MiB wait in memory. Then TCP senders
   have to wait. Datagrams are dropped, counted as skipped, and warned of.
 - **A burst of datagrams exceeds the kernel's buffer.** On Linux, these are counted too. Those that the network loses are not.
+  Linux limits the buffer to \`net.core.rmem_max\`, often 208 KiB. Set that to ${LIMITS.udpBufferBytes} on the host before the node starts.
 - **The node crashes.** Nothing counts the messages that it had in memory.
 - **A sender writes to a closed port or connection.** The node never sees those messages.
 

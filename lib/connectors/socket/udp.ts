@@ -2,16 +2,18 @@ import type { Buffer } from "node:buffer";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Address } from "../../base/config/mod.ts";
-import { readInTurns, readUdpDrops } from "../../base/udp/mod.ts";
+import { freeDatagram, growReceiveBuffer, readInTurns, readUdpDrops } from "../../base/udp/mod.ts";
 import { sleep, yieldToIo } from "../../base/wait.ts";
 import type { SourceContext } from "../../steps/step.ts";
 import { type Frame, toFrame } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
+import { SOCKET_LIMITS } from "./limits.ts";
 import type { Options } from "./options.ts";
 
 const REPORT_MS = 1_000;
 const DATAGRAMS_PER_TURN = 512;
-const DRAIN_TURNS = 40;
+/** These turns empty a full buffer of the smallest datagrams. */
+const DRAIN_TURNS = 80;
 
 export class UdpReceiver {
   /** The datagrams that the inbox and the kernel have dropped, in all runs of the source. */
@@ -31,10 +33,14 @@ export class UdpReceiver {
     const { timers } = this.context;
     const socket = createSocket(host.includes(":") ? "udp6" : "udp4");
     try {
-      socket.on("message", (datagram, sender) => this.#receive(datagram, sender?.address ?? ""));
+      socket.on("message", (datagram, sender) => {
+        this.#receive(datagram, sender?.address ?? "");
+        freeDatagram(datagram);
+      });
       readInTurns(socket, timers, DATAGRAMS_PER_TURN);
       const others = readUdpDrops(port);
       await once(socket.bind(port, host), "listening");
+      const bufferBytes = growReceiveBuffer(socket, SOCKET_LIMITS.udpBufferBytes);
       const inode = readUdpDrops(port).keys().find((it) => !others.has(it)) ?? "";
       const earlierCount = this.#dropped.byKernel;
       let failure: Error | undefined;
@@ -44,7 +50,7 @@ export class UdpReceiver {
         if (signal.aborted) await this.#drain();
         const count = readUdpDrops(port).get(inode);
         if (count !== undefined) this.#dropped.byKernel = earlierCount + count;
-        this.#reportDrops();
+        this.#reportDrops(bufferBytes);
         if (failure !== undefined) throw failure;
       }
     } finally {
@@ -82,17 +88,20 @@ export class UdpReceiver {
     }
   }
 
-  #reportDrops(): void {
+  #reportDrops(bufferBytes: number | undefined): void {
     const { byInbox, byKernel } = this.#dropped;
     const report = (key: string, count: number, cause: string): void => {
       const text = `${count} datagrams were dropped, since ${cause}`;
       this.context.status.report({ kind: "skipped", code: "records_dropped", key, count, text });
     };
     report("inbox", byInbox, "the pipeline was full or too slow; send by TCP");
-    report(
-      "kernel",
-      byKernel,
-      "the kernel's buffer was full; raise net.core.rmem_default, or send by TCP",
-    );
+    report("kernel", byKernel, `the kernel's buffer was full; ${findRemedy(bufferBytes)}`);
   }
+}
+
+function findRemedy(bufferBytes: number | undefined): string {
+  const { udpBufferBytes } = SOCKET_LIMITS;
+  if ((bufferBytes ?? 0) >= udpBufferBytes) return "send to more nodes, or by TCP";
+  const setting = bufferBytes === undefined ? "net.core.rmem_default" : "net.core.rmem_max";
+  return `raise ${setting} to ${udpBufferBytes} and restart the node, or send by TCP`;
 }

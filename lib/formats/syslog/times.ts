@@ -16,6 +16,7 @@ const MONTHS: readonly string[] = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov D
 const YEAR = String.raw`(?:19[7-9]\d|20\d\d)`;
 const DAY = String.raw`(?:${MONTHS.join("|")}) {1,2}\d\d?`;
 const CLOCK = String.raw`(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?`;
+const DAY_MS = 86_400_000;
 const INSTANT = { kind: "timestamp", hasZone: true, precision: 9 } as const;
 
 export const ISO_TIME: string = String
@@ -27,6 +28,9 @@ export const TIME: string =
 const OFFSET = /(?:Z|[+-]\d\d:?\d\d)$/;
 const BSD_PARTS = /^(\d+ )?(\w+) +(\d+) (\d+ )?(\d+):(\d+):(\d+)\.?(\d*)( \d+)?$/;
 
+/** The messages of a busy sender have the same time, and its conversion costs more than all else. */
+let last: { readonly key: string; readonly time: string | undefined } | undefined;
+
 /** Whether an abbreviation gives the offset without a zone, as CET does and CST does not. */
 export function isKnownZone(name: string): boolean {
   return name === "UTC" || name === "GMT" || offsetOfName(name, undefined) !== undefined;
@@ -34,6 +38,13 @@ export function isKnownZone(name: string): boolean {
 
 /** Converts a match of `TIME` to RFC 3339. Returns undefined if there is no such time. */
 export function readTime(text: string, context: TimeContext, zoneName = ""): string | undefined {
+  // The year of a time depends only on the current day.
+  const key = `${text}|${zoneName}|${context.zone}|${Math.floor(context.nowMs / DAY_MS)}`;
+  if (last?.key !== key) last = { key, time: convert(text, context, zoneName) };
+  return last.time;
+}
+
+function convert(text: string, context: TimeContext, zoneName: string): string | undefined {
   // The offset of a time in the first or last year could take it out of the range of an event time.
   if (/^(000|9999)/.test(text)) return undefined;
   if (OFFSET.test(text)) {

@@ -7,6 +7,7 @@ export async function startPipelineNode(
   dir: string,
   spec: object,
   program: Program = PROGRAM,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<NodeProcess> {
   const manifests = join(dir, "pipelines");
   const manifest = { apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "job" } };
@@ -15,7 +16,7 @@ export async function startPipelineNode(
   return NodeProcess.start({
     dataDir: join(dir, "data"),
     flags: ["--pipelines", manifests],
-    env: { CONVEYOR_STEPS__PATHS: dir },
+    env: { CONVEYOR_STEPS__PATHS: dir, ...env },
     program,
   });
 }

@@ -162,7 +162,7 @@ Deno.test("every datagram of a flood is delivered or counted", () =>
       }
     };
     Deno.kill(node.node.process.pid, "SIGSTOP");
-    await flood();
+    while (sentCount < 40_000) await flood();
     Deno.kill(node.node.process.pid, "SIGCONT");
     await node.when("flood", (it) => JSON.stringify(it).includes("the kernel's buffer was full"));
     await until("the pipeline is full", async () => {
