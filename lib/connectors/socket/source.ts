@@ -18,8 +18,12 @@ This rule of rsyslog forwards all messages with their year and zone:
 
 \`\`\`text
 *.* action(type="omfwd" target="127.0.0.1" port="5140" protocol="tcp"
-           TCP_Framing="octet-counted" template="RSYSLOG_SyslogProtocol23Format")
+           TCP_Framing="octet-counted" template="RSYSLOG_SyslogProtocol23Format"
+           queue.type="LinkedList" queue.size="100000"
+           action.resumeRetryCount="-1" action.resumeInterval="1")
 \`\`\`
+
+While the node restarts, rsyslog holds up to 100,000 messages in memory, and retries. Without the last two lines, it discards them.
 
 The source does not authenticate senders, also with \`tls\`; restrict them with a firewall. The metadata \`peer\` has the sender's IP address.
 The messages of a connection keep their order.

@@ -1,14 +1,19 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createSocket } from "node:dgram";
-import { globSync } from "node:fs";
+import { SOCKET } from "../../../lib/connectors/socket/source.ts";
 import { usageOf } from "../../../scripts/bench/support/usage.ts";
 import { TestAuthority } from "../../support/certificates.ts";
 import { run } from "../../support/commands.ts";
 import { read, rows } from "../../support/jobs.ts";
-import { needs, toolPath } from "../../support/needs/mod.ts";
+import { needs } from "../../support/needs/mod.ts";
 import { PostingNode, webService } from "../../support/posting_node.ts";
-import { connectWhenOpen, freePort, ServerProcess } from "../../support/servers/server_process.ts";
+import { startRsyslog } from "../../support/servers/rsyslog.ts";
+import {
+  connectWhenOpen,
+  freePort,
+  type ServerProcess,
+} from "../../support/servers/server_process.ts";
 import { until } from "../../support/until.ts";
 
 const hostname = "127.0.0.1";
@@ -45,29 +50,13 @@ function send(connection: Deno.Conn, texts: Iterable<string>): Promise<void> {
   );
 }
 
-function startRsyslog(target: number): Promise<ServerProcess> {
+function forwardInAllForms(target: number): Promise<ServerProcess> {
   const forward = `action(type="omfwd" target="${hostname}" port="${target}"`;
-  return ServerProcess.start((port, folder) => {
-    Deno.writeTextFileSync(
-      `${folder}/conf`,
-      `global(net.enableDNS="off")
-      module(load="imtcp")
-      input(type="imtcp" address="${hostname}" port="${port}")
-      if $programname != "shop" then stop
+  return startRsyslog(`
       *.* ${forward} protocol="tcp" TCP_Framing="octet-counted")
       *.* ${forward} protocol="tcp" TCP_Framing="octet-counted" template="RSYSLOG_SyslogProtocol23Format")
       *.* ${forward} protocol="tcp" template="RSYSLOG_ForwardFormat")
-      *.* ${forward} protocol="udp")\n`,
-    );
-    const [modules] = globSync(toolPath("syslog", "usr/lib/*/rsyslog"));
-    return [
-      toolPath("syslog", "usr/sbin/rsyslogd"),
-      "-n",
-      "-iNONE",
-      `-f${folder}/conf`,
-      `-M${modules}`,
-    ];
-  });
+      *.* ${forward} protocol="udp")`);
 }
 
 Deno.test("the messages of logger and rsyslog arrive in all their forms", () =>
@@ -89,7 +78,7 @@ Deno.test("the messages of logger and rsyslog arrive in all their forms", () =>
       await log(port, rfc, "--tcp");
       await log(port, rfc, "--tcp", "--octet-count");
     }
-    await using rsyslog = await startRsyslog(port);
+    await using rsyslog = await forwardInAllForms(port);
     await log(rsyslog.port, "--tcp", "--rfc5424");
     for (
       const line of [...await waitForLines(node, 7, "tcp"), ...await waitForLines(node, 3, "udp")]
@@ -110,6 +99,33 @@ Deno.test("the messages of logger and rsyslog arrive in all their forms", () =>
     }
     await node.when("other", (it) => JSON.stringify(it).includes("add it to steps.listen"));
     assert.equal((await node.request("/push/tcp", { method: "POST", body: "{}" })).status, 404);
+  }));
+
+Deno.test("the rsyslog rule of the manual loses nothing over a restart of the node", () =>
+  withNode(async (node, port) => {
+    await needs("syslog");
+    await node.apply({ logs: toFile(node, port, { format: "syslog" }) });
+    (await connectWhenOpen(port)).close();
+    const [rule] = /^\*\.\* action\([^)]*\)/m.exec(SOCKET.details)!;
+    await using rsyslog = await startRsyslog(`${rule.replace("5140", `${port}`)}
+      *.* action(type="omfile" file="${node.folder}/local")`);
+    using connection = await connectWhenOpen(rsyslog.port);
+    const sent: string[] = [];
+    const log = async (): Promise<void> => {
+      for (let i = 0; i < 20; i++) {
+        sent.push(`order ${sent.length}`);
+        await connection.write(Buffer.from(`<14>1 - web shop - - - ${sent.at(-1)}\n`));
+        await waitForLines(node, sent.length, "local");
+      }
+    };
+    await log();
+    await waitForLines(node, sent.length);
+    await node.node.stop();
+    await log();
+    await Promise.all([node.start(), log()]);
+    await log();
+    const lines = await waitForLines(node, sent.length);
+    assert.deepEqual(lines.map((line) => JSON.parse(line).message), sent);
   }));
 
 Deno.test("an endless line and a connection too many cost no memory and no other line", () =>
