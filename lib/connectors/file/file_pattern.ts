@@ -41,6 +41,7 @@ export class FilePattern {
   readonly #unmatched: Set<Minimatch>;
   readonly #isExcluded: (path: string) => boolean;
   readonly #isExcludedFolder: (path: string) => boolean;
+  readonly #readsLogs: boolean;
   readonly #folders: FolderListings;
   /** Undefined for logs: only the first log that sees a file reads it. */
   readonly #linked: LinkedFiles | undefined;
@@ -50,6 +51,7 @@ export class FilePattern {
   #files: readonly string[] | undefined;
   /** The folders that the last `match` could not list. */
   #unlisted: readonly string[] = [];
+  #noticeKey: string | undefined;
   /** Whether the walk of the current item has passed an excluded folder. */
   #hasSkipped = false;
 
@@ -61,6 +63,7 @@ export class FilePattern {
     this.#unmatched = new Set(paths.length > 1 ? this.#patterns : []);
     this.#isExcluded = excluding(exclude);
     this.#isExcludedFolder = excludingFolders(exclude);
+    this.#readsLogs = follow === true;
     this.#linked = follow ? undefined : new LinkedFiles();
     this.#folders = new FolderListings(clock, (folder) => files.resolve(folder, "list"));
   }
@@ -114,21 +117,26 @@ export class FilePattern {
       }
       if (this.#unmatched.has(pattern)) items.set(pattern, own.size > 0 || this.#hasSkipped);
     }
-    this.#checkFolders();
+    await this.#checkFolders();
     for (const [item, hasFiles] of items) this.#checkItem(item, hasFiles);
   }
 
-  /** A node reads the other folders. A job fails, since it could replace a table with a part of its input. */
-  #checkFolders(): void {
-    const { mode, status } = this.context;
+  /** A load fails at once, since it could replace a table with a part of its input. A job on logs fails at its end. */
+  async #checkFolders(): Promise<void> {
+    const { mode, status, clock } = this.context;
     const { failures } = this.#folders;
     this.#unlisted = [...failures.keys()].sort();
     const [first, ...others] = this.#unlisted;
     const more = others.length > 0 ? ` (and ${others.length} more)` : "";
     const text = first &&
       `cannot list ${first}${more}: ${failures.get(first)}; make it readable, or exclude it`;
-    if (text !== undefined && endsWithInput(mode)) throw new PermanentError(text);
-    status.report({ kind: "wait", key: "folders", text });
+    if (text === undefined || !endsWithInput(mode)) {
+      status.report({ kind: "wait", key: "folders", text });
+    } else if (this.#readsLogs) {
+      // A notice with a known key would fail only the first run.
+      const key = this.#noticeKey ??= `folders ${clock.wall()}`;
+      await status.report({ kind: "vanished", key, text });
+    } else throw new PermanentError(text);
   }
 
   /** Both paths are read, since a path can decide on the table and the columns of its records. */

@@ -73,3 +73,21 @@ Deno.test("a copy fails before it writes if it cannot list a folder", () =>
     assert.notEqual(code, 0);
     assert.equal(await read(cwd, "out.jsonl"), rows(7, 8));
   }));
+
+Deno.test("each run of a job on logs reads the other folders, and fails until it can list all", () =>
+  withTempDir(async (cwd) => {
+    await write(`${cwd}/in/private/b.jsonl`, rows(3, 3));
+    await writeManifest(
+      cwd,
+      'source: { file: { path: "in/**/*.jsonl", follow: true } }, sink: { file: out.jsonl }',
+    );
+    const once = jobCommand(["once", "-f", "job.yaml", "--data-dir", "state"]);
+    for (const id of [1, 2, 3]) {
+      const isClosed = id < 3;
+      await Deno.chmod(`${cwd}/in/private`, isClosed ? 0 : 0o700);
+      if (isClosed) await write(`${cwd}/in/${id}.jsonl`, rows(id, id));
+      const { code, stderr } = await runCommand([...UNPRIVILEGED, ...once], { cwd });
+      assert.equal(stderr.includes("cannot list in/private"), isClosed, stderr);
+      assert.deepEqual([code, await read(cwd, "out.jsonl")], [Number(isClosed), rows(1, id)]);
+    }
+  }));
