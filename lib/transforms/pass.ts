@@ -31,8 +31,6 @@ export type PassOptions = {
 export type PassCounts = {
   processed: number;
   outputs: number;
-  /** After the last record that it has processed. */
-  lastFailures: number;
 };
 
 export type PassOutcome =
@@ -100,7 +98,7 @@ class Pass {
     private readonly steps: readonly EachRecord[],
     private readonly options: PassOptions,
   ) {
-    this.#counts = members.map(() => ({ processed: 0, outputs: 0, lastFailures: 0 }));
+    this.#counts = members.map(() => ({ processed: 0, outputs: 0 }));
   }
 
   async run(records: RecordList): Promise<PassOutcome> {
@@ -255,13 +253,11 @@ class Pass {
   #fail(at: number, record: StepRecord, result: StepResult): StepResult {
     if (at === 0) return result;
     this.#addStep(at, this.#keep(record), result);
-    (this.#counts[at] as PassCounts).lastFailures++;
     return DONE;
   }
 
   #countSuccess(at: number, outputCount: number): void {
     const counts = this.#counts[at] as PassCounts;
-    counts.lastFailures = 0;
     counts.processed++;
     counts.outputs += outputCount;
   }
