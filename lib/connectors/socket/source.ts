@@ -37,6 +37,7 @@ The messages of a connection keep their order.
 | \`raw\`                     | each line as it is, unchecked            |
 | \`syslog\`                  | each message of RFC 5424 or 3164, parsed |
 
+[\`multiline\`](../application-logs.md#join-lines) joins the lines of a stack trace, and holds up to twice its \`maxBytes\` per connection.
 Empty lines are left out. A datagram has any number of lines, or one syslog message. By TCP, a syslog message ends with a newline or a
 null character, or follows its length. A null character also ends JSON by TCP, as in GELF.
 
