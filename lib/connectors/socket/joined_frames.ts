@@ -2,7 +2,7 @@ import { Buffer, isAscii } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
 import { type Joining, type Line, LineJoiner } from "../../formats/lines/line_joiner.ts";
 import { findDueTime } from "../../formats/lines/multiline.ts";
-import { parseSyslog } from "../../formats/syslog/syslog.ts";
+import type { SyslogMessage } from "../../formats/syslog/message.ts";
 import type { Frame } from "./frames.ts";
 
 /** `header` and `body` have one character per byte, which keeps bytes that are not UTF-8. */
@@ -25,7 +25,8 @@ export class JoinedFrames {
   constructor(
     joining: Joining,
     private readonly timeoutMs: Millis,
-    private readonly isSyslog: boolean,
+    /** Undefined unless the format is `syslog`. */
+    private readonly parseSyslog: ((text: string) => SyslogMessage) | undefined,
   ) {
     this.#joiner = new LineJoiner(joining);
   }
@@ -67,8 +68,7 @@ export class JoinedFrames {
 
   #toLine(bytes: Buffer): FrameLine {
     const chars = bytes.toString("latin1");
-    const hasHeader = this.isSyslog && PRIORITY.test(chars);
-    const parsed = hasHeader ? parseSyslog(chars, undefined, 0) : undefined;
+    const parsed = PRIORITY.test(chars) ? this.parseSyslog?.(chars) : undefined;
     const body = parsed?.message.replace(BYTE_ORDER_MARK, "") ?? chars;
     const headerBytes = chars.length - body.length;
     const sender = parsed
@@ -78,7 +78,7 @@ export class JoinedFrames {
       text: isAscii(bytes) ? body : bytes.toString("utf8", headerBytes),
       byteCount: bytes.length,
       // A handler that frames by line breaks sends the further lines of a message without a header.
-      isContinuation: !hasHeader && sender !== undefined,
+      isContinuation: parsed === undefined && sender !== undefined,
       header: chars.slice(0, headerBytes),
       body,
       sender,

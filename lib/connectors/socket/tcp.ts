@@ -3,6 +3,7 @@ import { type Cancel, messageOf, type ProblemCode, STEP_LIMITS } from "../../bas
 import { sleep } from "../../base/wait.ts";
 import { descriptorLimit } from "../../formats/files/descriptor_limit.ts";
 import { toJoining } from "../../formats/lines/multiline.ts";
+import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import { Slices } from "../../steps/in_slices.ts";
 import type { SourceContext } from "../../steps/step.ts";
 import { toClientTls } from "../../steps/tls_option.ts";
@@ -147,13 +148,17 @@ export class TcpReceiver {
   }
 
   #createJoining(peer: string): JoinedFrames | undefined {
-    const { options: { multiline, format }, context: { status } } = this;
+    const { options: { multiline, format, zone }, context: { status, clock } } = this;
     if (multiline === undefined) return undefined;
     const joining = toJoining(multiline, (problem) => {
       const text = `${peer}: ${problem}`;
       status.report({ kind: "warning", code: "line_split", isEvent: true, key: problem, text });
     });
-    return new JoinedFrames(joining, multiline.timeoutMs, format === "syslog");
+    return new JoinedFrames(
+      joining,
+      multiline.timeoutMs,
+      format === "syslog" ? (text) => parseSyslog(text, zone, clock.wall()) : undefined,
+    );
   }
 
   async #shakeHands(connection: Connection): Promise<boolean> {

@@ -33,9 +33,12 @@ export function findDueTime(timeoutMs: Millis, firstAt: Millis, lastAt: Millis):
 }
 
 export function compileStart(pattern: string): Compiled<(text: string) => boolean> {
-  const compiled = compileRegex(pattern, { instructions: PIPELINE_LIMITS.patternInstructions });
+  const budget = { instructions: PIPELINE_LIMITS.pipelineInstructions };
+  const compiled = compileRegex(pattern, budget);
   if (!compiled.ok) return compiled;
-  const regex = compiled.value;
+  // re2js has an engine for simple patterns that start with ^. An empty group selects its DFA, which is several times as fast.
+  const forDfa = compileRegex(`()${pattern}`, budget);
+  const regex = (forDfa.ok ? forDfa : compiled).value;
   const maxLength = Math.floor(PIPELINE_LIMITS.searchSteps / regex.instructions);
   return { ok: true, value: (text) => regex.matches(text.slice(0, maxLength)) };
 }

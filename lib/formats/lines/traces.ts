@@ -35,10 +35,10 @@ const BLANK = /^\s*$/;
 /** rsyslog writes a tab as #011. */
 const INDENTED = /^(?:\s+\S|#011)/;
 
-/** A line that starts with a time or a level is never within a trace. */
+/** A line that starts with a time, a level or a client's address is never within a trace. */
 const LOG_ENTRY = anyOf(
   /\[?(?:\d{4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d|\d\d[-/]\w{2,3}[-/]\d{4})/,
-  /[A-Z][a-z]{2} [ \d]\d[ ,]|[IWEF]\d{4} \d\d:|(?:ts|time|level)=/,
+  /[A-Z][a-z]{2} [ \d]\d[ ,]|[IWEF]\d{4} \d\d:|(?:ts|time|level)=|[\d.]{7,15} - /,
   /[ []?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|CRITICAL)\b/,
 );
 /** A log entry with one of these words, or with a colon at its end, takes the trace below it. */
