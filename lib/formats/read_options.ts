@@ -7,7 +7,7 @@ import type { Typing, TypingOptions } from "./typing/typing.ts";
 /** What the reader of one input reports. */
 export type ReadNotices = {
   /** The records may not be what the user expects. The warning names the last input with the same text. */
-  onWarning(code: ProblemCode, message: Message): void;
+  onWarning(code: ProblemCode, message: Message & { readonly isEvent?: boolean }): void;
   /** Says what was left out, as the options or the format demand. */
   onNote(text: string): void;
   /** A record becomes a dead letter. */

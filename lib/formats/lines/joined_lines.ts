@@ -24,7 +24,10 @@ const RETURNS = /\r{1,2}\n|\r/g;
 export function linesOf(name: "text" | "raw", { multiline, notices }: FormatOptions): DetectFormat {
   const single = name === "text" ? TEXT_LINES : RAW_LINES;
   if (multiline === undefined) return single;
-  const joining = toJoining(multiline, (text) => notices?.onWarning("line_split", { text }));
+  const joining = toJoining(
+    multiline,
+    (text) => notices?.onWarning("line_split", { text, isEvent: true }),
+  );
   const toPayload = name === "text" ? toText : toRaw;
   const cut = (text: FileText, start: number): Cut | Incomplete => {
     const end = findRecordEnd(joining, text, start);

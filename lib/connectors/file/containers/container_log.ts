@@ -97,7 +97,7 @@ export class ContainerLog {
     if (this.#isStale) return () => openLines;
     const changes = this.#changes;
     const timeoutMs = this.multiline?.timeoutMs ?? 0;
-    // One stream can be quiet in a file that never is.
+    // A busy stream keeps the file growing, so the entries' times show when the other stream has timed out.
     const last = this.#findOpenLines().map((it): OpenLine =>
       this.#streamOf(it.stream).isDue(timeoutMs, this.#time) ? { ...it, waitsFor: "nothing" } : it
     ).sort((a, b) => a.key - b.key || a.offset - b.offset);
