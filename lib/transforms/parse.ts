@@ -170,9 +170,8 @@ function createParse(rules: Rules, context: StepContext): PassStep {
     if (payloadRule !== undefined) {
       const parsed = parsePayload(input.text, payloadRule.formats, nowMs, values.warn);
       if (parsed instanceof Misfit) keepOrThrow(parsed, PAYLOAD, payloadRule);
-      else {record = input.withPayload(
-          typeof parsed === "string" ? parsed : JsonObject.ofRow(parsed),
-        );}
+      else if (typeof parsed === "string") record = input.withPayload(parsed);
+      else record = input.withPayload(JsonObject.ofRow(parsed));
     }
     if (fields.length === 0 || (payloadRule !== undefined && record === input)) return [record];
     const edits = fields.map(([path, rule]): FieldEdit => {

@@ -1,13 +1,10 @@
 /** Makes a row of a syslog message, or of a line of a file such as /var/log/syslog. */
 import type { SyslogMessage } from "../formats/syslog/message.ts";
-import { parseSyslog } from "../formats/syslog/syslog.ts";
+import { hasHeader, parseSyslog } from "../formats/syslog/syslog.ts";
 import { findLayout, type Row } from "../model/record/mod.ts";
 import { type Misfit, notA } from "./misfit.ts";
 
 type Parser = (text: string, nowMs: number) => Row | Misfit;
-
-/** Applications also start a line with a time, and have their level where syslog has the host. */
-const LEVEL = /^(?:trace|debug|info|notice|warn|warning|error|severe|fatal|critical)$/i;
 
 export function syslogParser(zone: string | undefined): Parser {
   return (text, nowMs) => {
@@ -21,10 +18,7 @@ export function syslogParser(zone: string | undefined): Parser {
 export function syslogDetector(zone: string | undefined): Parser {
   return (text, nowMs) => {
     const parsed = parseSyslog(text, zone, nowMs);
-    const { facility, host, app } = parsed;
-    if (facility !== null || (host !== null && app !== null && !LEVEL.test(host))) {
-      return toRow(parsed);
-    }
+    if (hasHeader(parsed)) return toRow(parsed);
     return notA("syslog: it starts with neither a priority nor a time, host and tag", text);
   };
 }

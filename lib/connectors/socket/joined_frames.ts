@@ -3,6 +3,7 @@ import type { Millis } from "../../base/mod.ts";
 import { type Joining, type Line, LineJoiner } from "../../formats/lines/line_joiner.ts";
 import { findDueTime } from "../../formats/lines/multiline.ts";
 import type { SyslogMessage } from "../../formats/syslog/message.ts";
+import { hasHeader } from "../../formats/syslog/syslog.ts";
 import type { Frame } from "./frames.ts";
 
 /** `header` and `body` have one character per byte, which keeps bytes that are not UTF-8. */
@@ -13,7 +14,6 @@ type FrameLine = Line & {
   readonly sender: string | undefined;
 };
 
-const PRIORITY = /^<\d{1,3}>/;
 const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
 
 /** Applies `multiline` to the messages of a connection. A syslog record keeps the header of its first line. */
@@ -68,7 +68,8 @@ export class JoinedFrames {
 
   #toLine(bytes: Buffer): FrameLine {
     const chars = bytes.toString("latin1");
-    const parsed = PRIORITY.test(chars) ? this.parseSyslog?.(chars) : undefined;
+    const message = this.parseSyslog?.(chars);
+    const parsed = message && hasHeader(message) ? message : undefined;
     const body = parsed?.message.replace(BYTE_ORDER_MARK, "") ?? chars;
     const headerBytes = chars.length - body.length;
     const sender = parsed

@@ -39,3 +39,9 @@ Deno.test("a syslog record has the header of its first line, and the lines of on
     ["info", "ready"],
   ]);
 });
+
+Deno.test("a header without a priority starts a syslog record too", async () => {
+  const text = "<14>Jan  3 10:00:00 web sshd[1]: in\nJan  3 10:00:01 db cron[2]: done\n";
+  const payloads = await receive(text, { format: "syslog", multiline: "traces" }, 1);
+  assert.deepEqual(payloads.map((it) => JSON.parse(it).host), ["web", "db"]);
+});

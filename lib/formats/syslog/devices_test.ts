@@ -26,6 +26,10 @@ const HEADERS: Readonly<Record<string, string>> = {
   // Cisco NX-OS
   ": 2027 Jan  2 09:00:00 GMT: %ETHPORT-5-A: ": "09:00:00Z - %ETHPORT-5-A - GMT",
   "2027 Jan  2 09:00:00 n9k %ETHPORT-5-A: ": "08:00:00Z n9k %ETHPORT-5-A -",
+  " Jan  2 09:00:00 EST: %CIMC-6-A: ": "14:00:00Z - %CIMC-6-A - EST",
+  // AIX, and the form of `date`
+  "Jan  2 09:00:00 Message forwarded from aix1: sshd[12]: ": "08:00:00Z aix1 sshd 12",
+  "Jan  2 09:00:00 EST 2027 web sshd[1]: ": "14:00:00Z web sshd 1",
   // Junos
   "Jan  2 09:00:00.250 2027  srx mgd[41]: ": "08:00:00.250Z srx mgd 41",
   // UniFi
@@ -87,9 +91,48 @@ Deno.test("a message without a tag or header stays whole", () => {
   }
 });
 
+Deno.test("text in place of the header of RFC 5424 stays whole", () => {
+  const start = "<14>1 2027-01-02T09:00:00Z gate ";
+  const others = ["LEEF:1.0|A|B c|d - - e", "User ann has logged in", "down"];
+  for (const body of [...BODIES, ...others]) {
+    assert.deepEqual(split(start + body), ["09:00:00Z gate - -", body]);
+  }
+  // Heroku sends no structured data.
+  for (const body of ["[INFO] started", "[a1b2-c3] [ann] GET", "at=info"]) {
+    assert.deepEqual(split(`${start}app web.1 - ${body}`), ["09:00:00Z gate app web.1", body]);
+  }
+  assert.deepEqual(split(`${start}app 7 ID47 a`), ["09:00:00Z gate app 7", "a"]);
+  assert.deepEqual(split(`${start}app 7 - [a@1] b`), ["09:00:00Z gate app 7", "b"]);
+  assert.deepEqual(split("1 - the first of many items"), [
+    "- - - -",
+    "1 - the first of many items",
+  ]);
+});
+
+Deno.test("a word of the message becomes neither host nor tag", () => {
+  for (const body of ["last message repeated 3 times", "user.info cms1 authp: x"]) {
+    assert.deepEqual(split(`<14>Jan  2 09:00:00 ${body}`), ["08:00:00Z - - -", body]);
+  }
+  const relayed = "12: Jan  2 08:59:59.123: %SYS-5-CONFIG_I: x";
+  assert.deepEqual(split(`Jan  2 09:00:00 sw1 ${relayed}`), ["08:00:00Z sw1 - -", relayed]);
+});
+
+Deno.test("Meraki's time is in seconds since 1970", () => {
+  assert.deepEqual(
+    split("<134>1 1798880400.123456789 MX84 flows src=10.0.0.1"),
+    ["09:00:00.123456789Z MX84 - -", "flows src=10.0.0.1"],
+  );
+});
+
 Deno.test("FortiGate's pairs give time and host, and BusyBox's words the priority", () => {
   const pairs = 'date=2027-01-02 time=09:00:00 devname="fw 1" tz="-0500" action="deny"';
   assert.deepEqual(split(`<189>${pairs}`), ["09:00:00-05:00 fw 1 - -", pairs]);
+  for (
+    const other of [
+      'logver=604 timestamp=1 devname="fw" vd="root" date=2027-01-02 time=09:00:00 tz="-0500"',
+      'date=2027-01-02,time=09:00:00,devname=fw,devid="x",tz="-0500"',
+    ]
+  ) assert.deepEqual(split(`<189>${other}`), ["09:00:00-05:00 fw - -", other]);
   const { facility, severity, app } = parseSyslog(
     "Jan  2 09:00:00 box daemon.warn ntpd[3]: a",
     undefined,
