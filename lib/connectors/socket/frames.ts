@@ -8,11 +8,12 @@ export type Frame = { readonly bytes: Buffer; readonly error?: string };
 const NULL = 0x00;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
+const LESS_THAN = 0x3c;
 const EMPTY = Buffer.alloc(0);
-/** In RFC 6587, a message can follow its length. The `<` tells that from a line that starts with a number. */
-const LENGTH = /^([1-9]\d{0,8}) </;
-const START_OF_LENGTH = /^[1-9]\d{0,8} ?$/;
-const LENGTH_BYTES = 11;
+/** In RFC 6587, a message can follow its length. The priority tells that from a line that starts with a number. */
+const LENGTH = /^([1-9]\d{0,8}) <\d{1,3}>/;
+const START_OF_LENGTH = /^[1-9]\d{0,8}(?: (?:<\d{0,3})?)?$/;
+const LENGTH_BYTES = 15;
 
 /** Cuts a stream into messages. It holds at most one message and one chunk. */
 export class Framer {
@@ -101,6 +102,14 @@ export class Framer {
   #headOf(bytes: Buffer): string {
     return this.format === "syslog" ? bytes.toString("latin1", 0, LENGTH_BYTES) : "";
   }
+}
+
+/** Some senders put the length before a syslog message in a datagram too. */
+export function withoutLength(datagram: Buffer): Buffer {
+  if (datagram[0] === LESS_THAN) return datagram;
+  const digits = LENGTH.exec(datagram.toString("latin1", 0, LENGTH_BYTES))?.[1] ?? "";
+  const message = datagram.subarray(digits.length + 1);
+  return digits === String(message.length) ? message : datagram;
 }
 
 /** Removes the line break at the end of a message, and checks its length. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
-import { type Frame, Framer } from "./frames.ts";
+import { type Frame, Framer, withoutLength } from "./frames.ts";
 import type { Options } from "./options.ts";
 
 /** A frame with an error starts with `!`. The limit is 8 bytes. */
@@ -20,12 +20,18 @@ Deno.test("a message ends with its line, or has a length before it", () => {
   const input = "a\r\n\n6 <1>a\nb5 <1>c\n12 cats\nend";
   assert.deepEqual(cut([input]), ["a", "", "<1>a\nb", "<1>c", "12 cats", "end"]);
   assert.deepEqual(cut(["3 <1>a\n"], "text"), ["3 <1>a"]);
+  assert.deepEqual(cut(["502 <b>\n<1>a\n3 <4\n"]), ["502 <b>", "<1>a", "3 <4"]);
+});
+
+Deno.test("a datagram loses only a length that is its own", () => {
+  const strip = (text: string) => withoutLength(Buffer.from(text)).toString();
+  assert.deepEqual(["5 <1>é", "4 <1>é", "3 abc"].map(strip), ["<1>é", "4 <1>é", "3 abc"]);
 });
 
 Deno.test("a message above the limit costs only itself", () => {
   assert.deepEqual(cut("abcdefgh\r\nabcdefghi\nb\n"), ["abcdefgh", "!abcdefgh", "b"]);
-  assert.deepEqual(cut(`30 <${"x".repeat(27)}\nx2 <b`), ["!<xxxxxxx", "<b"]);
-  assert.deepEqual(cut(`999999999 <${"x".repeat(99)}`), ["!<xxxxxxx"]);
+  assert.deepEqual(cut(`30 <1>${"x".repeat(25)}\nx4 <1>b`), ["!<1>xxxxx", "<1>b"]);
+  assert.deepEqual(cut(`999999999 <191>${"x".repeat(99)}`), ["!<191>xxx"]);
 });
 
 Deno.test("a message that is cut off is an error", () => {
@@ -34,7 +40,7 @@ Deno.test("a message that is cut off is an error", () => {
 });
 
 Deno.test("the frames do not depend on the chunks", () => {
-  const token = fc.constantFrom("1", "9", "0", " ", "<", "3 <", "12 <", "\n", "\r", "\0", "abcd");
+  const token = fc.constantFrom(..."190 <>\n\r\0", "3 <", "4 <1>", "12 <13>", "abcd");
   fc.assert(
     fc.property(
       fc.array(token, { size: "medium" }),

@@ -5,7 +5,7 @@ import type { Address } from "../../base/config/mod.ts";
 import { freeDatagram, growReceiveBuffer, readInTurns, readUdpDrops } from "../../base/udp/mod.ts";
 import { sleep, yieldToIo } from "../../base/wait.ts";
 import type { SourceContext } from "../../steps/step.ts";
-import { type Frame, toFrame } from "./frames.ts";
+import { type Frame, toFrame, withoutLength } from "./frames.ts";
 import type { Inbox } from "./inbox.ts";
 import { SOCKET_LIMITS } from "./limits.ts";
 import type { Options } from "./options.ts";
@@ -80,8 +80,9 @@ export class UdpReceiver {
 
   *#split(datagram: Buffer): Generator<Frame> {
     const { format, maxLineBytes } = this.options;
+    if (format === "syslog") return yield toFrame(withoutLength(datagram), maxLineBytes);
     for (let start = 0; start < datagram.length;) {
-      const at = format === "syslog" ? -1 : datagram.indexOf("\n", start);
+      const at = datagram.indexOf("\n", start);
       const end = at < 0 ? datagram.length : at + 1;
       yield toFrame(datagram.subarray(start, end), maxLineBytes);
       start = end;
