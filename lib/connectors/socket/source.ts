@@ -17,13 +17,16 @@ logger --tcp --server 127.0.0.1 --port 5140 "disk is full"
 This rule of rsyslog forwards all messages with their year and zone:
 
 \`\`\`text
+template(name="conveyor" type="string"
+         string="<%pri%>1 %timestamp:::date-rfc3339% %hostname% %app-name% %procid% %msgid% %structured-data%%msg:::sp-if-no-1st-sp%%msg%")
 *.* action(type="omfwd" target="127.0.0.1" port="5140" protocol="tcp"
-           TCP_Framing="octet-counted" template="RSYSLOG_SyslogProtocol23Format"
+           TCP_Framing="octet-counted" template="conveyor"
            queue.type="LinkedList" queue.size="100000"
            action.resumeRetryCount="-1" action.resumeInterval="1")
 \`\`\`
 
 While the node restarts, rsyslog holds up to 100,000 messages in memory, and retries. Without the last two lines, it discards them.
+The template differs from \`RSYSLOG_SyslogProtocol23Format\` only in that \`message\` does not start with the space after a tag.
 
 The source does not authenticate senders, also with \`tls\`; restrict them with a firewall. The metadata \`peer\` has the sender's IP address.
 The messages of a connection keep their order.
@@ -65,17 +68,18 @@ from before their change.
 
 ### Devices
 
-A header can lack its priority, host or tag. Its time can have a fraction and a year, or be in ISO 8601.
+A header can lack its priority, host or tag. Its time can have a fraction and a year, or be in ISO 8601 with a \`T\`.
 
 | Sender                        | Result                                                                                                             |
 | ----------------------------- | ------------------------------------------------------------------------------------------------------------------ |
 | Cisco IOS, IOS XR, NX-OS, ASA | \`app\` is the tag, such as \`%LINK-3-UPDOWN\`; \`structured_data.cisco\` has \`counter\`, \`sequence\`, \`node\`, \`clock\`, \`zone\` |
 | FortiGate                     | \`time\` and \`host\` come from its pairs, which all stay in \`message\`                                                 |
-| Palo Alto, CEF, JSON          | all after the host is in \`message\`                                                                                 |
-| Python, MikroTik              | without a header, all after the priority is in \`message\`                                                           |
+| Palo Alto, Meraki, CEF, LEEF, JSON | all after the host is in \`message\`                                                                                 |
+| Heroku | \`message\` keeps a word in brackets at its start |
+| Python, MikroTik, Cisco without a time | without a header, all after the priority is in \`message\`                                                           |
 
 If Cisco's name of a zone is unknown or ambiguous, such as CST, the option \`zone\` applies. A header with an uptime in place of a time
-stays in \`message\`. [\`parse\`](parse.md#mixed-lines) gets the fields of a message, and reads syslog from other sources.
+stays in \`message\`, and so does one after the header of a relay. [\`parse\`](parse.md#mixed-lines) gets the fields of a message, and reads syslog from other sources.
 
 ## What a sender can lose
 

@@ -106,7 +106,7 @@ Deno.test("the rsyslog rule of the manual loses nothing over a restart of the no
     await needs("syslog");
     await node.apply({ logs: toFile(node, port, { format: "syslog" }) });
     (await connectWhenOpen(port)).close();
-    const [rule] = /^\*\.\* action\([^)]*\)/m.exec(SOCKET.details)!;
+    const [rule] = /^template\([^`]*/m.exec(SOCKET.details)!;
     await using rsyslog = await startRsyslog(`${rule.replace("5140", `${port}`)}
       *.* action(type="omfile" file="${node.folder}/local")`);
     using connection = await connectWhenOpen(rsyslog.port);
@@ -114,7 +114,8 @@ Deno.test("the rsyslog rule of the manual loses nothing over a restart of the no
     const log = async (): Promise<void> => {
       for (let i = 0; i < 20; i++) {
         sent.push(`order ${sent.length}`);
-        await connection.write(Buffer.from(`<14>1 - web shop - - - ${sent.at(-1)}\n`));
+        const header = i % 2 ? "1 - web shop - - -" : "Jan  2 09:00:00 web shop:";
+        await connection.write(Buffer.from(`<14>${header} ${sent.at(-1)}\n`));
         await waitForLines(node, sent.length, "local");
       }
     };
