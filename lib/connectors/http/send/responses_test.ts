@@ -6,6 +6,8 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { HTTP_SINK } from "../sink.ts";
 import { openSink, type TestSink } from "./fixtures_test.ts";
 
+type LokiStream = { stream: { host: string }; values: [[time: string]] };
+
 const recordsOf = (...payloads: unknown[]) =>
   payloads.map((payload, i) => record(payload, { sequence: i + 1 }));
 
@@ -134,7 +136,7 @@ Deno.test("the recipe for Loki keeps equal lines apart, and their text a value",
   assert.deepEqual(await sink.send(records), ["done", "done"]);
   const body = sink.bodies.join().replaceAll(/"record_id":"[-\da-f]{36}"/g, '"record_id":"ID"');
   const streams = ["1798000000123000001", "1798000000123000002"].map((time) => ({
-    stream: { job: "conveyor", input: "0" },
+    stream: { job: "conveyor", input: "0", host: "" },
     values: [[time, line, { record_id: "ID" }]],
   }));
   assert.deepEqual(JSON.parse(body), { streams });
@@ -161,6 +163,25 @@ Deno.test("the recipe for Loki stores each line once, whatever its source", asyn
     /"1798000000000000007".*"1798000000000000008".*"input":"192.0.2.1"/,
   );
   assert.deepEqual(await sink.send([record("without a time")]), ["done"]);
+});
+
+Deno.test("the recipe for Loki takes the time and host of a line, if it has them", async () => {
+  await using sink = openSink(
+    (it) => recipe("Loki", it),
+    () => new Response(null, { status: 204 }),
+  );
+  const payloads = [
+    { time: "2026-12-17T11:00:00.5+01:00", host: "db" },
+    { time: "2026-12-17T11:00:00", host: { name: "db" } },
+    { time: 1, host: null },
+    [1],
+  ];
+  await sink.send(payloads.map((it) => record(it, { sequence: 1, eventTimeMs: 1798000000000 })));
+  const { streams } = JSON.parse(sink.bodies.join());
+  assert.deepEqual(streams.map(({ stream, values }: LokiStream) => [stream.host, values[0][0]]), [
+    ["db", "1797501600500000001"],
+    ...Array(3).fill(["", "1798000000000000001"]),
+  ]);
 });
 
 Deno.test("a record is one line after its action, with all its digits", async () => {
