@@ -27,6 +27,19 @@ const SAMPLES = [
   "Unhandled exception. System.Exception: a\n ---> System.FormatException: b\n   at P.F()\n" +
   "--- End of stack trace from previous location ---\n   at P.Main() in /src/P.cs:line 4",
   "fail: Shop.Pay[1]\n      no payment\n      System.Exception: a\n         at P.F()",
+  "Error: x\n    at f (/a.js:1:1)\n\x1b[90m    at Module.load (node:internal/loader:1:2)\x1b[39m",
+  "Jan 04, 2027 1:14:06 AM Shop pay\nSEVERE: no payment\njava.io.IOException\n\tat A.f(A.java:1)",
+  "Jan 04, 2027 1:14:06 AM Shop pay\nINFO: paid",
+  "10:00:00 ERROR query failed\nselect 1\n  from t\njava.sql.SQLException: x\n\tat A.f(A.java:1)",
+  "10:00:00 SEVERE cannot parse: \n* one\n* two\n\tat A.f(A.java:1)",
+  "java.lang.RuntimeException: a;\n  nested exception is:\ncom.mail.SendException: 550\n" +
+  "\tat A.f(A.java:1)\n  nested exception is:\ncom.mail.SendException: 551\n\tat A.g(A.java:2)",
+  'Error: status 400\n{"error":"no card"}\n    at f (/a.js:1:1)',
+  "Azure.RequestFailedException: no blob\nErrorCode: BlobNotFound\n   at P.F()",
+  "10:00:00 ERROR Task exception was never retrieved\nfuture: <Task finished>\n" +
+  'Traceback (most recent call last):\n  File "a.py", line 1, in f\nKeyError: 1',
+  '--- Logging error ---\nTraceback (most recent call last):\n  File "a.py", line 1, in f\n' +
+  "TypeError: x\nCall stack:\n  File \"a.py\", line 2, in g\nMessage: '%d'\nArguments: ('x',)",
 ];
 
 const SINGLE_LINES = [
@@ -65,6 +78,18 @@ Deno.test("a trace is one record, whatever is before and after it", () => {
 
 Deno.test("lines that only resemble the start of a trace stay single", () => {
   assert.deepEqual(join(SINGLE_LINES), SINGLE_LINES);
+});
+
+Deno.test("an error without frames does not take the lines up to the next trace", () => {
+  const heads = ["request failed: Error: x", "NotFound: x", "error: no relation", "TypeError: x"];
+  for (const first of ["TypeError: fetch failed", "no cache: Error: x", "10:00:00 WARN slow"]) {
+    for (const between of ["GET /a 200 3ms", '{"level":30,"msg":"paid"}']) {
+      for (const head of heads) {
+        const records = [first, between, `${head}\n    at f (/a.js:1:1)`];
+        assert.deepEqual(join(records.join("\n").split("\n")), records);
+      }
+    }
+  }
 });
 
 Deno.test("a start pattern joins all other lines, also those before its first match", () => {

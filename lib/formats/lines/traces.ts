@@ -1,12 +1,58 @@
 /** The rule `traces`: a state machine for the stack traces of Java, Python, Go, Node.js and .NET. */
 import type { JoinState } from "./line_joiner.ts";
+import {
+  ANY,
+  anyOf,
+  ASYNCIO_CONTEXT,
+  BETWEEN_FRAMES,
+  BLANK,
+  CAUSE,
+  CLASS_NAME,
+  DOTNET_ENTRY,
+  EXCEPTION,
+  FAILURE,
+  FRAME,
+  GO_CALL,
+  GO_EXIT,
+  GO_FRAME,
+  GO_PANIC,
+  GOROUTINE,
+  INDENTED,
+  JAVA_EXCEPTION,
+  JAVA_LEVEL,
+  JAVA_TIME,
+  JSON_LINE,
+  LOG_ENTRY,
+  NAMED_EXCEPTION,
+  NESTED,
+  NODE_BARE_ERROR,
+  NODE_ERROR,
+  NODE_OTHER_ERROR,
+  NODE_PLACE,
+  NODE_VERSION,
+  PYTHON_CHAIN,
+  PYTHON_DETAIL,
+  PYTHON_FRAME,
+  PYTHON_GROUP,
+  PYTHON_STACK,
+  PYTHON_THREAD,
+  TRACEBACK,
+  UNCAUGHT,
+  withoutColors,
+} from "./trace_lines.ts";
 
 /** Each state is named after the line before it. */
 type StateName =
   | "other"
   | "failure"
+  | "failedEntry"
+  | "entryMessage"
   | "failureWithMessage"
+  | "failureWithNodeMessage"
   | "message"
+  | "nodeMessage"
+  | "jsonInMessage"
+  | "nested"
   | "frame"
   | "gapAfterFrame"
   | "dotnetEntry"
@@ -25,70 +71,6 @@ type StateName =
 
 /** The first transition whose pattern matches counts. Without a state, the record ends. */
 type Transition = { readonly pattern: RegExp; readonly state: JoinState | undefined };
-
-function anyOf(...patterns: readonly RegExp[]): RegExp {
-  return new RegExp(`^(?:${patterns.map(({ source }) => source).join("|")})`);
-}
-
-const ANY = /^/;
-const BLANK = /^\s*$/;
-/** rsyslog writes a tab as #011. */
-const INDENTED = /^(?:\s+\S|#011)/;
-
-/** A line that starts with a time, a level or a client's address is never within a trace. */
-const LOG_ENTRY = anyOf(
-  /\[?(?:\d{4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d|\d\d[-/]\w{2,3}[-/]\d{4})/,
-  /[A-Z][a-z]{2} [ \d]\d[ ,]|[IWEF]\d{4} \d\d:|(?:ts|time|level)=|[\d.]{7,15} - /,
-  /[ []?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|CRITICAL)\b/,
-);
-/** A log entry with one of these words, or with a colon at its end, takes the trace below it. */
-const FAILURE =
-  /(?:error|exception)\b|\b(?:err|warn|warning|wrn|severe|fatal|crit|critical|fail|failed|failure|panic)\b|^[EWF]\d{4} |: ?$/i;
-
-const EXCEPTION = anyOf(
-  /[\w.$+]{0,200}(?:Exception|Error|Throwable)(?:[:$`]| [([]|$)/,
-  /(?:\w+[.$])+[A-Z][a-z]\w*: /,
-);
-const NAMED_EXCEPTION = /(?:Exception|Error)(?: \[\w{1,80}\])?:/;
-const CLASS_NAME = /^[A-Za-z_][\w$]*(?:(?:\.[\w$+]+)+(?::|$)|: )/;
-const UNCAUGHT = anyOf(
-  /Exception in thread "|Fatal Python error: /,
-  /Unhandled [Ee]xception[.:]|Stack overflow\.$/,
-);
-const FRAME = anyOf(
-  /(?:\s|#011)+(?:at .*(?:[)>]|:\d)|\.\.\. \d+ (?:more|common frames))/,
-  / ?\d+: 0x[\da-f]+ /,
-);
-const CAUSE = /^(?:\s|#011)*(?:Caused by: |Wrapped by: |Suppressed: |---> )/;
-/** The lines that separate the frames of .NET, Node.js and Reactor. */
-const BETWEEN_FRAMES = anyOf(
-  /--- End of |-{32}$|[}\]],?$|Emitted 'error' event|Thrown at:/,
-  /Error has been observed at|Original Stack Trace:/,
-);
-const DOTNET_ENTRY = /^(?:trce|dbug|info|warn|fail|crit): \S+\[\d+\]$/;
-
-const NODE_PLACE = /^(?:(?:\/|file:|node:|[A-Z]:\\).*|[<[]\w+[>\]]|undefined):\d+$/;
-const NODE_VERSION = /^Node\.js v\d/;
-
-const TRACEBACK = /^Traceback \(most recent call last\):/;
-const PYTHON_GROUP = /^ +\+ Exception Group Traceback/;
-const PYTHON_THREAD = /^(?:Stack|Current thread 0x\w+|Thread 0x\w+) \(most recent call/;
-/** No exception follows the frames of a group or thread. */
-const PYTHON_STACK = anyOf(PYTHON_GROUP, PYTHON_THREAD);
-const PYTHON_FRAME = /^\s+File ".*", line \d/;
-const PYTHON_CHAIN = /^(?:During handling of the above|The above exception was the direct cause)/;
-/** psycopg, SQLAlchemy and pydantic add these lines to their messages. */
-const PYTHON_DETAIL = anyOf(
-  /(?:DETAIL|HINT|CONTEXT|LINE \d+): /,
-  /\[(?:SQL|parameters): |\(Background on this error/,
-  / {2}.* \[type=/,
-);
-
-const GO_PANIC = /^(?:panic: |fatal error: |SIG[A-Z]+: |runtime: |unexpected fault address)/;
-const GOROUTINE = /^(?:goroutine \d+ .*\]|runtime stack):$/;
-const GO_CALL = /^(?:created by |panic\(|[\w/~-]+\.\S)/;
-const GO_FRAME = /^(?:\t|#011)\S.*(?:\.go|\.s|>):\d/;
-const GO_EXIT = /^exit status \d+$/;
 
 const TO_FRAMES: readonly Transition[] = [
   certain(FRAME, "frame"),
@@ -110,35 +92,64 @@ const AFTER_FAILURE: readonly Transition[] = [
 const IN_PYTHON_MESSAGE: readonly Transition[] = [
   certain(PYTHON_CHAIN, "pythonChain"),
   certain(PYTHON_DETAIL, "pythonError"),
+  certain(/^Call stack:$/, "pythonFrame"),
   certain(anyOf(PYTHON_THREAD, /Extension modules: /), "pythonError"),
   ...AT_NEXT_TRACE,
   tentative(ANY, "pythonMessage"),
+];
+
+const TO_MESSAGE: readonly Transition[] = [
+  tentative(NODE_ERROR, "nodeMessage"),
+  ...[EXCEPTION, CLASS_NAME, GO_CALL].map((it) => tentative(it, "message")),
+];
+const BEFORE_TRACE = anyOf(BLANK, ASYNCIO_CONTEXT, /"""$|-+ Native stack trace/);
+const IN_MESSAGE: readonly Transition[] = [
+  certain(FRAME, "frame"),
+  certain(GO_FRAME, "goFrame"),
+  certain(CAUSE, "message"),
+  certain(NESTED, "nested"),
+  certain(PYTHON_CHAIN, "pythonChain"),
+  certain(PYTHON_THREAD, "pythonError"),
+  ...AT_NEXT_TRACE,
+  ...[GOROUTINE, DOTNET_ENTRY].map(ends),
+  tentative(JSON_LINE, "jsonInMessage"),
+];
+const IN_NODE_MESSAGE: readonly Transition[] = [
+  ...IN_MESSAGE,
+  ...[NODE_ERROR, NODE_OTHER_ERROR].map(ends),
 ];
 
 const TRANSITIONS: Readonly<Record<StateName, readonly Transition[]>> = {
   other: TO_FRAMES,
   failure: [
     ...AFTER_FAILURE,
-    tentative(/^\s*$|^"""$|^-+ Native stack trace/, "failure"),
-    ...[EXCEPTION, CLASS_NAME, GO_CALL, INDENTED].map((it) => tentative(it, "message")),
+    tentative(BEFORE_TRACE, "failure"),
+    ...TO_MESSAGE,
+    tentative(INDENTED, "message"),
   ],
-  failureWithMessage: [
+  // A log whose entries start with a time or level has few other lines, so they can be the rest of a message.
+  failedEntry: [
     ...AFTER_FAILURE,
-    tentative(BLANK, "failureWithMessage"),
-    tentative(ANY, "message"),
+    tentative(BEFORE_TRACE, "failedEntry"),
+    ...TO_MESSAGE,
+    ends(JSON_LINE),
+    tentative(ANY, "entryMessage"),
   ],
-  message: [
-    certain(FRAME, "frame"),
-    certain(GO_FRAME, "goFrame"),
-    certain(CAUSE, "message"),
-    certain(PYTHON_CHAIN, "pythonChain"),
-    certain(PYTHON_THREAD, "pythonError"),
-    ...AT_NEXT_TRACE,
-    ...[GOROUTINE, DOTNET_ENTRY].map(ends),
-    tentative(ANY, "message"),
+  entryMessage: [
+    tentative(JAVA_EXCEPTION, "message"),
+    ...IN_NODE_MESSAGE,
+    tentative(ANY, "entryMessage"),
   ],
+  failureWithMessage: afterMessageStart("failureWithMessage", "message"),
+  failureWithNodeMessage: afterMessageStart("failureWithNodeMessage", "nodeMessage"),
+  message: [...IN_MESSAGE, tentative(ANY, "message")],
+  nodeMessage: [...IN_NODE_MESSAGE, tentative(ANY, "nodeMessage")],
+  // The body of a failed request can end a message. Any other JSON is a log entry.
+  jsonInMessage: [certain(FRAME, "frame"), tentative(BLANK, "jsonInMessage")],
+  nested: [certain(JAVA_EXCEPTION, "message")],
   frame: [
     certain(CAUSE, "message"),
+    certain(NESTED, "nested"),
     ...[INDENTED, BETWEEN_FRAMES, FRAME].map((it) => certain(it, "frame")),
     tentative(BLANK, "gapAfterFrame"),
   ],
@@ -191,20 +202,42 @@ const STARTS: readonly (readonly [RegExp, StateName])[] = [
   [GO_PANIC, "goPanic"],
   [DOTNET_ENTRY, "dotnetEntry"],
   [NODE_PLACE, "nodePlace"],
+  [NODE_BARE_ERROR, "nodeMessage"],
   [anyOf(UNCAUGHT, EXCEPTION, CAUSE), "message"],
+  [NODE_ERROR, "failureWithNodeMessage"],
   [NAMED_EXCEPTION, "failureWithMessage"],
   [FAILURE, "failure"],
 ];
 
-export function joinTrace(first: string, second: string): JoinState | undefined {
-  // A line of JSON has its trace in a field, and could not be parsed with another line.
-  if (LOG_ENTRY.test(second) || (first.startsWith('{"') && first.endsWith("}"))) return undefined;
-  return advance(STARTS.find(([pattern]) => pattern.test(first))?.[1] ?? "other", second);
+export function joinTrace(firstText: string, secondText: string): JoinState | undefined {
+  const first = withoutColors(firstText);
+  const second = withoutColors(secondText);
+  if (JAVA_LEVEL.test(second) && JAVA_TIME.test(first)) {
+    return certain(ANY, findStart(second)).state;
+  }
+  if (LOG_ENTRY.test(second) || JSON_LINE.test(first)) return undefined;
+  return advance(findStart(first), second);
+}
+
+function findStart(line: string): StateName {
+  const name = STARTS.find(([pattern]) => pattern.test(line))?.[1] ?? "other";
+  return name === "failure" && LOG_ENTRY.test(line) ? "failedEntry" : name;
 }
 
 function advance(name: StateName, text: string): JoinState | undefined {
-  if (LOG_ENTRY.test(text)) return undefined;
-  return TRANSITIONS[name].find(({ pattern }) => pattern.test(text))?.state;
+  const line = withoutColors(text);
+  if (LOG_ENTRY.test(line)) return undefined;
+  return TRANSITIONS[name].find(({ pattern }) => pattern.test(line))?.state;
+}
+
+/** Returns the transitions after a log entry that ends with the first line of an exception. */
+function afterMessageStart(same: StateName, message: StateName): readonly Transition[] {
+  return [
+    ...AFTER_FAILURE,
+    tentative(BLANK, same),
+    tentative(JSON_LINE, "jsonInMessage"),
+    tentative(ANY, message),
+  ];
 }
 
 function certain(pattern: RegExp, name: StateName): Transition {
