@@ -44,3 +44,8 @@ Deno.test("the functions of maps need feature version 8, and have a cost", async
     assert.match(result, /cost limit/);
   }
 });
+
+Deno.test("the keys beside a long list can be renamed", async () => {
+  const list = JSON.stringify(Array(50_000).fill(1));
+  assert.equal(await evaluate(`record.json${DEEP}`, `{"a.b":${list}}`), `{"a_b":${list}}`);
+});

@@ -24,6 +24,8 @@ const MESSAGES = [
   "{'python': 1}",
   "42",
   `${'{"a":'.repeat(40)}1${"}".repeat(40)}`,
+  JSON.stringify({ ids: Array(15_000).fill(1) }),
+  JSON.stringify({ rows: Array(3_900).fill({ b: 1 }) }),
   JSON.stringify({ stack: "é".repeat(15_900) }),
   JSON.stringify({ stack: "é".repeat(20_000) }),
   JSON.stringify(Object.fromEntries(Array.from({ length: 1_500 }, (_, i) => [`k${i}`, i]))),

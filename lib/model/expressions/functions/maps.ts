@@ -62,7 +62,11 @@ export function renameKeys(
   if (value instanceof Optional) {
     return value.hasValue() ? Optional.of(visit(value.value())) : value;
   }
-  if (Array.isArray(value)) return METER.chargeItems(value, 1).map(visit);
+  if (Array.isArray(value)) {
+    // No expression is evaluated for an item.
+    METER.charge(1 + value.length);
+    return value.map(visit);
+  }
   if (!isMap(value)) return value;
   const entries = entriesOf(METER.chargeItems(value, nodeCount));
   return toDistinctMap(entries.map(([key, item]) => [rename(key), visit(item)]));
