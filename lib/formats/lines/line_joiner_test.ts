@@ -33,7 +33,7 @@ const SAMPLES = [
   "10:00:00 ERROR query failed\nselect 1\n  from t\njava.sql.SQLException: x\n\tat A.f(A.java:1)",
   "10:00:00 SEVERE cannot parse: \n* one\n* two\n\tat A.f(A.java:1)",
   "java.lang.RuntimeException: a;\n  nested exception is:\ncom.mail.SendException: 550\n" +
-  "\tat A.f(A.java:1)\n  nested exception is:\ncom.mail.SendException: 551\n\tat A.g(A.java:2)",
+  "\tat A.f(A.java:1)\n  nested exception is:\n\tcom.mail.SendException: 551\n\tat A.g(A.java:2)",
   'Error: status 400\n{"error":"no card"}\n    at f (/a.js:1:1)',
   "Azure.RequestFailedException: no blob\nErrorCode: BlobNotFound\n   at P.F()",
   "10:00:00 ERROR Task exception was never retrieved\nfuture: <Task finished>\n" +

@@ -146,7 +146,7 @@ const TRANSITIONS: Readonly<Record<StateName, readonly Transition[]>> = {
   nodeMessage: [...IN_NODE_MESSAGE, tentative(ANY, "nodeMessage")],
   // The body of a failed request can end a message. Any other JSON is a log entry.
   jsonInMessage: [certain(FRAME, "frame"), tentative(BLANK, "jsonInMessage")],
-  nested: [certain(JAVA_EXCEPTION, "message")],
+  nested: [JAVA_EXCEPTION, INDENTED].map((it) => certain(it, "message")),
   frame: [
     certain(CAUSE, "message"),
     certain(NESTED, "nested"),
