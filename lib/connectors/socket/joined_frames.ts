@@ -3,7 +3,6 @@ import type { Millis } from "../../base/mod.ts";
 import { type Joining, type Line, LineJoiner } from "../../formats/lines/line_joiner.ts";
 import { findDueTime } from "../../formats/lines/multiline.ts";
 import type { SyslogMessage } from "../../formats/syslog/message.ts";
-import { hasHeader } from "../../formats/syslog/syslog.ts";
 import type { Frame } from "./frames.ts";
 
 /** `header` and `body` have one character per byte, which keeps bytes that are not UTF-8. */
@@ -12,6 +11,8 @@ type FrameLine = Line & {
   readonly body: string;
   /** The host, program and process of a syslog message. */
   readonly sender: string | undefined;
+  /** Whether the line, or the last header before it, has a priority. */
+  readonly hasPriority: boolean;
 };
 
 const BYTE_ORDER_MARK = /^\xef\xbb\xbf/;
@@ -69,20 +70,21 @@ export class JoinedFrames {
   #toLine(bytes: Buffer): FrameLine {
     const chars = bytes.toString("latin1");
     const message = this.parseSyslog?.(chars);
-    const parsed = message && hasHeader(message) ? message : undefined;
+    const parsed = message?.facility || message?.time ? message : undefined;
+    const { last } = this.#joiner;
+    const hasPriority = parsed ? parsed.facility !== null : last?.hasPriority === true;
     const body = parsed?.message.replace(BYTE_ORDER_MARK, "") ?? chars;
     const headerBytes = chars.length - body.length;
-    const sender = parsed
-      ? `${parsed.host} ${parsed.app} ${parsed.process_id}`
-      : this.#joiner.last?.sender;
+    const sender = parsed ? `${parsed.host} ${parsed.app} ${parsed.process_id}` : last?.sender;
     return {
       text: isAscii(bytes) ? body : bytes.toString("utf8", headerBytes),
       byteCount: bytes.length,
       // A handler that frames by line breaks sends the further lines of a message without a header.
-      isContinuation: parsed === undefined && sender !== undefined,
+      isContinuation: parsed === undefined && hasPriority,
       header: chars.slice(0, headerBytes),
       body,
       sender,
+      hasPriority,
     };
   }
 }

@@ -41,7 +41,8 @@ Deno.test("a syslog record has the header of its first line, and the lines of on
 });
 
 Deno.test("a header without a priority starts a syslog record too", async () => {
-  const text = "<14>Jan  3 10:00:00 web sshd[1]: in\nJan  3 10:00:01 db cron[2]: done\n";
-  const payloads = await receive(text, { format: "syslog", multiline: "traces" }, 1);
-  assert.deepEqual(payloads.map((it) => JSON.parse(it).host), ["web", "db"]);
+  const text = "<14>Jan  3 10:00:00 web sshd[1]: in\nJan  3 10:00:01 db cron[2]: done\n" +
+    "Jan  3 10:00:02 db syslogd 1.4: restart\nprose\n";
+  const payloads = await receive(text, { format: "syslog", multiline: "traces" }, 3);
+  assert.deepEqual(payloads.map((it) => JSON.parse(it).host), ["web", "db", "db", null]);
 });

@@ -5,8 +5,6 @@ import { parseCisco, parseFortiGate, parseRfc3164 } from "./rfc3164.ts";
 import { parseRfc5424 } from "./rfc5424.ts";
 
 const PRIORITY = /^<(\d{1,3})>/;
-/** Applications also start a line with a time, and have their level where syslog has the host. */
-const LEVEL = /^(?:trace|debug|info|notice|warn|warning|error|severe|fatal|critical)$/i;
 
 /** A time without an offset gets `zone`, and without a year the last one in which it is past. */
 export function parseSyslog(text: string, zone: string | undefined, nowMs: Millis): SyslogMessage {
@@ -27,9 +25,4 @@ export function parseSyslog(text: string, zone: string | undefined, nowMs: Milli
     ...parseRfc5424(rest, context) ?? parseCisco(rest, context) ??
       parseRfc3164(rest, context, facility !== null) ?? parseFortiGate(rest, context),
   };
-}
-
-/** Whether a line among other text is syslog: it has a priority, or a time with a host and a tag. */
-export function hasHeader({ facility, host, app }: SyslogMessage): boolean {
-  return facility !== null || (host !== null && app !== null && !LEVEL.test(host));
 }
