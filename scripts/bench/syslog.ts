@@ -13,7 +13,8 @@ import { startPipelineNode } from "./support/pipeline_node.ts";
 import { MissingTool } from "./support/tools.ts";
 
 const HOST = "127.0.0.1";
-const MESSAGES_PER_SECOND = 20_000;
+/** Messages per second. */
+const RATES: readonly number[] = [10_000, 20_000];
 const SECONDS = 20;
 /** A receiver has finished when its file has not grown for so long. */
 const QUIET_MS = 2_000;
@@ -31,20 +32,18 @@ const RECEIVERS: Readonly<Record<string, Start>> = {
 
 export const syslog: Bench = {
   name: "syslog",
-  title: `${MESSAGES_PER_SECOND} syslog messages a second by UDP, to a file; alternating runs`,
+  title: "syslog messages by UDP at a steady rate, to a file; alternating runs",
   async run({ scale, rounds }) {
     if (!existsSync(RSYSLOGD)) {
       throw new MissingTool("rsyslog is not installed; run deno task test:install syslog");
     }
-    const count = Math.ceil(MESSAGES_PER_SECOND * SECONDS * scale);
-    const programs = Object.entries(RECEIVERS).map(([name, start]) => ({
-      name,
-      start,
-      runs: [] as Run[],
-    }));
+    const programs = RATES.flatMap((rate) =>
+      Object.entries(RECEIVERS).map(([name, start]) => ({ name, start, rate, runs: [] as Run[] }))
+    );
     for (let round = 0; round < rounds; round++) {
-      for (const { start, runs } of programs) {
-        runs.push(await withTempDir((dir) => measure(dir, start, count)));
+      for (const { start, rate, runs } of programs) {
+        const count = Math.ceil(rate * SECONDS * scale);
+        runs.push(await withTempDir((dir) => measure(dir, start, rate, count)));
       }
     }
     return [
@@ -79,7 +78,7 @@ function startPeer(dir: string, port: number, options: string): Promise<AsyncDis
     action(type="omfile" file="${dir}/out")`);
 }
 
-async function measure(dir: string, start: Start, count: number): Promise<Run> {
+async function measure(dir: string, start: Start, rate: number, count: number): Promise<Run> {
   const port = freePort();
   await using _receiver = await start(dir, port);
   await using socket = createSocket("udp4");
@@ -93,7 +92,7 @@ async function measure(dir: string, start: Start, count: number): Promise<Run> {
   const startedAt = performance.now();
   const getSeconds = (): number => (performance.now() - startedAt) / 1_000;
   for (let id = 1; id <= count; id++) {
-    if (id > getSeconds() * MESSAGES_PER_SECOND) await sleep(1);
+    if (id > getSeconds() * rate) await sleep(1);
     await send(id);
   }
   const sentPerSecond = count / getSeconds();

@@ -58,7 +58,7 @@ Deno.test("task bench syslog compares the dropped datagrams with those of rsyslo
   const args = ["task", "--quiet", "bench", "syslog", "--scale=0.01", "--rounds=1"];
   const { code, stdout, stderr } = await runDeno(args);
   assert.equal(code, 0, stderr);
-  assert.equal(stdout.match(/^(conveyor|rsyslog) +[1-9]\d*( +\d+\.\d+){2}$/gm)?.length, 2);
+  assert.equal(stdout.match(/^(conveyor|rsyslog) +[1-9]\d*( +\d+\.\d+){2}$/gm)?.length, 4);
 });
 
 Deno.test("task bench steps shows the time of each transform per record", async () => {

@@ -92,6 +92,7 @@ stays in \`message\`, and so does one after the header of a relay. [\`parse\`](p
   have to wait. Datagrams are dropped, counted as skipped, and warned of.
 - **A burst of datagrams exceeds the kernel's buffer.** On Linux, these are counted too. Those that the network loses are not.
   Linux limits the buffer to \`net.core.rmem_max\`, often 208 KiB. Set that to ${LIMITS.udpBufferBytes} on the host before the node starts.
+  No buffer helps above [the steady rate of a node](../performance.md#syslog-by-udp).
 - **The node crashes.** Nothing counts the messages that it had in memory.
 - **A sender writes to a closed port or connection.** The node never sees those messages.
 
