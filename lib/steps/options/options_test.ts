@@ -53,7 +53,7 @@ Deno.test("errors name the option, what is allowed, and a similar name", () => {
       `write record.json.DE; for the text DE write '"DE"'`,
     ]],
     [kind("transform", "parse"), { a: "nummer" }, [
-      "a: must be one of json, csv, number, boolean, timestamp, date, access_log, logfmt, { csv: [COLUMN, ...] }, { regex: PATTERN }, " +
+      "a: must be one of json, csv, number, boolean, timestamp, date, access_log, logfmt, syslog, { csv: [COLUMN, ...] }, { regex: PATTERN }, " +
       '{ decimal: "," }, { timestamp: "%d/%m/%Y %R" }, { date: "%d/%m/%Y" }, { zone: Europe/Berlin } or { format: number, nulls: [N/A] }, got "nummer"',
     ]],
     [kind("source", "postgres"), { url: "postgres://h/d" }, [
