@@ -70,13 +70,13 @@ from before their change.
 
 A header can lack its priority, host or tag. Its time can have a fraction and a year, or be in ISO 8601 with a \`T\`.
 
-| Sender                        | Result                                                                                                             |
-| ----------------------------- | ------------------------------------------------------------------------------------------------------------------ |
-| Cisco IOS, IOS XR, NX-OS, ASA | \`app\` is the tag, such as \`%LINK-3-UPDOWN\`; \`structured_data.cisco\` has \`counter\`, \`sequence\`, \`node\`, \`clock\`, \`zone\` |
-| FortiGate                     | \`time\` and \`host\` come from its pairs, which all stay in \`message\`                                                 |
-| Palo Alto, Meraki, CEF, LEEF, JSON | all after the host is in \`message\`                                                                                 |
-| Heroku | \`message\` keeps a word in brackets at its start |
-| Python, MikroTik, Cisco without a time | without a header, all after the priority is in \`message\`                                                           |
+| Sender                                 | Result                                                                                                                 |
+| -------------------------------------- | ---------------------------------------------------------------------------------------------------------------------- |
+| Cisco IOS, IOS XR, NX-OS, ASA          | \`app\` is the tag, such as \`%LINK-3-UPDOWN\`; \`structured_data.cisco\` has \`counter\`, \`sequence\`, \`node\`, \`clock\`, \`zone\` |
+| FortiGate                              | \`time\` and \`host\` come from its pairs, which all stay in \`message\`                                                     |
+| Palo Alto, Meraki, CEF, LEEF, JSON     | all after the host is in \`message\`                                                                                     |
+| Heroku                                 | \`message\` keeps a word in brackets at its start                                                                        |
+| Python, MikroTik, Cisco without a time | without a header, all after the priority is in \`message\`                                                               |
 
 If Cisco's name of a zone is unknown or ambiguous, such as CST, the option \`zone\` applies. A header with an uptime in place of a time
 stays in \`message\`, and so does one after the header of a relay. [\`parse\`](parse.md#mixed-lines) gets the fields of a message, and reads syslog from other sources.
