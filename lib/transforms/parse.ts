@@ -100,7 +100,7 @@ parse:
     format:
       - json
       - logfmt
-      - regex: '(?s)^(?P<level>[A-Z]+) +(?P<msg>.*)'
+      - regex: "(?s)^(?P<level>[A-Z]+) +(?P<msg>.*)"
     otherwise: keep
     merge: true
 \`\`\`
