@@ -191,5 +191,7 @@ export class PartitionRun {
     signal.throwIfAborted();
     const from = latest && { sequence, position: unseal(latest.bytes) };
     await source.run({ partition: this.number, from, push, signal, progress });
+    // A partition outlives its input until the retention ends, but only unfinished records can pause it.
+    if (partition.committedOffset >= sequence) partition.name = "";
   }
 }
