@@ -55,11 +55,15 @@ export function testRelease(release: string): void {
   }
 
   if (existsSync(join(DIR, release, JOBS_ARCHIVE))) {
-    Deno.test(`the jobs of ${release} continue, and repeat no row`, () =>
-      withTempDir(async (dir) => {
-        await unpack(release, dir, JOBS_ARCHIVE);
-        await checkJobs(programIn(dir));
-      }));
+    Deno.test(`the jobs of ${release} continue, and repeat no row`, async () => {
+      // The first run after 0.5.0 has to save the types, also without a new file.
+      for (const startsIdle of release === "0.5.0" ? [false, true] : [false]) {
+        await withTempDir(async (dir) => {
+          await unpack(release, dir, JOBS_ARCHIVE);
+          await checkJobs(programIn(dir), startsIdle);
+        });
+      }
+    });
   }
 
   const backup = join(DIR, release, "cluster.backup");

@@ -62,9 +62,11 @@ export async function fillJobs(program: Program, canContinueCopies: boolean): Pr
   await expect(0, COPY_TABLE);
 }
 
-export async function checkJobs(program: Program): Promise<void> {
+/** With `startsIdle`, the first run of this version has no new file. */
+export async function checkJobs(program: Program, startsIdle: boolean): Promise<void> {
   const { path, shop, lake, addFile, expect } = openFolder(program);
   const rowsOf = (table: string) => lake(`select * from ${table} order by 1, 2`);
+  if (startsIdle) await expect(0, ONCE);
   // Only the earlier files show which number is the day.
   await addFile("3.csv", "1,01.04.2026\n3,03.04.2026\n");
   await expect(0, ONCE);

@@ -77,7 +77,11 @@ export class NewFiles {
 
   async #plan(listing: Listing, signal: AbortSignal): Promise<PlannedFile[]> {
     const { options, increment, context: { status } } = this;
-    const loads = await increment.open(listing.convert);
+    let isConverted = false;
+    const loads = await increment.open((earlier) => {
+      isConverted = true;
+      return listing.convert(earlier);
+    });
     this.#listing = listing;
     if (listing.files.length === 0) listing.onEmpty(loads.length > 0);
     const { empty = [], filled = [] } = Object.groupBy(
@@ -122,8 +126,18 @@ export class NewFiles {
     }
     this.#totalBytes = due.reduce((sum, { file }) => sum + file.size, 0);
     for (const { path } of filled) this.#pathColumns.note(path);
-    await this.#declare([...due.map(({ file }) => file), ...empty], signal);
+    // 0.5.0 kept no types, and found them in all files at each run.
+    const surveyed = isConverted && this.#lacksKeptTypes()
+      ? filled.filter((file) => !this.#archived.has(file))
+      : due.map(({ file }) => file);
+    await this.#declare([...surveyed, ...empty], signal);
     return planned;
+  }
+
+  #lacksKeptTypes(): boolean {
+    const { mode: { job }, pipelineId, stageId } = this.context;
+    return this.options.detectTypes === true &&
+      job?.keptTypes?.(pipelineId, stageId)?.earlier === undefined;
   }
 
   async #declare(files: readonly ListedFile[], signal: AbortSignal): Promise<void> {
