@@ -3,7 +3,7 @@ import { FACILITIES, type Parameters, type Parts, SEVERITIES } from "./message.t
 import { isKnownZone, readTime, TIME, type TimeContext, YEAR } from "./times.ts";
 
 const BSD_START = new RegExp(`^ ?(${TIME}) `);
-/** The form of the program `date` has both after the time. */
+/** The program `date` writes the zone and the year after the time. */
 const ZONE_AND_YEAR = new RegExp(`^([A-Z]{3,4}) (${YEAR}) `);
 const PRIORITY = `(${FACILITIES.join("|")})\\.(${SEVERITIES.join("|")}|warn) `;
 const NO_HOST = new RegExp(`^(?:last message repeated \\d|${PRIORITY})`);

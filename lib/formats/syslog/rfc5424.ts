@@ -5,7 +5,7 @@ import { EPOCH_TIME, ISO_TIME, readTime, type TimeContext } from "./times.ts";
 const TIME_AND_HOST = new RegExp(`^1 (-|${ISO_TIME}|${EPOCH_TIME}) ([^ ]+) `);
 /** The program, its process, and the type of the message. Security products send their event here. */
 const NAMES = /^(?!CEF:|LEEF:|\{)([^ ]+) ([^ ]+) ([^ ]+) /;
-/** Other ids need `@` or a parameter, since a message without structured data can start with `[INFO]`. */
+/** An element with another id needs `@` or a parameter, since a message can start with `[INFO]`. */
 const REGISTERED_IDS: readonly string[] = ["timeQuality", "origin", "meta"];
 const ELEMENT = /\[([^ =\]"]+)/y;
 const PARAMETER = / ([^ =\]"]+)="([^"\\]*(?:\\.[^"\\]*)*)"/sy;
