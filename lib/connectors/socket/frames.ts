@@ -10,10 +10,13 @@ const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 const LESS_THAN = 0x3c;
 const EMPTY = Buffer.alloc(0);
-/** In RFC 6587, a message can follow its length. The priority tells that from a line that starts with a number. */
-const LENGTH = /^([1-9]\d{0,8}) <\d{1,3}>/;
-const START_OF_LENGTH = /^[1-9]\d{0,8}(?: (?:<\d{0,3})?)?$/;
-const LENGTH_BYTES = 15;
+/**
+ * In RFC 6587, a message can follow its length. The priority tells that from a line that starts with a number.
+ * rsyslog forwards a bad priority as `invld`.
+ */
+const LENGTH = /^([1-9]\d{0,8}) <(?:\d{1,5}|invld)>/;
+const START_OF_LENGTH = /^[1-9]\d{0,8}(?: (?:<[\dinvld]{0,5})?)?$/;
+const LENGTH_BYTES = 17;
 
 /** Cuts a stream into messages. It holds at most one message and one chunk. */
 export class Framer {

@@ -23,6 +23,11 @@ Deno.test("a message ends with its line, or has a length before it", () => {
   assert.deepEqual(cut(["502 <b>\n<1>a\n3 <4\n"]), ["502 <b>", "<1>a", "3 <4"]);
 });
 
+Deno.test("a length counts before rsyslog's word for a bad priority", () => {
+  const input = "8 <invld>a4 <1>b";
+  for (const chunks of [[input], input]) assert.deepEqual(cut(chunks), ["<invld>a", "<1>b"]);
+});
+
 Deno.test("a datagram loses only a length that is its own", () => {
   const strip = (text: string) => withoutLength(Buffer.from(text)).toString();
   assert.deepEqual(["5 <1>é", "4 <1>é", "3 abc"].map(strip), ["<1>é", "4 <1>é", "3 abc"]);

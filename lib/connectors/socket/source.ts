@@ -18,7 +18,7 @@ This rule of rsyslog forwards all messages with their year and zone:
 
 \`\`\`text
 template(name="conveyor" type="string"
-         string="<%pri%>1 %timestamp:::date-rfc3339% %hostname% %app-name% %procid% %msgid% %structured-data%%msg:::sp-if-no-1st-sp%%msg%")
+         string="<%pri%>1 %timestamp:::date-rfc3339% %hostname% %app-name% %procid% %msgid% %structured-data%%msg:::sp-if-no-1st-sp%%msg%\\n")
 *.* action(type="omfwd" target="127.0.0.1" port="5140" protocol="tcp"
            TCP_Framing="octet-counted" template="conveyor"
            queue.type="LinkedList" queue.size="100000"
