@@ -83,6 +83,13 @@ function createIo(command: { readonly name: string }): Io {
   };
 }
 
+function revokePermissions(startsProgram: boolean): void {
+  // Deno opens shares and mapped drives only with all permissions.
+  if (Deno.build.os === "windows") return;
+  for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
+  if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });
+}
+
 export async function main(): Promise<number> {
   const program = selectProgram(Deno.args);
   if (program.kind !== "command" || JOBS.has(program.command.name)) {
@@ -95,9 +102,7 @@ export async function main(): Promise<number> {
     udp.loadSocketOptions();
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
-  for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
-  const startsProgram = program.kind === "command" && program.command.arguments[0]?.isProgram;
-  if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });
+  revokePermissions(program.kind === "command" && !!program.command.arguments[0]?.isProgram);
   switch (program.kind) {
     case "node":
       return await runNode(program.args);

@@ -43,6 +43,23 @@ Deno.test("every form of import is checked", () => {
   ]);
 });
 
+Deno.test("local paths go through one module", () => {
+  const inFormats = (code: string) => problems("lib/formats/files/a.ts", code);
+  assert.deepEqual(inFormats('import { join } from "../../base/paths/mod.ts";'), []);
+  assert.deepEqual(inFormats('import { join } from "@std/path";'), [
+    "1: formats may not import @std/path",
+  ]);
+  assert.deepEqual(inFormats('import { join } from "node:path/posix";'), [
+    "1: use base/paths in place of node:path/posix",
+  ]);
+  assert.deepEqual(inFormats("await Deno.realPath(name);"), [
+    "1: Deno.realPath returns backslashes on Windows; use readRealPath of base/paths",
+  ]);
+  assert.deepEqual(problems("lib/cluster/raft/a.ts", 'import "../../base/paths/mod.ts";'), [
+    "1: cluster/raft may not import base/paths",
+  ]);
+});
+
 Deno.test("other folders are imported through mod.ts or a listed entry", () => {
   assert.deepEqual(problems("lib/cluster/node/a.ts", 'import "../raft/log.ts";'), [
     "1: cluster/node may import cluster/raft/mod.ts, not cluster/raft/log.ts",

@@ -1,5 +1,5 @@
 /** Composes what protects the ports of a node, from its configuration. */
-import { join } from "@std/path";
+import { join } from "../base/paths/mod.ts";
 import { AuditLog } from "../base/audit/mod.ts";
 import { Authenticator } from "../base/auth/mod.ts";
 import { createProblem, FatalError, messageOf, type Problem } from "../base/mod.ts";

@@ -1,5 +1,5 @@
 /** Composes a node: starts its components in order, and stops them. */
-import { dirname, join, resolve } from "@std/path";
+import { dirname, isSamePath, join, resolve } from "../base/paths/mod.ts";
 import { type FatalError, MIB, type Problem, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
 import { readThreadTimes } from "../base/thread/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
@@ -53,11 +53,12 @@ const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 
 function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): AllowedFiles {
   // The default of a systemd unit.
-  const isInRoot = dirname(Deno.cwd()) === Deno.cwd();
+  const here = resolve(".");
+  const isInRoot = dirname(here) === here;
   if (isInRoot && steps.paths.length === 0) {
-    logger.warn("steps may use no files, since the working directory is /; set steps.paths");
+    logger.warn(`steps may use no files, since the working directory is ${here}; set steps.paths`);
   }
-  if (resolve(node.dataDir) === Deno.cwd()) {
+  if (isSamePath(node.dataDir, here)) {
     logger.warn(
       "steps may use no relative paths, since the working directory is the data directory",
     );

@@ -4,6 +4,7 @@ import type ts from "typescript";
 import { type ConnectorRules, type Connectors, partOf, RULES_FILE } from "./connector_rules.ts";
 import { connectorImportProblem, importProblem } from "./import_rules.ts";
 import { specifierOf } from "./imports.ts";
+import { nativePathProblem } from "./local_paths.ts";
 import { connectorOf, type Place, placeOf } from "./place.ts";
 import { importedNames, impurity } from "./purity.ts";
 import { ASYNC_FILES, CLOCK_FILES, ROOT_FILES } from "./table/exceptions.ts";
@@ -32,7 +33,8 @@ export function checkSource(source: ts.SourceFile, connectors: Connectors): Viol
   return findViolations(source, (node) => {
     const specifier = specifierOf(node);
     if (specifier !== undefined) return importProblem(specifier, place, connector);
-    return mayReadClock ? undefined : impurity(node, place.folder, isPure, imported);
+    if (mayReadClock) return undefined;
+    return nativePathProblem(node, place.folder) ?? impurity(node, place.folder, isPure, imported);
   });
 }
 

@@ -1,6 +1,7 @@
 /** Decides whether a file of lib/ may have an import. */
 import { type ConnectorRules, partProblem } from "./connector_rules.ts";
 import { COMPUTED, importedFile } from "./imports.ts";
+import { PATHS } from "./local_paths.ts";
 import { connectorOf, folderPathOf, type Place, placeOf, topFolderOf } from "./place.ts";
 import { ENTRIES, OPEN_COMPONENTS } from "./table/exceptions.ts";
 import { TOP_FOLDERS } from "./table/mod.ts";
@@ -17,6 +18,7 @@ export function importProblem(
   const file = `lib/${folder}/${from.path}`;
   const target = importedFile(file, specifier);
   if (target === undefined) {
+    if (/^node:path(\/|$)/.test(specifier)) return `use ${PATHS} in place of ${specifier}`;
     const isAllowed = isListed(specifier, [...layer.packages, ...connector?.packages ?? []]);
     return isAllowed ? undefined : `${folder} may not import ${specifier}`;
   }
@@ -57,7 +59,8 @@ export function connectorImportProblem(file: string, specifier: string): string 
 }
 
 function componentProblem({ folder, layer }: Place, to: Place): string | undefined {
-  const isAllowed = isInOrder(folder, to.folder) && layer.folders.includes(to.folder);
+  const isListed = layer.folders.includes(to.folder) || (to.folder === PATHS && !layer.pure);
+  const isAllowed = isInOrder(folder, to.folder) && isListed;
   if (!isAllowed) return `${folder} may not import ${to.folder}`;
   if (to.path === "mod.ts" || OPEN_COMPONENTS.includes(to.folder)) return undefined;
   const entry = `${to.folder}/${to.path}`;

@@ -1,5 +1,5 @@
 /** The files that pages refer to, and that ship with the program. Paths are relative to the package. */
-import { dirname } from "node:path/posix";
+import { SLASH_PATHS } from "../../base/paths/mod.ts";
 import { listFolder } from "./topics.ts";
 
 /** Listed by name: a clone can have credentials in these folders, which no build may include. */
@@ -32,7 +32,7 @@ function listFiles(): string[] {
 
 /** Returns all example files and their folders. */
 export function listExamples(): string[] {
-  return [...new Set(listFiles().flatMap((file) => [dirname(file), file]))];
+  return [...new Set(listFiles().flatMap((file) => [SLASH_PATHS.dirname(file), file]))];
 }
 
 /** Returns the file at `path`, or all files below that folder. Empty if `path` is no example. */

@@ -1,4 +1,4 @@
-import { dirname, join } from "node:path/posix";
+import { SLASH_PATHS } from "../../base/paths/mod.ts";
 import { findExampleFiles } from "./examples.ts";
 import { type Topic, topicNameOf } from "./topics.ts";
 
@@ -14,6 +14,7 @@ export type LinkTarget =
 export function resolveLink(from: Topic, href: string): LinkTarget {
   if (/^https?:\/\//.test(href)) return { kind: "website", url: href };
   const [file = "", anchor] = href.split("#");
+  const { dirname, join } = SLASH_PATHS;
   const path = file === "" ? from.path : join(dirname(from.path), file);
   const name = topicNameOf(path);
   if (name !== undefined) return { kind: "topic", name, anchor };

@@ -1,6 +1,12 @@
 /** Command lines for hints. They name the program as the user has started it. */
-import { delimiter } from "node:path";
-import { basename, dirname, resolve } from "@std/path";
+import {
+  basename,
+  dirname,
+  isSamePath,
+  listSeparator,
+  resolve,
+  toNative,
+} from "../../base/paths/mod.ts";
 import { PACKAGE_DIR } from "../../base/mod.ts";
 
 const DENO = `npx -y deno@${Deno.version.deno}`;
@@ -26,10 +32,10 @@ function startedAs(toPath: (path: string) => string): string | undefined {
   const program = Deno.build.standalone ? Deno.execPath() : Deno.env.get(VARIABLE);
   if (program === undefined) return undefined;
   if (program.startsWith("npx ")) return `npx ${quote(program.slice("npx ".length))}`;
-  const folders = Deno.env.get("PATH")?.split(delimiter) ?? [];
+  const folders = Deno.env.get("PATH")?.split(listSeparator) ?? [];
   const isInPath = program === basename(program) ||
-    folders.some((folder) => resolve(folder) === resolve(dirname(program)));
-  return quote(isInPath ? basename(program) : toPath(program));
+    folders.some((folder) => isSamePath(folder, dirname(program)));
+  return quote(isInPath ? basename(program) : toNative(toPath(program)));
 }
 
 function quote(word: string): string {

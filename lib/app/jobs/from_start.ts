@@ -1,5 +1,5 @@
 /** Makes pipelines forget their earlier runs. */
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { ConveyorError, DELIVERY_LIMITS, type Millis, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type Partition, type Slice, STATUS } from "../../engine/buffer/mod.ts";

@@ -5,7 +5,7 @@
 import { createStageProblem, type Warn } from "./job_problems.ts";
 import type { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { createProblem, FatalError } from "../../base/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import type { KeptKeys } from "../../steps/mod.ts";

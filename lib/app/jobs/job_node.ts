@@ -1,5 +1,5 @@
 /** The components of a node that a job needs. */
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { FatalError, type Incarnation, nodeId, STOP_GRACE_MS } from "../../base/mod.ts";
 import { randomHex, systemClock, systemRng, systemTimers } from "../../base/system.ts";
 import type { Config } from "../../base/config/mod.ts";
@@ -122,7 +122,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     specs: pipelines.map(({ spec }) => plane.localState.pipelines.get(spec.id)?.spec ?? spec),
     start(mode, { readsSources }) {
       const lent = {
-        files: new AllowedFiles({ folders: ["/"], dataDir }),
+        files: new AllowedFiles({ folders: "all", dataDir }),
         http: { add: () => () => {} },
         env: (name: string) => Deno.env.get(name),
         freeMemoryBytes: () => freeMemoryForSteps(config.limits.memoryThreshold),

@@ -1,7 +1,7 @@
 /** What the sinks of a job write at its end. Targets are replaced only after a success. */
 import { createProblem, type Problem } from "../../base/mod.ts";
 import { createStageProblem, type Warn } from "./job_problems.ts";
-import { resolve } from "@std/path";
+import { isSamePath } from "../../base/paths/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { filesOf, findStep, readsQueue, withCurrentNames } from "../../engine/catalog/mod.ts";
 import type { DeclaredTables, JobOutput } from "../../steps/mod.ts";
@@ -35,11 +35,11 @@ export function findReplaceConflict(
   specs: readonly PipelineSpec[],
   readsAll: boolean,
 ): string | undefined {
-  const written = specs.flatMap((spec) => filesOf(spec).written).map((path) => resolve(path));
+  const written = specs.flatMap((spec) => filesOf(spec).written);
   for (const { id, stages, deadLetter } of specs) {
     for (const { builtin, config } of stages.filter(replacedBy)) {
       const path = findStep("sink", builtin)?.files?.outputPath?.(config);
-      if (path === undefined || written.filter((it) => it === resolve(path)).length < 2) continue;
+      if (path === undefined || written.filter((it) => isSamePath(it, path)).length < 2) continue;
       return `pipeline ${id}: replacing ${path} would lose what another sink writes to it; ` +
         "give each sink its own file";
     }

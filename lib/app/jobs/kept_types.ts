@@ -1,6 +1,6 @@
 /** The types that the sources of a job have detected, in the data directory. Each source has a file. */
 import { hash } from "node:crypto";
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { FatalError, messageOf } from "../../base/mod.ts";
 import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";

@@ -1,5 +1,5 @@
 /** Files that a job both writes and reads, or writes for two purposes. */
-import { resolve } from "@std/path";
+import { isSamePath } from "../../base/paths/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { filesOf } from "../../engine/catalog/mod.ts";
 import { wouldRead } from "../../formats/mod.ts";
@@ -14,7 +14,7 @@ export function findRejectsConflict(
     if (read.some((pattern) => wouldRead(pattern, path))) {
       return `pipeline ${spec.id} reads ${path}, and would take its dead letters for input`;
     }
-    if (written.some((other) => resolve(other) === resolve(path))) {
+    if (written.some((other) => isSamePath(other, path))) {
       return `pipeline ${spec.id} writes records to ${path}`;
     }
   }

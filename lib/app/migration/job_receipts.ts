@@ -1,7 +1,7 @@
 /** Up to 0.5.0, a job has kept what its sinks had written in one file per pipeline. */
 import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { decodeChecksummed } from "../../cluster/storage/mod.ts";
 import type { Receipt, RecordBuffer } from "../../engine/buffer/mod.ts";
 import { identitiesOf, partsVersionOf } from "../../engine/catalog/mod.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../base/paths/mod.ts";
 import { FILE_NAMES, RESTORED_BACKUP } from "../../cluster/storage/mod.ts";
 
 /** The name of the data directory in the volume of the image and of the systemd unit. */

@@ -1,5 +1,5 @@
 import { existsSync, rmSync } from "node:fs";
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import {
   DamagedDataError,
   FatalError,

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { ConveyorError, FatalError, NODE_LIMITS, type NodeId } from "../../base/mod.ts";
 import { applyUncommitted, recoverNode } from "../../cluster/node/mod.ts";
 import { PRESENCE_VERSION } from "../../cluster/state/mod.ts";

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { type BackupInfo, encodeBackup } from "../../cluster/backup/mod.ts";
 import { type Clock, ConveyorError, FatalError, NODE_LIMITS, nodeId } from "../../base/mod.ts";
 import { decodeCopyHead } from "../../engine/mod.ts";

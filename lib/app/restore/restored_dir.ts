@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { type BackupInfo, decodeBackup, verifyBackup } from "../../cluster/backup/mod.ts";
 import { BACKUP_LIMITS, ConveyorError, FatalError } from "../../base/mod.ts";
 import type { ClusterBackup } from "../../cluster/node/api.ts";

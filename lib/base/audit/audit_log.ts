@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../paths/mod.ts";
 import { AUDIT_LIMITS, type Clock, concatBytes, type Timers } from "../mod.ts";
 import { LineBuffer, type Logger } from "../telemetry/mod.ts";
 import { type AuditEvent, type AuditRecorder, isRefusal } from "./event.ts";

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 
 /** The runs of a node in a row that have not ended with a stop. */
 export interface CrashCounter {

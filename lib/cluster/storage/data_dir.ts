@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { FatalError, messageOf } from "../../base/mod.ts";
 import type { Incarnation, NodeId } from "../../base/mod.ts";
 import { BackupFiles } from "./backups/backup_files.ts";

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { FatalError, type NodeId } from "../../base/mod.ts";
 import { FILE_NAMES, lockDirectory, RESTORED_BACKUP } from "./data_dir.ts";
 import { syncDirectory } from "./files/replace_file.ts";

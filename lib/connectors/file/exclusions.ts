@@ -1,5 +1,5 @@
 /** The option `exclude` of the source. */
-import { basename, resolve } from "@std/path";
+import { basename, resolve } from "../../base/paths/mod.ts";
 import { Minimatch } from "minimatch";
 import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
 

@@ -1,9 +1,8 @@
-import { join, resolve } from "@std/path";
+import { isBelow, join, resolve } from "../../base/paths/mod.ts";
 import { Minimatch } from "minimatch";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
-import { isBelow } from "../../formats/files/real_path.ts";
 import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
 import { endsWithInput, PermanentError, type StepContext } from "../../steps/step.ts";
 import { excluding, excludingFolders } from "./exclusions.ts";

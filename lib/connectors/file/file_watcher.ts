@@ -1,4 +1,4 @@
-import { dirname, resolve } from "@std/path";
+import { dirname, resolve } from "../../base/paths/mod.ts";
 import type { Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { type FileState, isSameState, readState } from "../../formats/files/open_file.ts";

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import { type Clock, messageOf, type Millis } from "../../base/mod.ts";
 import {
   type FileInfo,

@@ -1,5 +1,5 @@
 /** Distinguishes a file that was removed from one whose volume is not mounted. */
-import { dirname } from "@std/path";
+import { dirname } from "../../base/paths/mod.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isMissing, readState } from "../../formats/files/open_file.ts";
 import { FOLDER_SETTLE_MS } from "./folder_listings.ts";

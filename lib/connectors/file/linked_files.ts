@@ -1,5 +1,5 @@
 /** Finds paths that lead to the same file through a symbolic link. */
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join, readRealPath } from "../../base/paths/mod.ts";
 
 export class LinkedFiles {
   /** The real paths of the folders of the previous search. */
@@ -31,5 +31,5 @@ export class LinkedFiles {
 
 /** A path can vanish after its listing. */
 function toRealPath(path: string): Promise<string> {
-  return Deno.realPath(path).catch(() => path);
+  return readRealPath(path).catch(() => path);
 }

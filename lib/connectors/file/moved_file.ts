@@ -1,5 +1,5 @@
 /** Finds a file that was renamed or compressed before its end was loaded. */
-import { basename, dirname, extname, join } from "@std/path";
+import { basename, dirname, extname, join } from "../../base/paths/mod.ts";
 import { type FileState, isMissing, readState } from "../../formats/files/open_file.ts";
 import { compressionOfName } from "../../formats/compression.ts";
 import { parseName } from "./follow/core/mod.ts";

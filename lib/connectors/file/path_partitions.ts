@@ -1,14 +1,15 @@
 /** Each path that a pattern finds is a partition. */
 import { hash } from "node:crypto";
 import type { Semaphore } from "../../base/concurrency.ts";
+import { toNative } from "../../base/paths/mod.ts";
 import { readState } from "../../formats/files/open_file.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import type { Progress, SourceContext, StepStatus } from "../../steps/step.ts";
 import { FILE_LIMITS } from "./limits.ts";
 
-/** Derived from the path alone, so that it stays the same when other files come and go. */
+/** Derived from the path alone, so that it stays the same when other files come and go. Offsets are stored by it. */
 export function partitionOf(path: string): number {
-  return Number.parseInt(hash("sha256", path, "hex").slice(0, 8), 16);
+  return Number.parseInt(hash("sha256", toNative(path), "hex").slice(0, 8), 16);
 }
 
 /** Adds `matched` to the paths that stay partitions. A file that gets none is reported, and does not hold up the others. */

@@ -1,4 +1,4 @@
-import { basename } from "@std/path";
+import { basename } from "../../base/paths/mod.ts";
 import { escape } from "minimatch";
 import { fileIdOf } from "../../formats/files/file_id.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";

@@ -1,4 +1,4 @@
-import { extname } from "@std/path";
+import { extname } from "../../base/paths/mod.ts";
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";

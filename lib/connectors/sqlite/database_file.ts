@@ -1,4 +1,4 @@
-import { dirname } from "@std/path";
+import { dirname } from "../../base/paths/mod.ts";
 import type { DatabaseSync } from "node:sqlite";
 import { Semaphore } from "../../base/concurrency.ts";
 

@@ -1,5 +1,5 @@
 /** Opens a database for reading, and leaves its folder as it was. */
-import { toFileUrl } from "@std/path";
+import { toFileUrl } from "../../base/paths/mod.ts";
 import type { DatabaseSync } from "node:sqlite";
 import { sleep } from "../../base/wait.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
@@ -43,7 +43,7 @@ export async function openReadOnly(path: string): Promise<ReadOnlyFile> {
   }
   // WAL mode needs two more files, which a read-only folder cannot get. Without a log, the file has all rows.
   const version = versionOf(path);
-  const immutable = new DatabaseSync(`${toFileUrl(path).href}?immutable=1`, OPTIONS);
+  const immutable = new DatabaseSync(`${toFileUrl(path)}?immutable=1`, OPTIONS);
   const checkUnchanged = (): void => {
     if (versionOf(path) === version) return;
     throw new PermanentError(

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { promisify } from "node:util";
 import { gunzipSync, gzip } from "node:zlib";
-import { join } from "@std/path";
+import { join } from "../../base/paths/mod.ts";
 import * as z from "zod";
 import { HISTORY_LIMITS } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";

@@ -55,7 +55,7 @@ export type TrialOptions = {
 
 /** Everything that steps of a node may use, but no HTTP port. */
 export const TRIAL_ACCESS = {
-  files: new AllowedFiles({ folders: ["/"], dataDir: "/nonexistent" }),
+  files: new AllowedFiles({ folders: "all", dataDir: undefined }),
   http: { add: () => () => {} },
   env: (name: string) => Deno.env.get(name),
   mode: IN_TRIAL,

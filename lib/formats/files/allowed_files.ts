@@ -1,12 +1,12 @@
-import { dirname, join, resolve } from "@std/path";
+import { dirname, isBelow, join, resolve } from "../../base/paths/mod.ts";
 import { type FileAccess, type FileUse, PermanentError } from "../../steps/step.ts";
 import { type FileState, isSameState, readState } from "./open_file.ts";
 import { hasPrivateKey } from "./private_key.ts";
-import { destinationOf, isBelow, realPath } from "./real_path.ts";
+import { destinationOf, realPath } from "./real_path.ts";
 
 export type AllowedFolders = {
-  /** Steps may use the files below these folders. */
-  readonly folders: readonly string[];
+  /** Steps may use the files below these folders. `all` includes every drive and share. */
+  readonly folders: readonly string[] | "all";
   /** Steps may not use the files below this folder, even if it is below another. */
   readonly dataDir: string | undefined;
   /** The folder of `--pipelines`. Steps may use its files, except for the manifests. */
@@ -64,7 +64,7 @@ export class AllowedFiles implements FileAccess {
     const [dataDir, pipelinesDir, folders, credentials] = await Promise.all([
       allowed.dataDir ? destinationOf(allowed.dataDir) : undefined,
       allowed.pipelinesDir ? destinationOf(allowed.pipelinesDir) : undefined,
-      Promise.all(allowed.folders.map(destinationOf)),
+      Promise.all((allowed.folders === "all" ? [] : allowed.folders).map(destinationOf)),
       Promise.all((allowed.credentials ?? []).map(destinationOf)),
     ]);
     return { dataDir, pipelinesDir, folders, credentials };
@@ -76,7 +76,7 @@ export class AllowedFiles implements FileAccess {
     if (own.dataDir !== undefined && isBelow(real, own.dataDir)) {
       return "is in the data directory, which steps may not use";
     }
-    if (own.folders.some((folder) => isBelow(real, folder))) return undefined;
+    if (folders === "all" || own.folders.some((folder) => isBelow(real, folder))) return undefined;
     return `is outside of the folders that steps may use (${folders.join(", ") || "none"}); ` +
       "add its folder to steps.paths in the node's settings";
   }

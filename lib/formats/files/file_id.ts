@@ -1,4 +1,4 @@
-import { resolve } from "@std/path";
+import { resolve } from "../../base/paths/mod.ts";
 
 /** The same for all links to a file. */
 export async function fileIdOf(path: string): Promise<string> {

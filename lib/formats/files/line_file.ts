@@ -1,5 +1,5 @@
 /** A file of lines that a sink appends to. */
-import { basename, dirname, extname, join } from "@std/path";
+import { basename, dirname, extname, join } from "../../base/paths/mod.ts";
 import { isJson } from "../../model/record/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { MIB, type Millis, RECORD_LIMITS } from "../../base/mod.ts";

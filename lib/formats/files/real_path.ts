@@ -1,11 +1,11 @@
-import { dirname, join, relative, resolve } from "@std/path";
+import { basename, dirname, join, readLink, readRealPath, resolve } from "../../base/paths/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 
 /** The absolute path without symbolic links. Its last parts may not exist yet. */
 export async function realPath(given: string): Promise<string> {
   const path = resolve(given);
   try {
-    return await Deno.realPath(path);
+    return await readRealPath(path);
   } catch (error) {
     const parent = dirname(path);
     if (!(error instanceof Deno.errors.NotFound) || parent === path) {
@@ -17,11 +17,11 @@ export async function realPath(given: string): Promise<string> {
       throw new Failure(`cannot access ${path}: ${(error as Error).message}`);
     }
     // Writing to a link creates its target, wherever that is.
-    const target = await Deno.readLink(path).catch(() => undefined);
+    const target = await readLink(path).catch(() => undefined);
     if (target !== undefined) {
       throw new PermanentError(`${path} is a link to ${target}, which does not exist`);
     }
-    return join(await realPath(parent), relative(parent, path));
+    return join(await realPath(parent), basename(path));
   }
 }
 
@@ -39,17 +39,12 @@ const MAX_LINKS = 40;
 export async function destinationOf(given: string): Promise<string> {
   let linksLeft = MAX_LINKS;
   const follow = async (path: string): Promise<string> => {
-    const real = await Deno.realPath(path).catch(() => undefined);
+    const real = await readRealPath(path).catch(() => undefined);
     if (real !== undefined || dirname(path) === path) return real ?? path;
     const parent = await follow(dirname(path));
-    const entry = join(parent, relative(dirname(path), path));
-    const target = await Deno.readLink(entry).catch(() => undefined);
+    const entry = join(parent, basename(path));
+    const target = await readLink(entry).catch(() => undefined);
     return target === undefined || linksLeft-- <= 0 ? entry : follow(resolve(parent, target));
   };
   return await follow(resolve(given));
-}
-
-export function isBelow(path: string, folder: string): boolean {
-  const rest = relative(folder, path);
-  return rest === "" || (rest !== ".." && !/^\.\.[\\/]/.test(rest) && resolve(rest) !== rest);
 }

@@ -1,4 +1,4 @@
-import { resolve } from "@std/path";
+import { resolve } from "../../base/paths/mod.ts";
 import { Minimatch } from "minimatch";
 
 export const PATTERN_OPTIONS = {

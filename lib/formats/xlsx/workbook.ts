@@ -1,5 +1,5 @@
 /** The list of sheets, and the tables that their cells refer to. */
-import { posix } from "node:path";
+import { SLASH_PATHS } from "../../base/paths/mod.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
@@ -121,14 +121,15 @@ async function findMainPart(archive: Archive, read: ReadPart): Promise<string> {
 
 /** Those of the package have the part "". */
 async function readRelations(part: string, read: ReadPart): Promise<Relation[]> {
-  const folder = posix.dirname(part);
+  const { basename, dirname, join } = SLASH_PATHS;
+  const folder = dirname(part);
   const relations: Relation[] = [];
-  await read(posix.join(folder, "_rels", `${posix.basename(part)}.rels`), {
+  await read(join(folder, "_rels", `${basename(part)}.rels`), {
     open(name, attributes) {
       if (name !== "Relationship") return;
       const { Id: id = "", Type: type = "", Target: target = "" } = attributes();
-      const path = posix.join(target.startsWith("/") ? "." : folder, decodeXml(target));
-      relations.push({ id, type: posix.basename(type), part: path });
+      const path = join(target.startsWith("/") ? "." : folder, decodeXml(target));
+      relations.push({ id, type: basename(type), part: path });
     },
   });
   return relations;

@@ -4,7 +4,6 @@ export const APP: Layers = {
   "app/pipeline_files": impure({
     purpose: "Applies the manifests of a directory",
     folders: ["base", "model/manifest", "cluster/node", "cluster/state", "engine/catalog"],
-    packages: ["@std/path"],
   }),
   "app/migration": impure({
     purpose: "Opens the data directories of all releases",
@@ -17,12 +16,11 @@ export const APP: Layers = {
       "engine/buffer",
       "engine/catalog",
     ],
-    packages: ["@std/path", "node:buffer", "node:crypto", "node:fs"],
+    packages: ["node:buffer", "node:crypto", "node:fs"],
   }),
   "app/doctor": impure({
     purpose: "Checks a data directory on a copy",
     folders: ["base", "cluster/node", "cluster/storage", "engine", "app/migration"],
-    packages: ["@std/path"],
   }),
   "app/restore": impure({
     purpose: "Data directories from backups and from those of stopped nodes",
@@ -36,7 +34,6 @@ export const APP: Layers = {
       "app/doctor",
       "app/migration",
     ],
-    packages: ["@std/path"],
   }),
   "app/jobs": impure({
     purpose: "Runs pipelines on a node without ports until their sources end",
@@ -59,7 +56,7 @@ export const APP: Layers = {
       "base/memory",
       "app/migration",
     ],
-    packages: ["@std/path", "zod"],
+    packages: ["zod"],
     subfolders: {
       loads: { purpose: "The lists of loads, by which files and tables continue", folders: [] },
     },
@@ -106,7 +103,6 @@ export const APP: Layers = {
       "@grpc/proto-loader",
       "protobufjs",
       "@peculiar/x509",
-      "@std/path",
       "@std/yaml",
       "diff",
       "get-east-asian-width",

@@ -22,6 +22,16 @@ export const BASE: Layers = {
     folders: ["base"],
     packages: ["@std/cli", "@std/yaml", "fastest-levenshtein", "zod"],
   }),
+  "base/paths/rules": pure({
+    purpose: "Drives, shares, backslashes and equal names on each system",
+    folders: [],
+    packages: ["@std/path/posix"],
+  }),
+  "base/paths": {
+    ...DEFAULTS,
+    purpose: "Local paths on this system; every component that is not pure may import it",
+    folders: ["base/paths/rules"],
+  },
   "base/protobuf": pure({
     purpose: "Reads and writes protobuf messages without generated types",
     folders: ["base"],
@@ -41,7 +51,6 @@ export const BASE: Layers = {
   "base/audit": impure({
     purpose: "Log of changes and refused calls of a node",
     folders: ["base"],
-    packages: ["@std/path"],
   }),
   "base/runtime": impure({
     purpose: "Patches for defects of Deno",

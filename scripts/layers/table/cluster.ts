@@ -70,7 +70,7 @@ export const CLUSTER: Layers = {
   "cluster/storage": impure({
     purpose: "Log, snapshots, records and identity on disk",
     folders: ["base", "cluster/raft"],
-    packages: ["@msgpack/msgpack", "@std/path"],
+    packages: ["@msgpack/msgpack"],
     subfolders: {
       files: { purpose: "Atomic and checksummed files, batches of KV writes", folders: [] },
       backups: { purpose: "Backups that clients create and download", folders: ["files"] },

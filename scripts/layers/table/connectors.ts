@@ -5,7 +5,7 @@ import { BELOW_STEPS } from "./steps.ts";
 export const EVERY_CONNECTOR: Layer = impure({
   purpose: "The source, sink, limits and unit tests for one system",
   folders: [...BELOW_STEPS, "base/udp"],
-  packages: ["@std/path", "zod"],
+  packages: ["zod"],
 });
 
 export const CONNECTORS: Layers = {

@@ -141,7 +141,7 @@ export const ENGINE: Layers = {
   "engine/history": impure({
     purpose: "Counts per minute and events of each pipeline, for the last 24 hours",
     folders: ["base", "cluster/node", "cluster/state"],
-    packages: ["@std/path", "zod"],
+    packages: ["zod"],
   }),
   "engine/catalog": impure({
     purpose: "The table of all steps; checks of whole pipelines, mirrors",

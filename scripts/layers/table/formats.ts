@@ -6,7 +6,6 @@ export const FORMATS: Layers = {
     purpose: "The table of formats; readers, writers and compression",
     folders: BELOW_STEPS,
     packages: [
-      "@std/path",
       "ajv",
       "ajv/dist/2019.js",
       "ajv/dist/2020.js",

@@ -1,4 +1,4 @@
-import { basename } from "node:path/posix";
+import { basename } from "../../../base/paths/mod.ts";
 import { findExampleFiles } from "../../manual/mod.ts";
 import { addressOf, codeBlock, type Content, escapeHtml, link, list } from "./html.ts";
 

@@ -1,5 +1,5 @@
 /** The gRPC methods of a node, read from proto/*.proto. */
-import { resolve } from "@std/path";
+import { resolve } from "../../../base/paths/mod.ts";
 import protobuf from "protobufjs";
 import { PROTO_FILES } from "../../../api/grpc/rpc/protos.ts";
 import { HEALTH_PROTO } from "../../../api/grpc/standard/health_proto.ts";

@@ -1,5 +1,5 @@
 /** Finds the test cases in a folder: `PIPELINE/NAME.EXTENSION` with `PIPELINE/NAME.expected.json`. */
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { CommandError } from "../errors.ts";
 
 const EXPECTED = ".expected.json";

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { concatBytes, messageOf } from "../../../base/mod.ts";
 import { CommandError } from "../errors.ts";
 import { readStdinChunks, STDIN_NAME } from "../standard_streams.ts";

@@ -1,4 +1,4 @@
-import { dirname } from "@std/path";
+import { dirname } from "../../../base/paths/mod.ts";
 import { TrialError } from "../../../engine/trial/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { StepUnavailableError } from "../../../steps/mod.ts";

@@ -1,5 +1,5 @@
 /** Runs pipelines as a job, for `once` and `copy`. */
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { createProblem, FatalError, type Problem, toProblemJson } from "../../../base/mod.ts";
 import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";

@@ -1,6 +1,6 @@
 /** Prints and saves the example files of the manual. */
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../../base/paths/mod.ts";
 import { findExampleFiles } from "../../../api/manual/mod.ts";
 import { PACKAGE_DIR } from "../../../base/mod.ts";
 import { commandLine } from "../command_line.ts";

@@ -1,5 +1,5 @@
 /** Searches the manual for `help --search`, and for a topic that does not exist. */
-import { basename } from "@std/path";
+import { basename } from "../../../base/paths/mod.ts";
 import { buildIndex, CONTENTS, listExamples, listTopics, search } from "../../../api/manual/mod.ts";
 import { closestMatch, didYouMean, formatColumns } from "../../../base/config/mod.ts";
 import { hideInArgument } from "../../../base/mod.ts";

@@ -1,4 +1,4 @@
-import { resolve } from "@std/path";
+import { resolve } from "../../../base/paths/mod.ts";
 import { saveUserFile } from "../../../cluster/storage/mod.ts";
 import { CommandError } from "../errors.ts";
 

@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { MANIFEST_LIMITS } from "../../../base/mod.ts";
 import type { ManifestError, ManifestFile } from "../../../model/manifest/mod.ts";
 import { CommandError } from "../errors.ts";

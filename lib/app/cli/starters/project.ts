@@ -1,5 +1,5 @@
 /** Projects for steps of one's own, from the templates in config/templates/. */
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { DENO_VERSION, PACKAGE_DIR, PROTO_DIR } from "../../../base/mod.ts";
 import { Buffer } from "node:buffer";
 import { descriptorSetOf } from "../../../api/grpc/standard/descriptor_set.ts";

@@ -1,5 +1,5 @@
 /** `quickstart`: a node with a pipeline at work, in a folder of its own. */
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { DEFAULT_HTTP_ADDR } from "../../../base/config/mod.ts";
 import { commandLine } from "../command_line.ts";
 import { CommandError } from "../errors.ts";

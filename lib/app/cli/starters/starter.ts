@@ -1,5 +1,5 @@
 /** The pipeline that `quickstart` and `init` begin with. */
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { CommandError } from "../errors.ts";
 
 /** `folder` is where the node runs, relative to its working directory. */

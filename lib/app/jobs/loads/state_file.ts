@@ -1,6 +1,6 @@
 /** The file that says what a source of a job loads from where to where, and where its list is. */
 
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { z } from "zod";
 import { FatalError, messageOf } from "../../../base/mod.ts";
 import { saveFile } from "../../../cluster/storage/mod.ts";

@@ -1,7 +1,7 @@
 /** What the source of a database gets of a job. Its tables pass the pipeline one after another. */
 
 import { appendFile } from "node:fs/promises";
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import {
   lowerBound,
   type Message,

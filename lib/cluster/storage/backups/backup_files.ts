@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { BACKUP_LIMITS, ConveyorError, type Millis } from "../../../base/mod.ts";
 import { readFileChunks, saveFile } from "../files/save_file.ts";
 

@@ -1,4 +1,4 @@
-import { dirname } from "@std/path";
+import { dirname } from "../../../base/paths/mod.ts";
 
 /**
  * Replaces the file at `path` atomically: after a crash it contains either the old or the new

@@ -1,4 +1,4 @@
-import { dirname } from "@std/path";
+import { dirname } from "../../../base/paths/mod.ts";
 import { syncDirectory } from "./replace_file.ts";
 
 /** Suffix of a file that is not complete yet. */

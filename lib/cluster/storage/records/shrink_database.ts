@@ -1,5 +1,5 @@
 import { existsSync, rmSync, statSync } from "node:fs";
-import { dirname } from "@std/path";
+import { dirname } from "../../../base/paths/mod.ts";
 import { RECORD_LIMITS } from "../../../base/mod.ts";
 import { KvBatch, type KvMutation } from "../files/kv_batch.ts";
 import { syncDirectory } from "../files/replace_file.ts";

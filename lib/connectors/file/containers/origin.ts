@@ -1,5 +1,5 @@
 /** Which container has written a log file. Paths and Docker's own file say that; no socket is used. */
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../../base/paths/mod.ts";
 import * as z from "zod";
 import type { FileAccess } from "../../../steps/step.ts";
 import { parseObject } from "./entries.ts";

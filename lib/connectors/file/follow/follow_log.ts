@@ -1,6 +1,6 @@
 /** Builds the follower of one log, and runs it. */
 import { hash } from "node:crypto";
-import { resolve } from "@std/path";
+import { resolve, toNative } from "../../../base/paths/mod.ts";
 import type { Semaphore } from "../../../base/concurrency.ts";
 import { MIB } from "../../../base/mod.ts";
 import { extensionOf } from "../../../formats/formats.ts";
@@ -142,7 +142,7 @@ function searchNothing(): Promise<void> {
 async function findStart(run: LogRun): Promise<Start> {
   const { name, read: { from, partition }, logs, firstRun: { startedMs }, context } = run;
   const now = context.clock.monotonic();
-  const id = hash("sha256", resolve(name), "base64url").slice(0, 11);
+  const id = hash("sha256", toNative(resolve(name)), "base64url").slice(0, 11);
   const own = from && await resumeLog(from, name, context.files, now);
   const isOfOtherPath = (own?.identity?.id ?? id) !== id;
   const ownMoves = own === undefined || isOfOtherPath ? -1 : own.identity?.moves ?? -1;

@@ -1,4 +1,4 @@
-import { dirname, join, relative, resolve } from "@std/path";
+import { dirname, join, relative, resolve } from "../../../base/paths/mod.ts";
 import { forEachAtOnce } from "../../../base/concurrency.ts";
 import { descriptorLimit } from "../../../formats/files/descriptor_limit.ts";
 import type { Millis } from "../../../base/mod.ts";

@@ -1,5 +1,5 @@
 /** Chooses the files of a folder that a search looks at. */
-import { basename, dirname, extname, join } from "@std/path";
+import { basename, dirname, extname, join } from "../../../base/paths/mod.ts";
 import type { FileInfo } from "../../../formats/files/open_file.ts";
 import { compressionOfName } from "../../../formats/compression.ts";
 import { FileChangedError } from "../../../formats/text_stream.ts";

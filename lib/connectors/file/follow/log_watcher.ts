@@ -1,4 +1,4 @@
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../../base/paths/mod.ts";
 import type { Semaphore } from "../../../base/concurrency.ts";
 import type { Clock, Millis } from "../../../base/mod.ts";
 import type { FileInfo } from "../../../formats/files/open_file.ts";

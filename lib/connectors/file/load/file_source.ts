@@ -1,5 +1,5 @@
 /** Finds the files of a source without `follow`, and gives each a partition and a loader. */
-import { resolve } from "@std/path";
+import { resolve } from "../../../base/paths/mod.ts";
 import type { Message } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { sleep } from "../../../base/wait.ts";

@@ -1,5 +1,5 @@
 /** Keeps a file in its partition when `path` is edited, so that its offset and the ids of its records stay valid. */
-import { join, relative, resolve } from "@std/path";
+import { join, relative, resolve } from "../../../base/paths/mod.ts";
 import { readState } from "../../../formats/files/open_file.ts";
 import { type FileChoice, isPattern } from "../file_pattern.ts";
 import { lastChangeOf, parsePosition } from "../file_position.ts";

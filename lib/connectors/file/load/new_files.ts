@@ -1,5 +1,5 @@
 /** Reads the local files that a list of loads lacks. */
-import { basename, join, relative } from "@std/path";
+import { basename, join, relative } from "../../../base/paths/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { withoutCompression } from "../../../formats/compression.ts";
 import { FileError } from "../../../formats/file_text.ts";

@@ -1,6 +1,6 @@
 /** The rows of a CSV file to which a sink appends, as bytes. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../../base/paths/mod.ts";
 import { append, type LastLine, readFrom, syncFolder } from "../../../formats/files/line_file.ts";
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];

@@ -1,6 +1,6 @@
 /** Local files that appear whole or not at all. */
 import { adviceOf } from "../../../steps/advice.ts";
-import { basename, dirname, join } from "@std/path";
+import { basename, dirname, join } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
 import {

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import { formatValue } from "../../../base/config/mod.ts";
 import type { Millis } from "../../../base/mod.ts";
+import { readRealPath } from "../../../base/paths/mod.ts";
 import type { RecordList } from "../../../model/record/mod.ts";
 import { OutputNotices } from "../../../steps/changed_values.ts";
 import {
@@ -138,7 +139,7 @@ export class LineSink implements Step {
     const checked = this.#checked;
     const now = this.context.clock.monotonic();
     const isRecent = checked?.name === name && now - checked.at < FILE_LIMITS.checkMs;
-    if (isRecent && await Deno.realPath(name).catch(() => "") === checked.path) return checked.path;
+    if (isRecent && await readRealPath(name).catch(() => "") === checked.path) return checked.path;
     const path = await resolveTarget(this.layout, name, this.context);
     this.#checked = { name, path, at: now };
     return path;

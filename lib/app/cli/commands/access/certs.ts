@@ -1,4 +1,4 @@
-import { join } from "@std/path";
+import { join } from "../../../../base/paths/mod.ts";
 import { messageOf } from "../../../../base/mod.ts";
 import { type Address, parseAddress } from "../../../../base/config/mod.ts";
 import { CertificateAuthority, type KeyPair } from "../../certificate_authority.ts";

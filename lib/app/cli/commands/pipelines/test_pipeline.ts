@@ -1,4 +1,4 @@
-import { basename, join, resolve } from "@std/path";
+import { basename, join, resolve } from "../../../../base/paths/mod.ts";
 import {
   PipelineTrial,
   readSample,

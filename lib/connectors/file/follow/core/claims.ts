@@ -1,5 +1,5 @@
 /** A pattern can find a file again under a new name. The log that has seen it first reads it. */
-import { basename } from "@std/path";
+import { basename } from "../../../../base/paths/mod.ts";
 import type { FileInfo } from "../../../../formats/files/open_file.ts";
 import { LOG_LIMITS } from "./limits.ts";
 import { hasFingerprint } from "./identify.ts";

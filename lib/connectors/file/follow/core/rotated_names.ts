@@ -1,5 +1,5 @@
 /** What the name of a file says about its place among the rotated files of a log. */
-import { basename, extname } from "@std/path";
+import { basename, extname } from "../../../../base/paths/mod.ts";
 
 /** Also the formats that the source cannot read. */
 const PACKED = /\.(gz|zstd?|xz|bz2|lz4|lzma|lzo?|br|zip|7z|z)$/i;

@@ -1,5 +1,5 @@
 /** Finds the files that have come to the path and left it again while the source did not look. */
-import { basename, dirname } from "@std/path";
+import { basename, dirname } from "../../../../base/paths/mod.ts";
 import type { FileOrder } from "./file_order.ts";
 import { isModifiedSince, type Search, type Sighting } from "./observation.ts";
 import { dateOf, hasRotationSuffix, indexOf, isAlike, parseName } from "./rotated_names.ts";
