@@ -1,5 +1,5 @@
 /** The program that tests and benchmarks start: the binary in NODE_BINARY, the bundle in NODE_BUNDLE, or the source. */
-import { fromFileUrl, join } from "@std/path";
+import { fromFileUrl, isAbsolute, join } from "@std/path";
 import { RUN_FLAGS, START } from "./package/deno_flags.ts";
 
 export const ROOT = fromFileUrl(new URL("..", import.meta.url));
@@ -14,7 +14,7 @@ export const BINARY: string | undefined = resolvePath(Deno.env.get(VARIABLE));
 
 function resolvePath(path: string | undefined): string | undefined {
   if (path === undefined || path === "") return undefined;
-  return path.startsWith("/") ? path : join(ROOT, path);
+  return isAbsolute(path) ? path : join(ROOT, path);
 }
 
 /** A command without program arguments, and its working directory. */

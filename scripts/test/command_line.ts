@@ -1,5 +1,6 @@
 import { parseArgs } from "@std/cli";
 import { relative } from "@std/path";
+import { withSlashes } from "../files.ts";
 import { UsageError } from "../usage_error.ts";
 import { type Suite, suitesOf, type Tier, tierOf, TIERS } from "./suites.ts";
 
@@ -63,7 +64,7 @@ export function parseCommandLine([task, ...args]: readonly string[]): TestOption
 function selectSuites(tier: Tier, selectors: readonly string[]): Suite[] {
   const names = selectors.filter((selector) => !isPath(selector));
   const paths = selectors.filter(isPath)
-    .map((path) => relative(".", path));
+    .map((path) => withSlashes(relative(".", path)));
   // The name of a file does not tell whether it is slow.
   const all = tier === "test" && paths.length > 0 ? suitesOf(tier, "test:slow") : suitesOf(tier);
   const known = all.map(({ name }) => name);
@@ -86,7 +87,7 @@ function selectSuites(tier: Tier, selectors: readonly string[]): Suite[] {
 }
 
 function isPath(selector: string): boolean {
-  return selector.includes("/");
+  return withSlashes(selector).includes("/");
 }
 
 function isWithin(file: string, path: string): boolean {

@@ -7,6 +7,7 @@ const LOWEST_NICE = 19;
 
 /** Changes a detached process, as far as the system allows. Only Linux has an effect. */
 export function applyPriority(pid: number, priority: Priority): void {
+  if (Deno.build.os !== "linux") return;
   const nice = priority === "low" ? LOWEST_NICE : getPriority();
   // Linux divides CPU time among sessions first, and then among their threads.
   attempt(() => Deno.writeTextFileSync(`/proc/${pid}/autogroup`, `${nice}`));

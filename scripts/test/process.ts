@@ -10,6 +10,8 @@ export type RunningDeno = {
 /** Marks all descendants, also those that leave the process group, such as a browser. */
 const MARK = "TEST_PROCESS";
 
+const IS_WINDOWS = Deno.build.os === "windows";
+
 const running = new Set<RunningDeno>();
 
 export function killAll(): void {
@@ -27,7 +29,7 @@ export function startDeno(
     stdin: "null",
     stdout: "piped",
     stderr: "piped",
-    detached: true,
+    detached: !IS_WINDOWS,
   }).spawn();
   let output = "";
   const read = async (stream: ReadableStream<Uint8Array>): Promise<void> => {
@@ -37,6 +39,8 @@ export function startDeno(
   const process: RunningDeno = {
     pid: child.pid,
     kill() {
+      // Windows has no process groups. There, Deno's job object ends the children with their parent.
+      if (IS_WINDOWS) return killChild(child);
       killProcess(-child.pid);
       for (const pid of findMarked(mark)) killProcess(pid);
     },
@@ -64,10 +68,20 @@ function findMarked(mark: string): number[] {
   });
 }
 
+function killChild(child: Deno.ChildProcess): void {
+  try {
+    child.kill("SIGKILL");
+  } catch {
+    // It has ended.
+  }
+}
+
 function killProcess(pid: number): void {
   try {
     Deno.kill(pid, "SIGKILL");
   } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
+    // macOS denies a signal to a group whose processes have ended, until they are reaped.
+    const { NotFound, PermissionDenied } = Deno.errors;
+    if (!(error instanceof NotFound || error instanceof PermissionDenied)) throw error;
   }
 }
