@@ -3,12 +3,15 @@ import { join } from "@std/path";
 import allowedSkips from "../tests/allowed_skips.json" with { type: "json" };
 import { run, succeeds } from "../tests/support/commands.ts";
 import { toolPath } from "../tests/support/needs/mod.ts";
+import { SYSTEM_NEEDS } from "../tests/support/needs/system.ts";
 import { INSTALLED_FILE, type Need, NEEDS } from "../tests/support/needs/table.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
 
 type NamedNeed = Need & { readonly name: string };
 
-const ALL: readonly NamedNeed[] = Object.entries(NEEDS).map(([name, need]) => ({ name, ...need }));
+const ALL: readonly NamedNeed[] = Object.entries(NEEDS)
+  .filter(([name]) => !Object.hasOwn(SYSTEM_NEEDS, name))
+  .map(([name, need]) => ({ name, ...need }));
 
 const HELP = `Usage: deno task test:install [--release] [NAME ...]
 
@@ -58,7 +61,7 @@ async function main(args: readonly string[]): Promise<number> {
     return 0;
   }
   const names = args.filter((it) => it !== "--release");
-  const unknown = names.find((name) => !Object.hasOwn(NEEDS, name));
+  const unknown = names.find((name) => !ALL.some((need) => need.name === name));
   if (unknown !== undefined) throw new UsageError(`${unknown}: no such need; use --help`);
   const wanted = ALL.filter(({ name, isForRelease }) =>
     names.includes(name) || (isForRelease ? args.includes("--release") : names.length === 0)

@@ -1,4 +1,5 @@
 /** Judges results, and prints them as text. */
+import { SYSTEM_NEEDS, type SystemNeed } from "../../tests/support/needs/system.ts";
 import type { Result } from "./events.ts";
 import type { Tier } from "./suites.ts";
 
@@ -29,7 +30,7 @@ export function judge(
   return results.filter(({ name, errors }) => name !== undefined || errors.length > 0)
     .map((result) => {
       const { file, name } = result;
-      const only = name === undefined ? "" : ` --only='${name.replaceAll("'", "'\\''")}'`;
+      const only = name === undefined ? "" : ` --only=${quote(name)}`;
       return {
         ...outcomeOf(result, allowed),
         title: name === undefined ? file : `${file}: ${name}`,
@@ -43,9 +44,19 @@ function outcomeOf(result: Result, allowed: AllowedSkips): Pick<Verdict, "kind" 
   if (result.unmetNeeds.length === 0) return { kind: "passed", details: [] };
   const reasons = allowed === "all" ? {} : allowed;
   const isAllowed = allowed === "all" || result.unmetNeeds.every((need) => reasons[need]);
-  const details = result.unmetNeeds
-    .map((need) => `needs ${need}: ${reasons[need] || `see \`${TASK} test:install\``}`);
+  const details = [...new Set(result.unmetNeeds)]
+    .map((need) => `needs ${need}: ${reasons[need] || explain(need)}`);
   return { kind: isAllowed ? "skipped" : "failed", details };
+}
+
+function explain(need: string): string {
+  const ofSystem: Readonly<Record<string, SystemNeed>> = SYSTEM_NEEDS;
+  return ofSystem[need]?.description ?? `see \`${TASK} test:install\``;
+}
+
+/** Quotes for PowerShell on Windows, and for a POSIX shell elsewhere. */
+function quote(text: string): string {
+  return `'${text.replaceAll("'", Deno.build.os === "windows" ? "''" : "'\\''")}'`;
 }
 
 export function countOf(verdicts: readonly Verdict[], kind: Verdict["kind"]): number {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { run } from "../../tests/support/commands.ts";
+import { needs } from "../../tests/support/needs/mod.ts";
 import { type AllowedSkips, formatSummary, judge } from "./report.ts";
 
 const LOADED = { file: "lib/a_test.ts", seconds: 0, errors: [], unmetNeeds: [] };
@@ -23,6 +24,12 @@ Deno.test("a test that reports a skip has not passed", () => {
   assert.equal(judge([{ ...result, errors: ["e"] }], "test", "unit", "all")[0]?.kind, "failed");
 });
 
+Deno.test("a skip for the operating system advises no installation", () => {
+  const results = [{ ...PASSED, unmetNeeds: ["signals", "signals"] }];
+  const [line] = formatSummary(judge(results, "test", "unit", "all")).split("\n");
+  assert.equal(line, "SKIPPED: lib/a_test.ts: a: needs signals: POSIX signals");
+});
+
 Deno.test("a summary has the first lines of each error", () => {
   const errors = [`first\n${"more\n".repeat(100)}last`, "second"];
   const summary = formatSummary(judge([{ ...PASSED, errors }], "test", "unit", {}));
@@ -30,6 +37,7 @@ Deno.test("a summary has the first lines of each error", () => {
 });
 
 Deno.test("the command that repeats a test passes its name through a shell", async () => {
+  await needs("posix-shell");
   const name = 'a node\'s `id` is "${x}"';
   const [verdict] = judge([{ ...PASSED, name }], "test:full", "unit", {});
   const args = await run("sh", "-c", `printf '%s\\n' ${verdict?.command}`);

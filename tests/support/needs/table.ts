@@ -8,6 +8,7 @@ import { succeeds } from "../commands.ts";
 import { OLDEST_DENO } from "../deno_versions.ts";
 import { MemoryCgroup } from "../memory_cgroup.ts";
 import { findProgram } from "../postgres/programs.ts";
+import { SYSTEM_NEEDS } from "./system.ts";
 import { toolPath } from "./tool_path.ts";
 
 export type Need = {
@@ -66,6 +67,7 @@ function hasIpv6(): Promise<boolean> {
 }
 
 export const NEEDS = {
+  ...SYSTEM_NEEDS,
   curl: {
     description: "curl and openssl",
     isMet: hasPrograms("curl", "openssl"),

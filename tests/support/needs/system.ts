@@ -1,0 +1,30 @@
+/** What a test can need of the operating system. Nothing of it can be installed. */
+
+export type SystemNeed = { readonly description: string; readonly isMet: () => Promise<boolean> };
+
+const IS_POSIX = Deno.build.os !== "windows";
+
+function provided(description: string, isMet: boolean): SystemNeed {
+  return { description, isMet: () => Promise.resolve(isMet) };
+}
+
+/** Windows allows them only in developer mode, or to an administrator. */
+async function canCreateSymlinks(): Promise<boolean> {
+  const folder = await Deno.makeTempDir();
+  try {
+    await Deno.symlink(folder, `${folder}/link`, { type: "dir" });
+    return (await Deno.lstat(`${folder}/link`)).isSymlink;
+  } catch {
+    return false;
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+export const SYSTEM_NEEDS = {
+  linux: provided("Linux, with /proc and its devices", Deno.build.os === "linux"),
+  "posix-shell": provided("a POSIX shell and its tools", IS_POSIX),
+  "posix-files": provided("the modes, special files and names of a POSIX file system", IS_POSIX),
+  signals: provided("POSIX signals", IS_POSIX),
+  symlinks: { description: "symbolic links", isMet: canCreateSymlinks },
+} as const satisfies Readonly<Record<string, SystemNeed>>;
