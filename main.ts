@@ -15,6 +15,7 @@ import {
   versionText,
 } from "./lib/app/cli/mod.ts";
 import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
+import { openDescriptorList, raiseDescriptorLimit } from "./lib/base/descriptors/mod.ts";
 import { lineWriter } from "./lib/base/telemetry/mod.ts";
 
 function readFile(path: string): string | undefined {
@@ -92,17 +93,20 @@ function revokePermissions(startsProgram: boolean): void {
 
 export async function main(): Promise<number> {
   const program = selectProgram(Deno.args);
+  const startsProgram = program.kind === "command" && !!program.command.arguments[0]?.isProgram;
+  // The user's program would inherit the limit, and one that calls `select` fails above 1,024.
+  if (!startsProgram) raiseDescriptorLimit();
   if (program.kind !== "command" || JOBS.has(program.command.name)) {
     (await import("./lib/base/memory/mod.ts")).openProcessMemory();
-    (await import("./lib/formats/files/descriptor_limit.ts")).readDescriptorLimit();
   }
   if (program.kind !== "command") {
+    openDescriptorList();
     const udp = await import("./lib/base/udp/mod.ts");
     udp.openUdpTables();
     udp.loadSocketOptions();
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
-  revokePermissions(program.kind === "command" && !!program.command.arguments[0]?.isProgram);
+  revokePermissions(startsProgram);
   switch (program.kind) {
     case "node":
       return await runNode(program.args);

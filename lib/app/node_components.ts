@@ -12,7 +12,8 @@ import {
   memoryLimit,
   memoryUse,
 } from "../base/memory/mod.ts";
-import { Descriptors, Ports } from "../base/ports/mod.ts";
+import { knownDescriptorLimit } from "../base/descriptors/mod.ts";
+import { Ports } from "../base/ports/mod.ts";
 import {
   Balancer,
   cleanUpSource,
@@ -104,10 +105,13 @@ export async function start(
   const { version, commit = "" } = info;
   const metrics = new Metrics({ ...system, build: { version, commit } });
   components.metrics = metrics;
-  const descriptors = new Descriptors();
-  const ports = new Ports({ ...system, descriptors, logger });
+  const ports = new Ports({
+    ...system,
+    descriptorLimit: knownDescriptorLimit() ?? Infinity,
+    logger,
+  });
   components.ports = ports;
-  metrics.attach({ resources: { dataDir: node.dataDir, descriptors, ports } });
+  metrics.attach({ resources: { dataDir: node.dataDir, ports } });
   collectStartupGarbage();
   const admission = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   components.stopWatchingMemory = admission.watch(systemTimers);

@@ -11,10 +11,10 @@ Deno.test("a node with 1,024 descriptors serves during and after floods of its p
 Deno.test("a node with 128 descriptors serves during and after floods of its ports", () =>
   checkFloods(128, 24));
 
-Deno.test("a node finds a higher limit before it reaches it, and counts its descriptors", () =>
+Deno.test("a node counts its descriptors during a flood", () =>
   withNode(async (node) => {
     await needs("prlimit");
-    assert.equal(await metric(node, "process_max_fds"), NaN);
+    assert.equal(await metric(node, "process_max_fds"), 1_500);
     using _flood = await flood(node, "grpc", 1_600);
     const warning = await node.process.event(/^closing connections to the grpc port/);
     assert.equal(warning.descriptors, 1_500);

@@ -1,11 +1,11 @@
 import { statfsSync } from "node:fs";
-import type { Descriptors, PortStatus } from "../../base/ports/mod.ts";
+import { countOpenDescriptors, knownDescriptorLimit } from "../../base/descriptors/mod.ts";
+import type { PortStatus } from "../../base/ports/mod.ts";
 import { type MetricFamilies, type Sample, single } from "./metric_families.ts";
 
 /** What a node gets from its machine. */
 export type Resources = {
   readonly dataDir: string;
-  readonly descriptors: Pick<Descriptors, "limit" | "countOpen">;
   readonly ports: { readonly statuses: readonly PortStatus[] };
 };
 
@@ -28,12 +28,12 @@ export function addResourceMetrics(
   families.gauge({
     name: "process_open_fds",
     help: "Open file descriptors.",
-    read: () => single(getResources()?.descriptors.countOpen()),
+    read: () => single(countOpenDescriptors()),
   });
   families.gauge({
     name: "process_max_fds",
-    help: "Limit of file descriptors. A limit above 1024 is absent until the node comes near it.",
-    read: () => single(getResources()?.descriptors.limit),
+    help: "Limit of file descriptors.",
+    read: () => single(knownDescriptorLimit()),
   });
   families.gauge({
     name: "conveyor_port_up",

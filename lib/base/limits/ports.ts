@@ -10,10 +10,8 @@ export const PORT_LIMITS = {
   /** Enough for two peers, or for a health check beside a client. */
   guaranteedMin: 4,
   guaranteedMax: 128,
-  /** The start finds a limit below this one. A higher limit is found when the node comes near it. */
-  startDescriptors: 1_025,
-  /** Free descriptors that the node verifies ahead of its use. More would stall it for too long. */
-  lookAheadMax: 2_048,
+  /** With this many descriptors, the ports reach their own limits of connections first. */
+  ampleDescriptors: 16_384,
   /** Connections that wait in the kernel for a port; the default of `node:net`. */
   backlog: 511,
   /** A port that has accepted nothing for this many checks gets a connection from its own node. */

@@ -1,7 +1,6 @@
 import type { Server } from "node:net";
 import { type Cancel, type Clock, PORT_LIMITS, type Timers } from "../mod.ts";
 import { type Logger, rateLimited } from "../telemetry/mod.ts";
-import type { Descriptors } from "./descriptors.ts";
 import { allowedBacklog, allowedConnections } from "./shares.ts";
 import { SupervisedPort } from "./supervised_port.ts";
 
@@ -30,7 +29,8 @@ export type PortShare = {
 };
 
 export type PortsOptions = {
-  readonly descriptors: Pick<Descriptors, "limit" | "available">;
+  /** Infinity if the process has no limit, or does not know it. */
+  readonly descriptorLimit: number;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -62,8 +62,8 @@ export class Ports {
   }
 
   share(name: PortName): PortShare {
-    const { descriptors, logger } = this.options;
-    const backlog = allowedBacklog(descriptors.limit ?? Infinity);
+    const { descriptorLimit, logger } = this.options;
+    const backlog = allowedBacklog(descriptorLimit);
     return {
       backlog,
       supervise: (server) => {
@@ -89,8 +89,7 @@ export class Ports {
       ? [...USUAL_PORTS, "dns"]
       : USUAL_PORTS;
     const others = names.filter((other) => other !== name).map(count);
-    const inUse = others.reduce((sum, other) => sum + other, count(name) + PORT_LIMITS.reserveMin);
-    const descriptors = this.options.descriptors.available(inUse);
+    const descriptors = this.options.descriptorLimit;
     const allowed = allowedConnections(descriptors, others);
     if (count(name) <= allowed) return false;
     this.#shed.set(name, (this.#shed.get(name) ?? 0) + 1);

@@ -21,6 +21,6 @@ export function allowedConnections(descriptors: number, others: readonly number[
 
 /** Deno accepts the whole backlog before the node can close a connection, so it must fit in the reserve. */
 export function allowedBacklog(descriptors: number): number {
-  if (descriptors === Infinity) return PORT_LIMITS.backlog;
+  if (descriptors >= PORT_LIMITS.ampleDescriptors) return PORT_LIMITS.backlog;
   return Math.floor(reserveOf(descriptors) / 4);
 }

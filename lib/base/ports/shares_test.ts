@@ -19,4 +19,5 @@ Deno.test("full ports leave the reserve free", () => {
 
 Deno.test("16,384 descriptors are enough for the default limits of all ports", () => {
   assert.ok(allowedConnections(16_384, [2_000, 1_064]) >= 10_000);
+  assert.equal(allowedBacklog(16_384), 511);
 });

@@ -1,7 +1,7 @@
 import type { Address } from "../../base/config/mod.ts";
 import { type Cancel, messageOf, type ProblemCode, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { descriptorLimit } from "../../formats/files/descriptor_limit.ts";
+import { descriptorLimit } from "../../base/descriptors/mod.ts";
 import { toJoining } from "../../formats/lines/multiline.ts";
 import { parseSyslog } from "../../formats/syslog/syslog.ts";
 import { Slices } from "../../steps/in_slices.ts";

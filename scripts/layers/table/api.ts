@@ -68,6 +68,7 @@ export const API: Layers = {
     purpose: "Prometheus metrics of a node",
     folders: [
       "base",
+      "base/descriptors",
       "base/memory",
       "base/ports",
       "cluster/node",

@@ -60,9 +60,13 @@ export const BASE: Layers = {
     purpose: "Finds the memory limit, and admits requests below it",
     folders: ["base"],
   }),
+  "base/descriptors": impure({
+    purpose: "Raises the limit of open files, and counts them",
+    folders: ["base"],
+  }),
   "base/ports": impure({
     purpose: "Keeps ports alive, and their connections below the limit of file descriptors",
-    folders: ["base", "base/telemetry"],
+    folders: ["base"],
   }),
   "base/thread": impure({
     purpose: "How long the main thread has run, and waited for a core",

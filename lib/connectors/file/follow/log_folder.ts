@@ -1,6 +1,6 @@
 import { dirname, join, relative, resolve } from "../../../base/paths/mod.ts";
 import { forEachAtOnce } from "../../../base/concurrency.ts";
-import { descriptorLimit } from "../../../formats/files/descriptor_limit.ts";
+import { descriptorLimit } from "../../../base/descriptors/mod.ts";
 import type { Millis } from "../../../base/mod.ts";
 import { isWrittenBy } from "../../../formats/files/line_file.ts";
 import { type FileInfo, isSameState } from "../../../formats/files/open_file.ts";
