@@ -30,10 +30,10 @@ export class DatabaseFile {
     try {
       // Waiting for a lock would stop the node.
       database = new DatabaseSync(path, { timeout: 0 });
+      // Without `fullfsync`, macOS leaves a commit in the cache of the drive.
+      database.exec("pragma fullfsync = on; pragma journal_mode = wal; pragma synchronous = full");
       // The first read creates the log.
-      database.exec(
-        "pragma journal_mode = wal; pragma synchronous = full; select count(*) from sqlite_schema",
-      );
+      database.exec("select count(*) from sqlite_schema");
       const paths = [writtenPath, `${path}-wal`];
       return new DatabaseFile(database, paths, await identify(paths));
     } catch (error) {
@@ -98,8 +98,10 @@ async function checkWritable(folder: string): Promise<void> {
   const error = await Deno.makeTempFile({ dir: folder, prefix: ".conveyor-" })
     .then((path) => Deno.remove(path), (error: NodeJS.ErrnoException) => error);
   if (!(error instanceof Deno.errors.PermissionDenied) && error?.code !== "EROFS") return;
+  // Windows has no numbers for users.
+  const user = Deno.uid() === null ? "this user" : `user ${Deno.uid()}`;
   throw new Deno.errors.PermissionDenied(
-    `user ${Deno.uid()} cannot write to the folder ${folder}; make it writable, or run as its owner`,
+    `${user} cannot write to the folder ${folder}; make it writable, or run as its owner`,
   );
 }
 
