@@ -46,3 +46,15 @@ export function randomHex(byteCount: number): string {
   const bytes = crypto.getRandomValues(new Uint8Array(byteCount));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
+
+const IS_WINDOWS = Deno.build.os === "windows";
+
+/** The environment variable with which the user chooses another folder. */
+export const TEMPORARY_VARIABLE: string = IS_WINDOWS ? "TMP" : "TMPDIR";
+
+/** The folder in which `Deno.makeTempFile` creates its files. */
+export function temporaryFolder(): string {
+  const chosen = Deno.env.get(TEMPORARY_VARIABLE);
+  if (chosen) return chosen;
+  return IS_WINDOWS ? Deno.env.get("TEMP") || Deno.env.get("USERPROFILE") || "." : "/tmp";
+}

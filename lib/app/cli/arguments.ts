@@ -10,7 +10,6 @@ import { type Argument, type CliCommand, flagOf, flagsOf, type Invocation } from
 import { commandLine } from "./command_line.ts";
 import { UsageError } from "./errors.ts";
 import {
-  DEFAULT_SCRATCH,
   DEFAULT_SERVER,
   type FlagName,
   GRAPH_FORMATS,
@@ -71,7 +70,7 @@ export function parseArguments(
     from: lastValue("from"),
     config: lastValue("config"),
     dataDir: lastValue("data-dir"),
-    scratch: lastValue("scratch") || DEFAULT_SCRATCH,
+    scratch: lastValue("scratch") || undefined,
     partition: lastValue("partition"),
     to: lastValue("to"),
     help,

@@ -42,7 +42,7 @@ export type Invocation = {
   readonly intervalMs: number;
   readonly config: string | undefined;
   readonly dataDir: string | undefined;
-  readonly scratch: string;
+  readonly scratch: string | undefined;
   readonly limit: number;
   readonly input: string | undefined;
   readonly reason: string | undefined;

@@ -38,7 +38,13 @@ function startedAs(toPath: (path: string) => string): string | undefined {
   return quote(isInPath ? basename(program) : toNative(toPath(program)));
 }
 
-function quote(word: string): string {
+/** Runs `command` in another folder. Windows PowerShell has no `&&`. */
+export function inFolder(folder: string, command: string): string {
+  return `cd ${quote(folder)}${Deno.build.os === "windows" ? ";" : " &&"} ${command}`;
+}
+
+/** Makes a path one word for the user's shell. */
+export function quote(word: string): string {
   if (Deno.build.os === "windows") return word.includes(" ") ? `"${word}"` : word;
   return /^[\w@%+=:,./#-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -99,7 +99,6 @@ export const TLS_VARIABLES = {
   "tls-cert": "CONVEYOR_TLS__CERT",
   "tls-key": "CONVEYOR_TLS__KEY",
 } as const;
-export const DEFAULT_SCRATCH = "/tmp";
 export const DEFAULT_SEARCH_LIMIT = 10;
 export const INTERVAL_SECONDS = { min: 0.1, max: 3_600, default: 2 } as const;
 
@@ -128,7 +127,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   scratch: {
     name: "scratch",
     value: "DIR",
-    help: `Directory for a temporary copy of the data (default ${DEFAULT_SCRATCH})`,
+    help: "Directory for a temporary copy of the data (default: the temporary folder)",
   },
   "dry-run": { name: "dry-run", help: "Check and show what would change, without changing it" },
   drain: { name: "drain", help: "Wait until all accepted records are processed" },

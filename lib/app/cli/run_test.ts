@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { COMMANDS } from "./command_table.ts";
 import { RESOURCES } from "./declarations/control_plane_commands.ts";
 import { completionScript } from "./commands/completion.ts";
@@ -214,6 +215,7 @@ Deno.test("completion scripts have every command, flag and choice", () => {
 });
 
 Deno.test("the bash completion script completes commands, choices and flags", async () => {
+  await needs("posix-shell");
   const complete = async (...words: string[]) => {
     const quoted = words.map((word) => `'${word}'`).join(" ");
     const script = `${completionScript("bash", COMMANDS)}

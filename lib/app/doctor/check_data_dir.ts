@@ -12,6 +12,7 @@ import { openMigratedDataDir } from "../migration/mod.ts";
 import { applyUncommitted, recoverNode } from "../../cluster/node/mod.ts";
 import {
   type DataDir,
+  FILE_NAMES,
   IdentityFile,
   originOfCopy,
   RESTORED_BACKUP,
@@ -69,7 +70,7 @@ export async function checkDataDir(
   expectedNodeId?: NodeId,
 ): Promise<Diagnosis> {
   const fileNames = listFiles(path);
-  if (fileNames.every((name) => name === "lock")) return { kind: "fresh" };
+  if (fileNames.every((name) => name === FILE_NAMES.lock)) return { kind: "fresh" };
   if (fileNames.includes(RESTORED_BACKUP)) return { kind: "restored" };
   const copy = await copyFiles(path, fileNames, scratch);
   try {
@@ -105,11 +106,14 @@ async function copyFiles(
   fileNames: readonly string[],
   scratch: string,
 ): Promise<string> {
-  using _lock = fileNames.includes("lock") ? acquireLock(path) : undefined;
+  using _lock = fileNames.includes(FILE_NAMES.lock) ? acquireLock(path) : undefined;
   let copy: string | undefined;
   try {
     copy = await Deno.makeTempDir({ dir: scratch, prefix: "conveyor-doctor-" });
-    for (const name of fileNames) await Deno.copyFile(join(path, name), join(copy, name));
+    // Windows lets no other handle read a locked file.
+    for (const name of fileNames.filter((name) => name !== FILE_NAMES.lock)) {
+      await Deno.copyFile(join(path, name), join(copy, name));
+    }
     return copy;
   } catch (error) {
     if (copy !== undefined) await Deno.remove(copy, { recursive: true });
@@ -120,7 +124,7 @@ async function copyFiles(
 function acquireLock(path: string): Disposable {
   let file: Deno.FsFile;
   try {
-    file = Deno.openSync(join(path, "lock"));
+    file = Deno.openSync(join(path, FILE_NAMES.lock));
   } catch (error) {
     throw failedPrecondition(`${path} cannot be read`, error);
   }

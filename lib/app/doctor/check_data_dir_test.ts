@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { nodeId } from "../../base/mod.ts";
 import { fillDir, NODE, openDir } from "../../../tests/support/storage/data_dirs.ts";
+import { forbidReadingLocks } from "../../../tests/support/storage/mandatory_locks.ts";
 import { checkDataDir } from "./check_data_dir.ts";
 
 /** Runs `body` with a data directory and a scratch directory, which must be empty afterwards. */
@@ -51,6 +52,12 @@ Deno.test("a valid directory is described and not changed", () =>
     assert.deepEqual(await checkDataDir(dir, scratch), diagnosis);
   }));
 
+Deno.test("a directory is checked on a system that cannot copy a locked file", () =>
+  withDirs(async (dir, scratch) => {
+    using _locks = forbidReadingLocks();
+    assert.equal((await checkDataDir(dir, scratch, NODE)).kind, "sound");
+  }));
+
 Deno.test("a missing directory is fresh", () =>
   withDirs(async (_dir, scratch) => {
     assert.deepEqual(await checkDataDir(join(scratch, "absent"), scratch), { kind: "fresh" });
@@ -73,7 +80,7 @@ Deno.test("damage is reported with the error of a node and the original path", (
     };
     assert.match(
       await problemOf(nodeId(2)),
-      new RegExp(`^data directory ${dir} belongs to node 1`),
+      new RegExp(`^data directory ${RegExp.escape(dir)} belongs to node 1`),
     );
     const mark = await Deno.readFile(join(dir, "log.mark"));
     await Deno.remove(join(dir, "log.mark"));
@@ -98,7 +105,7 @@ Deno.test("the directory of a running node is rejected", () =>
     try {
       await assert.rejects(checkDataDir(dir, scratch), {
         code: "failed_precondition",
-        message: new RegExp(`^a node is running on ${dir}; stop it first`),
+        message: `a node is running on ${dir}; stop it first`,
       });
     } finally {
       running.close();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { fillDir, openDir } from "../../../tests/support/storage/data_dirs.ts";
+import { forbidReadingLocks } from "../../../tests/support/storage/mandatory_locks.ts";
 import { encodeBackup } from "../../cluster/backup/mod.ts";
 import { FEATURE_VERSION, ReplicatedState } from "../../cluster/state/mod.ts";
 import { saveFile } from "../../cluster/storage/mod.ts";
@@ -88,6 +89,21 @@ Deno.test("no node starts on a directory whose restore was interrupted", () =>
     await assert.rejects(findRestoredBackup(dir), /was not restored completely/);
   }));
 
+Deno.test("a directory is restored on a system that cannot copy a locked file", () =>
+  withDir(async (dir) => {
+    const source = join(dir, "source");
+    const target = join(dir, "target");
+    await fillDir(source);
+    using _locks = forbidReadingLocks();
+    assert.equal((await restoreDataDir(source, target, "1.2.3", CLOCK)).revision, 200);
+  }));
+
+Deno.test("a directory in place of a backup is named as such", () =>
+  withDir(async (dir) => {
+    const message = `${dir} is a directory, not a backup`;
+    await assert.rejects(restoreBackup(dir, join(dir, "target")), { message });
+  }));
+
 Deno.test("a stopped node is restored with entries that only it may have", () =>
   withDir(async (dir) => {
     const [source, target] = [join(dir, "source"), join(dir, "target")];
@@ -103,6 +119,6 @@ Deno.test("a stopped node is restored with entries that only it may have", () =>
     await Deno.remove(join(source, "log.mark"));
     await assert.rejects(restoreDataDir(source, join(dir, "other"), "1.2.3", CLOCK), {
       code: "data_loss",
-      message: new RegExp(`^data directory ${source} of node 1 has lost log.mark`),
+      message: new RegExp(`^data directory ${RegExp.escape(source)} of node 1 has lost log.mark`),
     });
   }));

@@ -36,7 +36,8 @@ export async function* readBackupFile(file: string): AsyncGenerator<Uint8Array> 
     if (error instanceof Deno.errors.NotFound) {
       throw new ConveyorError("not_found", `${file} not found`);
     }
-    if (error instanceof Deno.errors.IsADirectory) {
+    // Windows denies access to a directory, and does not say why.
+    if ((await Deno.stat(file).catch(() => undefined))?.isDirectory) {
       throw new ConveyorError("not_found", `${file} is a directory, not a backup`);
     }
     throw error;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
+import { assertMode } from "../../../tests/support/file_modes.ts";
 import { AUDIT_LIMITS } from "../mod.ts";
 import { loggerFor } from "../telemetry/logger.ts";
 import { silentLogger } from "../telemetry/mod.ts";
@@ -53,9 +54,7 @@ Deno.test("an event is written to the file, and listed after a restart", () =>
     assert.deepEqual(reopened.latest(10).map(({ revision }) => revision), [8, 7]);
     assert.deepEqual(reopened.latest(1).map(({ revision }) => revision), [8]);
     await reopened.close();
-    if (Deno.build.os !== "windows") {
-      assert.equal(((await Deno.stat(join(dir, "audit.log"))).mode ?? 0) & 0o777, 0o600);
-    }
+    await assertMode(join(dir, "audit.log"), 0o600);
   }));
 
 Deno.test("repeated refusals are counted", () =>

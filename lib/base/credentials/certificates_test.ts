@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { join } from "@std/path";
 import { type CertificatePaths, TestAuthority } from "../../../tests/support/certificates.ts";
 import { VirtualTime } from "../../../tests/support/virtual_time.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { TLS_LIMITS, TOKEN_LIMITS } from "../mod.ts";
 import { loggerFor } from "../telemetry/logger.ts";
 import { hashToken } from "../auth/mod.ts";
@@ -93,6 +94,7 @@ Deno.test("changed files are used, but only when they belong together", () =>
       await Deno.readFile(renewed.cert).then(Buffer.from),
     );
 
+    await needs("symlinks");
     // Kubernetes replaces the target of a link.
     await Deno.remove(files.ca);
     assert.ok(time.runNext());

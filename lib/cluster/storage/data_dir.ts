@@ -130,17 +130,24 @@ export function lockDirectory(path: string): Deno.FsFile {
     writeProcessId(lock);
     return lock;
   }
-  const owner = readProcessId(lock);
+  const processId = readProcessId(lock);
+  const owner = processId === "" ? "another process" : `process ${processId}`;
   lock.close();
   throw new FatalError(
-    `data directory ${path} is in use by process ${owner}; stop it, or set another --data-dir`,
+    `data directory ${path} is in use by ${owner}; stop it, or set another --data-dir`,
   );
 }
 
+/** Returns "" if the file has none, or cannot be read. */
 function readProcessId(lock: Deno.FsFile): string {
   const buffer = new Uint8Array(20);
-  const length = lock.readSync(buffer) ?? 0;
-  return new TextDecoder().decode(buffer.subarray(0, length)).trim() || "?";
+  try {
+    const length = lock.readSync(buffer) ?? 0;
+    return new TextDecoder().decode(buffer.subarray(0, length)).trim();
+  } catch {
+    // Windows lets no other handle read a locked file.
+    return "";
+  }
 }
 
 /** For operators. The node also starts on a full disk. */

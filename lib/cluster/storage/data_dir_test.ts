@@ -1,9 +1,16 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import { assertMode } from "../../../tests/support/file_modes.ts";
+import { forbidReadingLocks } from "../../../tests/support/storage/mandatory_locks.ts";
 import { FatalError, type Incarnation, nodeId } from "../../base/mod.ts";
 import { type DataDir, openDataDir } from "./data_dir.ts";
 
 const FRESH = () => "abcdef" as Incarnation;
+
+/** Windows hides the id in the locked file. */
+const IN_USE = Deno.build.os === "windows"
+  ? /in use by (another process|process \d+); stop it/
+  : /in use by process \d+; stop it/;
 
 function open(path: string, node = 1, fresh = FRESH): Promise<DataDir> {
   return openDataDir(path, nodeId(node), fresh);
@@ -37,9 +44,7 @@ Deno.test("a missing directory is created, accessible only to its owner", () =>
       term: 0,
     });
     dir.close();
-    if (Deno.build.os !== "windows") {
-      assert.equal((await Deno.stat(join(path, "deep", "down"))).mode! & 0o777, 0o700);
-    }
+    await assertMode(join(path, "deep", "down"), 0o700);
   }));
 
 Deno.test("the incarnation is generated once", () =>
@@ -53,9 +58,17 @@ Deno.test("the incarnation is generated once", () =>
 Deno.test("a directory can be opened only once at a time", () =>
   inTempDir(async (path) => {
     const first = await open(path);
-    await assert.rejects(open(path), fatalError(/in use by process \d+; stop it/));
+    await assert.rejects(open(path), fatalError(IN_USE));
     first.close();
     (await open(path)).close();
+  }));
+
+Deno.test("a directory is reported as in use on a system that cannot read a locked file", () =>
+  inTempDir(async (path) => {
+    const first = await open(path);
+    using _locks = forbidReadingLocks();
+    await assert.rejects(open(path), fatalError(/is in use by another process; stop it/));
+    first.close();
   }));
 
 Deno.test("a directory locked by another process can be opened after that process dies", () =>
@@ -73,7 +86,7 @@ Deno.test("a directory locked by another process can be opened after that proces
     const reader = child.stdout.getReader();
     const said = new TextDecoder().decode((await reader.read()).value);
     assert.equal(said, "open\n");
-    await assert.rejects(open(path), fatalError(/in use by process \d+; stop it/));
+    await assert.rejects(open(path), fatalError(IN_USE));
     child.kill("SIGKILL");
     await reader.cancel();
     await child.status;

@@ -1,4 +1,5 @@
 /** Files without a name, which are gone with the process. Their folder is $TMPDIR by default. */
+import { TEMPORARY_VARIABLE, temporaryFolder } from "../../base/system.ts";
 
 export async function openTemporaryFile(folder: string | undefined): Promise<Deno.FsFile> {
   const path = await Deno.makeTempFile({ prefix: "spool-", ...folder && { dir: folder } })
@@ -13,10 +14,10 @@ export function cannotWriteTemporary(folder: string | undefined): (error: Error)
     const reason = error instanceof Deno.errors.NotCapable
       ? "permission denied"
       : error.message.replace(/ \(os error \d+\).*/s, "").toLowerCase();
-    const place = folder || Deno.env.get("TMPDIR") || "/tmp";
+    const place = folder || temporaryFolder();
     const remedy = folder
       ? "check the permissions and the free space of the data directory"
-      : "set TMPDIR to a writable folder with free space";
+      : `set ${TEMPORARY_VARIABLE} to a writable folder with free space`;
     error.message = `cannot write a temporary file in ${place}: ${reason}; ${remedy}`;
     throw error;
   };

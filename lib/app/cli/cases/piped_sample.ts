@@ -1,5 +1,6 @@
 import { join } from "../../../base/paths/mod.ts";
 import { concatBytes, messageOf } from "../../../base/mod.ts";
+import { TEMPORARY_VARIABLE } from "../../../base/system.ts";
 import { CommandError } from "../errors.ts";
 import { readStdinChunks, STDIN_NAME } from "../standard_streams.ts";
 
@@ -21,6 +22,6 @@ export async function withPipedSample<T>(use: (path: string) => Promise<T>): Pro
 }
 
 function cannotKeep(error: unknown): never {
-  const remedy = "set TMPDIR to a writable folder";
+  const remedy = `set ${TEMPORARY_VARIABLE} to a writable folder`;
   throw new CommandError(`cannot keep ${STDIN_NAME} in a file: ${messageOf(error)}; ${remedy}`);
 }

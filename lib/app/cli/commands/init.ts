@@ -1,4 +1,4 @@
-import { commandLineAnywhere } from "../command_line.ts";
+import { commandLineAnywhere, inFolder } from "../command_line.ts";
 import type { Invocation } from "../command.ts";
 import { EXIT } from "../errors.ts";
 import type { Io } from "../io.ts";
@@ -8,7 +8,7 @@ export async function run({ args: [dir = "."] }: Invocation, io: Io): Promise<nu
   const { path, isNew } = await writeStarter(dir, "");
   const cases = isNew ? writeStarterCase(dir) : [];
   const inDir = (args: string): string =>
-    `${dir === "." ? "" : `cd ${dir} && `}${commandLineAnywhere(args)}`;
+    dir === "." ? commandLineAnywhere(args) : inFolder(dir, commandLineAnywhere(args));
   const lines = [
     `${isNew ? "created" : "kept"} ${path}`,
     ...cases.map((file) => `created ${file}`),

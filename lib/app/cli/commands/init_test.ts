@@ -5,12 +5,12 @@ import { run } from "../fixtures_test.ts";
 Deno.test("init writes a valid pipeline, and keeps one that has been changed", async () => {
   const dir = await Deno.makeTempDir({ prefix: "conveyor-init-" });
   try {
-    const folder = join(dir, "shop");
+    const folder = join(dir, "my shop");
     const path = join(folder, "pipelines", "orders.yaml");
     const { code, out } = await run(["init", folder]);
     assert.equal(code, 0);
     assert.ok(out.startsWith(`created ${path}\n`), out);
-    assert.match(out, /cd .*\/shop && .* --node-id 1 --pipelines pipelines\n/);
+    assert.match(out, /cd ['"].*my shop['"]( &&|;) .* --node-id 1 --pipelines pipelines\n/);
     assert.deepEqual((await run(["validate", "-f", folder])).code, 0);
     const tested = await run(["test", "-f", folder, "--cases", join(folder, "tests")]);
     assert.deepEqual([tested.code, tested.out], [0, "ok      orders/vat\n"]);

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "../../../base/paths/mod.ts";
-import { commandLine } from "../command_line.ts";
+import { commandLine, quote } from "../command_line.ts";
 import type { Invocation } from "../command.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import type { Io } from "../io.ts";
@@ -18,11 +18,11 @@ export function run({ args: [kind, dir = ""], language }: Invocation, io: Io): n
   io.out(`created ${join(dir, main ?? "")}, which is yours to change, and what it needs
 
 Start it:
-  cd ${dir}
+  cd ${quote(dir)}
 ${project.commands.map((command) => `  ${command}`).join("\n")}
 
 Use it, while a node runs:
-  ${commandLine(`apply -f ${join(dir, "pipeline.yaml")}`)}
+  ${commandLine(`apply -f ${quote(join(dir, "pipeline.yaml"))}`)}
 `);
   return EXIT.ok;
 }

@@ -6,13 +6,15 @@ import { LANGUAGES } from "../flags.ts";
 import { createProject } from "../starters/project.ts";
 
 Deno.test("new writes a project with a short function, and never overwrites one", async () => {
-  const dir = await Deno.makeTempDir({ prefix: "conveyor-new-" });
+  const dir = await Deno.makeTempDir({ prefix: "conveyor new-" });
   const vat = join(dir, "vat");
   try {
     const { code, out } = await run(["new", "transform", vat]);
     assert.equal(code, 0);
-    assert.match(out, /cd .*\/vat\n.*\n {2}\.venv\/bin\/python transform\.py\n/);
-    assert.match(out, /apply -f .*\/vat\/pipeline\.yaml\n/);
+    const python = Deno.build.os === "windows" ? ".venv\\Scripts\\python" : ".venv/bin/python";
+    assert.ok(out.includes(`\n  ${python} transform.py\n`), out);
+    assert.match(out, /cd ['"].*vat['"]\n/);
+    assert.match(out, /apply -f ['"].*vat.pipeline\.yaml['"]\n/);
     const text = await Deno.readTextFile(join(vat, "transform.py"));
     assert.ok(text.trimEnd().split("\n").length <= 10, text);
     assert.equal((await run(["validate", "-f", vat])).code, 0);

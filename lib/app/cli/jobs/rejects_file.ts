@@ -108,6 +108,9 @@ export class RejectsFile implements Disposable {
       yield Buffer.from(chunk);
     }
     const { mode } = await stat(this.path);
+    // Windows may refuse to replace an open file. The next `append` opens the new one.
+    await this.file?.close();
+    this.file = undefined;
     await Deno.realPath(this.path)
       .then((path) =>
         saveUserFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777))

@@ -40,7 +40,8 @@ export function startChild(
     ended: process.status.then(({ code }) => code, exitCodeOfUnknownSignal),
     signal(name) {
       try {
-        process.kill(name);
+        // Windows can only end another process, and Deno refuses SIGBREAK for that.
+        process.kill(name === "SIGBREAK" ? "SIGTERM" : name);
       } catch (error) {
         const hasEnded = error instanceof Deno.errors.NotFound ||
           /already terminated/.test(messageOf(error));

@@ -19,7 +19,7 @@ type Layout = {
   /** The folder for the .proto files, if the build generates code from them. */
   readonly protos?: string;
   /** The commands that start the service. */
-  readonly start: (main: string) => readonly string[];
+  readonly start: (main: string, isWindows: boolean) => readonly string[];
 };
 
 const LAYOUTS: Readonly<Record<Language, Layout>> = {
@@ -27,10 +27,17 @@ const LAYOUTS: Readonly<Record<Language, Layout>> = {
     main: (kind) => `${kind}.py`,
     files: ["requirements.txt"],
     runtime: "conveyor",
-    start: (main) => [
-      "python3 -m venv .venv && .venv/bin/pip install -r requirements.txt",
-      `.venv/bin/python ${main}`,
-    ],
+    start: (main, isWindows) =>
+      isWindows
+        ? [
+          "py -m venv .venv",
+          ".venv\\Scripts\\pip install -r requirements.txt",
+          `.venv\\Scripts\\python ${main}`,
+        ]
+        : [
+          "python3 -m venv .venv && .venv/bin/pip install -r requirements.txt",
+          `.venv/bin/python ${main}`,
+        ],
   },
   typescript: {
     main: (kind) => `${kind}.ts`,
@@ -43,7 +50,7 @@ const LAYOUTS: Readonly<Record<Language, Layout>> = {
     main: (kind) => `${kind}.go`,
     files: ["go.mod", "go.sum"],
     runtime: "conveyor",
-    start: () => ["go build", "./service"],
+    start: (_, isWindows) => ["go build", isWindows ? ".\\service" : "./service"],
   },
   java: {
     main: (kind) => `src/main/java/${classOf(kind)}.java`,
@@ -85,7 +92,7 @@ export function createProject(kind: StepKind, name: string, language: Language):
     project.set(`${protos}/${file}`, Deno.readTextFileSync(join(PROTO_DIR, file)));
   }
   project.set("pipeline.yaml", pipeline(kind, name));
-  return { files: project, commands: start(main(kind)) };
+  return { files: project, commands: start(main(kind), Deno.build.os === "windows") };
 }
 
 function classOf(kind: StepKind): string {

@@ -39,15 +39,9 @@ async function saveThrough(
   chunks: Chunks,
   verify?: Verify,
 ): Promise<number> {
-  const options = { write: true, create: true, truncate: true, mode: 0o600 };
-  let bytes = 0;
+  let bytes: number;
   try {
-    using file = await Deno.open(partial, options);
-    for await (const chunk of chunks) {
-      for (let at = 0; at < chunk.length;) at += await file.write(chunk.subarray(at));
-      bytes += chunk.length;
-    }
-    await file.sync();
+    bytes = await writeAndSync(partial, chunks);
     await verify?.(partial);
     await Deno.rename(partial, path);
   } catch (error) {
@@ -55,6 +49,18 @@ async function saveThrough(
     throw error;
   }
   syncDirectory(dirname(path));
+  return bytes;
+}
+
+/** Closes the file, since some file systems of Windows cannot rename an open one. */
+async function writeAndSync(path: string, chunks: Chunks): Promise<number> {
+  using file = await Deno.open(path, { write: true, create: true, truncate: true, mode: 0o600 });
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    for (let at = 0; at < chunk.length;) at += await file.write(chunk.subarray(at));
+    bytes += chunk.length;
+  }
+  await file.sync();
   return bytes;
 }
 

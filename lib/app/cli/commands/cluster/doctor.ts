@@ -7,6 +7,7 @@ import {
 } from "../../../../base/config/mod.ts";
 import { openNodeCredentials } from "../../../../base/credentials/mod.ts";
 import { silentLogger } from "../../../../base/telemetry/mod.ts";
+import { temporaryFolder } from "../../../../base/system.ts";
 import { checkDataDir, type Diagnosis, type Findings } from "../../../doctor/mod.ts";
 import { locateDataDir } from "../../../migration/mod.ts";
 import type { Invocation } from "../../command.ts";
@@ -19,7 +20,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const dataDir = configured && locateDataDir(configured);
   const diagnosis = dataDir === undefined
     ? undefined
-    : await diagnose(dataDir, invocation.scratch, id);
+    : await diagnose(dataDir, invocation.scratch ?? temporaryFolder(), id);
   const problems = errors.map(({ message, ...error }) => ({ ...error, problem: message }));
   const data = {
     configuration: {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { fillDir } from "../../../../../tests/support/storage/data_dirs.ts";
+import { TEMPORARY_VARIABLE } from "../../../../base/system.ts";
 import { run, withFiles } from "../../fixtures_test.ts";
 
 Deno.test("doctor checks the data directory of a configuration", () =>
@@ -32,6 +33,22 @@ data directory ${dir}: ok
     const { configuration, data_dir } = JSON.parse(otherNode.out);
     assert.equal(configuration.sound, true);
     assert.match(data_dir.problem, /belongs to node 1, not to node 7/);
+  }));
+
+Deno.test("doctor copies to the temporary folder that the user has chosen", () =>
+  withFiles({}, async (root) => {
+    const dir = join(root, "data");
+    const missing = join(root, "missing");
+    await fillDir(dir);
+    const chosen = Deno.env.get(TEMPORARY_VARIABLE);
+    Deno.env.set(TEMPORARY_VARIABLE, missing);
+    try {
+      const { out, err } = await run(["doctor", "--data-dir", dir]);
+      assert.ok(`${out}${err}`.includes(`cannot be copied to ${missing}: `), `${out}${err}`);
+    } finally {
+      if (chosen === undefined) Deno.env.delete(TEMPORARY_VARIABLE);
+      else Deno.env.set(TEMPORARY_VARIABLE, chosen);
+    }
   }));
 
 Deno.test("doctor checks the data directory even if the configuration is invalid", () =>
