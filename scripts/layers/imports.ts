@@ -1,4 +1,5 @@
 import { dirname, join } from "@std/path";
+import { withSlashes } from "../files.ts";
 import ts from "typescript";
 
 export function parseSource(file: string, code: string): ts.SourceFile {
@@ -27,7 +28,7 @@ export function specifierOf(node: ts.Node): string | undefined {
 
 /** The path of the imported file from the repository root; undefined for packages. */
 export function importedFile(file: string, specifier: string): string | undefined {
-  return specifier.startsWith(".") ? join(dirname(file), specifier) : undefined;
+  return specifier.startsWith(".") ? withSlashes(join(dirname(file), specifier)) : undefined;
 }
 
 /** Repository files that `import` and `export … from` statements of a file name. */

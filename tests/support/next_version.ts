@@ -1,11 +1,11 @@
 // A copy of the program as its next version could be: with a command, a record in snapshots and messages
 // between nodes that this version does not know.
 
+import { cp } from "node:fs/promises";
 import { join } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
 import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
-import { run } from "./commands.ts";
 
 export const NEXT_VERSION = `${manifest.version}-next`;
 
@@ -88,7 +88,7 @@ const FUTURE_MESSAGES: readonly Change[] = [
 /** Copies the program to `dir` and changes it. */
 export async function createNextVersion(dir: string): Promise<Program> {
   await Deno.mkdir(dir);
-  await run("cp", "-r", ...PARTS.map((part) => join(ROOT, part)), dir);
+  for (const part of PARTS) await cp(join(ROOT, part), join(dir, part), { recursive: true });
   const version: Change = [
     "deno.json",
     `"version": "${manifest.version}"`,
