@@ -55,16 +55,16 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       ["Load a workbook into SQLite", "copy orders.xlsx shop.db"],
       [
         "Update a table from several files",
-        "copy 'exports/*.csv' postgres://app@db/shop --into orders --key id",
+        'copy "exports/*.csv" postgres://app@db/shop --into orders --key id',
       ],
-      ["Load only new files", "copy 'in/*.csv' env:SHOP --into sales --data-dir state"],
+      ["Load only new files", 'copy "in/*.csv" env:SHOP --into sales --data-dir state'],
       ["Make a second database equal to the first", "copy env:SHOP env:REPORTS --sync"],
       [
         "Show the tables and columns, and write nothing",
         "copy orders.csv shop.db --replace --dry-run",
       ],
-      ["Export a query", "copy env:SHOP report.parquet --query 'select * from orders' --replace"],
-      ["Copy some tables", "copy mysql://app@old/shop postgres://app@db/shop --table 'order*'"],
+      ["Export a query", 'copy env:SHOP report.parquet --query "select * from orders" --replace'],
+      ["Copy some tables", 'copy mysql://app@old/shop postgres://app@db/shop --table "order*"'],
       ["Start a pipeline with more steps", "copy orders.csv shop.db --print > load.yaml"],
     ],
     topics: [
