@@ -1,0 +1,113 @@
+/** Names that a file system changes, refuses, or takes as equal. */
+import assert from "node:assert/strict";
+import type { Case } from "../case.ts";
+import type { Result } from "../support/process.ts";
+import { formatRows, parseIds, parseRows, type Row } from "../support/rows.ts";
+import type { Workspace } from "../support/workspace.ts";
+
+const IS_WINDOWS = Deno.build.os === "windows";
+const CITIES = [{ id: 1, city: "Berlin" }, { id: 2, city: "BERLIN" }];
+const FILE_PER_CITY = "out/${record.json.city}.jsonl";
+
+/** Runs a job from `rows` into a `file` sink, with any exit code. */
+function load(work: Workspace, rows: readonly Row[], file: object): Promise<Result> {
+  work.write("in.jsonl", formatRows(rows));
+  const spec = { source: { file: "in.jsonl" }, sink: { file } };
+  return work.attempt("once", "-f", work.writePipeline("load", spec));
+}
+
+/** Reads the folder `out`, and takes the city of each row from its path alone. */
+function readCities(work: Workspace): Row[] {
+  const rows = work.list("out").flatMap((path) => {
+    const [, name = ""] = /^out\/(?:city=)?(.*?)(?:\/[^/]+)?\.jsonl$/.exec(path) ?? [];
+    return parseRows(work.read(path)).map(({ id }) => ({ id, city: decodeURIComponent(name) }));
+  });
+  return parseRows(formatRows(rows));
+}
+
+function ignoresCase(work: Workspace): boolean {
+  work.write("probe", "");
+  return work.has("PROBE");
+}
+
+/** If both cities would share a file, the job must name them, and put no row under the other's name. */
+function assertApartOrRefused(work: Workspace, { code, stderr }: Result): void {
+  const written = readCities(work);
+  if (code === 0 || !ignoresCase(work)) {
+    assert.deepEqual(written, CITIES);
+    assert.equal(code, 0);
+    return;
+  }
+  assert.match(stderr, /Berlin.*BERLIN|BERLIN.*Berlin/);
+  assert.deepEqual(written, CITIES.filter(({ id }) => written.some((row) => row.id === id)));
+}
+
+/** Copies the files of a pattern that matches row 1, and nearly matches row 2. */
+async function copyNearMatch(
+  work: Workspace,
+  pattern: string,
+): Promise<{ ids: number[]; stderr: string }> {
+  const { stderr } = await work.run("copy", pattern, "out.jsonl");
+  return { ids: parseIds(work.read("out.jsonl")), stderr: stderr.normalize() };
+}
+
+export const NAME_CASES: readonly Case[] = [
+  {
+    name: "Berlin and BERLIN do not replace each other's file",
+    async run(work) {
+      assertApartOrRefused(work, await load(work, CITIES, { path: FILE_PER_CITY, replace: true }));
+    },
+  },
+  {
+    name: "Berlin and BERLIN do not share a partition of once",
+    async run(work) {
+      const file = { path: "out/o.jsonl", partitionBy: ["city"] };
+      assertApartOrRefused(work, await load(work, CITIES, file));
+    },
+  },
+  {
+    name: "Berlin and BERLIN do not share a partition of copy",
+    async run(work) {
+      work.write("in.jsonl", formatRows(CITIES));
+      const flags = ["--write", "partitionBy=[city]"];
+      assertApartOrRefused(work, await work.attempt("copy", "in.jsonl", "out/o.jsonl", ...flags));
+    },
+  },
+  {
+    name: "a partition keeps the last dot or space of its value",
+    async run(work) {
+      const rows = ["Acme Inc.", "Acme Inc", "Acme Inc "].map((city, id) => ({ id, city }));
+      await load(work, rows, { path: "out/o.jsonl", partitionBy: ["city"] });
+      assert.deepEqual(readCities(work), rows);
+    },
+  },
+  {
+    name: "10:30 names a file, except on Windows, where it would name a hidden stream",
+    async run(work) {
+      const rows = [{ id: 1, city: "noon" }, { id: 2, city: "10:30" }];
+      const { code, stderr } = await load(work, rows, { path: FILE_PER_CITY });
+      assert.deepEqual(readCities(work), IS_WINDOWS ? rows.slice(0, 1) : rows);
+      assert.equal(code, IS_WINDOWS ? 3 : 0);
+      if (IS_WINDOWS) assert.match(stderr, /10:30/);
+    },
+  },
+  {
+    name: "*.csv reads B.CSV on Windows, and reads or names it elsewhere",
+    async run(work) {
+      work.write("in/a.csv", "id\n1\n");
+      work.write("in/B.CSV", "id\n2\n");
+      const { ids, stderr } = await copyNearMatch(work, "in/*.csv");
+      const isNamed = !IS_WINDOWS && /warning: .*B\.CSV/.test(stderr);
+      assert.deepEqual(ids, isNamed ? [1] : [1, 2]);
+    },
+  },
+  {
+    name: "a pattern reads or names a file with a decomposed umlaut",
+    async run(work) {
+      work.write("in/Umsätze-1.csv", "id\n1\n");
+      work.write("in/Umsätze-2.csv".normalize("NFD"), "id\n2\n");
+      const { ids, stderr } = await copyNearMatch(work, "in/Umsätze-*.csv");
+      assert.deepEqual(ids, /warning: .*Umsätze-2\.csv/.test(stderr) ? [1] : [1, 2]);
+    },
+  },
+];
