@@ -1,17 +1,19 @@
 /**
  * `deno task compile`: builds one executable file, `dist/conveyor-etl-router`. `--target=TARGET`
  * builds for another platform, `--all` for every platform, with SHA256SUMS. `--traces` builds binaries
- * that export traces. `--output=FILE` names the file.
+ * that export traces. `--output=FILE` names the file. `--archive` also packs each binary for download,
+ * into dist/release.
  *
  * `deno compile` appends the program to the runtime `denort`, which Deno downloads from its release
  * host, or takes from `DENORT_BIN`. If the download fails, the file is a self-extracting one.
  */
 import { rm } from "node:fs/promises";
 import { join, resolve } from "@std/path";
+import { writeArchives } from "./compile/archives.ts";
 import { compileArgs, outputName, type Target, TARGETS } from "./compile/arguments.ts";
 import { bundle, writeBuild } from "./compile/bundle.ts";
 import { parseCommandLine } from "./compile/command_line.ts";
-import { sha256Of } from "./compile/digest.ts";
+import { writeChecksums } from "./compile/digest.ts";
 import { canSelfExtract, writeSelfExtracting } from "./compile/self_extracting.ts";
 import { ROOT } from "./program.ts";
 import { runProgram, UsageError } from "./usage_error.ts";
@@ -54,20 +56,16 @@ async function compileAll(traces: boolean): Promise<number> {
       `--all: unset ${RUNTIME_VARIABLE}; every platform needs a different runtime`,
     );
   }
-  const sums: string[] = [];
   for (const target of TARGETS) {
-    const name = outputName(target);
-    const output = join(DIST, name);
+    const output = join(DIST, outputName(target));
     const problem = await compile(output, target, traces);
     if (problem !== undefined) {
       console.error(`${problem}\ncannot build for ${target}: --all needs Deno's release host`);
       return 1;
     }
-    sums.push(`${await sha256Of(output)}  ${name}\n`);
     console.log(`wrote ${output}`);
   }
-  await Deno.writeTextFile(join(DIST, "SHA256SUMS"), sums.join(""));
-  console.log(`wrote ${join(DIST, "SHA256SUMS")}`);
+  console.log(`wrote ${await writeChecksums(DIST, TARGETS.map(outputName))}`);
   return 0;
 }
 
@@ -99,12 +97,22 @@ async function compileOne(
 }
 
 await runProgram(async (args) => {
-  const { target, traces, output } = parseCommandLine(args);
+  const { target, traces, output, archives } = parseCommandLine(args);
   const problem = await bundle(ROOT, { traces });
   if (problem !== undefined) {
     console.error(problem);
     return 1;
   }
-  if (target === "all") return await compileAll(traces);
-  return await compileOne(resolve(output ?? join(DIST, outputName(target))), target, traces);
+  const pathOf = (one: Target | undefined): string =>
+    resolve(output ?? join(DIST, outputName(one)));
+  const code = target === "all"
+    ? await compileAll(traces)
+    : await compileOne(pathOf(target), target, traces);
+  if (code !== 0 || !archives) return code;
+  const binaries = (target === "all" ? TARGETS : [target])
+    .map((one) => ({ target: one ?? Deno.build.target, path: pathOf(one) }));
+  for (const path of await writeArchives(join(DIST, "release"), binaries)) {
+    console.log(`wrote ${path}`);
+  }
+  return 0;
 });

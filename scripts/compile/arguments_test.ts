@@ -21,8 +21,9 @@ Deno.test("the file name differs for each platform", () => {
 
 Deno.test("the command line selects one platform or all", () => {
   const [target] = TARGETS;
-  const defaults = { target: undefined, traces: false, output: undefined };
+  const defaults = { target: undefined, traces: false, output: undefined, archives: false };
   assert.deepEqual(parseCommandLine([]), defaults);
+  assert.deepEqual(parseCommandLine(["--archive"]), { ...defaults, archives: true });
   assert.deepEqual(parseCommandLine([`--target=${target}`]), { ...defaults, target });
   assert.deepEqual(parseCommandLine(["--all", "--traces"]), {
     ...defaults,

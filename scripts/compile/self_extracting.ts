@@ -39,7 +39,7 @@ export async function writeSelfExtracting(
   target: string,
   output: string,
 ): Promise<void> {
-  const files = ["package.json", BUNDLE, ...ASSETS].flatMap((path) => listFiles(root, path));
+  const files = listPackageFiles(root);
   const scratch = await Deno.makeTempDir();
   try {
     const spec = `${DENO_PACKAGES[target]}@${npmPackage.peerDependencies.deno}`;
@@ -60,6 +60,26 @@ export async function writeSelfExtracting(
   } finally {
     await Deno.remove(scratch, { recursive: true });
   }
+}
+
+/** Writes what the first start of the file would unpack. That works for a file of any platform. */
+export async function unpackSelfExtracting(path: string, folder: string): Promise<void> {
+  const bytes = await Deno.readFile(path);
+  const script = new TextDecoder().decode(bytes.subarray(0, SCRIPT_BYTES));
+  const programStart = SCRIPT_BYTES + Number(/\| head -c (\d+) /.exec(script)?.[1]);
+  await Deno.mkdir(join(folder, UNPACKED_PACKAGE), { recursive: true });
+  const archive = join(folder, "archive.tgz");
+  await Deno.writeFile(archive, bytes.subarray(SCRIPT_BYTES, programStart));
+  await runTool(folder, "tar", ["-xzof", archive, "--strip-components=1", "package/deno"]);
+  await Deno.chmod(join(folder, "deno"), 0o755);
+  await Deno.writeFile(archive, bytes.subarray(programStart));
+  await runTool(folder, "tar", ["-xzof", archive, "-C", UNPACKED_PACKAGE]);
+  await Deno.remove(archive);
+}
+
+/** The bundle, and the files that it reads. */
+export function listPackageFiles(root: string): string[] {
+  return ["package.json", BUNDLE, ...ASSETS].flatMap((path) => listFiles(root, path));
 }
 
 function listFiles(root: string, path: string): string[] {

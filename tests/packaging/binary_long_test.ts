@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { NodeProcess } from "../../scripts/node_process.ts";
 import { prepareContext } from "../../scripts/image/context.ts";
+import { readNativeProgram } from "../../scripts/image/programs.ts";
 import { filesBelow } from "../../scripts/files.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
 import { run } from "../support/commands.ts";
@@ -32,7 +33,7 @@ Deno.test("the binary runs unprivileged with only a libc and a read-only root, a
   await needs("mount");
   const binary = binaryUnderTest();
   await withTempDir(async (dir) => {
-    await prepareContext(dir, binary);
+    await prepareContext(dir, await readNativeProgram(binary));
     const [root, data] = [join(dir, "root"), join(dir, "volume", "data")];
     await Deno.mkdir(join(root, "proc"));
     await Deno.mkdir(join(root, "data"));

@@ -17,20 +17,27 @@ export type ImageConfig = {
   readonly Healthcheck?: { readonly Test: readonly string[] };
 };
 
-export type Image = { readonly root: string; readonly config: ImageConfig };
+export type Image = {
+  readonly root: string;
+  readonly config: ImageConfig;
+  readonly architecture: string;
+};
 
 function buildah(...args: string[]): Promise<string> {
   return run("env", ...Object.entries(BUILDAH).map((pair) => pair.join("=")), "buildah", ...args);
 }
 
-/** Builds an image of the binary in dist/ and mounts it while `body` runs. */
-export async function withImage(body: (image: Image) => Promise<void>): Promise<void> {
+/** Builds an image of the binary in dist/ and mounts it while `body` runs. `flags` are those of `task image`. */
+export async function withImage(
+  body: (image: Image) => Promise<void>,
+  flags: readonly string[] = [],
+): Promise<void> {
   const tag = `localhost/conveyor-etl-router:test-${Deno.pid}`;
   const built = await runDeno(
     [
       ...["run", "--quiet", "--allow-read", "--allow-write", "--allow-env", "--allow-run"],
       "scripts/image.ts",
-      ...["--builder=buildah", `--tag=${tag}`],
+      ...["--builder=buildah", `--tag=${tag}`, ...flags],
     ],
     { env: BUILDAH },
   );
@@ -39,7 +46,7 @@ export async function withImage(body: (image: Image) => Promise<void>): Promise<
   try {
     const root = (await buildah("mount", container)).trim();
     const { Docker } = JSON.parse(await buildah("inspect", "--type", "image", tag));
-    await body({ root, config: Docker.config });
+    await body({ root, config: Docker.config, architecture: Docker.architecture });
   } finally {
     await buildah("rm", container);
     await buildah("rmi", tag);

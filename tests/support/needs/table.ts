@@ -73,6 +73,11 @@ export const NEEDS = {
     isMet: hasPrograms("curl", "openssl"),
     debian: ["curl", "openssl"],
   },
+  zip: {
+    description: "zip and unzip",
+    isMet: hasPrograms("zip", "unzip"),
+    debian: ["zip", "unzip"],
+  },
   postgres: {
     description: "PostgreSQL",
     debian: ["postgresql"],

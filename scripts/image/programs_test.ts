@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { librariesOf } from "./context.ts";
+import { librariesOf } from "./programs.ts";
 
 Deno.test("the output of ldd has the paths of all libraries and the loader", () => {
   const printed = `\tlinux-vdso.so.1 (0x00007ffc)
