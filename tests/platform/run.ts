@@ -1,12 +1,17 @@
-/** `deno task test:platform`: runs the deployment files on real platforms. README.md explains it. */
+/** `deno task test:platform`: runs the program and its deployment files on real platforms. README.md explains it. */
 import { parseArgs } from "@std/cli";
 import { runProgram, UsageError } from "../../scripts/usage_error.ts";
 import { runInBox, withBox } from "./box/box.ts";
 import { findChanges, readMachineState } from "./box/machine_state.ts";
-import { findLacks, type Suite, SUITES } from "./box/needs.ts";
-import { compileCurrent, installTools } from "./box/tools.ts";
+import { needsOf, type Suite, SUITES } from "./box/needs.ts";
+import { installTools } from "./box/tools.ts";
+import { compile } from "./compile.ts";
+import { findLacks, type Stages } from "./needs.ts";
+import { runSystem, SYSTEMS } from "./systems/systems.ts";
 
-const HELP = `Usage: deno task test:platform [${SUITES.join("|")}]... [flags]
+const NAMES: readonly string[] = [...SYSTEMS.keys(), ...SUITES];
+
+const HELP = `Usage: deno task test:platform [${NAMES.join("|")}]... [flags]
 
   --only=TEXT  run the tests whose names contain TEXT
   --no-build   use the binary that is in dist/
@@ -14,6 +19,8 @@ const HELP = `Usage: deno task test:platform [${SUITES.join("|")}]... [flags]
   --box=DIR    use the box of a running --up`;
 
 type Options = {
+  /** The names of the suites that need no box. */
+  readonly systems: readonly string[];
   readonly suites: readonly Suite[];
   readonly only: string | undefined;
   readonly builds: boolean;
@@ -26,11 +33,15 @@ function parseCommandLine(args: readonly string[]): Options {
     string: ["only", "box"],
     boolean: ["up", "no-build"],
     unknown: (arg) => {
-      if (!SUITES.some((suite) => suite === arg)) throw new UsageError(`${arg}: unknown\n${HELP}`);
+      if (!NAMES.includes(arg)) throw new UsageError(`${arg}: unknown\n${HELP}`);
     },
   });
+  const isNamed = (name: string): boolean => flags._.includes(name);
+  const isWanted = (name: string): boolean => flags._.length === 0 || isNamed(name);
+  const isForBox = flags["up"] === true || flags["box"] !== undefined;
   return {
-    suites: SUITES.filter((suite) => flags._.length === 0 || flags._.includes(suite)),
+    systems: [...SYSTEMS.keys()].filter(isForBox ? isNamed : isWanted),
+    suites: SUITES.filter(isWanted),
     only: flags["only"] as string | undefined,
     builds: flags["no-build"] !== true,
     staysUp: flags["up"] === true,
@@ -38,12 +49,15 @@ function parseCommandLine(args: readonly string[]): Options {
   };
 }
 
-async function selectSuites(wanted: readonly Suite[]): Promise<Suite[]> {
-  const possible: Suite[] = [];
-  for (const suite of wanted) {
-    const lacks = await findLacks(suite);
-    if (lacks.length === 0) possible.push(suite);
-    else console.log(`SKIPPED ${suite}: this machine lacks ${lacks.join(", ")}`);
+async function selectPossible<Name extends string>(
+  wanted: readonly Name[],
+  findNeeds: (name: Name) => Stages,
+): Promise<Name[]> {
+  const possible: Name[] = [];
+  for (const name of wanted) {
+    const lacks = await findLacks(findNeeds(name));
+    if (lacks.length === 0) possible.push(name);
+    else console.log(`SKIPPED ${name}: this machine lacks ${lacks.join(", ")}`);
   }
   return possible;
 }
@@ -75,17 +89,29 @@ async function useNewBox(options: Options): Promise<boolean> {
   return hasPassed && changes.length === 0;
 }
 
+async function runBoxSuites(options: Options): Promise<boolean> {
+  await installTools(options.suites);
+  if (options.builds) await compile();
+  return await (options.box === undefined ? useNewBox(options) : useBox(options.box, options));
+}
+
 await runProgram(async (args) => {
   if (args.includes("--help")) {
     console.log(HELP);
     return 0;
   }
   const wanted = parseCommandLine(args);
-  const options = { ...wanted, suites: await selectSuites(wanted.suites) };
-  const { suites, box } = options;
-  if (suites.length < wanted.suites.length && Deno.env.get("FAIL_ON_SKIP") === "1") return 1;
-  if (suites.length === 0) return 0;
-  await installTools(suites);
-  if (options.builds) await compileCurrent();
-  return await (box === undefined ? useNewBox(options) : useBox(box, options)) ? 0 : 1;
+  const systems = await selectPossible(wanted.systems, (name) => SYSTEMS.get(name)!.needs);
+  const suites = await selectPossible(wanted.suites, needsOf);
+  const hasSkips = systems.length < wanted.systems.length || suites.length < wanted.suites.length;
+  if (hasSkips && Deno.env.get("FAIL_ON_SKIP") === "1") return 1;
+  const failed: string[] = [];
+  for (const name of systems) {
+    console.log(`== ${name}`);
+    const hasPassed = await runSystem(SYSTEMS.get(name)!, wanted).catch(console.error);
+    if (!hasPassed) failed.push(name);
+  }
+  if (suites.length > 0 && !await runBoxSuites({ ...wanted, suites })) failed.push("the box");
+  if (failed.length > 0) console.error(`FAILED: ${failed.join(", ")}`);
+  return failed.length > 0 ? 1 : 0;
 });

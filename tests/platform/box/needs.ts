@@ -1,28 +1,17 @@
 /** What each suite needs of the machine. */
 import { ROOT } from "../../../scripts/program.ts";
-import { succeeds } from "../../support/commands.ts";
+import { DEBIAN_12, type Need, program, ROOT_USER, type Stages } from "../needs.ts";
 import { LAST_RELEASE } from "./layout.ts";
 
 export const SUITES = ["docker", "compose", "systemd", "logs", "kubernetes"] as const;
 export type Suite = typeof SUITES[number];
 
-/** `check` is a shell command that succeeds if the machine has it. */
-type Need = { readonly name: string; readonly check: string };
-
-function program(name: string): Need {
-  return { name: `the program ${name}`, check: `command -v ${name}` };
-}
-
 function inNewNetwork(name: string, command: string): Need {
   return { name, check: `unshare --net ${command}` };
 }
 
-/** The checks of a stage make sense only if those before it have passed. */
-const STAGES: readonly (readonly Need[])[] = [
-  [
-    { name: "Debian 12", check: "grep -q '^12' /etc/debian_version" },
-    { name: "root privileges", check: 'test "$(id -u)" = 0' },
-  ],
+const STAGES: Stages = [
+  [DEBIAN_12, ROOT_USER],
   ["unshare", "nsenter", "pgrep", "sysctl", "ip", "iptables", "git", "openssl", "curl"].map(
     program,
   ),
@@ -58,11 +47,6 @@ const OF_SUITE: Readonly<Record<Suite, readonly Need[]>> = {
   kubernetes: OF_KUBERNETES,
 };
 
-export async function findLacks(suite: Suite): Promise<string[]> {
-  for (const needs of [...STAGES, OF_SUITE[suite]]) {
-    const lacks: string[] = [];
-    for (const { name, check } of needs) if (!await succeeds("sh", "-c", check)) lacks.push(name);
-    if (lacks.length > 0) return lacks;
-  }
-  return [];
+export function needsOf(suite: Suite): Stages {
+  return [...STAGES, OF_SUITE[suite]];
 }
