@@ -31,63 +31,11 @@ jobs:
       command: npx -y deno@2.9.6 task test:install --release && npx -y deno@2.9.6 task test:release
       timeout-minutes: 180
 
-  build:
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 22
-      - name: Build the binaries and the npm tarball
-        run: |
-          mkdir release
-          npx -y deno@2.9.6 task compile --all
-          mv dist/conveyor-etl-router-* release/
-          npm pack --pack-destination release
-          cp LICENSE dist/bundle/THIRD_PARTY_NOTICES.txt release/
-          cd release
-          tar -xOzf ./*.tgz package/dist/bundle/THIRD_PARTY_NOTICES.txt | cmp - THIRD_PARTY_NOTICES.txt
-          sha256sum -- conveyor-etl-router-* > SHA256SUMS
-      - uses: actions/upload-artifact@v4
-        with:
-          name: release
-          path: release/
-
-  start:
-    needs: build
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { os: ubuntu-latest, file: x86_64-unknown-linux-gnu }
-          - { os: ubuntu-24.04-arm, file: aarch64-unknown-linux-gnu }
-          - { os: macos-latest, file: aarch64-apple-darwin }
-          - { os: macos-15-intel, file: x86_64-apple-darwin }
-          - { os: windows-latest, file: x86_64-pc-windows-msvc.exe }
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 10
-    steps:
-      - uses: actions/download-artifact@v4
-        with:
-          name: release
-      - name: Check the notices, start a node and call it
-        shell: bash
-        env:
-          BINARY: ./conveyor-etl-router-${{ matrix.file }}
-        run: |
-          chmod +x "$BINARY"
-          "$BINARY" licenses | cmp - THIRD_PARTY_NOTICES.txt
-          "$BINARY" quickstart > node.log 2>&1 &
-          trap 'cat node.log; kill $!' EXIT
-          for _ in $(seq 60); do
-            "$BINARY" describe pipeline orders && exit
-            sleep 1
-          done
-          exit 1
+  systems:
+    uses: ./.github/workflows/systems.yml
 
   publish:
-    needs: [version, test, release-tests, start]
+    needs: [version, test, release-tests, systems]
     runs-on: ubuntu-latest
     timeout-minutes: 20
     permissions:
@@ -102,17 +50,24 @@ jobs:
           node-version: 22
       - uses: actions/download-artifact@v4
         with:
-          name: release
-          path: release
-      - name: Build and push the image
+          pattern: release-*
+          merge-multiple: true
+          path: dist/release
+      - name: Add the deployment files, and push the image for both architectures
         run: |
-          image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
-          npx -y deno@2.9.6 task image --builder=docker --tag="$image"
-          docker run --rm "$image" --version
-          docker run --rm "$image" licenses | cmp - release/THIRD_PARTY_NOTICES.txt
+          repository="ghcr.io/${GITHUB_REPOSITORY,,}"
+          version="${GITHUB_REF_NAME#v}"
+          image="$repository:$version"
+          npx -y deno@2.9.6 task release --image="$repository"
           echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-          docker push "$image"
+          for arch in amd64 arm64; do
+            docker load --input "dist/release/conveyor-etl-router-$version-image-$arch.tar.gz"
+            docker tag "conveyor-etl-router:$version" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          echo "IMAGE=$image" >> "$GITHUB_ENV"
       - name: Create the release
         run: |
-          gh release create "$GITHUB_REF_NAME" release/* --verify-tag \
-            --notes "See CHANGELOG.md, and docs/upgrading.md before you upgrade."
+          gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag \
+            --notes "The image is $IMAGE. See docs/install.md, CHANGELOG.md, and docs/upgrading.md before you upgrade."

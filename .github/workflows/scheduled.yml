@@ -15,6 +15,23 @@ jobs:
       command: npx -y deno@2.9.6 task test:install --release && npx -y deno@2.9.6 task test:release
       timeout-minutes: 180
 
+  systems:
+    uses: ./.github/workflows/systems.yml
+
+  quick-tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npx -y deno@2.9.6 task test
+
   simulate:
     strategy:
       fail-fast: false
