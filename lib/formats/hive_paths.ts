@@ -10,10 +10,11 @@ const COLUMN_FOLDER = /(?<=^|\/)([^/=]+)=([^/]*)(?=\/)/g;
 const ESCAPED = /[^\w.~\u0080-\uffff-]/g;
 
 /** With a slash at its end. */
-export function toFolder(name: string, value: string | null): string {
+export function toFolder(name: string, value: string | null, escapesLastDot = false): string {
   if (value === null) return `${name}=${NULL_FOLDER}/`;
   // DuckDB takes this word for null, unless it has an escape.
-  return `${name}=${value.replace(/^null$/i.test(value) ? /^./ : ESCAPED, escape)}/`;
+  const escaped = value.replace(/^null$/i.test(value) ? /^./ : ESCAPED, escape);
+  return `${name}=${escapesLastDot ? escaped.replace(/\.$/, escape) : escaped}/`;
 }
 
 /** In the order of the path. Of two folders with one name, the inner one counts. */

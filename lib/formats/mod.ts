@@ -10,6 +10,6 @@
  */
 export { AllowedFiles } from "./files/allowed_files.ts";
 export { isStandardInput, StandardInput } from "./files/standard_input.ts";
-export { wouldRead } from "./files/would_read.ts";
+export { wouldRead } from "./files/path_patterns.ts";
 export { isReadByName } from "./known_names.ts";
 export { readOptionsOf } from "./options/file_names.ts";

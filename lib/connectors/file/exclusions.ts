@@ -1,27 +1,31 @@
 /** The option `exclude` of the source. */
-import { basename, resolve } from "../../base/paths/mod.ts";
-import { Minimatch } from "minimatch";
-import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
+import { LOCAL_PATHS, type PathRules } from "../../base/paths/mod.ts";
+import { matching, resolvePattern } from "../../formats/files/path_patterns.ts";
+
+type Test = (path: string) => boolean;
 
 /** An exclusion without a slash is for the name of a file. Others are for its path, or that of a folder above it. */
-export function excluding(patterns: readonly string[] = []): (path: string) => boolean {
-  const options = { ...PATTERN_OPTIONS, dot: true };
-  const tests = patterns.flatMap((text) => {
-    const isPath = text.includes("/");
-    const whole = isPath && !text.startsWith("**") ? resolve(text) : text.replace(/\/$/, "");
-    return (isPath ? [whole, `${whole}/**`] : [whole]).map((it) => {
-      const pattern = new Minimatch(it, options);
-      return (path: string): boolean => {
-        const subject = isPath ? resolve(path) : basename(path);
-        return subject === it || pattern.match(subject);
-      };
-    });
+export function excluding(patterns: readonly string[] = [], paths: PathRules = LOCAL_PATHS): Test {
+  const { basename, isSamePath, resolve, toSlashes } = paths;
+  const compile = (pattern: string): Test => matching(pattern, { dot: true }, paths);
+  const tests = patterns.map(toSlashes).map((text): Test => {
+    if (!text.includes("/")) {
+      const matches = compile(text);
+      return (path) => matches(basename(path));
+    }
+    const whole = text.startsWith("**") ? text.replace(/\/$/, "") : resolvePattern(text, paths);
+    const matchers = [whole, `${whole}/**`].map(compile);
+    return (path) => isSamePath(path, text) || matchers.some((matches) => matches(resolve(path)));
   });
   return (path) => tests.some((test) => test(path));
 }
 
 /** Returns a test for the folders below which every file is excluded. */
-export function excludingFolders(patterns: readonly string[] = []): (folder: string) => boolean {
-  const ofPaths = patterns.filter((text) => text.includes("/"));
-  return excluding(ofPaths.flatMap((text) => [text, text.replace(/(\/\*\*)?\/\*\*?$/, "/")]));
+export function excludingFolders(
+  patterns: readonly string[] = [],
+  paths: PathRules = LOCAL_PATHS,
+): Test {
+  const ofPaths = patterns.map(paths.toSlashes).filter((text) => text.includes("/"));
+  const ofFolders = ofPaths.map((text) => text.replace(/(\/\*\*)?\/\*\*?$/, "/"));
+  return excluding([...ofPaths, ...ofFolders], paths);
 }

@@ -1,13 +1,21 @@
 import { isBelow, join, resolve } from "../../base/paths/mod.ts";
-import { Minimatch } from "minimatch";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
-import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
+import { matching } from "../../formats/files/path_patterns.ts";
+import { listNames } from "../../formats/known_names.ts";
 import { endsWithInput, PermanentError, type StepContext } from "../../steps/step.ts";
 import { excluding, excludingFolders } from "./exclusions.ts";
 import { FolderListings, isDenied } from "./folder_listings.ts";
 import { LinkedFiles } from "./linked_files.ts";
+import {
+  hasWildcard,
+  type NameStep,
+  type PatternStep,
+  toStep,
+  toWalks,
+  type Walk,
+} from "./pattern_steps.ts";
 
 export type FileChoice = {
   /** A list has several paths or patterns. */
@@ -18,7 +26,7 @@ export type FileChoice = {
 
 /** A list counts as one pattern that matches the files of all its items. */
 export function isPattern(path: FileChoice["path"]): boolean {
-  return typeof path !== "string" || /[*?[{]/.test(path);
+  return typeof path !== "string" || hasWildcard(path);
 }
 
 /** Returns a single path as it is, and a list for messages. */
@@ -31,13 +39,21 @@ export function patternOf(choice: FileChoice, context: StepContext): FilePattern
   return isPattern(choice.path) ? new FilePattern(choice, context) : undefined;
 }
 
+/** One path or pattern of a list. */
+type Item = {
+  readonly text: string;
+  readonly walks: readonly Walk[];
+  /** For paths as `match` returns them. */
+  readonly matches: (path: string) => boolean;
+};
+
+const ANY_NAME: readonly PatternStep[] = [toStep("*")];
+
 /** Finds the files that match a pattern. */
 export class FilePattern {
-  readonly #patterns: readonly Minimatch[];
-  /** The patterns as the paths of `match` are written. */
-  readonly #normalized: readonly Minimatch[];
+  readonly #items: readonly Item[];
   /** The items of a list that have not matched a file yet. */
-  readonly #unmatched: Set<Minimatch>;
+  readonly #unmatched: Set<Item>;
   readonly #isExcluded: (path: string) => boolean;
   readonly #isExcludedFolder: (path: string) => boolean;
   readonly #readsLogs: boolean;
@@ -46,6 +62,8 @@ export class FilePattern {
   readonly #linked: LinkedFiles | undefined;
   /** The matches that are symbolic links. */
   readonly #links = new Set<string>();
+  /** The files and folders that the pattern misses only by letter case or Unicode form. */
+  readonly #nearMisses = new Set<string>();
   readonly #lock = new Semaphore(1);
   #files: readonly string[] | undefined;
   /** The folders that the last `match` could not list. */
@@ -56,10 +74,9 @@ export class FilePattern {
 
   constructor({ path, exclude, follow }: FileChoice, private readonly context: StepContext) {
     const { clock, files } = context;
-    const paths = [path].flat();
-    this.#patterns = paths.map((it) => new Minimatch(it, PATTERN_OPTIONS));
-    this.#normalized = paths.map((it) => new Minimatch(join(it), PATTERN_OPTIONS));
-    this.#unmatched = new Set(paths.length > 1 ? this.#patterns : []);
+    this.#items = [path].flat()
+      .map((text) => ({ text, walks: toWalks(text), matches: matching(join(text)) }));
+    this.#unmatched = new Set(this.#items.length > 1 ? this.#items : []);
     this.#isExcluded = excluding(exclude);
     this.#isExcludedFolder = excludingFolders(exclude);
     this.#readsLogs = follow === true;
@@ -75,6 +92,7 @@ export class FilePattern {
       if (!await this.#folders.dropChanged() && before !== undefined) return this.#files = before;
       const found = new Set<string>();
       this.#links.clear();
+      this.#nearMisses.clear();
       await this.#folders.keepListed(() => this.#walkAll(found));
       const files = [...found].filter((path) => !this.#isExcluded(path)).sort();
       await this.#checkLinks(files);
@@ -84,8 +102,7 @@ export class FilePattern {
 
   /** Whether `match` would find a file with this path. */
   matches(path: string): boolean {
-    return this.#normalized.some((it) => path === it.pattern || it.match(path)) &&
-      !this.#isExcluded(path);
+    return this.#items.some(({ matches }) => matches(path)) && !this.#isExcluded(path);
   }
 
   /** Whether `match` can lack the file because a folder cannot be listed. A file without a path can be in any folder. */
@@ -104,20 +121,37 @@ export class FilePattern {
   }
 
   async #walkAll(found: Set<string>): Promise<void> {
-    const items = new Map<Minimatch, boolean>();
-    for (const pattern of this.#patterns) {
+    const items = new Map<Item, boolean>();
+    for (const item of this.#items) {
       // Compares absolute paths, since a list can mix relative and absolute patterns.
       const earlier = new Set(found.values().map((path) => resolve(path)));
       const own = new Set<string>();
       this.#hasSkipped = false;
-      await this.#walkPattern(pattern, own);
+      for (const { start, steps } of item.walks) await this.#walk(start, steps, own);
       for (const path of own) {
         if (earlier.size === 0 || !earlier.has(resolve(path))) found.add(path);
       }
-      if (this.#unmatched.has(pattern)) items.set(pattern, own.size > 0 || this.#hasSkipped);
+      if (this.#unmatched.has(item)) items.set(item, own.size > 0 || this.#hasSkipped);
     }
+    this.#checkNearMisses(found);
     await this.#checkFolders();
     for (const [item, hasFiles] of items) this.#checkItem(item, hasFiles);
+  }
+
+  #checkNearMisses(found: ReadonlySet<string>): void {
+    const missed = [...this.#nearMisses].filter((path) => !this.#isExcluded(path));
+    const read = new Set(missed.length > 0 ? found.values().map((path) => resolve(path)) : []);
+    const unread = missed.filter((path) =>
+      path.endsWith("/")
+        ? !this.#isExcludedFolder(path) && !read.values().some((it) => isBelow(it, path))
+        : !read.has(resolve(path))
+    );
+    const text = unread.length === 0
+      ? undefined
+      : `${listNames(unread)} ${unread.length === 1 ? "is" : "are"} not read, since the ` +
+        "pattern differs in letter case or Unicode form; rename the files, match both spellings " +
+        "as in *.[cC][sS][vV], or exclude them";
+    this.context.status.report({ kind: "warning", code: "input_left_out", key: "spelling", text });
   }
 
   /** A load fails at once, since it could replace a table with a part of its input. A job on logs fails at its end. */
@@ -154,73 +188,74 @@ export class FilePattern {
   }
 
   /** The other items of a list would hide a mistyped one. Only a whole job cannot read its file later. */
-  #checkItem(item: Minimatch, hasFiles: boolean): void {
+  #checkItem(item: Item, hasFiles: boolean): void {
     const { mode, status } = this.context;
-    const text = hasFiles ? undefined : `${item.pattern} matches no file`;
+    const text = hasFiles ? undefined : `${item.text} matches no file`;
     if (text === undefined) this.#unmatched.delete(item);
     else if (mode.kind === "whole_job") throw new PermanentError(text);
     status.report({
       kind: "warning",
       code: "input_empty",
-      key: `path ${this.#patterns.indexOf(item)}`,
+      key: `path ${this.#items.indexOf(item)}`,
       text,
     });
   }
 
-  async #walkPattern({ set, globParts }: Minimatch, found: Set<string>): Promise<void> {
-    for (const [i, parts] of set.entries()) {
-      const segments = parts.map((part, at) => ({ part, text: globParts[i]![at]! }));
-      const isAbsolute = parts[0] === "";
-      await this.#walk(isAbsolute ? "/" : ".", segments.slice(isAbsolute ? 1 : 0), found);
-    }
-  }
-
-  async #walk(folder: string, [first, ...rest]: Segments, found: Set<string>): Promise<void> {
-    if (first === undefined) return;
-    const { part, text } = first;
-    if (typeof part === "string" && !isPattern(text) && rest.length > 0) {
-      return await this.#walk(join(folder, part), rest, found);
+  async #walk(folder: string, steps: readonly PatternStep[], found: Set<string>): Promise<void> {
+    const [step, ...rest] = steps;
+    if (step === undefined) return;
+    if (step.kind === "name" && !step.hasWildcard && rest.length > 0) {
+      return await this.#walk(join(folder, step.text), rest, found);
     }
     if (this.#isExcludedFolder(folder)) return void (this.#hasSkipped = true);
     const entries = await this.#folders.list(folder);
-    if (typeof part === "symbol") {
+    if (step.kind === "folders") {
       await this.#walk(folder, rest.length > 0 ? rest : ANY_NAME, found);
+      // Links are not followed, since they can form a cycle.
+      for (const { name, isDirectory } of entries) {
+        if (!isDirectory || name[0] === "." || isWorkFolder(name)) continue;
+        const path = join(folder, name);
+        if (await this.#folders.mayList(path)) await this.#walk(path, steps, found);
+      }
+      return;
     }
-    for (const { name, isFile, isDirectory, isSymlink } of entries) {
-      const path = join(folder, name);
-      if (typeof part === "symbol") {
-        // Links can form a cycle.
-        if (
-          isDirectory && name[0] !== "." && !isWorkFolder(name) && await this.#folders.mayList(path)
-        ) {
-          await this.#walk(path, [first, ...rest], found);
+    for (const entry of entries) {
+      const match = step.match(entry.name);
+      const isLast = rest.length === 0;
+      if (match === "no" || isSkipped(entry.name, step, isLast)) continue;
+      const path = join(folder, entry.name);
+      if (match === "nearly") {
+        if (isLast ? !entry.isDirectory : !entry.isFile) {
+          this.#nearMisses.add(isLast ? path : `${path}/`);
         }
-        continue;
+      } else if (isLast) await this.#take(path, entry, found);
+      else if (!entry.isFile && await this.#folders.mayList(path)) {
+        await this.#walk(path, rest, found);
       }
-      // A name such as `export [1].csv` also matches itself.
-      if (name !== text && !(typeof part === "string" ? part === name : part.test(name))) continue;
-      if (rest.length > 0) {
-        if (isWorkFolder(name) && !namesHidden(text)) continue;
-        if (!isFile && await this.#folders.mayList(path)) await this.#walk(path, rest, found);
-      } else if (isLockFile(name) && !/^\.?~/.test(text)) continue;
-      else if (isFile || (isSymlink && await isLinkToFile(path))) {
-        found.add(path);
-        if (isSymlink) this.#links.add(path);
-      } else if (isSymlink && !this.#isExcluded(path) && await isDenied(path)) {
-        // The link leads into a closed folder. Its failed listing is reported, and is tried again.
-        await this.#folders.list(path);
-      }
+    }
+  }
+
+  async #take(
+    path: string,
+    { isFile, isSymlink }: Deno.DirEntry,
+    found: Set<string>,
+  ): Promise<void> {
+    if (isFile || (isSymlink && await isLinkToFile(path))) {
+      found.add(path);
+      if (isSymlink) this.#links.add(path);
+    } else if (isSymlink && !this.#isExcluded(path) && await isDenied(path)) {
+      // The link leads into a closed folder. Its failed listing is reported, and is tried again.
+      await this.#folders.list(path);
     }
   }
 }
 
-/** The symbol is `**`. */
-type Segments = readonly {
-  readonly part: string | symbol | { test(name: string): boolean };
-  readonly text: string;
-}[];
-
-const ANY_NAME: Segments = [{ part: /^[^.]/, text: "*" }];
+/** A wildcard alone matches neither a lock file nor a folder with unfinished work. */
+function isSkipped(name: string, { text }: NameStep, isLast: boolean): boolean {
+  return isLast
+    ? isLockFile(name) && !/^\.?~/.test(text)
+    : isWorkFolder(name) && !namesHidden(text);
+}
 
 async function isLinkToFile(path: string): Promise<boolean> {
   return (await Deno.stat(path).catch(() => undefined))?.isFile ?? false;

@@ -28,6 +28,10 @@ export const FILE_LIMITS = {
   filesWrittenAtOnce: 8,
   /** UTF-8 bytes of a name in a path with expressions. File systems take 255, and rotation adds 20. */
   nameBytes: 235,
+  /** Names with values that a sink remembers, to notice two that share a file before either is on disk. */
+  claimedNames: 10_000,
+  /** Folders whose names a sink remembers for the same purpose. */
+  listedFolders: 64,
   /** Files that a source reads at the same time. */
   filesAtOnce: 8,
 } as const;

@@ -1,5 +1,5 @@
 /** A pipeline that reads its own files would never end. */
-import { wouldRead } from "../../formats/files/would_read.ts";
+import { wouldRead } from "../../formats/files/path_patterns.ts";
 import type { ConfiguredStep, Finding } from "../../steps/step.ts";
 import { excluding } from "./exclusions.ts";
 import { samplePath } from "./sample_path.ts";

@@ -1,8 +1,7 @@
-import { basename } from "../../base/paths/mod.ts";
-import { escape } from "minimatch";
+import { basename, matchKey, toSlashes } from "../../base/paths/mod.ts";
 import { fileIdOf } from "../../formats/files/file_id.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
-import { PATTERN_OPTIONS } from "../../formats/files/would_read.ts";
+import { escapePattern } from "../../formats/files/path_patterns.ts";
 import { isLockFile } from "../../formats/data_sets.ts";
 import { isReadByName, listNames, NO_DATA } from "../../formats/known_names.ts";
 import { isWorkbook, parseFileTarget, planFile } from "../../formats/options/file_names.ts";
@@ -29,8 +28,9 @@ const STANDARD_OUTPUT: Target = {
 };
 
 export const FILE_PLACES: Places = {
-  async origin({ text, earlierPattern }) {
-    if (URL.test(text)) return undefined;
+  async origin({ text: typed, earlierPattern }) {
+    if (URL.test(typed)) return undefined;
+    const text = toSlashes(typed);
     if (isStandardInput(text)) {
       return { ...originOf(text, text, ""), readWholeAs: "standard input" };
     }
@@ -48,8 +48,9 @@ export const FILE_PLACES: Places = {
     const step = { name: "file", options: { path, unzip: true } };
     return { kind: "files", id, name: "*", readWholeAs: "an archive", step };
   },
-  async target({ text }) {
-    if (URL.test(text)) return undefined;
+  async target({ text: typed }) {
+    if (URL.test(typed)) return undefined;
+    const text = toSlashes(typed);
     if (text === "-") return STANDARD_OUTPUT;
     const info = await Deno.stat(text).catch(() => undefined);
     const target = parseFileTarget(text, text.endsWith("/") || info?.isDirectory === true);
@@ -71,7 +72,7 @@ function originOf(path: string, id: string | undefined, name: string): Origin & 
 
 /** For a name such as `report[1].csv`. */
 function literal(path: string): string {
-  return isPattern(path) ? escape(path, { ...PATTERN_OPTIONS, magicalBraces: true }) : path;
+  return isPattern(path) ? escapePattern(path) : path;
 }
 
 /** The one that matches the data files of a folder, and the other files. `earlier`: see `Location.earlierPattern`. */
@@ -79,22 +80,22 @@ async function findPattern(
   folder: string,
   earlier: string | undefined,
 ): Promise<{ readonly name: string; readonly skipped: readonly string[] }> {
-  const patterns = new Set<string>(earlier === undefined ? [] : [earlier]);
+  const patterns = new Set<string>(earlier === undefined ? [] : [matchKey(earlier)]);
   const skipped: string[] = [];
   for await (const { name, isDirectory } of Deno.readDir(folder)) {
     if (name.startsWith(".") || isLockFile(name)) continue;
     if (isDirectory && earlier === undefined) {
-      throw new PlaceError(`the folder has folders; give a pattern, such as '**/*.parquet' in it`);
+      throw new PlaceError(`the folder has folders; give a pattern, such as "**/*.parquet" in it`);
     }
-    const pattern = `*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`;
+    const pattern = matchKey(`*${/\.\w+(\.(gz|zst))?$/i.exec(name)?.[0]}`);
     if (isDirectory) skipped.push(`${name}/`);
-    else if (isReadByName(name) && pattern === (earlier ?? pattern)) patterns.add(pattern);
+    else if (isReadByName(name) && pattern === matchKey(earlier ?? pattern)) patterns.add(pattern);
     else if (!NO_DATA.test(name)) skipped.push(name);
   }
   const [only, ...others] = [...patterns].sort();
   if (only !== undefined && others.length === 0) return { name: only, skipped };
   const problem = only === undefined ? "no file of a known format" : [only, ...others].join(", ");
-  throw new PlaceError(`the folder has ${problem}; add a pattern such as '*.csv' to its path`);
+  throw new PlaceError(`the folder has ${problem}; add a pattern such as "*.csv" to its path`);
 }
 
 function describeSkipped(pattern: string, names: readonly string[]): string | undefined {
@@ -102,5 +103,5 @@ function describeSkipped(pattern: string, names: readonly string[]): string | un
   return `only ${pattern} of the folder is read, not ${
     listNames(names)
   }; save any data in them in ` +
-    "that format, or add a pattern such as '*' to the path";
+    'that format, or add a pattern such as "*" to the path';
 }

@@ -1,3 +1,4 @@
+import { toSlashes } from "../../base/paths/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { sampleTarget } from "../../formats/objects/file_layout.ts";
 import { partitionsIn } from "../../steps/options/layout_options.ts";
@@ -7,5 +8,5 @@ import { parseTemplate } from "../../steps/options/template.ts";
 export function samplePath(config: Stage["config"]): string | undefined {
   const path = config.get("path");
   if (path === undefined) return undefined;
-  return sampleTarget(parseTemplate(path), "path", partitionsIn(config), "x");
+  return sampleTarget(parseTemplate(path).mapTexts(toSlashes), "path", partitionsIn(config), "x");
 }

@@ -1,4 +1,4 @@
-import { extname } from "../../base/paths/mod.ts";
+import { extname, refuseName, toSlashes } from "../../base/paths/mod.ts";
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
@@ -35,7 +35,9 @@ import {
 } from "../../steps/options/template.ts";
 import type { SinkContext, Step } from "../../steps/step.ts";
 import { FileStore } from "./write/file_store.ts";
-import { LineSink, resolveTarget } from "./write/line_sink.ts";
+import { LineSink } from "./write/line_sink.ts";
+import { TargetPaths } from "./write/target_paths.ts";
+import { NameTwins } from "./write/name_twins.ts";
 import { samplePath } from "./sample_path.ts";
 import { checkFormat, checkStream, formatOf } from "./write/sink_checks.ts";
 
@@ -174,17 +176,23 @@ function createSink(given: Options, context: SinkContext): Step | Promise<Step> 
   const options = optionsOfFiles({ ...given, compression });
   const layout = new FileLayout({
     ...given,
-    target: path,
+    target: path.mapTexts(toSlashes),
+    escapesLastDot: refuseName("a.") !== undefined,
     kind: "path",
     hasColumns: hasColumns(format),
     offersReasons: true,
   });
+  const paths = new TargetPaths(
+    layout,
+    context.files,
+    context.keep("names", () => new NameTwins()),
+  );
   const isOfJob = isWhole(given, context);
   if (!isOfJob && (format === "jsonl" || format === "csv") && !outerCompression(options)) {
-    return new LineSink(options, layout, context);
+    return new LineSink(options, layout, paths, context);
   }
   const store = new FileStore(
-    { resolve: (name) => resolveTarget(layout, name, context), keep, replace, requireEmpty },
+    { resolve: (name) => paths.resolve(name), keep, replace, requireEmpty },
     context,
   );
   const rules = fileRules(given, hasColumns(format));

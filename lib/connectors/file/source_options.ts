@@ -1,5 +1,6 @@
 /** The options of the `file` source. */
 import * as z from "zod";
+import { toSlashes } from "../../base/paths/mod.ts";
 import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import {
   FILE_DIALECT,
@@ -32,7 +33,10 @@ const PATH: z.ZodType<FileChoice["path"]> = z.union([
   z.string().min(1).refine((text) => parseList(text) === undefined),
   z.array(LISTED_PATH).min(1, { error: PATH_RULE }),
 ], { error: PATH_RULE })
-  .transform((path) => Array.isArray(path) && path.length === 1 ? path[0] as string : path);
+  .transform((path) => {
+    const paths = [path].flat().map(toSlashes);
+    return paths.length === 1 ? paths[0] as string : paths;
+  });
 
 /** Undefined for a single path. The pattern `[12]` is one, although it is JSON. */
 function parseList(text: string): readonly unknown[] | undefined {

@@ -1,3 +1,4 @@
+import { toSlashes } from "../../base/paths/mod.ts";
 import { fileIdOf } from "../../formats/files/file_id.ts";
 import { databasePlaces } from "../../steps/places/database_places.ts";
 import type { Places } from "../../steps/places/place.ts";
@@ -5,9 +6,10 @@ import type { Places } from "../../steps/places/place.ts";
 const MAGIC = "SQLite format 3\0";
 
 export const SQLITE_PLACES: Places = databasePlaces("sqlite", async ({ text }) => {
-  const path = text.replace(/^sqlite:(\/\/)?/, "");
-  if (path === text && /^[\w+.-]+:\/\//.test(text)) return undefined;
-  const isDatabase = path !== text || /\.(db3?|sqlite3?)$/i.test(path) || await hasMagic(path);
+  const hasScheme = text.startsWith("sqlite:");
+  const path = toSlashes(text.replace(/^sqlite:(\/\/)?/, ""));
+  if (!hasScheme && /^[\w+.-]+:\/\//.test(text)) return undefined;
+  const isDatabase = hasScheme || /\.(db3?|sqlite3?)$/i.test(path) || await hasMagic(path);
   if (!isDatabase) return undefined;
   return { id: await fileIdOf(path), options: { path }, ofSink: { blobs: true } };
 });

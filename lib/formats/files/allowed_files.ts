@@ -1,5 +1,6 @@
-import { dirname, isBelow, join, resolve } from "../../base/paths/mod.ts";
+import { dirname, isBelow, join, refusePath, resolve } from "../../base/paths/mod.ts";
 import { type FileAccess, type FileUse, PermanentError } from "../../steps/step.ts";
+import { isSameEntry } from "./file_id.ts";
 import { type FileState, isSameState, readState } from "./open_file.ts";
 import { hasPrivateKey } from "./private_key.ts";
 import { destinationOf, realPath } from "./real_path.ts";
@@ -38,6 +39,15 @@ function streamRefusal(use: FileUse): string {
   return `is not a regular file; ${remedy}`;
 }
 
+function isInFolder(real: string, folder: string): Promise<boolean> {
+  if (isBelow(real, folder)) return Promise.resolve(true);
+  return isSameEntry(real.split("/", folder.split("/").length).join("/"), folder);
+}
+
+async function includesEntry(paths: readonly string[], real: string): Promise<boolean> {
+  return (await Promise.all(paths.map((path) => isSameEntry(path, real)))).includes(true);
+}
+
 /** Follows symbolic links, so that a link cannot lead out of the allowed folders. */
 export class AllowedFiles implements FileAccess {
   /** The symbolic links among the manifests, while their folder is in this state. */
@@ -47,12 +57,14 @@ export class AllowedFiles implements FileAccess {
 
   async resolve(path: string, use: FileUse = "read"): Promise<string> {
     if (STREAM.test(resolve(path))) throw new PermanentError(`${path} ${streamRefusal(use)}`);
+    const unusable = refusePath(path);
+    if (unusable !== undefined) throw new PermanentError(`${path} ${unusable}; use another name`);
     // Deno refuses to resolve these, and advises a flag.
     const [real, own] = await Promise.all([
       isBelow(resolve(path), "/proc") ? resolve(path) : realPath(path),
       this.#findOwn(),
     ]);
-    const refusal = this.#checkPlace(real, own) ??
+    const refusal = await this.#checkPlace(real, own) ??
       (use === "list" ? undefined : await this.#checkFile(real, use, own));
     if (refusal !== undefined) throw new PermanentError(`${path} ${refusal}`);
     return real;
@@ -70,10 +82,10 @@ export class AllowedFiles implements FileAccess {
     return { dataDir, pipelinesDir, folders, credentials };
   }
 
-  #checkPlace(real: string, own: Destinations): string | undefined {
+  async #checkPlace(real: string, own: Destinations): Promise<string | undefined> {
     const { folders } = this.allowed;
     if (isBelow(real, "/proc")) return "is in /proc, which steps may not use";
-    if (own.dataDir !== undefined && isBelow(real, own.dataDir)) {
+    if (own.dataDir !== undefined && await isInFolder(real, own.dataDir)) {
       return "is in the data directory, which steps may not use";
     }
     if (folders === "all" || own.folders.some((folder) => isBelow(real, folder))) return undefined;
@@ -113,9 +125,9 @@ export class AllowedFiles implements FileAccess {
     own: Destinations,
   ): Promise<boolean> {
     for (const credential of own.credentials) {
-      const isKeyBeside = [real, credential].every((one) => one.endsWith(".key")) &&
-        dirname(real) === dirname(credential);
-      if (real === credential || isKeyBeside) return true;
+      const isKeyBeside = [real, credential].every((one) => /\.key$/i.test(one)) &&
+        await isSameEntry(dirname(real), dirname(credential));
+      if (isKeyBeside || await isSameEntry(real, credential)) return true;
       if ((info?.nlink ?? 1) === 1) continue;
       const linked = await Deno.stat(credential).catch(() => undefined);
       if (linked?.ino === info?.ino && linked?.dev === info?.dev) return true;
@@ -126,16 +138,16 @@ export class AllowedFiles implements FileAccess {
   async #isBesideTrustFile(real: string): Promise<boolean> {
     for (const file of this.allowed.trustFiles ?? []) {
       const folders = [dirname(await destinationOf(file)), await destinationOf(dirname(file))];
-      if (folders.includes(dirname(real))) return true;
+      if (await includesEntry(folders, dirname(real))) return true;
     }
     return false;
   }
 
   async #isManifest(real: string, folder: string | undefined): Promise<boolean> {
     if (folder === undefined) return false;
-    if (real === folder || (dirname(real) === folder && MANIFEST.test(real))) return true;
+    if (MANIFEST.test(real) && await isSameEntry(dirname(real), folder)) return true;
     const links = await this.#listLinks(folder).catch(() => []);
-    return (await Promise.all(links.map(destinationOf))).includes(real);
+    return await includesEntry([folder, ...await Promise.all(links.map(destinationOf))], real);
   }
 
   async #listLinks(folder: string): Promise<readonly string[]> {

@@ -5,7 +5,7 @@ import { isLockFile } from "../data_sets.ts";
 import { FileError } from "../file_text.ts";
 import { extensionOf } from "../formats.ts";
 import { isReadByName, listNames, NO_DATA } from "../known_names.ts";
-import { PATTERN_OPTIONS } from "./would_read.ts";
+import { PATTERN_OPTIONS } from "./path_patterns.ts";
 
 export type NamedEntry = { readonly name: string; readonly isLink: boolean };
 

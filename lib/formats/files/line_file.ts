@@ -4,7 +4,8 @@ import { isJson } from "../../model/record/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { MIB, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { withoutCompression } from "../compression.ts";
-import type { FileAccess } from "../../steps/step.ts";
+import type { FileAccess, StepContext } from "../../steps/step.ts";
+import { explainBusy, retryWhileBusy } from "./busy_file.ts";
 
 const NEWLINE = 0x0a;
 /** A kill or a power loss cuts a write between two pages of the file. */
@@ -65,6 +66,7 @@ export type LastLine = {
  */
 export async function repairEnd(
   file: Deno.FsFile,
+  path: string,
   findLastLine: (size: number) => Promise<LastLine>,
   lineEnd = "\n",
 ): Promise<string | undefined> {
@@ -76,7 +78,7 @@ export async function repairEnd(
     `${head.length < size - start ? "…" : ""} and no line break`;
   const isCut = state === "cut" || (state === "unknown" && size % PAGE_BYTES === 0);
   if (isCut && size - start <= RECORD_LIMITS.payloadBytes) {
-    await file.truncate(start);
+    await truncate(file, path, start);
     return `${ending}, as after a crash; that line was removed, and the sink writes it again if it was its own`;
   }
   const hasReturn = (await readFrom(file, size - 1, 1))[0] === 0x0d;
@@ -92,6 +94,7 @@ export async function repairEnd(
  */
 export async function repairOpenQuote(
   file: Deno.FsFile,
+  path: string,
   findLastRow: () => Promise<LastLine>,
 ): Promise<string | undefined> {
   const { size } = await file.stat();
@@ -101,7 +104,7 @@ export async function repairOpenQuote(
   if (start === size) return undefined;
   const ending = `ended within a quoted value, in the row at byte ${start}`;
   if (isAtPageEnd && size - start <= RECORD_LIMITS.payloadBytes) {
-    await file.truncate(start);
+    await truncate(file, path, start);
     return `${ending}, as after a crash; that row was removed, and the sink writes it again if it was its own`;
   }
   await append(file, new TextEncoder().encode('"\n'));
@@ -140,6 +143,19 @@ export async function append(file: Deno.FsFile, bytes: Uint8Array): Promise<void
   for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));
 }
 
+/** Shortens a file that is open for appending. Windows refuses that through such a handle, so `path` is opened again. */
+export async function truncate(file: Deno.FsFile, path: string, size: number): Promise<void> {
+  try {
+    await file.truncate(size);
+  } catch (error) {
+    if (!(error instanceof Deno.errors.PermissionDenied)) throw error;
+    using writable = await Deno.open(path, { write: true });
+    // Another program can have rotated the file.
+    if ((await writable.stat()).ino !== (await file.stat()).ino) throw error;
+    await writable.truncate(size);
+  }
+}
+
 /** Makes the name of the file at `path` durable. */
 export async function syncFolder(path: string): Promise<void> {
   if (Deno.build.os === "windows") return;
@@ -151,11 +167,11 @@ export async function syncFolder(path: string): Promise<void> {
 /** Renames the file with the time in its name, such as `orders-20261217T101500000Z.jsonl`. */
 export async function rotate(
   path: string,
-  nowMs: Millis,
   keep: number | undefined,
-  files: FileAccess,
+  { clock, timers, files }: StepContext,
 ): Promise<void> {
-  await Deno.rename(path, await files.resolve(await rotatedName(path, nowMs), "write"));
+  const rotated = await files.resolve(await rotatedName(path, clock.wall()), "write");
+  await retryWhileBusy(timers, () => Deno.rename(path, rotated));
   await pruneRotated(path, keep, files);
 }
 
@@ -176,7 +192,11 @@ export async function pruneRotated(
   const rotated = keep === undefined ? [] : await rotatedFiles(path);
   for (const { path: old } of rotated.slice(0, Math.max(0, rotated.length - (keep ?? 0)))) {
     // What steps may not use is not the sink's, whatever its name is.
-    if (await files.resolve(old, "write").catch(() => false)) await Deno.remove(old);
+    if (!await files.resolve(old, "write").catch(() => false)) continue;
+    // A file that another program has open is removed with the next one.
+    await Deno.remove(old).catch((error) => {
+      if (explainBusy(error) === undefined) throw error;
+    });
   }
 }
 

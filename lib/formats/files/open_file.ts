@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import type { Millis } from "../../base/mod.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
+import { explainBusy } from "./busy_file.ts";
 
 /** What tells whether a file has changed, without reading it. */
 export type FileState = {
@@ -88,7 +89,8 @@ export class OpenFile implements ReadableFile {
       return new OpenFile(path, toState(await handle.stat()), handle);
     } catch (error) {
       if (isMissing(error)) return undefined;
-      throw error;
+      const busy = explainBusy(error);
+      throw busy === undefined ? error : new Error(`${path}: ${busy}`);
     }
   }
 

@@ -1,4 +1,5 @@
 /** Reads what the list of loads lacks of the files or objects of a source. */
+import { toSlashes } from "../../base/paths/mod.ts";
 import { adviceOf } from "../../steps/advice.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import {
@@ -228,5 +229,5 @@ function scopeOf(name: string, { tables, partitions }: WholeOptions): string {
   const table = tables && !/\.xls.$/i.test(name) ? tableNameOf(name) : "";
   return partitions === false || !name.includes("=")
     ? table
-    : `${table} ${[...columnsInPath(name)]}`;
+    : `${table} ${[...columnsInPath(toSlashes(name))]}`;
 }

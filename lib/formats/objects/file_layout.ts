@@ -32,6 +32,8 @@ export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "types"> & {
   readonly reasons?: boolean | undefined;
   /** Whether the sink has that option. */
   readonly offersReasons?: boolean;
+  /** For a file system that drops a dot at the end of a folder's name. */
+  readonly escapesLastDot?: boolean;
 };
 
 export type Placed = Targeted & {
@@ -46,8 +48,8 @@ export class FileLayout {
   readonly #log: ChangeLog | undefined;
 
   constructor(private readonly options: FileLayoutOptions) {
-    const { partitionBy, types, changes } = options;
-    this.#folders = partitionBy && new PartitionFolders(partitionBy, types);
+    const { partitionBy, types, changes, escapesLastDot } = options;
+    this.#folders = partitionBy && new PartitionFolders(partitionBy, types, escapesLastDot);
     this.#log = changes ? new ChangeLog() : undefined;
   }
 
@@ -59,6 +61,11 @@ export class FileLayout {
   sample(value: string): string {
     const { target, kind, partitionBy } = this.options;
     return sampleTarget(target, kind, partitionBy, value);
+  }
+
+  /** A target to check without a record. No value differs from its own only in letter case. */
+  get anyTarget(): string {
+    return this.sample("0");
   }
 
   /** See `targetsOfTables`. Partitions have no file without a record. */

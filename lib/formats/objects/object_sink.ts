@@ -99,7 +99,7 @@ class ObjectSink implements JobOutput {
       const found = await inSlices(context, layout.place(records, context));
       try {
         this.#throwIfFailing();
-        if (records.length === 0) await store.check(layout.sample("x"), signal);
+        if (records.length === 0) await store.check(layout.anyTarget, signal);
         await this.#addAll(found, signal);
         return found.results as StepResult[];
       } catch (error) {

@@ -35,7 +35,11 @@ export class PartitionFolders {
   readonly #typesIn: (shape: Shape) => readonly (string | undefined)[];
 
   /** `names` need no escapes. */
-  constructor(private readonly names: readonly string[], types: OutputOptions["types"]) {
+  constructor(
+    private readonly names: readonly string[],
+    types: OutputOptions["types"],
+    private readonly escapesLastDot: boolean = false,
+  ) {
     this.shapeInFile = cachedByShape((shape) => withoutFields(shape, names));
     this.#declared = names.map((name) => toJson(types?.get(name)));
     this.#typesIn = cachedByShape(({ fields }) =>
@@ -52,7 +56,7 @@ export class PartitionFolders {
     for (const [i, name] of this.names.entries()) {
       const json = object.get(name)?.trim() ?? "null";
       this.missing.note(name, object.edit(name, () => undefined), record);
-      folders += toFolder(name, textOf(name, json));
+      folders += toFolder(name, textOf(name, json), this.escapesLastDot);
       const type = this.#declared[i] ?? known?.[i] ?? typeOf(json);
       if (type !== undefined) types += `,"${name}":${type}`;
     }

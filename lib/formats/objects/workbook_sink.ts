@@ -78,7 +78,7 @@ class WorkbookSink implements JobOutput {
     return this.#turn.run(async () => {
       const { options: { layout, store }, context } = this;
       if (this.#refusal !== undefined) throw this.#refusal;
-      if (records.length === 0) await store.check(layout.sample("x"), signal);
+      if (records.length === 0) await store.check(layout.anyTarget, signal);
       // All that can fail and be retried comes before the first row is added.
       await this.#spool.spill().catch(({ message }: Error) => {
         throw new StepUnavailableError(message);

@@ -92,6 +92,17 @@ export class Template {
     return this.slots.some(({ evaluate }) => /^(null|"")$/.test(evaluate(context)));
   }
 
+  /** Returns a template with other texts around the same expressions. */
+  mapTexts(change: (text: string) => string): Template {
+    return new Template(
+      this.source,
+      this.texts.map(change),
+      this.slots,
+      this.error,
+      this.otherNames,
+    );
+  }
+
   /** Returns a template that gives the values of `names` in place of its keys. */
   withOtherNames(names: ReadonlyMap<string, string>): Template {
     return new Template(this.source, this.texts, this.slots, this.error, names);

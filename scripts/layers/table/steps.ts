@@ -74,6 +74,7 @@ export const STEPS: Layers = {
       "step.ts",
       "time_limit.ts",
       "tls_option.ts",
+      "write_records.ts",
     ],
   }),
 };

@@ -1,5 +1,6 @@
 /** The arguments of `copy` as places. No message shows one, since it can have a password. */
 import { hideInArgument } from "../../../base/mod.ts";
+import { toSlashes } from "../../../base/paths/mod.ts";
 import { PLACES } from "../../../engine/catalog/mod.ts";
 import {
   type Location,
@@ -59,7 +60,7 @@ async function locate<Place>(
   const reference = variable ?? secret;
   const location = { text, written: reference === undefined ? text : { env: reference }, env };
   // Such a text would pass for the name of a file, and be shown as one.
-  const isLogin = /(^|[\s;])(password|pwd)\s*=|^[\w.-]+:[^/]+@/i.test(text);
+  const isLogin = /(^|[\s;])(password|pwd)\s*=|^[\w.-]+:[^/]+@/i.test(toSlashes(text));
   for (const places of isLogin ? [] : PLACES) {
     const place = await find(places, location).catch((error: unknown) => {
       throw explainFor(side, error);

@@ -3,7 +3,7 @@
  * another database by itself, and another target lacks the list of loads.
  */
 
-import { basename, resolve } from "../../../base/paths/mod.ts";
+import { basename, resolve, toSlashes } from "../../../base/paths/mod.ts";
 import { FatalError } from "../../../base/mod.ts";
 import { findStep } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
@@ -12,20 +12,24 @@ import type { ListedSource } from "./listed_source.ts";
 import type { Route } from "./state_file.ts";
 
 export function routeOf({ stage, reads }: ListedSource, sink: Stage | undefined): Route {
-  const path = reads === "files" ? stage.config.get("path") ?? "" : "";
+  const path = reads === "files" ? toSlashes(stage.config.get("path") ?? "") : "";
   // A wildcard in brackets or after a backslash is part of a name.
   const isPattern = /[*?[{]/.test(path.replaceAll(/\[[^\w]\]|\\./g, ""));
   const describe = (toPath: (path: string) => string): Pick<Route, "from" | "to"> => {
     const from = describeStep(stage, toPath);
     const to = sink === undefined ? "" : describeStep(sink, toPath);
     // The pattern for the names in a folder can change.
-    return { from: isPattern ? from.replace(/[^/]*$/, "*") : from, to };
+    return { from: isPattern ? withAnyName(from) : from, to };
   };
   return {
-    ...describe(String),
+    ...describe(toSlashes),
     resolved: describe(resolve),
     pattern: /(?:^|\/)(\*[.\w]+)$/.exec(path)?.[1],
   };
+}
+
+function withAnyName(pattern: string): string {
+  return pattern.replace(/[^/]*$/, "*");
 }
 
 export function describeStep(
@@ -47,8 +51,14 @@ export function findOtherSide(earlier: Route, now: Route): "from" | "to" | undef
         /^(table .+? of )?(.*)$/s,
         (_, table, path) => (table ?? "") + resolve(path),
       );
-    return earlier[it] !== now[it] && resolved !== now.resolved?.[it];
+    return !isSamePlace(earlier[it], now[it]) && !isSamePlace(resolved, now.resolved?.[it]);
   });
+}
+
+/** On Windows, 0.7.0 has stored backslashes, and after one the whole pattern. */
+function isSamePlace(earlier: string, now: string | undefined): boolean {
+  const path = toSlashes(earlier);
+  return path === now || (path !== earlier && /[*?[{]/.test(path) && withAnyName(path) === now);
 }
 
 /** Throws FatalError if the directory has continued another copy. */

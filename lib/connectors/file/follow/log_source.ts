@@ -21,6 +21,7 @@ import { partitionOf, prepareForPause, toPartitions, warnIfForgotten } from "../
 import { QuickStat } from "../quick_stat.ts";
 import type { SourceOptions } from "../source_options.ts";
 import { findParentNames } from "./core/mod.ts";
+import { toSlashes } from "../../../base/paths/mod.ts";
 import { FolderNames } from "./folder_names.ts";
 import { followLog, type SharedLogs } from "./follow_log.ts";
 import { decodeLog, LOGS_SINCE } from "./log_position.ts";
@@ -173,7 +174,8 @@ function loadLogs({ positions, sequenceOf, clock }: Context): LogSet {
     );
     if (log === undefined) continue;
     const known = logs.get(partition);
-    known.name = log.identity?.name ?? decodeUnread(position).name;
+    const name = log.identity?.name ?? decodeUnread(position).name;
+    known.name = name && toSlashes(name);
     logs.update(known, log);
     logs.onStored(known, log.state);
   }

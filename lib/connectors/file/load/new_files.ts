@@ -1,5 +1,5 @@
 /** Reads the local files that a list of loads lacks. */
-import { basename, join, relative } from "../../../base/paths/mod.ts";
+import { basename, join, relative, toSlashes } from "../../../base/paths/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { withoutCompression } from "../../../formats/compression.ts";
 import { FileError } from "../../../formats/file_text.ts";
@@ -88,7 +88,7 @@ async function listFiles(
 
 /** Returns the folders before the first wildcard, as the matches of the pattern have them. */
 function folderOf(pattern: string): string {
-  return join(/^(?:[^*?[{/]*\/)*/.exec(pattern)?.[0] || ".");
+  return join(/^(?:[^*?[{/]*\/)*/.exec(toSlashes(pattern))?.[0] || ".");
 }
 
 function nameIn(folder: string, path: string): string {

@@ -46,7 +46,7 @@ export class CsvFile {
   ) {}
 
   /** Ends the last row. Returns a warning. Throws TargetError, before any change, for a file that it cannot follow. */
-  async repair(file: Deno.FsFile): Promise<string | undefined> {
+  async repair(file: Deno.FsFile, path: string): Promise<string | undefined> {
     const { dialect } = await this.#inspect(file) ?? {};
     const { delimiter = this.own.delimiter, headerStart = 0, lineEnd = "\n" } = dialect ?? {};
     const findLast = () => findLastRow(file, { delimiter, headerStart });
@@ -56,7 +56,8 @@ export class CsvFile {
       const last = await findLast();
       return keepsLast && !last.isInQuotes ? { ...last, state: "kept" as const } : last;
     };
-    return await repairEnd(file, findEnd, lineEnd) ?? await repairOpenQuote(file, findLast);
+    return await repairEnd(file, path, findEnd, lineEnd) ??
+      await repairOpenQuote(file, path, findLast);
   }
 
   /** Throws the TargetError that rows with these fields would meet. It changes nothing. */
@@ -108,7 +109,8 @@ export class CsvFile {
   async addColumns(path: string, { columns, oldCount }: Required<Lines>["added"]): Promise<void> {
     const { csv, dialect } = this.#known as Known;
     const added = columns.slice(oldCount);
-    await addColumns(path, { ...dialect, names: csv.addedNames(added), width: columns.length });
+    const wider = { ...dialect, names: csv.addedNames(added), width: columns.length };
+    await addColumns(path, wider, this.context.timers);
     this.context.status.report({
       kind: "note",
       text: `${path}: added the ${added.length === 1 ? "column" : "columns"} ${listOf(added)}`,

@@ -1,6 +1,8 @@
 /** The rows of a CSV file to which a sink appends, as bytes. */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
+import type { Timers } from "../../../base/mod.ts";
 import { basename, dirname, join } from "../../../base/paths/mod.ts";
+import { retryWhileBusy } from "../../../formats/files/busy_file.ts";
 import { append, type LastLine, readFrom, syncFolder } from "../../../formats/files/line_file.ts";
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
@@ -97,28 +99,36 @@ export async function hasOlderEncoding(file: Deno.FsFile): Promise<boolean> {
 }
 
 /** Replaces the file, whose rows are complete, by one with more columns. A crash leaves one of the two. */
-export async function addColumns(path: string, added: NewColumns): Promise<void> {
+export async function addColumns(path: string, added: NewColumns, timers: Timers): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.tmp`);
   // A link with this name must not be followed.
   await Deno.remove(temporary).catch(() => {});
   try {
-    using file = await Deno.open(path);
-    const { size, mode, uid, gid } = await file.stat();
-    using copy = await Deno.open(temporary, { write: true, createNew: true, mode: 0o600 });
-    await copyRows(file, copy, added);
-    await Deno.chown(temporary, uid, gid).catch(() => {});
-    if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
-    await copy.sync();
-    if ((await Deno.stat(path)).size !== size) {
-      throw new Error("was changed by another program while it got new columns");
-    }
-    await Deno.rename(temporary, path);
+    const size = await writeWider(path, temporary, added);
+    await retryWhileBusy(timers, async () => {
+      if ((await Deno.stat(path)).size !== size) {
+        throw new Error("was changed by another program while it got new columns");
+      }
+      await Deno.rename(temporary, path);
+    });
   } catch (error) {
     await Deno.remove(temporary).catch(() => {});
     throw error;
   }
   // Otherwise a power loss could bring the old file back, without the rows that follow.
   await syncFolder(path);
+}
+
+/** Returns the size that the file at `path` had. Both files are closed afterwards. */
+async function writeWider(path: string, temporary: string, added: NewColumns): Promise<number> {
+  using file = await Deno.open(path);
+  const { size, mode, uid, gid } = await file.stat();
+  using copy = await Deno.open(temporary, { write: true, createNew: true, mode: 0o600 });
+  await copyRows(file, copy, added);
+  await Deno.chown(temporary, uid, gid).catch(() => {});
+  if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
+  await copy.sync();
+  return size;
 }
 
 async function copyRows(

@@ -1,6 +1,6 @@
 /** Local files that appear whole or not at all. */
 import { adviceOf } from "../../../steps/advice.ts";
-import { basename, dirname, join } from "../../../base/paths/mod.ts";
+import { basename, dirname, join, looseKey } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
 import {
@@ -10,6 +10,7 @@ import {
   rotatedName,
   syncFolder,
 } from "../../../formats/files/line_file.ts";
+import { checkNotBusy, explainBusy, retryWhileBusy } from "../../../formats/files/busy_file.ts";
 import { OpenFile } from "../../../formats/files/open_file.ts";
 import type { ReadFile } from "../../../formats/objects/encoders.ts";
 import { targetHasData } from "../../../steps/options/job_target.ts";
@@ -17,6 +18,7 @@ import { startsAfresh, type StepContext, StepUnavailableError } from "../../../s
 import { TargetError } from "../../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../../formats/objects/object_sink.ts";
 import type { Content } from "../../../formats/objects/content.ts";
+import { areTwins } from "./name_twins.ts";
 
 export type FileStoreOptions = {
   /** Returns the real path. */
@@ -26,8 +28,8 @@ export type FileStoreOptions = {
   readonly replace: boolean;
 };
 
-/** By job: the real paths of the files that it replaces. */
-const REPLACED = new WeakMap<object, Set<string>>();
+/** By job and loose key: the real paths of the files that it replaces. */
+const REPLACED = new WeakMap<object, Map<string, string[]>>();
 
 export class FileStore implements ObjectStore {
   constructor(private readonly options: FileStoreOptions, private readonly context: StepContext) {}
@@ -104,12 +106,10 @@ export class FileStore implements ObjectStore {
     // Another program can have written it since.
     await this.check(name);
     const path = await this.options.resolve(name);
-    const { job = this } = this.context.mode;
-    const replaced = REPLACED.get(job) ?? new Set();
-    if (replaced.has(path)) {
-      throw new TargetError(`${name} would be replaced twice; give each sink its own file`);
-    }
-    REPLACED.set(job, replaced.add(path));
+    const { timers } = this.context;
+    await this.#claim(name, path);
+    // No file of the job is replaced if Excel has one of them open.
+    await explained(name, () => retryWhileBusy(timers, () => checkNotBusy(path)));
     const temporary = await explained(name, () => this.#writeBeside(path, bytes));
     return {
       commit: () =>
@@ -118,11 +118,23 @@ export class FileStore implements ObjectStore {
             {};
           await Deno.chown(temporary, uid, gid).catch(() => {});
           if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
-          await Deno.rename(temporary, path);
+          await retryWhileBusy(timers, () => Deno.rename(temporary, path));
           await syncFolder(path);
         }),
       discard: () => Deno.remove(temporary).catch(() => {}),
     };
+  }
+
+  async #claim(name: string, path: string): Promise<void> {
+    const { job = this } = this.context.mode;
+    const replaced = REPLACED.get(job) ?? new Map<string, string[]>();
+    const alike = replaced.get(looseKey(path)) ?? [];
+    REPLACED.set(job, replaced.set(looseKey(path), [...alike, path]));
+    for (const other of alike) {
+      if (!await areTwins(path, other)) continue;
+      const also = other === path ? "" : `, also as ${other}`;
+      throw new TargetError(`${name} would be replaced twice${also}; give each sink its own file`);
+    }
   }
 
   /** With a data directory, the next run uses the same name, and so removes what a crash has left. */
@@ -191,6 +203,9 @@ export async function explained<T>(name: string, write: () => Promise<T>): Promi
   try {
     return await write();
   } catch (error) {
+    const busy = explainBusy(error);
+    // Records wait for a busy file, whatever other files accept.
+    if (busy !== undefined) throw new StepUnavailableError(`${name}: ${busy}`);
     const message = `${name}: ${(error as Error).message}`;
     if (error instanceof TargetError) throw new TargetError(message, "missing");
     throw OF_PATH.test((error as Error).name)

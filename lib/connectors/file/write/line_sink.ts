@@ -1,5 +1,4 @@
 /** The `file` sink for JSON lines and CSV, which it appends to. */
-import { Buffer } from "node:buffer";
 import { formatValue } from "../../../base/config/mod.ts";
 import type { Millis } from "../../../base/mod.ts";
 import { readRealPath } from "../../../base/paths/mod.ts";
@@ -14,7 +13,9 @@ import {
   repairEnd,
   rotate,
   syncFolder,
+  truncate,
 } from "../../../formats/files/line_file.ts";
+import { retryWhileBusy } from "../../../formats/files/busy_file.ts";
 import { CsvOutput, type CsvOutputOptions } from "../../../formats/csv/csv_output.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
 import { toLines } from "../../../steps/lines.ts";
@@ -30,13 +31,13 @@ import {
   startsAfresh,
   type Step,
   type StepResult,
-  StepUnavailableError,
 } from "../../../steps/step.ts";
 import { watchWrite, withTimeLimit } from "../../../steps/time_limit.ts";
-import { WriteError, writeRecords } from "../../../steps/write_records.ts";
+import { writeRecords } from "../../../steps/write_records.ts";
 import { checkNotUtf16 } from "./csv_dialect.ts";
 import { CsvFile, type Lines } from "./csv_file.ts";
 import { explained, sizeOf } from "./file_store.ts";
+import type { TargetPaths } from "./target_paths.ts";
 import { FILE_LIMITS } from "../limits.ts";
 
 type LineSinkOptions = CsvOutputOptions & {
@@ -58,6 +59,7 @@ export class LineSink implements Step {
   constructor(
     private readonly options: LineSinkOptions,
     private readonly layout: FileLayout,
+    private readonly paths: TargetPaths,
     private readonly context: SinkContext,
   ) {
     const missing = context.keep("CSV notices", () => new OutputNotices());
@@ -76,7 +78,7 @@ export class LineSink implements Step {
     const { layout, context } = this;
     // Without records it still says whether the path may be used.
     if (layout.fixed !== undefined && given.length === 0) {
-      await resolveTarget(layout, layout.fixed, context);
+      await this.paths.resolve(layout.fixed);
     }
     const { records, targetAt, results } = await inSlices(context, layout.place(given, context));
     try {
@@ -117,10 +119,10 @@ export class LineSink implements Step {
     return await sizeOf(await this.#resolve(name));
   }
 
-  /** Throws PermanentError for a CSV file that a job cannot append to. */
+  /** Throws for a path that the sink may not use, and for a CSV file that a job cannot append to. */
   async #check(name: string, table: InputTable | undefined): Promise<void> {
-    if (this.#csv === undefined || !startsAfresh(this.context.mode)) return;
     const path = await this.#resolve(name);
+    if (this.#csv === undefined || !startsAfresh(this.context.mode)) return;
     if (!(await Deno.stat(path).catch(() => undefined))?.isFile) return;
     const fields = table?.isTransformed ? [] : table?.shape.fields.map((it) => it.name) ?? [];
     await explained(name, async () => {
@@ -140,7 +142,7 @@ export class LineSink implements Step {
     const now = this.context.clock.monotonic();
     const isRecent = checked?.name === name && now - checked.at < FILE_LIMITS.checkMs;
     if (isRecent && await readRealPath(name).catch(() => "") === checked.path) return checked.path;
-    const path = await resolveTarget(this.layout, name, this.context);
+    const path = await this.paths.resolve(name);
     this.#checked = { name, path, at: now };
     return path;
   }
@@ -169,13 +171,15 @@ export class LineSink implements Step {
     columns?: readonly string[],
   ): Promise<readonly StepResult[]> {
     const { writers, csv } = target;
+    const { timers } = this.context;
+    let wider: Required<Lines> | undefined;
     {
-      using file = await openForAppending(path);
+      using file = await retryWhileBusy(timers, () => openForAppending(path));
       // A repair would change the time of the last write.
       let stat = await file.stat();
       const lastWriteMs = stat.mtime?.getTime() ?? 0;
       if (!writers.isRepaired && stat.size > 0) {
-        const repair = await (csv?.repair(file) ?? repairLines(file));
+        const repair = await (csv?.repair(file, path) ?? repairLines(file, path));
         if (repair !== undefined) {
           this.context.status.report({
             kind: "warning",
@@ -198,31 +202,38 @@ export class LineSink implements Step {
       if (written?.lines.length === 0) return written.results;
       if (written !== undefined && !isDue(written.lines.length)) {
         const { lines, results, added } = written;
-        if (added === undefined) return await appendDurably(file, lines, size).then(() => results);
-        if (size <= FILE_LIMITS.csvRewriteBytes) {
-          await csv?.addColumns(path, added);
-          using wider = await openForAppending(path);
-          await appendDurably(wider, lines, (await wider.stat()).size);
-          return results;
+        if (added === undefined) {
+          return await appendDurably(file, path, lines, size).then(() => results);
         }
-        columns = added.columns;
-        this.context.status.report({
-          kind: "warning",
-          code: "target_layout",
-          key: "columns",
-          text:
-            `${path} is too large to get the column ${
-              formatValue(columns[added.oldCount])
-            }, so it was renamed with the ` +
-            "time, and a new file was started; set columns to keep one file",
-          options: [["columns"]],
-        });
+        if (size <= FILE_LIMITS.csvRewriteBytes) wider = { lines, results, added };
+        else {
+          columns = added.columns;
+          this.#warnOfRotation(path, added);
+        }
       }
+    }
+    // The file is closed now, since not every file system replaces an open one.
+    if (wider !== undefined) {
+      await csv?.addColumns(path, wider.added);
+      using file = await openForAppending(path);
+      await appendDurably(file, path, wider.lines, (await file.stat()).size);
+      return wider.results;
     }
     // A new column must not cost an earlier file.
     const keep = columns === undefined ? this.options.keep : undefined;
-    await rotate(path, this.context.clock.wall(), keep, this.context.files);
+    await rotate(path, keep, this.context);
     return await this.#append(path, records, target, false, columns);
+  }
+
+  #warnOfRotation(path: string, { columns, oldCount }: Required<Lines>["added"]): void {
+    this.context.status.report({
+      kind: "warning",
+      code: "target_layout",
+      key: "columns",
+      text: `${path} is too large to get the column ${formatValue(columns[oldCount])}, so it was ` +
+        "renamed with the time, and a new file was started; set columns to keep one file",
+      options: [["columns"]],
+    });
   }
 
   #isDue(newSize: number, lastWriteMs: Millis): boolean {
@@ -234,40 +245,23 @@ export class LineSink implements Step {
   }
 }
 
-async function repairLines(file: Deno.FsFile): Promise<string | undefined> {
+async function repairLines(file: Deno.FsFile, path: string): Promise<string | undefined> {
   checkNotUtf16(await readFrom(file, 0, 8));
-  return await repairEnd(file, (size) => findLastLine(file, size));
+  return await repairEnd(file, path, (size) => findLastLine(file, size));
 }
 
-async function appendDurably(file: Deno.FsFile, lines: Uint8Array, size: number): Promise<void> {
+async function appendDurably(
+  file: Deno.FsFile,
+  path: string,
+  lines: Uint8Array,
+  size: number,
+): Promise<void> {
   try {
     await append(file, lines);
     await file.syncData();
   } catch (error) {
     // On a full disk a part of the lines can be in the file.
-    await file.truncate(size);
+    await truncate(file, path, size);
     throw error;
-  }
-}
-
-/** The real path. Throws WriteError if only the values of records make it unusable. */
-export async function resolveTarget(
-  layout: FileLayout,
-  name: string,
-  { files }: SinkContext,
-): Promise<string> {
-  if (layout.fixed !== undefined) return await files.resolve(name, "write");
-  const { nameBytes } = FILE_LIMITS;
-  const bytes = Math.max(...name.split("/").map((part) => Buffer.byteLength(part)));
-  try {
-    if (bytes <= nameBytes) return await files.resolve(name, "write");
-    throw new WriteError(
-      `a name in the path is ${bytes} bytes; the limit is ${nameBytes}`,
-      "record",
-    );
-  } catch (error) {
-    if (!(error instanceof StepUnavailableError)) throw error;
-    await files.resolve(layout.sample("VALUE"), "write");
-    throw new WriteError(error.message, "record");
   }
 }
