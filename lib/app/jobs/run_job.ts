@@ -2,6 +2,8 @@
 
 import { cp } from "node:fs/promises";
 import { createProblem } from "../../base/mod.ts";
+import { basename } from "../../base/paths/mod.ts";
+import { FILE_NAMES } from "../../cluster/storage/mod.ts";
 import { findReplayWarning } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
@@ -74,7 +76,8 @@ async function findStorage(
   if (hasList || !await hasStores(dataDir)) return await createJobMemory();
   const copy = await Deno.makeTempDir();
   cleanUp.defer(() => Deno.remove(copy, { recursive: true }));
-  await cp(dataDir, copy, { recursive: true });
+  // Windows refuses to read a lock that another job holds.
+  await cp(dataDir, copy, { recursive: true, filter: (it) => basename(it) !== FILE_NAMES.lock });
   return copy;
 }
 

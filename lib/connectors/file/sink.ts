@@ -122,7 +122,7 @@ As the \`dlq\` of a pipeline, the sink writes only the payloads, and warns of th
 
 With \`path: out/\${record.json.country}.jsonl\`, each value is one name, or a part of one. A value with a slash, a
 backslash, a control character or a leading dot becomes a dead letter, and so does one that leads to a file which steps
-may not use. Slashes in the expression itself create folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`.
+may not use, or that [the file system cannot keep apart](../paths.md#values-in-names) from another. Slashes in the expression itself create folders: \`\${formatTime(record.json.at, "%Y/%m/%d")}\`.
 Beyond ${STEP_LIMITS.openTargets} files the sink continues and warns, since each costs a write to disk per batch.
 ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](../lake.md#write-partitions).`,
   example: "file: { path: out/orders.jsonl, every: day, keep: 30 }",

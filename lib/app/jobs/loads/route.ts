@@ -3,7 +3,13 @@
  * another database by itself, and another target lacks the list of loads.
  */
 
-import { basename, resolve, toSlashes } from "../../../base/paths/mod.ts";
+import {
+  basename,
+  LOCAL_PATHS,
+  type PathRules,
+  resolve,
+  toSlashes,
+} from "../../../base/paths/mod.ts";
 import { FatalError } from "../../../base/mod.ts";
 import { findStep } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
@@ -56,8 +62,12 @@ export function findOtherSide(earlier: Route, now: Route): "from" | "to" | undef
 }
 
 /** On Windows, 0.7.0 has stored backslashes, and after one the whole pattern. */
-function isSamePlace(earlier: string, now: string | undefined): boolean {
-  const path = toSlashes(earlier);
+export function isSamePlace(
+  earlier: string,
+  now: string | undefined,
+  paths: PathRules = LOCAL_PATHS,
+): boolean {
+  const path = paths.toSlashes(earlier);
   return path === now || (path !== earlier && /[*?[{]/.test(path) && withAnyName(path) === now);
 }
 

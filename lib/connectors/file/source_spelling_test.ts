@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { matchKey } from "../../base/paths/mod.ts";
+import { pathRules } from "../../base/paths/rules/mod.ts";
+import { wouldRead } from "../../formats/files/path_patterns.ts";
+import { excluding, excludingFolders } from "./exclusions.ts";
+import { testRuns } from "./follow/fixtures_test.ts";
+import { toStep, toWalks } from "./pattern_steps.ts";
+
+const linux = pathRules("linux", () => "/reports [2027]");
+const mac = pathRules("darwin", () => "/work");
+const windows = pathRules("windows", () => "C:\\work");
+const DECOMPOSED = "Umsätze-1.csv".normalize("NFD");
+
+Deno.test("a pattern starts at its drive or share", () => {
+  const walksOf = (pattern: string) =>
+    toWalks(pattern, windows).map(({ start, steps }) => [
+      start,
+      ...steps.map((it) => it.kind === "name" ? it.text : "**"),
+    ]);
+  assert.deepEqual(walksOf("D:/in/**/*.csv"), [["D:/", "in", "**", "*.csv"]]);
+  assert.deepEqual(walksOf("//nas/data/*.csv"), [["//nas/data/", "*.csv"]]);
+  assert.deepEqual(walksOf("{D:,/in,in}/*"), [["D:/", "*"], ["/", "in", "*"], [".", "in", "*"]]);
+});
+
+Deno.test("a name matches as with the system's own wildcards, and nearly on other systems", () => {
+  const match = (pattern: string, name: string) =>
+    [linux, mac, windows].map((paths) => {
+      const step = toStep(pattern, paths);
+      return step.kind === "name" && step.match(name);
+    });
+  assert.deepEqual(match("*.csv", "B.CSV"), ["nearly", "nearly", "yes"]);
+  assert.deepEqual(match("Umsätze-*".normalize("NFC"), DECOMPOSED), ["nearly", "yes", "nearly"]);
+  assert.deepEqual(match("[[:digit:]]?.csv", "1a.csv"), ["yes", "yes", "yes"]);
+  assert.deepEqual(match("*.csv", "b.tsv"), ["no", "no", "no"]);
+});
+
+Deno.test("exclusions and the check for loops take every spelling of Windows", () => {
+  const isExcluded = excluding(["in\\sub\\*", "*.tmp", "\\\\nas\\data\\old"], windows);
+  for (const path of ["in/sub/a.csv", "c:/work/IN/Sub/a.csv", "in/A.TMP", "//nas/data/old/a.csv"]) {
+    assert.ok(isExcluded(path), path);
+  }
+  for (const path of ["in/a.csv", "D:/work/in/sub/a.csv"]) assert.ok(!isExcluded(path), path);
+  assert.ok(excludingFolders(["in\\sub\\*"], windows)("in/sub"));
+  assert.ok(wouldRead("in\\*.csv", "c:/work/IN/out.CSV", windows));
+  assert.ok(!wouldRead("in\\*.csv", "D:/work/in/out.csv", windows));
+});
+
+Deno.test("brackets in the working directory are no wildcard", () => {
+  assert.ok(excluding(["in/sub/*"], linux)("in/sub/a.csv"));
+  assert.ok(wouldRead("in/*.csv", "in/out.csv", linux));
+});
+
+for (const follow of [true, false]) {
+  const how = follow ? "with follow" : "without follow";
+
+  testRuns(`a file or folder in another spelling is read or named, ${how}`, async (runs) => {
+    runs.append({ "in-1/a.csv": "1\n", "in-1/B.CSV": "2\n", "IN-2/c.csv": "3\n" });
+    const read = (await runs.read("in-*/*.csv", { follow })).sort();
+    if (matchKey("A") === "a") return assert.deepEqual([read, runs.reports], [["1", "2", "3"], []]);
+    assert.deepEqual(read, ["1"]);
+    assert.match(
+      runs.reports.join(),
+      /^IN-2\/, in-1\/B.CSV are not read, since the pattern differs/,
+    );
+  });
+
+  testRuns(
+    `a file in another spelling that is excluded or matched is not named, ${how}`,
+    async (runs) => {
+      runs.append({ "a.csv": "1\n", "b.Csv": "2\n", "old.CSV": "3\n" });
+      const options = { follow, path: [runs.at("*.csv"), runs.at("*.Csv")], exclude: ["old.*"] };
+      assert.deepEqual([(await runs.read("", options)).sort(), runs.reports], [["1", "2"], []]);
+    },
+  );
+}
