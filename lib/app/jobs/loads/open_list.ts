@@ -1,4 +1,5 @@
 /** Finds the list of loads of a run. */
+import { toSlashes } from "../../../base/paths/mod.ts";
 import { randomHex } from "../../../base/system.ts";
 import {
   type EarlierProgress,
@@ -76,17 +77,19 @@ function idOf({ options: { state, earlier, source, route } }: KeptList): string 
   return loadIdOf("list", isFound ? fingerprintOf(source, route) : randomHex(16));
 }
 
-/** The names of files begin with the folder of TO, which a later run can write in another way. */
+/** The names of files begin with the folder of TO, which a later run can write in another way. On Windows, 0.7.0 has stored backslashes. */
 function respell(load: Load, { state: listed, earlier, sink, route }: KeptListOptions): Load {
   const state = listed ?? earlier?.state;
   if (sink === undefined || isDatabase(sink) || state === undefined || state.to === route.to) {
     return load;
   }
   const [before = "", now = ""] = [state.to, route.to].map((to) =>
-    to.replace(/[^/]*(\$\{.*)?$/s, "")
+    toSlashes(to).replace(/[^/]*(\$\{.*)?$/s, "")
   );
-  const rename = (name: string): string =>
-    name.startsWith(before) ? now + name.slice(before.length) : name;
+  const rename = (stored: string): string => {
+    const name = toSlashes(stored);
+    return name.startsWith(before) ? now + name.slice(before.length) : name;
+  };
   if (load.kind === "table") return { ...load, target: load.target && rename(load.target) };
   return load.kind === "target"
     ? { ...load, id: loadIdOf("target", rename(load.name)), name: rename(load.name) }

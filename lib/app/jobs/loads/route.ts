@@ -25,17 +25,13 @@ export function routeOf({ stage, reads }: ListedSource, sink: Stage | undefined)
     const from = describeStep(stage, toPath);
     const to = sink === undefined ? "" : describeStep(sink, toPath);
     // The pattern for the names in a folder can change.
-    return { from: isPattern ? withAnyName(from) : from, to };
+    return { from: isPattern ? from.replace(/[^/]*$/, "*") : from, to };
   };
   return {
     ...describe(toSlashes),
     resolved: describe(resolve),
     pattern: /(?:^|\/)(\*[.\w]+)$/.exec(path)?.[1],
   };
-}
-
-function withAnyName(pattern: string): string {
-  return pattern.replace(/[^/]*$/, "*");
 }
 
 export function describeStep(
@@ -49,26 +45,23 @@ export function describeStep(
 }
 
 /** Returns the side that is neither written as before, nor has the same absolute path. */
-export function findOtherSide(earlier: Route, now: Route): "from" | "to" | undefined {
+export function findOtherSide(
+  earlier: Route,
+  now: Route,
+  paths: PathRules = LOCAL_PATHS,
+): "from" | "to" | undefined {
   return (["from", "to"] as const).find((it) => {
     // 0.6.0 has not stored the working directory.
     const resolved = earlier.resolved?.[it] ??
       earlier[it].replace(
         /^(table .+? of )?(.*)$/s,
-        (_, table, path) => (table ?? "") + resolve(path),
+        (_, table, path) => (table ?? "") + paths.resolve(path),
       );
-    return !isSamePlace(earlier[it], now[it]) && !isSamePlace(resolved, now.resolved?.[it]);
+    // On Windows, 0.7.0 has stored backslashes, and `*` for the absolute path of every pattern.
+    if (resolved === "*" && now[it].endsWith("*")) return false;
+    return paths.toSlashes(earlier[it]) !== now[it] &&
+      paths.toSlashes(resolved) !== now.resolved?.[it];
   });
-}
-
-/** On Windows, 0.7.0 has stored backslashes, and after one the whole pattern. */
-export function isSamePlace(
-  earlier: string,
-  now: string | undefined,
-  paths: PathRules = LOCAL_PATHS,
-): boolean {
-  const path = paths.toSlashes(earlier);
-  return path === now || (path !== earlier && /[*?[{]/.test(path) && withAnyName(path) === now);
 }
 
 /** Throws FatalError if the directory has continued another copy. */

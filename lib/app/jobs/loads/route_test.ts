@@ -1,12 +1,20 @@
 import assert from "node:assert/strict";
 import { pathRules } from "../../../base/paths/rules/mod.ts";
-import { isSamePlace } from "./route.ts";
+import { findOtherSide } from "./route.ts";
 
-Deno.test("on Windows, a copy continues the route that 0.7.0 has stored with backslashes", () => {
-  const windows = pathRules("windows", () => "C:\\work");
-  assert.ok(isSamePlace("in\\*.csv", "in/*", windows));
-  assert.ok(isSamePlace("table t of C:\\work\\shop.db", "table t of C:/work/shop.db", windows));
-  assert.ok(!isSamePlace("in\\a.csv", "in/*", windows));
-  assert.ok(!isSamePlace("other\\*.csv", "in/*", windows));
-  assert.ok(!isSamePlace("in\\*.csv", "in/*", pathRules("linux", () => "/")));
+const windows = pathRules("windows", () => "C:\\work");
+
+const route = (from: string, to: string) => ({
+  from,
+  to,
+  resolved: { from: windows.resolve(from), to: windows.resolve(to) },
+});
+
+Deno.test("on Windows, a copy continues the route that 0.7.0 has stored", () => {
+  const stored = { from: "*", to: "o\\2.csv", resolved: { from: "*", to: "C:\\work\\o\\2.csv" } };
+  assert.equal(findOtherSide(stored, route("in/**/*", "o/2.csv"), windows), undefined);
+  assert.equal(findOtherSide(stored, route("in/**/*", "./o/2.csv"), windows), undefined);
+  assert.equal(findOtherSide(stored, route("in/**/*", "o/3.csv"), windows), "to");
+  assert.equal(findOtherSide(stored, route("in/a.csv", "o/2.csv"), windows), "from");
+  assert.equal(findOtherSide(route("*", "o.csv"), route("in/*", "o.csv"), windows), "from");
 });
