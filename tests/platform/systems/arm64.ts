@@ -22,10 +22,8 @@ const EMULATOR = join(QEMU.folder, "usr/bin/qemu-aarch64-static");
 /** The default processor of QEMU is far slower. */
 const PROCESSOR = ["-cpu", "cortex-a72"];
 
-/** Makes the image the root folder, for its own user. The mount ends with the command. */
-const ENTER_IMAGE = `root=$1; user=$2; shift 2
-mkdir -p "$root/proc" && mount --rbind /proc "$root/proc" &&
-exec chroot --userspec="$user" "$root" "$@"`;
+/** Mounts /proc in the folder `$1`, as a container runtime does, and runs the other arguments. */
+const WITH_PROC = 'mkdir -p "$1/proc" && mount --rbind /proc "$1/proc" && shift && exec "$@"';
 
 /** The script of a self-extracting file would start Deno without the emulator. */
 async function findCommand(dir: string): Promise<string[]> {
@@ -49,10 +47,11 @@ async function testImage(image: Image): Promise<void> {
     assert.match(await Deno.readTextFile(join(root, "licenses", name, "copyright")), /GNU/);
   }
   await Deno.copyFile(EMULATOR, join(root, "qemu"));
-  const environment = config.Env.flatMap((variable) => ["-E", variable]);
   const command = [
-    ...["--mount", "sh", "-c", ENTER_IMAGE, "sh", root, config.User],
-    ...["/qemu", ...PROCESSOR, ...environment, ...await findEntrypoint(image)],
+    ...["--mount", "sh", "-c", WITH_PROC, "sh", root],
+    ...["env", "-i", ...config.Env],
+    ...["/usr/sbin/chroot", `--userspec=${config.User}`, root],
+    ...["/qemu", ...PROCESSOR, ...await findEntrypoint(image)],
   ];
   const notices = await Deno.readTextFile(join(root, "licenses", "THIRD_PARTY_NOTICES.txt"));
   assert.equal(await run("unshare", ...command, "licenses"), notices);
