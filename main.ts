@@ -18,6 +18,9 @@ import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
 import { openDescriptorList, raiseDescriptorLimit } from "./lib/base/descriptors/mod.ts";
 import { lineWriter } from "./lib/base/telemetry/mod.ts";
 
+/** Deno opens a share or a mapped drive only with all permissions. A command keeps them, and a node if its settings name one. */
+const HAS_SHARES = Deno.build.os === "windows";
+
 function readFile(path: string): string | undefined {
   if (isStdin(path)) return readStdinText();
   try {
@@ -50,6 +53,10 @@ async function runNode(args: readonly string[]): Promise<number> {
       console.error(`See "${commandLine("run --help")}" for all flags and settings.`);
       return EXIT.usage;
     case "run": {
+      if (HAS_SHARES) {
+        const { usesShare } = await import("./lib/app/shares.ts");
+        if (!await usesShare(resolution.config)) revokePermissions(false);
+      }
       const { serve } = await import("./lib/app/serve.ts");
       return await serve(resolution.config, versionInfo());
     }
@@ -85,8 +92,6 @@ function createIo(command: { readonly name: string }): Io {
 }
 
 function revokePermissions(startsProgram: boolean): void {
-  // Deno opens shares and mapped drives only with all permissions.
-  if (Deno.build.os === "windows") return;
   for (const name of ["ffi", "import"] as const) Deno.permissions.revokeSync({ name });
   if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });
 }
@@ -106,7 +111,7 @@ export async function main(): Promise<number> {
     udp.loadSocketOptions();
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
-  revokePermissions(startsProgram);
+  if (!HAS_SHARES) revokePermissions(startsProgram);
   switch (program.kind) {
     case "node":
       return await runNode(program.args);

@@ -13,3 +13,4 @@ export { isStandardInput, StandardInput } from "./files/standard_input.ts";
 export { wouldRead } from "./files/path_patterns.ts";
 export { isReadByName } from "./known_names.ts";
 export { readOptionsOf } from "./options/file_names.ts";
+export { destinationOf } from "./files/real_path.ts";

@@ -21,6 +21,7 @@ export const {
   dirname,
   extname,
   isBelow,
+  isOnShare,
   isSamePath,
   join,
   listSeparator,

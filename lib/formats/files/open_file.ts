@@ -3,6 +3,7 @@ import type { Millis } from "../../base/mod.ts";
 import { FileError } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { explainBusy } from "./busy_file.ts";
+import { refuseGuarded } from "./real_path.ts";
 
 /** What tells whether a file has changed, without reading it. */
 export type FileState = {
@@ -29,7 +30,7 @@ export async function readState(path: string): Promise<FileInfo | undefined> {
     return toState(await Deno.stat(path));
   } catch (error) {
     if (isMissing(error)) return undefined;
-    throw error;
+    throw error instanceof Deno.errors.NotCapable ? refuseGuarded(path) : error;
   }
 }
 

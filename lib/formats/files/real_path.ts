@@ -1,4 +1,12 @@
-import { basename, dirname, join, readLink, readRealPath, resolve } from "../../base/paths/mod.ts";
+import {
+  basename,
+  dirname,
+  isOnShare,
+  join,
+  readLink,
+  readRealPath,
+  resolve,
+} from "../../base/paths/mod.ts";
 import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
 
 /** The absolute path without symbolic links. Its last parts may not exist yet. */
@@ -9,10 +17,7 @@ export async function realPath(given: string): Promise<string> {
   } catch (error) {
     const parent = dirname(path);
     if (!(error instanceof Deno.errors.NotFound) || parent === path) {
-      // Deno guards devices, and advises a flag of its own.
-      if (error instanceof Deno.errors.NotCapable) {
-        throw new PermanentError(`${path} is a file of the system, which steps may not use`);
-      }
+      if (error instanceof Deno.errors.NotCapable) throw refuseGuarded(path);
       const Failure = isLasting(error) ? PermanentError : StepUnavailableError;
       throw new Failure(`cannot access ${path}: ${(error as Error).message}`);
     }
@@ -23,6 +28,15 @@ export async function realPath(given: string): Promise<string> {
     }
     return join(await realPath(parent), basename(path));
   }
+}
+
+/** Deno guards devices and shares, and advises a flag of its own. */
+export function refuseGuarded(path: string): PermanentError {
+  return new PermanentError(
+    isOnShare(path)
+      ? `${path} is outside of the folders that steps may use; add its share to steps.paths in the node's settings`
+      : `${path} is a file of the system, which steps may not use`,
+  );
 }
 
 /** Whether a file operation fails again until the path or its permissions change. */

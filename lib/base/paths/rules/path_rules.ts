@@ -17,6 +17,8 @@ export type PathRules = Omit<Dialect, "volumeOf"> & {
   readonly extname: (path: string) => string;
   /** `/`, `C:/` or `//server/share/`; "" for a relative path. */
   readonly rootOf: (path: string) => string;
+  /** Whether the path names a share. Only its real path shows that for a mapped drive. */
+  readonly isOnShare: (path: string) => boolean;
   /** Whether `path` is `folder` or lies below it. Only Windows ignores letter case here. */
   readonly isBelow: (path: string, folder: string) => boolean;
   /** Whether two paths name one file on the usual file system of the system. It follows no link. */
@@ -97,6 +99,7 @@ export function pathRules(system: System, workingDirectory: () => string): PathR
       const { volume, rest } = split(path);
       return rest.startsWith("/") ? `${volume}/` : "";
     },
+    isOnShare: (path) => toAbsolute(path).volume.startsWith("/"),
     isBelow(path, folder) {
       const names = namesOf(folder);
       return countShared(names, namesOf(path)) === names.length;

@@ -60,6 +60,7 @@ Deno.test("every spelling of Windows gets slashes and its root", () => {
   ) assert.deepEqual([windows.toSlashes(typed), windows.rootOf(typed)], [path, root]);
   assert.equal(windows.join("\\\\nas\\data", "..", "a.csv"), "//nas/data/a.csv");
   assert.equal(windows.basename("D:\\in\\a.csv", ".csv"), "a");
+  assert.deepEqual(["\\\\nas\\data", "D:\\a", "a"].map(windows.isOnShare), [true, false, false]);
   assert.equal(windows.extname("in.d\\a"), "");
 });
 
