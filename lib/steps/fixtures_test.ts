@@ -4,6 +4,8 @@ import { silentLogger } from "../base/telemetry/mod.ts";
 import { seededRng } from "../base/mod.ts";
 import { systemClock, systemTimers } from "../base/system.ts";
 import { until } from "../../tests/support/until.ts";
+import { makeTempFolder } from "../../tests/support/temp_folder.ts";
+import { hideFalseCreationTimes } from "../../tests/support/creation_times.ts";
 import { AllowedFiles } from "../formats/files/allowed_files.ts";
 import { holdOf } from "./hold.ts";
 import { openSource, type OpenStep, openStep } from "../engine/catalog/open_step.ts";
@@ -27,7 +29,8 @@ import { keepState } from "./keep_state.ts";
 
 /** Runs `body` with a new folder, which steps may use. */
 export async function withFolder(body: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await Deno.realPath(await Deno.makeTempDir({ prefix: "conveyor-steps-" }));
+  hideFalseCreationTimes();
+  const folder = await makeTempFolder("conveyor-steps-");
   try {
     await body(folder);
   } finally {

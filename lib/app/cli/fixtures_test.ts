@@ -28,6 +28,7 @@ import type { GroupInfo } from "../../../proto/gen/conveyor_etl/registry/GroupIn
 import type { ExplainStageResponse } from "../../../proto/gen/conveyor_etl/sidecar/ExplainStageResponse.ts";
 import type { SidecarInfo } from "../../../proto/gen/conveyor_etl/sidecar/SidecarInfo.ts";
 import type { RegisteredService } from "../../../proto/gen/conveyor_etl/registry/RegisteredService.ts";
+import { makeTempFolder } from "../../../tests/support/temp_folder.ts";
 import { selectProgram } from "./program.ts";
 import type { Io } from "./io.ts";
 import { runCommand } from "./run.ts";
@@ -431,7 +432,7 @@ export async function withFiles(
   files: Readonly<Record<string, string>>,
   body: (dir: string) => Promise<void>,
 ): Promise<void> {
-  const dir = await Deno.makeTempDir({ prefix: "conveyor-cli-" });
+  const dir = await makeTempFolder("conveyor-cli-");
   try {
     for (const [name, text] of Object.entries(files)) {
       const path = `${dir}/${name}`;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { FilePattern } from "./file_pattern.ts";
@@ -25,7 +26,10 @@ Deno.test("a file counts as removed only if its folder has changed after it", ()
 
 Deno.test("a link to a missing file does not count as removed", () =>
   withFolder(async (folder) => {
-    await Deno.symlink(join(folder, "volume", "a.jsonl"), join(folder, "a.jsonl"));
+    await needs("symlinks");
+    await Deno.symlink(join(folder, "volume", "a.jsonl"), join(folder, "a.jsonl"), {
+      type: "file",
+    });
     assert.equal(
       await wasRemoved(lastChangeOf(positionAt(0)), join(folder, "a.jsonl"), Date.now()),
       false,
@@ -57,7 +61,7 @@ Deno.test("a removed file leaves the partitions, also if the source was opened a
     const [partition = 0] = await first.partitions?.(signal) ?? [];
     const run = new SourceRun(first, { partition });
     await run.waitFor(1);
-    await Deno.remove(join(folder, "a.jsonl"));
+    await Deno.remove(join(folder, "a.jsonl"), { type: "file" });
     const second = await FILE_SOURCE.create(options, context);
     await second.partitions?.(signal);
     // The stop meets the reader in a pause or in a read.

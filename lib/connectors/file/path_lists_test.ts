@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { relative } from "@std/path";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { type Runs, testRuns } from "./follow/fixtures_test.ts";
 
 async function read(runs: Runs, follow: boolean, ...names: string[]): Promise<string[]> {
@@ -39,6 +40,7 @@ testRuns("a list of other files is read whole after a single path", async (runs)
 
 for (const [link, target, path] of [["ln", "in", "*/a"], ["in/b", "in/a", "in/*"]] as const) {
   testRuns(`a file that also matches through the link ${link} gets a warning`, async (runs) => {
+    await needs("symlinks");
     runs.append({ "in/a": "1\n" });
     await Deno.symlink(runs.at(target), runs.at(link));
     assert.deepEqual([await read(runs, true, path), runs.reports], [["1"], []]);

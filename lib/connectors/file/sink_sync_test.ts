@@ -35,6 +35,8 @@ class SyncWatch implements Disposable {
     assert.ok(files.some(({ size }) => size > 0), "no file has data");
     for (const { name, ino, size } of files) {
       assert.equal(this.#sizesByInode.get(ino), size, `the data of ${name} is not synced`);
+      // Windows cannot sync a folder.
+      if (Deno.build.os === "windows") continue;
       assert.equal(this.#inodesByName.get(name), ino, `the name of ${name} is not synced`);
     }
   }

@@ -174,9 +174,9 @@ Deno.test("an empty file among others replaces nothing", async () => {
   const files = { "a.jsonl": '{"id":1}\n', "b.jsonl": "", "c.json": "[]" };
   assert.match(
     (await load(files, undefined, { mode: "replace" })).refusals,
-    /^\S*b\.jsonl is empty/,
+    /^[^,;]*b\.jsonl is empty/,
   );
-  assert.match((await load(files, undefined)).warnings, /^\S*b\.jsonl is empty$/);
+  assert.match((await load(files, undefined)).warnings, /^[^,;]*b\.jsonl is empty$/);
 });
 
 Deno.test("a job reads its files in the order of their names, as one partition", async () => {

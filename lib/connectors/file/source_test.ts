@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { dirname } from "@std/path";
 import { until } from "../../../tests/support/until.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
 import { FILE_SOURCE } from "./source.ts";
@@ -174,24 +175,37 @@ Deno.test("every file that matches a pattern is a partition with a stable number
     assert.deepEqual(partitions.filter((one) => !more.includes(one)), []);
   }));
 
+async function assertUnreadable(
+  folder: string,
+  cases: Readonly<Record<string, RegExp>>,
+): Promise<void> {
+  for (const [name, message] of Object.entries(cases)) {
+    const reading = readAll(FILE_SOURCE, `${folder}/${name}`, testContext({ folder }));
+    await assert.rejects(reading, { name: "StepUnavailableError", message }, name);
+  }
+}
+
 Deno.test("paths that cannot be read are reported", () =>
   withFolder(async (folder) => {
     await Deno.mkdir(`${folder}/sub`);
-    await Deno.symlink("/etc/hostname", `${folder}/link`);
-    await Deno.symlink("data/new", `${folder}/dangling`);
-    const cases: Readonly<Record<string, RegExp>> = {
-      dangling: /is a link to data\/new, which does not exist$/,
+    await assertUnreadable(folder, {
       "nope.jsonl": /nope\.jsonl does not exist$/,
       "nope/*.csv": /nope\/\*\.csv matches no file$/,
       "data/x": /is in the data directory, which steps may not use$/,
       "../x": /is outside of the folders that steps may use .*; add its folder to steps\.paths/,
-      link: /is outside of the folders/,
       sub: /sub is a folder; name its files with a pattern/,
-    };
-    for (const [name, message] of Object.entries(cases)) {
-      const reading = readAll(FILE_SOURCE, `${folder}/${name}`, testContext({ folder }));
-      await assert.rejects(reading, { name: "StepUnavailableError", message }, name);
-    }
+    });
+  }));
+
+Deno.test("links that cannot be read are reported", () =>
+  withFolder(async (folder) => {
+    await needs("symlinks");
+    await Deno.symlink(Deno.execPath(), `${folder}/link`);
+    await Deno.symlink("data/new", `${folder}/dangling`, { type: "file" });
+    await assertUnreadable(folder, {
+      dangling: /is a link to data\/new, which does not exist$/,
+      link: /is outside of the folders/,
+    });
   }));
 
 Deno.test("patterns match folders, alternatives and names with their own characters", () =>

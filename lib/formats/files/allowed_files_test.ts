@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { writeFile } from "node:fs/promises";
-import { dirname, resolve } from "@std/path";
+import { dirname, normalize, resolve } from "@std/path";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import type { FileUse } from "../../steps/step.ts";
 import { AllowedFiles } from "./allowed_files.ts";
 
@@ -31,23 +32,15 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
   "kafka/client.bin": new Uint8Array(privateKey.export({ type: "pkcs8", format: "der" })),
 };
 
-const LINKS = {
-  "flows/linked.yaml": "../common/linked.txt",
-  "flows/old.yaml": "../gone/old.txt",
-  "alias": "flows",
-  "environment": "/proc/self/environ",
-};
-
 /** Without a pattern, the use is allowed. */
-const CASES: readonly (readonly [path: string, use: FileUse, refusal?: RegExp])[] = [
+type Case = readonly [path: string, use: FileUse, refusal?: RegExp];
+
+const CASES: readonly Case[] = [
   ["orders.jsonl", "read"],
   ["orders.jsonl", "write"],
   ["new/folder/out.yaml", "write"],
   ["../outside.txt", "read", /is outside of the folders/],
   ["..", "list", /is outside of the folders/],
-  ["/dev/null", "reference", /is not a regular file/],
-  ["/proc/self/environ", "read", /is in \/proc/],
-  ["environment", "reference", /is in \/proc/],
   ["state", "list"],
   ["state", "write", /is a folder; name a file/],
   [".", "database", /is a folder; name a file/],
@@ -58,9 +51,6 @@ const CASES: readonly (readonly [path: string, use: FileUse, refusal?: RegExp])[
   ["flows/out/extra.yaml", "write"],
   ["flows/a.yaml", "read", /is a manifest/],
   ["flows/extra.yml", "write", /is a manifest/],
-  ["alias/extra.yaml", "write", /is a manifest/],
-  ["common/linked.txt", "write", /is a manifest/],
-  ["gone/old.txt", "write", /is a manifest/],
   ["certs/n-key.pem", "tls", /has credentials of the node/],
   ["hard-link", "tls", /has credentials of the node/],
   ["certs/ca-key.pem", "read", /has a private key/],
@@ -73,7 +63,11 @@ const CASES: readonly (readonly [path: string, use: FileUse, refusal?: RegExp])[
   ["kafka/client.bin", "read", /has a private key/],
 ];
 
-Deno.test("steps use regular files below the allowed folders, and none of the node", async () => {
+/** `links` has the target of each symbolic link. */
+async function checkUses(
+  cases: readonly Case[],
+  links: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const dir = await Deno.makeTempDir();
   const at = (path: string): string => resolve(dir, path);
   try {
@@ -81,7 +75,11 @@ Deno.test("steps use regular files below the allowed folders, and none of the no
       await Deno.mkdir(dirname(at(path)), { recursive: true });
       await writeFile(at(path), content);
     }
-    for (const [path, target] of Object.entries(LINKS)) await Deno.symlink(target, at(path));
+    for (const [path, target] of Object.entries(links)) {
+      await Deno.symlink(normalize(target), at(path), {
+        type: target.endsWith("flows") ? "dir" : "file",
+      });
+    }
     await Deno.link(at("certs/n-key.pem"), at("hard-link"));
     const files = new AllowedFiles({
       folders: [dir, "/dev", "/proc"],
@@ -90,11 +88,41 @@ Deno.test("steps use regular files below the allowed folders, and none of the no
       credentials: [at("certs/n-key.pem")],
       trustFiles: [at("certs/n-key.pem")],
     });
-    for (const [path, use, refusal] of CASES) {
+    for (const [path, use, refusal] of cases) {
       if (refusal === undefined) await files.resolve(at(path), use);
       else await assert.rejects(files.resolve(at(path), use), refusal, `${use} ${path}`);
     }
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
+}
+
+Deno.test("steps use regular files below the allowed folders, and none of the node", () =>
+  checkUses(CASES));
+
+Deno.test("steps reach no manifest through a symbolic link", async () => {
+  await needs("symlinks");
+  const links = {
+    "flows/linked.yaml": "../common/linked.txt",
+    "flows/old.yaml": "../gone/old.txt",
+    "alias": "flows",
+  };
+  await checkUses([...CASES, ["alias/extra.yaml", "write", /is a manifest/], [
+    "common/linked.txt",
+    "write",
+    /is a manifest/,
+  ], ["gone/old.txt", "write", /is a manifest/]], links);
+});
+
+Deno.test("steps use no device", async () => {
+  await needs("posix-files");
+  await checkUses([["/dev/null", "reference", /is not a regular file/]]);
+});
+
+Deno.test("steps use no file in /proc, also through a symbolic link", async () => {
+  await needs("linux");
+  await checkUses([
+    ["/proc/self/environ", "read", /is in \/proc/],
+    ["environment", "reference", /is in \/proc/],
+  ], { environment: "/proc/self/environ" });
 });

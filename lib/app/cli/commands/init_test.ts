@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { join } from "@std/path";
+import { join } from "../../../base/paths/mod.ts";
 import { run } from "../fixtures_test.ts";
 
 Deno.test("init writes a valid pipeline, and keeps one that has been changed", async () => {

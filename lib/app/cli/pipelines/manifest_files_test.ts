@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { needs } from "../../../../tests/support/needs/mod.ts";
 import { MANIFEST_LIMITS } from "../../../base/mod.ts";
 import { readManifestFiles } from "./manifest_files.ts";
 import { formatManifestError } from "../../../model/manifest/mod.ts";
@@ -57,6 +58,7 @@ Deno.test("a file above the size limit is not read completely", () =>
     // A sparse file of 100 MB, and an endless device.
     await Deno.truncate(`${dir}/a.yaml`, 100_000_000);
     assert.equal(readManifestFiles([dir]).errors[0]?.message, message);
+    await needs("posix-files");
     assert.equal(readManifestFiles(["/dev/zero"]).errors[0]?.message, message);
   }));
 

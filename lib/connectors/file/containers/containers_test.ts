@@ -7,6 +7,7 @@ import {
   ENVIRONMENT_VALUE,
   LOG_TIME,
 } from "../../../../tests/support/container_logs.ts";
+import { needs } from "../../../../tests/support/needs/mod.ts";
 import { type Runs, testRuns } from "../follow/fixtures_test.ts";
 
 const ID = "ab".repeat(32);
@@ -33,6 +34,7 @@ testRuns("a record of Docker has the name, id, image and labels of its container
 testRuns(
   "a record of a pod has its namespace and names, also through the kubelet's link",
   async (runs) => {
+    await needs("symlinks");
     runs.append({ [POD_LOG]: cri("stdout F hello") });
     await Deno.symlink(runs.at(POD_LOG), runs.at(`web-0_shop_nginx-${ID}.log`));
     for (const path of ["pods/*/*/*.log", "*.log"]) {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { until } from "../../../../tests/support/until.ts";
+import { needs } from "../../../../tests/support/needs/mod.ts";
 import type { Clock } from "../../../base/mod.ts";
 import { systemClock } from "../../../base/system.ts";
 import { openSource } from "../../../engine/catalog/open_step.ts";
@@ -165,12 +166,13 @@ for (
 }
 
 test("a target that a link had during a stop is reported", async (logs) => {
+  await needs("symlinks");
   logs.write({ "day-1": "1\n" });
-  await Deno.symlink("day-1", logs.at("a.log"));
+  await Deno.symlink("day-1", logs.at("a.log"), { type: "file" });
   await logs.read();
   logs.write({ "day-2": "2\n", "day-3": "3\n" });
   await Deno.remove(logs.at("a.log"));
-  await Deno.symlink("day-3", logs.at("a.log"));
+  await Deno.symlink("day-3", logs.at("a.log"), { type: "file" });
   assert.deepEqual([await logs.read(), logs.reported], ["3", ["day-2"]]);
 });
 

@@ -42,7 +42,7 @@ for (const [format, encode] of Object.entries(ENCODERS)) {
         await withSource(encode(IDS), async (source, path) => {
           assert.deepEqual(await source.run(room), []);
           await change(path);
-          const names = (await source.run()).map((report) => report.split(" ")[0]);
+          const names = (await source.run()).map((report) => report.replace(/(?<=\.in) .*/s, ""));
           assert.deepEqual(names, room === Infinity ? [] : [path], `after ${room} pushes`);
           assert.deepEqual(await source.run(), []);
         });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { join } from "@std/path";
+import { assertMode } from "../../../../../tests/support/file_modes.ts";
 import { run } from "../../fixtures_test.ts";
 
 const readFile = (path: string) => {
@@ -32,16 +33,17 @@ Deno.test("certs create makes certificates that one CA has signed", () =>
     assert.match(out, /^created .*\/ca\.crt\ncreated .*\/node-1\.crt\n/);
     assert.match(out, /--tls-cert .*\/node-1\.crt --tls-key .*\/node-1\.key --tls-ca .*\/ca\.crt/);
     const ca = read(dir, "ca");
-    for (const name of ["node-1", "10.0.0.2", "fd00--3", "admin"]) {
+    const names = ["node-1", "10.0.0.2", "fd00--3", "admin"];
+    for (const name of names) {
       const certificate = read(dir, name);
       assert.ok(certificate.verify(ca.publicKey), name);
       const days = (Date.parse(certificate.validTo) - Date.now()) / (24 * 3_600_000);
       assert.ok(days > 29 && days < 31, certificate.validTo);
-      assert.equal(((await Deno.stat(join(dir, `${name}.key`))).mode ?? 0) & 0o777, 0o600);
     }
     assert.equal(read(dir, "node-1").checkHost("localhost"), "localhost");
     assert.equal(read(dir, "10.0.0.2").checkIP("10.0.0.2"), "10.0.0.2");
     assert.equal(read(dir, "admin").subjectAltName, undefined);
+    for (const name of names) await assertMode(join(dir, `${name}.key`), 0o600);
   }));
 
 Deno.test("certs create renews certificates with the same CA", () =>

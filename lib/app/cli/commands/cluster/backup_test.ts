@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { withGrpcServer } from "../../../../../tests/support/grpc_server.ts";
+import { assertMode } from "../../../../../tests/support/file_modes.ts";
 import { BackupFiles } from "../../../../cluster/storage/mod.ts";
 import { run } from "../../fixtures_test.ts";
 
@@ -22,7 +23,7 @@ Deno.test("a saved backup can be verified, and leaves nothing on the node", () =
   withServer(Infinity, async (server, dir) => {
     const file = join(dir, "x.backup");
     const saved = await run(["backup", "save", file, "--server", server]);
-    assert.match(saved.out, new RegExp(`^saved revision 0 to ${file}\n  Cluster: `));
+    assert.match(saved.out, new RegExp(`^saved revision 0 to ${RegExp.escape(file)}\n  Cluster: `));
     const verified = await run(["backup", "verify", file, "-o", "json"]);
     const { revision, services, waiting_records } = JSON.parse(verified.out);
     assert.deepEqual([revision, services, waiting_records], [0, 0, 0]);
@@ -51,9 +52,9 @@ Deno.test("a backup touches no other file, and its errors name the given one", (
     await Deno.writeTextFile(`${file}.part`, "mine", { mode: 0o644 });
     assert.equal((await save(file)).code, 0);
     assert.equal(await Deno.readTextFile(`${file}.part`), "mine");
-    assert.equal(((await Deno.stat(file)).mode ?? 0) & 0o777, 0o600);
-    assert.match((await save(join(dir, "no/x"))).err, /^cannot write \S+no\/x: its directory/);
+    assert.match((await save(join(dir, "no/x"))).err, /^cannot write .+no.x: its directory/);
     assert.match((await save(join(dir, "node"))).err, /node: not a regular file/);
     const names = await Array.fromAsync(Deno.readDir(dir), ({ name }) => name);
     assert.deepEqual(names.sort(), ["node", "x.backup", "x.backup.part"]);
+    await assertMode(file, 0o600);
   }));
