@@ -21,6 +21,7 @@ export async function testCommands(page: string): Promise<void> {
   const text = await read(page);
   if (!stepsOf(text).some(({ kind }) => kind !== "file")) return;
   Deno.test(`the commands of ${page} print what it says`, async () => {
+    await needs("posix-shell");
     if (text.includes("\n$ dig ")) await needs("dig");
     if (text.includes("\n$ curl ")) await needs("curl");
     if (/^\$ .*\| jq /m.test(text)) await needs("jq");

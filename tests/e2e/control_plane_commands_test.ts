@@ -6,6 +6,8 @@ import { parse } from "@std/yaml";
 import { run } from "../../lib/app/cli/fixtures_test.ts";
 import { PROTOS, runProgram } from "../support/nodes.ts";
 import { ADMIN_TOKEN, withSecureNode } from "../support/secure_node.ts";
+import { assertMode } from "../support/file_modes.ts";
+import { needs } from "../support/needs/mod.ts";
 
 const LAST = "18446744073709551615";
 
@@ -148,10 +150,10 @@ spec: { source: { service: shop }, steps: [{ service: vat }], sink: { service: l
       await ok("get", "checkpoints", "vat-1", "--save", file);
       assert.equal(await Deno.readTextFile(file), "state");
       assert.equal(await Deno.readTextFile(`${file}.part`), "mine");
-      assert.equal(((await Deno.stat(file)).mode ?? 0) & 0o777, 0o600);
       const { code, err } = await cli("get", "checkpoints", "vat-1", "--save", `${node.dir}/no/x`);
       assert.equal(code, 1);
       assert.equal(err, `cannot write ${node.dir}/no/x: its directory does not exist; create it\n`);
+      await assertMode(file, 0o600);
     });
 
     await t.step("--save - writes only the data, and not to a terminal", async () => {
@@ -160,6 +162,7 @@ spec: { source: { service: shop }, steps: [{ service: vat }], sink: { service: l
       const refused = await run(args, { isTerminal: true });
       assert.deepEqual([refused.code, refused.out], [2, ""]);
       assert.match(refused.err, /standard output is a terminal/);
+      await needs("posix-files");
       const special = await runProgram(["get", "checkpoints", "vat-1", "--save", "/dev/stdout"]);
       assert.match(special.stderr, /^--save: must be a regular file, or - for standard output/);
     });

@@ -2,10 +2,13 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
+import { TEMPORARY_VARIABLE } from "../../lib/base/system.ts";
 import { copy, jobCommand, jobFolder, read, rows, start, writeManifest } from "../support/jobs.ts";
 import { until } from "../support/until.ts";
+import { needs } from "../support/needs/mod.ts";
 
 Deno.test("after Ctrl-C, standard input is in a new file, and replaces none", async () => {
+  await needs("signals");
   await using folder = await jobFolder({ "old.jsonl": rows(9, 9) });
   await writeManifest(
     folder.path,
@@ -64,6 +67,7 @@ Deno.test("a failed copy of files names the file that it does not write", async 
 });
 
 Deno.test("a job writes more partitions than it may open files", async () => {
+  await needs("posix-shell");
   const lines = Array.from({ length: 120 }, (_, i) => `{"id":${i},"part":${i}}\n`);
   await using folder = await jobFolder({ "in.jsonl": lines.join("") });
   const command = jobCommand(["copy", "in.jsonl", "lake/", "--write", "partitionBy=[part]"]);
@@ -77,21 +81,19 @@ Deno.test("a job writes more partitions than it may open files", async () => {
 
 Deno.test("a missing TMPDIR is named, with the remedy", async () => {
   await using folder = await jobFolder();
-  const env = { TMPDIR: join(folder.path, "missing") };
+  const env = { [TEMPORARY_VARIABLE]: join(folder.path, "missing") };
   const args = ["-", "out.db", "--into", "t", "--timeout", "0s"];
   const { code, err } = await copy(folder.path, args, { input: rows(1, 1), env });
   assert.equal(code, 1, err);
-  assert.match(err, /temporary file in \S+missing: no such file or directory; set TMPDIR to /);
+  assert.match(err, /temporary file in .+missing: (no such file or directory|.*\bpath\b.*); set /);
+  assert.ok(err.includes(`; set ${TEMPORARY_VARIABLE} to `), err);
 });
 
-Deno.test({
-  name: "a device as --rejects is refused without a flag of the runtime",
-  ignore: Deno.build.os !== "linux",
-  async fn() {
-    await using folder = await jobFolder({ "in.jsonl": rows(1, 1) });
-    const args = ["in.jsonl", "out.jsonl", "--rejects", "/dev/full"];
-    const { code, err } = await copy(folder.path, args);
-    assert.equal(code, 1, err);
-    assert.match(err, /^--rejects: cannot write \/dev\/full: not a regular file; /);
-  },
+Deno.test("a device as --rejects is refused without a flag of the runtime", async () => {
+  await needs("linux");
+  await using folder = await jobFolder({ "in.jsonl": rows(1, 1) });
+  const args = ["in.jsonl", "out.jsonl", "--rejects", "/dev/full"];
+  const { code, err } = await copy(folder.path, args);
+  assert.equal(code, 1, err);
+  assert.match(err, /^--rejects: cannot write \/dev\/full: not a regular file; /);
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { status as Code } from "@grpc/grpc-js";
 import { isForcedClose, PROTOS, TestNode, withNode } from "../support/nodes.ts";
 import { registerRequest } from "../support/requests.ts";
+import { needs } from "../support/needs/mod.ts";
 
 const { WatchServices, Heartbeat } = PROTOS.registry;
 
@@ -20,6 +21,7 @@ async function registerUntilError(node: TestNode, prefix: string): Promise<strin
 
 Deno.test("SIGHUP is ignored; SIGTERM ends all streams with a status and loses no acknowledged write", () =>
   withNode(async (node, dataDir) => {
+    await needs("signals");
     const watch = node.watch(WatchServices, { bookmarks: true });
     const heartbeats = node.bidi(Heartbeat);
     heartbeats.stream.write({ service_id: "a", registration_id: "r" });

@@ -8,7 +8,8 @@ import type { RegisterRequest } from "../../proto/gen/conveyor_etl/registry/Regi
 import type { RegisterResponse__Output } from "../../proto/gen/conveyor_etl/registry/RegisterResponse.ts";
 import type { VersionInfo } from "../../lib/app/cli/mod.ts";
 import { GrpcClient } from "./grpc_client.ts";
-import { UnmetNeed } from "./needs/mod.ts";
+import { needs, UnmetNeed } from "./needs/mod.ts";
+import { makeTempFolder } from "./temp_folder.ts";
 import { withTimeout } from "./until.ts";
 
 export { ROOT };
@@ -16,7 +17,7 @@ export const PROTOS = loadProtos();
 
 /** Runs `body` with a temporary directory. */
 export async function withTempDir<T>(body: (dir: string) => Promise<T>): Promise<T> {
-  const dir = await Deno.makeTempDir({ prefix: "conveyor-e2e-" });
+  const dir = await makeTempFolder("conveyor-e2e-");
   try {
     return await body(dir);
   } finally {
@@ -44,8 +45,9 @@ export class TestNode extends GrpcClient {
     this.close();
   }
 
-  /** Shuts the node down. Throws if the exit code is not 0. */
+  /** Shuts the node down. Throws if the exit code is not 0. Windows can only kill a process. */
   async stop(): Promise<void> {
+    await needs("signals");
     const { code } = await withTimeout("the node stops", this.process.stop());
     this.close();
     if (code !== 0) throw new Error(`exit code ${code}:\n${this.process.describe()}`);
@@ -110,7 +112,7 @@ export function testsWithSharedNode(
     remainingTests++;
     Deno.test(name, async () => {
       if (shared === undefined) {
-        const dataDir = await Deno.makeTempDir({ prefix: "conveyor-e2e-" });
+        const dataDir = await makeTempFolder("conveyor-e2e-");
         shared = { node: await TestNode.start({ ...options, dataDir }), dataDir };
       }
       const { node, dataDir } = shared;

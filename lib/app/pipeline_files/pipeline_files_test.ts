@@ -4,6 +4,7 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { MemoryPlane } from "../../../tests/support/memory_plane.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { PipelineFiles } from "./pipeline_files.ts";
 
 const manifest = (name: string, step = "filter: record.json.id > 1") => `
@@ -17,6 +18,7 @@ spec:
 `;
 
 Deno.test("manifests are applied at start and when they change, a broken one alone is not", async () => {
+  await needs("symlinks");
   const dir = await Deno.makeTempDir();
   const plane = new MemoryPlane();
   const messages: string[] = [];
@@ -24,8 +26,8 @@ Deno.test("manifests are applied at start and when they change, a broken one alo
   const logger: Logger = { ...silentLogger(), warn: log, error: log };
   await Deno.writeTextFile(`${dir}/a.yaml`, manifest("a"));
   await Deno.writeTextFile(`${dir}/b.yml`, manifest("b", "fliter: true"));
-  await Deno.symlink("gone/old.yaml", `${dir}/old.yaml`);
-  await Deno.symlink("loop.yaml", `${dir}/loop.yaml`);
+  await Deno.symlink("gone/old.yaml", `${dir}/old.yaml`, { type: "file" });
+  await Deno.symlink("loop.yaml", `${dir}/loop.yaml`, { type: "file" });
   const files = PipelineFiles.start({
     dir,
     plane,

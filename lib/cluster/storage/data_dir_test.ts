@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { assertMode } from "../../../tests/support/file_modes.ts";
 import { forbidReadingLocks } from "../../../tests/support/storage/mandatory_locks.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { FatalError, type Incarnation, nodeId } from "../../base/mod.ts";
 import { type DataDir, openDataDir } from "./data_dir.ts";
 
@@ -120,7 +121,8 @@ Deno.test("a directory that is not writable is rejected", () =>
     // Fails even for root.
     await Deno.mkdir(join(path, "lock"));
     await assert.rejects(open(path), fatalError(/cannot write to data directory/));
-    if (Deno.uid() === 0 || Deno.build.os === "windows") return;
+    await needs("posix-files");
+    if (Deno.uid() === 0) return;
     await Deno.remove(join(path, "lock"));
     await Deno.chmod(path, 0o500);
     await assert.rejects(open(path), fatalError(/cannot write to data directory/));

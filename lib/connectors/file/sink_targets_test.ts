@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { assertMode } from "../../../tests/support/file_modes.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { call, record, testContext, withFolder } from "../../steps/fixtures_test.ts";
@@ -137,8 +138,8 @@ Deno.test("a file that gets new columns keeps its rows, line ends and permission
       await Deno.readTextFile(path),
       `a;b;"c;d";'=e\r\n${long};"1";;\r\n"p\r\n;q";2;;\r\n;;3;\r\n4;;;5\r\n`,
     );
-    assert.equal((await Deno.stat(path)).mode! & 0o777, 0o640);
     assert.deepEqual(await namesIn(folder), ["a.csv"]);
+    await assertMode(path, 0o640);
   }));
 
 Deno.test("a file that is too large to get a new column is rotated, and stays", () =>

@@ -3,6 +3,7 @@ import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { until } from "../../../tests/support/until.ts";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import type { Clock } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import {
@@ -103,7 +104,7 @@ function test(name: string, body: (folder: Folder) => Promise<void>): void {
 }
 
 const FOLLOW = { follow: true, format: "raw" };
-const READ_AGAIN = /^\S+ is read from its start, since it differs from the file that was read/;
+const READ_AGAIN = /^[^,]+ is read from its start, since it differs from the file that was read/;
 const stock = (run: SourceRun) => run.payloads.map((it) => JSON.parse(it).stock);
 
 test("a file that is still being copied is read whole", async (folder) => {
@@ -256,8 +257,9 @@ test("a log that starts again with the same first line loses nothing", async (fo
 });
 
 test("a link is followed to its new target, within the allowed folders", async (folder) => {
+  await needs("symlinks");
   const pointAt = async (target: string) => {
-    await Deno.symlink(target, folder.at("link"));
+    await Deno.symlink(target, folder.at("link"), { type: "file" });
     await Deno.rename(folder.at("link"), folder.at("current"));
   };
   for (const day of ["1", "2"]) await folder.write(`day${day}`, `${day}\n`);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
+import { needs } from "../../../../tests/support/needs/mod.ts";
 import { type Runs, testRuns } from "./fixtures_test.ts";
 
 /** Gives the files rising times from now on, whatever the resolution of the file system. */
@@ -55,9 +56,10 @@ for (const [archive, noticeCount] of [["logs/old", 0], ["archive", 1]] as const)
 }
 
 testRuns("a link and its target, which a pattern both matches, are one log", async (runs) => {
+  await needs("symlinks");
   for (const day of ["1", "2", "3"]) {
     runs.append({ [`day${day}.log`]: `${day}\n` });
-    await Deno.symlink(`day${day}.log`, runs.at("link"));
+    await Deno.symlink(`day${day}.log`, runs.at("link"), { type: "file" });
     runs.rename("link", "current.log");
     assert.deepEqual([await runs.read("*.log"), await runs.read("*.log"), runs.reports], [
       [day],
