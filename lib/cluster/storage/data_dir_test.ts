@@ -117,11 +117,11 @@ Deno.test("a path that is not a directory is rejected", () =>
 
 Deno.test("a directory that is not writable is rejected", () =>
   inTempDir(async (path) => {
+    await needs("posix-files");
     await Deno.mkdir(path);
     // Fails even for root.
     await Deno.mkdir(join(path, "lock"));
     await assert.rejects(open(path), fatalError(/cannot write to data directory/));
-    await needs("posix-files");
     if (Deno.uid() === 0) return;
     await Deno.remove(join(path, "lock"));
     await Deno.chmod(path, 0o500);
@@ -130,6 +130,7 @@ Deno.test("a directory that is not writable is rejected", () =>
   }));
 
 Deno.test("a directory in place of a file is rejected, and all other files are closed", async () => {
+  await needs("posix-files");
   for (const name of ["identity.json", "log.mark", "raft.kv", "snapshots.kv"]) {
     await inTempDir(async (path) => {
       (await open(path)).close();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { DatabaseSync } from "node:sqlite";
+import { needs } from "../../../tests/support/needs/mod.ts";
 import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import { testChanges } from "../../databases/sql/changes_steps_test.ts";
 import { testRefusals } from "../../databases/sql/refusals/refusals_steps_test.ts";
@@ -231,6 +232,7 @@ Deno.test("a bad record between good ones costs only itself", async () => {
 
 Deno.test("a file that is deleted or moved is opened again", () =>
   withFolder(async (folder) => {
+    await needs("posix-files");
     const options = { path: `${folder}/out/a.db`, table: "t", create: true };
     const ids = (path: string) => {
       const database = new DatabaseSync(path);

@@ -24,7 +24,7 @@ async function canCreateSymlinks(): Promise<boolean> {
 export const SYSTEM_NEEDS = {
   linux: provided("Linux, with /proc and its devices", Deno.build.os === "linux"),
   "posix-shell": provided("a POSIX shell and its tools", IS_POSIX),
-  "posix-files": provided("the modes, special files and names of a POSIX file system", IS_POSIX),
+  "posix-files": provided("a POSIX file system: modes, devices, deleting any open file", IS_POSIX),
   signals: provided("POSIX signals", IS_POSIX),
   symlinks: { description: "symbolic links", isMet: canCreateSymlinks },
 } as const satisfies Readonly<Record<string, SystemNeed>>;
