@@ -5,13 +5,13 @@ type Stat = (...args: never[]) => Deno.FileInfo | Promise<Deno.FileInfo>;
 
 const HOUR_MS = 3_600_000;
 
-function movesWithChanges(): boolean {
+export function hasCreationTimes(): boolean {
   const path = Deno.makeTempFileSync();
   try {
     const later = new Date(Date.now() + HOUR_MS);
     Deno.utimeSync(path, later, later);
     const { birthtime, mtime } = Deno.statSync(path);
-    return birthtime?.getTime() === mtime?.getTime();
+    return birthtime !== null && birthtime.getTime() !== mtime?.getTime();
   } finally {
     Deno.removeSync(path);
   }
@@ -37,7 +37,7 @@ let isChecked = false;
 export function hideFalseCreationTimes(): void {
   if (isChecked) return;
   isChecked = true;
-  if (!movesWithChanges()) return;
+  if (hasCreationTimes()) return;
   hideIn(Deno);
   hideIn(Deno.FsFile.prototype);
 }

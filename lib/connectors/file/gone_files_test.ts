@@ -61,7 +61,7 @@ Deno.test("a removed file leaves the partitions, also if the source was opened a
     const [partition = 0] = await first.partitions?.(signal) ?? [];
     const run = new SourceRun(first, { partition });
     await run.waitFor(1);
-    await Deno.remove(join(folder, "a.jsonl"), { type: "file" });
+    await Deno.remove(join(folder, "a.jsonl"));
     const second = await FILE_SOURCE.create(options, context);
     await second.partitions?.(signal);
     // The stop meets the reader in a pause or in a read.

@@ -362,6 +362,7 @@ test("a followed file that is moved away and back is resumed", async (folder) =>
 });
 
 test("a followed file that an editor saves is read again, with a warning", async (folder) => {
+  await needs("posix-files");
   await folder.write("a.log", "1\n");
   const run = await folder.start("a.log", FOLLOW);
   await run.waitFor(1);

@@ -1,4 +1,5 @@
 /** What a test can need of the operating system. Nothing of it can be installed. */
+import { hasCreationTimes } from "../creation_times.ts";
 
 export type SystemNeed = { readonly description: string; readonly isMet: () => Promise<boolean> };
 
@@ -25,6 +26,10 @@ export const SYSTEM_NEEDS = {
   linux: provided("Linux, with /proc and its devices", Deno.build.os === "linux"),
   "posix-shell": provided("a POSIX shell and its tools", IS_POSIX),
   "posix-files": provided("a POSIX file system: modes, devices, deleting any open file", IS_POSIX),
+  "creation-times": {
+    description: "a file system that knows when a file was created",
+    isMet: () => Promise.resolve(hasCreationTimes()),
+  },
   signals: provided("POSIX signals", IS_POSIX),
   symlinks: { description: "symbolic links", isMet: canCreateSymlinks },
 } as const satisfies Readonly<Record<string, SystemNeed>>;

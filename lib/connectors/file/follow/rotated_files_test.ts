@@ -215,6 +215,7 @@ test("a running source notices a truncation although the banner is the same", as
 });
 
 test("a compressed copy is reported if it does not prove a truncation", async (logs) => {
+  await needs("creation-times");
   logs.write({ "a.log": "v1\n" });
   await logs.read();
   logs.write({ "a.log.1.gz": "v1\nold\n", "a.log": "v1\nnew\n" });
