@@ -343,6 +343,7 @@ test("the next run of a job reads the late lines of a rotated file", async (fold
 });
 
 test("a followed file that is moved away and back is resumed", async (folder) => {
+  await needs("creation-times");
   await folder.write("a.log", "1\n");
   const source = folder.open("*.log", FOLLOW);
   const list = () => source.partitions(new AbortController().signal);
@@ -373,6 +374,7 @@ test("a followed file that an editor saves is read again, with a warning", async
 });
 
 test("a rotated file that is gone, and a line without an end, are warnings", async (folder) => {
+  await needs("creation-times");
   await folder.write("a.log", "1\n");
   const first = await folder.start("a.log", FOLLOW);
   await first.waitFor(1);

@@ -23,15 +23,15 @@ async function withSources(test: (node: TestNode, dir: string) => Promise<void>)
   await node.plane.propose({ type: "raise_feature_version", version: FEATURE_VERSION });
   await node.restart();
   const { router: records, plane, clock, timers } = node;
+  const dir = await Deno.makeTempDir();
   const stepAccess = {
-    files: new AllowedFiles({ folders: ["/"], dataDir: "/nonexistent" }),
+    files: new AllowedFiles({ folders: [dir], dataDir: "/nonexistent" }),
     mode: ON_NODE,
     http: { add: () => () => {} },
     env: () => undefined,
   };
   const system = { clock, timers, rng: seededRng(1), logger: silentLogger() };
   const sources = SourceManager.start({ ...system, records, plane, stepAccess });
-  const dir = await Deno.makeTempDir();
   try {
     await test(node, dir);
   } finally {
