@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { dirname, join } from "@std/path";
+import { dirname, join } from "../../base/paths/mod.ts";
 import { locateDataDir } from "./locate_data_dir.ts";
 
 const CASES = [
