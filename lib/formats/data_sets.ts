@@ -2,10 +2,11 @@
 
 export type TableFormat = "Delta Lake" | "Iceberg" | "Hudi";
 
-/** Of Hadoop, Spark, Hive and S3A, and the logs of tables. */
+/** Of Hadoop, Spark, Hive and S3A; the logs of tables; the recycle bins of Windows, Synology and QNAP. */
 const WORK_FOLDER = new RegExp(
   "^(_temporary|_(task_)?tmp\\..*|_tmp_space\\.db|__magic(_job-.*)?|\\.(spark|hive)-staging.*|_spark_metadata|" +
-    "_delta_log|_change_data|\\.hoodie)$",
+    "_delta_log|_change_data|\\.hoodie|" +
+    "\\$RECYCLE\\.BIN|\\$Recycle\\.Bin|System Volume Information|#recycle|@Recycle)$",
 );
 
 /** By the folder in the table's own. That of Iceberg counts only with `ICEBERG_FILE` in it. */
@@ -17,7 +18,7 @@ export const TABLE_FOLDERS: ReadonlyMap<string, TableFormat> = new Map([
 
 const ICEBERG_FILE = /\.metadata\.json(\.gz)?$/;
 
-/** Whether a folder has unfinished work or a log. Its files would repeat rows of the data set. */
+/** Whether a folder has unfinished work, a log or deleted files. Its files would repeat rows of the data set. */
 export function isWorkFolder(name: string): boolean {
   return WORK_FOLDER.test(name);
 }
@@ -29,7 +30,7 @@ export function isLockFile(name: string): boolean {
 
 /** Whether this part of a pattern can name such a folder. A wildcard alone does not. */
 export function namesHidden(part: string): boolean {
-  return /^[_.]/.test(part);
+  return /^[_.$#@]/.test(part);
 }
 
 /** The table whose log has this file. `root` ends with a slash, or is empty. */

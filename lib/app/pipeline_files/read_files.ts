@@ -1,4 +1,4 @@
-import { join } from "../../base/paths/mod.ts";
+import { join, matchKey } from "../../base/paths/mod.ts";
 import { ConveyorError, MANIFEST_LIMITS } from "../../base/mod.ts";
 import type { ManifestFile } from "../../model/manifest/mod.ts";
 
@@ -14,7 +14,7 @@ export type FoundFile = {
 export async function findFiles(dir: string): Promise<readonly FoundFile[]> {
   const files: FoundFile[] = [];
   for await (const { name } of Deno.readDir(dir)) {
-    if (name.startsWith(".") || !/\.ya?ml$/.test(name)) continue;
+    if (name.startsWith(".") || !/\.ya?ml$/.test(matchKey(name))) continue;
     const path = join(dir, name);
     // Kubernetes mounts the files of a ConfigMap as symbolic links, whose targets it replaces.
     const info = await Deno.stat(path).catch(() => undefined);

@@ -1,4 +1,4 @@
-import { isBelow, join, resolve } from "../../base/paths/mod.ts";
+import { isBelow, join, matchKey, resolve } from "../../base/paths/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
@@ -124,12 +124,12 @@ export class FilePattern {
     const items = new Map<Item, boolean>();
     for (const item of this.#items) {
       // Compares absolute paths, since a list can mix relative and absolute patterns.
-      const earlier = new Set(found.values().map((path) => resolve(path)));
+      const earlier = new Set(found.values().map(keyOf));
       const own = new Set<string>();
       this.#hasSkipped = false;
       for (const { start, steps } of item.walks) await this.#walk(start, steps, own);
       for (const path of own) {
-        if (earlier.size === 0 || !earlier.has(resolve(path))) found.add(path);
+        if (earlier.size === 0 || !earlier.has(keyOf(path))) found.add(path);
       }
       if (this.#unmatched.has(item)) items.set(item, own.size > 0 || this.#hasSkipped);
     }
@@ -149,8 +149,8 @@ export class FilePattern {
     const text = unread.length === 0
       ? undefined
       : `${listNames(unread)} ${unread.length === 1 ? "is" : "are"} not read, since the ` +
-        "pattern differs in letter case or Unicode form; rename the files, match both spellings " +
-        "as in *.[cC][sS][vV], or exclude them";
+        "pattern differs in letter case or Unicode form; rename the files, put * or " +
+        "[cC] for the letters that differ, or exclude them";
     this.context.status.report({ kind: "warning", code: "input_left_out", key: "spelling", text });
   }
 
@@ -219,9 +219,13 @@ export class FilePattern {
       }
       return;
     }
-    for (const entry of entries) {
+    const isLast = rest.length === 0;
+    // A folder such as `export [1]` is meant as it is, and does not also stand for `export 1`.
+    const named = isLast || /[*?]/.test(step.text)
+      ? undefined
+      : entries.find(({ name }) => name === step.text);
+    for (const entry of named === undefined ? entries : [named]) {
       const match = step.match(entry.name);
-      const isLast = rest.length === 0;
       if (match === "no" || isSkipped(entry.name, step, isLast)) continue;
       const path = join(folder, entry.name);
       if (match === "nearly") {
@@ -248,6 +252,10 @@ export class FilePattern {
       await this.#folders.list(path);
     }
   }
+}
+
+function keyOf(path: string): string {
+  return matchKey(resolve(path));
 }
 
 /** A wildcard alone matches neither a lock file nor a folder with unfinished work. */

@@ -6,6 +6,7 @@ import {
   isMissing,
   isSameState,
 } from "../../formats/files/open_file.ts";
+import { PermanentError } from "../../steps/step.ts";
 import { FILE_LIMITS } from "./limits.ts";
 import { QuickStat } from "./quick_stat.ts";
 
@@ -44,7 +45,7 @@ export class FolderListings {
   /** The folder that `mayList` has just checked. A check costs more than a listing. */
   #allowed: string | undefined;
 
-  /** `checkFolder` throws if a folder must not be listed. */
+  /** `checkFolder` throws PermanentError if a folder must not be listed. */
   constructor(
     private readonly clock: Clock,
     private readonly checkFolder: (path: string) => Promise<unknown>,
@@ -100,11 +101,17 @@ export class FolderListings {
     this.#earlier = new Map();
   }
 
-  /** A wildcard skips the folders that must not be listed, such as the data directory. */
+  /** A wildcard skips the folders that must not be listed, such as the data directory. A failed check is no such refusal. */
   async mayList(folder: string): Promise<boolean> {
     if (this.#earlier.has(folder)) return true;
-    this.#allowed = await this.checkFolder(folder).then(() => folder, () => undefined);
-    return this.#allowed !== undefined || await isDenied(folder);
+    try {
+      await this.checkFolder(folder);
+      this.#allowed = folder;
+      return true;
+    } catch (error) {
+      this.#allowed = undefined;
+      return !(error instanceof PermanentError) || await isDenied(folder);
+    }
   }
 
   async list(folder: string): Promise<readonly Deno.DirEntry[]> {
@@ -128,8 +135,9 @@ export class FolderListings {
     try {
       if (folder !== this.#allowed) await this.checkFolder(folder);
     } catch (error) {
-      if (!await isDenied(folder)) throw error;
-      return { state: undefined, isSettled: true, entries: [], failure: DENIED };
+      const failure = await isDenied(folder) ? DENIED : messageOf(error);
+      if (failure !== DENIED && error instanceof PermanentError) throw error;
+      return { state: undefined, isSettled: true, entries: [], failure };
     }
     const wallMs = this.clock.wall();
     let state: FileInfo | undefined;

@@ -73,3 +73,30 @@ for (const follow of [true, false]) {
     },
   );
 }
+
+testRuns("a folder with brackets in its name stands for no other", async (runs) => {
+  runs.append({ "e [1]/a.csv": "1\n", "e 1/a.csv": "2\n", "e 3/a.csv": "3\n" });
+  assert.deepEqual(await runs.read("e [1]/*.csv", { follow: false }), ["1"]);
+  assert.deepEqual((await runs.read("e [13]/*.csv", { follow: false })).sort(), ["2", "3"]);
+});
+
+testRuns("a wildcard skips recycle bins", async (runs) => {
+  runs.append({ "a.csv": "1\n", "$RECYCLE.BIN/S-1/$R1.csv": "2\n", "#recycle/a.csv": "3\n" });
+  assert.deepEqual(await runs.read("**/*.csv", { follow: false }), ["1"]);
+  assert.deepEqual(await runs.read("#recycle/*.csv", { follow: false }), ["3"]);
+});
+
+testRuns("a wildcard does not skip a folder whose check has failed", async (runs) => {
+  runs.append({ "a.csv": "1\n", "deep/b.csv": "2\n" });
+  const realPath = Deno.realPath;
+  Deno.realPath = (path) =>
+    String(path).endsWith("deep") ? Promise.reject(new Error("I/O error")) : realPath(path);
+  try {
+    await assert.rejects(
+      runs.read("**/*.csv", { follow: false }),
+      /cannot list .*deep: .*I\/O error/,
+    );
+  } finally {
+    Deno.realPath = realPath;
+  }
+});

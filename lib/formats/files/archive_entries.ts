@@ -1,5 +1,6 @@
 /** Chooses the files of a zip archive that are read. Pure. */
 import { minimatch } from "minimatch";
+import { looseKey, matchKey } from "../../base/paths/mod.ts";
 import type { Message } from "../../base/mod.ts";
 import { isLockFile } from "../data_sets.ts";
 import { FileError } from "../file_text.ts";
@@ -29,9 +30,12 @@ export function chooseEntries<Entry extends NamedEntry>(
 ): Choice<Entry> {
   const pattern = typeof unzip === "string" ? unzip : undefined;
   const files = entries.filter(({ name }) => !isClutter(name));
-  const matching = files.filter(({ name }) =>
-    pattern === undefined || minimatch(name, pattern, { ...PATTERN_OPTIONS, matchBase: true })
-  );
+  const matchingBy = (keyOf: (name: string) => string): Entry[] =>
+    files.filter(({ name }) =>
+      pattern === undefined ||
+      minimatch(keyOf(name), keyOf(pattern), { ...PATTERN_OPTIONS, matchBase: true })
+    );
+  const matching = matchingBy(matchKey);
   const isRead = ({ name, isLink }: Entry): boolean =>
     !isLink && (pattern !== undefined || (isReadByName(name) && !isInHiddenFolder(name)));
   const chosen = matching.filter(isRead).sort((a, b) => a.name < b.name ? -1 : 1);
@@ -39,7 +43,8 @@ export function chooseEntries<Entry extends NamedEntry>(
   const twice = chosen.find(({ name }, i) => name === chosen[i + 1]?.name);
   if (twice) throw new FileError(`has two files with the name ${twice.name}; pack it again`);
   if (pattern === undefined && !tables) refuseMixed(namesOf(chosen));
-  const skipped = namesOf(matching.filter((entry) => !isRead(entry)));
+  const unread = new Set([...matching, ...matchingBy(looseKey)]).difference(new Set(chosen));
+  const skipped = namesOf([...unread]);
   if (skipped.length === 0) return { chosen, warning: undefined };
   const text = `these files are not read: ${listNames(skipped)}; if they have data, choose them ` +
     "with a pattern in unzip";

@@ -2,8 +2,8 @@
 import type { Millis, Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 
-/** `ERROR_SHARING_VIOLATION` and `ERROR_LOCK_VIOLATION`. On other systems these numbers are no errors of files. */
-const BUSY = /\(os error 3[23]\)/;
+/** `ERROR_SHARING_VIOLATION` and `ERROR_LOCK_VIOLATION`. On other systems these numbers are no errors of files. `node:fs` says `EBUSY`. */
+const BUSY = /\(os error 3[23]\)|^EBUSY\b/;
 /** A rename over an open file fails with `ERROR_ACCESS_DENIED`. Elsewhere 5 is `EIO`, which has another class. */
 const DENIED_RENAME = /\(os error 5\): rename/;
 
@@ -32,13 +32,17 @@ export async function retryWhileBusy<T>(timers: Timers, operation: () => Promise
   return await operation();
 }
 
-/** Throws if the file is busy. Its content and times stay as they are. */
-export async function checkNotBusy(path: string): Promise<void> {
-  // Elsewhere no file is busy, and closing one would wake the programs that watch it.
+/** Throws the error that replacing the file would meet on Windows. The file stays as it is. */
+export async function checkReplaceable(path: string, timers: Timers): Promise<void> {
+  // Elsewhere no file is busy.
   if (Deno.build.os !== "windows") return;
-  try {
-    (await Deno.open(path, { write: true })).close();
-  } catch (error) {
-    if (explainBusy(error) !== undefined) throw error;
-  }
+  await retryWhileBusy(timers, async () => {
+    try {
+      // The first fails for a read-only file, the second while a program has the file open only to read it.
+      (await Deno.open(path, { write: true })).close();
+      await Deno.rename(path, path);
+    } catch (error) {
+      if (!(error instanceof Deno.errors.NotFound)) throw error;
+    }
+  });
 }

@@ -17,6 +17,8 @@ export type MatchRules = {
   readonly hasFileColumn: boolean;
   /** Returns what a name adds to the rows, such as their table. Only files that agree on it can be the same. */
   readonly scopeOf: (name: string) => string;
+  /** Equal for the spellings of one name, if the store has several. */
+  readonly nameKey?: ((name: string) => string) | undefined;
 };
 
 export type FileReads = {
@@ -59,7 +61,7 @@ export async function matchFiles(
   changed.sort((a, b) => (a.content.end?.offset ?? 0) - (b.content.end?.offset ?? 0));
   const open = (): Changed[] => changed.filter(({ file }) => !matcher.matches.has(file));
   for (const it of changed) await matcher.matchName(it, "exact");
-  for (const it of open()) await matcher.matchName(it, "compressed");
+  for (const it of open()) await matcher.matchName(it, "other");
   for (const it of open()) await matcher.matchMoved(it);
   for (const it of open()) await matcher.matchRest(it);
   return files.flatMap((file) => matcher.matches.get(file) ?? []);
@@ -85,7 +87,7 @@ class Matcher {
   ) {
     const loads = given.toSorted((a, b) => a.order - b.order);
     this.#ids = new Set(loads.map(({ id }) => id));
-    this.#byName = Map.groupBy(loads, ({ name }) => withoutCompression(name));
+    this.#byName = Map.groupBy(loads, ({ name }) => this.#keyOf(name));
     this.#latest = loads.findLast(({ copyOf }) => copyOf === undefined);
     for (const load of loads) this.#index(load);
   }
@@ -104,8 +106,8 @@ class Matcher {
     return true;
   }
 
-  /** Finds the entry of a file that was touched, has grown or was compressed. */
-  async matchName(changed: Changed, spelling: "exact" | "compressed"): Promise<void> {
+  /** Finds the entry of a file that was touched, has grown, was compressed or is spelled in another way. */
+  async matchName(changed: Changed, spelling: "exact" | "other"): Promise<void> {
     const { file, content } = changed;
     const { hasKey, hasAppend, readsReplaced } = this.rules;
     const named = this.#named(file).filter((it) =>
@@ -266,7 +268,11 @@ class Matcher {
   }
 
   #named({ name }: ListedFile): readonly FileLoad[] {
-    return this.#byName.get(withoutCompression(name)) ?? [];
+    return this.#byName.get(this.#keyOf(name)) ?? [];
+  }
+
+  #keyOf(name: string): string {
+    return withoutCompression(this.rules.nameKey?.(name) ?? name);
   }
 
   #withContent({ file, content }: Changed): FileLoad[] {

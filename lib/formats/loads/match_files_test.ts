@@ -96,3 +96,11 @@ Deno.test("equal files are loaded with --append, or if their names add to their 
     assert.equal(await load(["a=1", "a.gz=1 b=1"], rules), "11");
   }
 });
+
+Deno.test("a file in another letter case is the same file where the system takes it so", async () => {
+  const rules = { nameKey: (name: string) => name.toLowerCase() };
+  assert.equal(await load(["a=12", "A=13"], rules), "12!");
+  assert.equal(await load(["a=12", "A=123"], rules), "123");
+  assert.equal(await load(["a=12", "a=12 A=3"], rules), "123");
+  assert.equal(await load(["a=12", "A=3"]), "123");
+});

@@ -36,6 +36,8 @@ export type Listing = {
   readonly skipsExisting?: boolean;
   /** Whether an unreadable file is a dead letter, if the others are read. Otherwise it is an error. */
   readonly rejectsFiles?: boolean;
+  /** See `MatchRules`. */
+  readonly nameKey?: (name: string) => string;
   /** Is called if there are no files. */
   onEmpty(hasLoaded: boolean): void;
   convert(earlier: EarlierProgress): readonly FileLoad[];
@@ -96,6 +98,7 @@ export class NewFiles {
       skipsAll: listing.skipsExisting === true && increment.isFirstRun,
       hasFileColumn: Boolean(options.fileColumn),
       scopeOf: (name: string) => scopeOf(name, options),
+      nameKey: listing.nameKey,
     };
     const optionsOf = ({ path }: ListedFile) => ({ ...options, name: path, signal });
     const unreadable = new Set<string>();

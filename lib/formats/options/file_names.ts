@@ -101,6 +101,11 @@ function refuseGrowth(format: string, { kind }: Existing): void {
 }
 
 function unknownFormat(name: string, known: Options, flag: string): PlaceError {
+  if (/["'\s]$/.test(name)) {
+    return new PlaceError(
+      "the name ends with a quote or a space; in cmd.exe, use double quotes, and no backslash before the last one",
+    );
+  }
   const extension = extensionOf(name);
   const problem = extension === "" ? "the name has no extension" : `.${extension} is not supported`;
   const extensions = Object.keys(known).map((it) => `.${it}`).join(", ");

@@ -53,6 +53,28 @@ async function copyNearMatch(
 
 export const NAME_CASES: readonly Case[] = [
   {
+    name: "a replaced partition that keeps a file with another name gets a warning",
+    async run(work) {
+      const load = (name: string): Promise<Result> => {
+        work.write(name, "id,k\n1,a\n");
+        return work.run("copy", name, "lake/", "--write", "partitionBy=[k]", "--replace");
+      };
+      assert.doesNotMatch((await load("mon.csv")).stderr, /warning/);
+      assert.match((await load("tue.csv")).stderr, /warning: .*other files.*mon\.parquet/);
+    },
+  },
+  {
+    name: "a refused copy leaves no warning for the next run of its data directory",
+    async run(work) {
+      work.write("in/a.csv", "id\n1\n");
+      const copyTo = (to: string): string[] => ["copy", "in/*.csv", to, "--data-dir", "state"];
+      await work.run(...copyTo("shop.db"));
+      assert.equal((await work.attempt(...copyTo("other.db"))).code, 1);
+      assert.doesNotMatch((await work.run(...copyTo("shop.db"))).stderr, /warning/);
+      assert.deepEqual(work.selectIds("shop.db", "a"), [1]);
+    },
+  },
+  {
     name: "Berlin and BERLIN do not replace each other's file",
     async run(work) {
       assertApartOrRefused(work, await load(work, CITIES, { path: FILE_PER_CITY, replace: true }));

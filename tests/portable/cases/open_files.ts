@@ -36,6 +36,40 @@ export const OPEN_FILE_CASES: readonly Case[] = [
     },
   },
   {
+    name: "no partition is replaced while a reader has one of them open",
+    needs: "Windows",
+    async run(work) {
+      const replace = ["copy", "in.csv", "lake/p.csv", "--write", "partitionBy=[k]", "--replace"];
+      work.write("in.csv", "id,k\n1,a\n2,b\n");
+      await work.run(...replace);
+      work.write("in.csv", "id,k\n3,a\n4,b\n");
+      using _reader = holdOpen(work.path("lake/k=b/p.csv"), "reader");
+      const { stdout, stderr } = await work.attempt(...replace);
+      assert.match(stderr, /k=b.*another program/);
+      assert.match(stdout, / 0 delivered/);
+      assert.deepEqual(work.list("lake").map((it) => work.lines(it)[1]), ["1", "2"]);
+    },
+  },
+  {
+    name: "a replay does not start while a reader has its file open",
+    needs: "Windows",
+    async run(work) {
+      work.write("in.jsonl", formatRows([{ id: 1 }]));
+      const once = (steps: readonly object[]): string[] => {
+        const spec = { source: { file: "in.jsonl" }, steps, sink: { file: "out.jsonl" } };
+        return ["once", "-f", work.writePipeline("job", spec), "--rejects", "dead.jsonl"];
+      };
+      await work.attempt(...once([{ id: "add", set: { n: "record.json.missing + 1" } }]));
+      const replay = [...once([{ id: "add", set: { n: "2" } }]), "--replay"];
+      {
+        using _reader = holdOpen(work.path("dead.jsonl"), "reader");
+        assert.match((await work.attempt(...replay)).stderr, /dead\.jsonl: another program/);
+      }
+      await work.run(...replay);
+      assert.equal(work.read("out.jsonl"), formatRows([{ id: 1, n: 2 }]));
+    },
+  },
+  {
     name: "a new field becomes a column of the CSV file that a node is writing",
     async run(work) {
       work.write("in.jsonl", formatRows([{ id: 1 }]));

@@ -1,14 +1,17 @@
-/** Holds a file open as Excel does. `Deno.open` would let other programs rename and remove it. */
+/** Holds a file open as other programs do. `Deno.open` would let other programs rename and remove it. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 
-const GENERIC_READ_WRITE = 0xc000_0000;
-const FILE_SHARE_READ = 1;
+/** What each program does, and what it lets others do: Excel only read, an ordinary reader also write. */
+const HOLDERS = {
+  excel: { access: 0xc000_0000, sharing: 1 },
+  reader: { access: 0x8000_0000, sharing: 3 },
+} as const;
 const OPEN_EXISTING = 3;
 const INVALID_HANDLE = -1n;
 
 /** Works only on Windows. */
-export function holdOpen(path: string): Disposable {
+export function holdOpen(path: string, holder: keyof typeof HOLDERS = "excel"): Disposable {
   const kernel = Deno.dlopen("kernel32.dll", {
     CreateFileW: {
       parameters: ["buffer", "u32", "u32", "pointer", "u32", "u32", "pointer"],
@@ -20,8 +23,8 @@ export function holdOpen(path: string): Disposable {
   const name = Uint8Array.from(Buffer.from(`${path}\0`, "utf16le"));
   const handle = CreateFileW(
     name,
-    GENERIC_READ_WRITE,
-    FILE_SHARE_READ,
+    HOLDERS[holder].access,
+    HOLDERS[holder].sharing,
     null,
     OPEN_EXISTING,
     0,

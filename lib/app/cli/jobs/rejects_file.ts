@@ -4,11 +4,15 @@ import { type FileHandle, open, stat } from "node:fs/promises";
 import { tryParseJson } from "../../../base/mod.ts";
 import type { RejectedRecord } from "../../jobs/mod.ts";
 import { readFileChunks, saveUserFile } from "../../../cluster/storage/mod.ts";
+import { checkReplaceable, explainBusy } from "../../../formats/mod.ts";
 import { CommandError } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { parseReject } from "./reject_line.ts";
 
 const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
+
+const STILL_LISTED =
+  "; it still has dead letters that this run has delivered, so a replay can repeat them";
 
 type Output = Pick<FileHandle, "datasync" | "close"> & { appendFile(text: string): Promise<void> };
 
@@ -115,7 +119,7 @@ export class RejectsFile implements Disposable {
       .then((path) =>
         saveUserFile(path, keptLines(), (partial) => Deno.chmod(partial, mode & 0o777))
       )
-      .catch(cannotWrite(this.path));
+      .catch(cannotWrite(this.path, STILL_LISTED));
     this.oldBytes = oldBytes;
     return keptCount;
   }
@@ -144,6 +148,11 @@ export class RejectsFile implements Disposable {
   }
 }
 
+/** A replay rewrites the file after it has delivered its dead letters. Throws CommandError. */
+export function checkRewritable(path: string, { timers }: Io): Promise<void> {
+  return checkReplaceable(path, timers).catch(cannotWrite(path));
+}
+
 async function readByte(path: string, at: number): Promise<number | undefined> {
   using file = await Deno.open(path);
   const bytes = new Uint8Array(1);
@@ -152,12 +161,12 @@ async function readByte(path: string, at: number): Promise<number | undefined> {
   return bytes[0];
 }
 
-function cannotWrite(path: string): (error: Error) => never {
+function cannotWrite(path: string, result = ""): (error: Error) => never {
   return (error) => {
     // Deno guards devices, and advises a flag of its own.
     const reason = error instanceof Deno.errors.NotCapable
       ? "not a regular file; give the path of a file"
-      : error.message;
-    throw new CommandError(`--rejects: cannot write ${path}: ${reason}`);
+      : explainBusy(error) ?? error.message;
+    throw new CommandError(`--rejects: cannot write ${path}: ${reason}${result}`);
   };
 }

@@ -28,7 +28,7 @@ import { formatPlan, plannedTables } from "./format_plan.ts";
 import { readConfig } from "./job_config.ts";
 import { JobReport } from "./job_report.ts";
 import type { ProblemReport } from "./problem_report.ts";
-import { RejectsFile } from "./rejects_file.ts";
+import { checkRewritable, RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
 import { parseSeconds } from "../parse_seconds.ts";
@@ -76,7 +76,7 @@ export async function runPipelines(
     (invocation.dataDir === undefined || flagValues.has("from-start"));
   const conflict = findReplaceConflict(specs, readsAll);
   if (conflict !== undefined) throw new UsageError(conflict);
-  if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath);
+  if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath, io);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
   using rejects = rejectsPath === undefined
     ? undefined
@@ -191,7 +191,11 @@ function checkRejects(specs: readonly PipelineSpec[], path: string): void {
   if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
 }
 
-async function checkReplay({ flagValues }: Invocation, path: string | undefined): Promise<void> {
+async function checkReplay(
+  { flagValues }: Invocation,
+  path: string | undefined,
+  io: Io,
+): Promise<void> {
   if (path === undefined) throw new UsageError("--replay: needs --rejects FILE or --data-dir");
   if (flagValues.has("from-start")) {
     throw new UsageError("--replay: reads no source, so it cannot be combined with --from-start");
@@ -200,7 +204,7 @@ async function checkReplay({ flagValues }: Invocation, path: string | undefined)
     throw new UsageError("--replay: rewrites the file of --rejects, so that cannot be -");
   }
   const info = await Deno.stat(path).catch(() => undefined);
-  if (info?.isFile) return;
+  if (info?.isFile) return await checkRewritable(path, io);
   throw new CommandError(`--replay: ${path} ${info ? "is not a regular file" : "does not exist"}`);
 }
 

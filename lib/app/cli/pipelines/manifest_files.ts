@@ -1,4 +1,4 @@
-import { join } from "../../../base/paths/mod.ts";
+import { join, matchKey } from "../../../base/paths/mod.ts";
 import { MANIFEST_LIMITS } from "../../../base/mod.ts";
 import type { ManifestError, ManifestFile } from "../../../model/manifest/mod.ts";
 import { CommandError } from "../errors.ts";
@@ -60,7 +60,7 @@ function collectFiles(directory: string, filePaths: Set<string>, depth: number):
     (entry.isSymlink &&
       attempt(entry.name, () => Deno.statSync(join(directory, entry.name)).isDirectory));
   for (const entry of entries) {
-    if (MANIFEST_NAME.test(entry.name) && !isDirectory(entry)) {
+    if (MANIFEST_NAME.test(matchKey(entry.name)) && !isDirectory(entry)) {
       addFile(filePaths, join(directory, entry.name));
     }
   }

@@ -50,9 +50,15 @@ function warnOfSinks(before: PipelineSpec, after: PipelineSpec): Problem[] {
         ? []
         : createProblem("earlier_state", { ...place, text: NEW_STEPS });
     }
+    // With checks, a run with another target is refused, but has stored its pipeline.
+    if (now.length === 1 && hasChecks(after)) return [];
     const code = gone.length > 0 ? "earlier_state" : "target_differs";
     return createProblem(code, { ...place, text: NEW_SINK });
   });
+}
+
+function hasChecks(spec: PipelineSpec): boolean {
+  return spec.stages.some((stage) => findListedSource(spec, stage)?.hasChecks);
 }
 
 function sinksOf(spec: PipelineSpec): StageIdentity[] {

@@ -50,18 +50,21 @@ export function findOtherSide(
   now: Route,
   paths: PathRules = LOCAL_PATHS,
 ): "from" | "to" | undefined {
+  const keyOf = (place: string): string =>
+    mapPath(place, (path) => paths.rootOf(path) ? paths.nameKey(paths.toSlashes(path)) : path);
   return (["from", "to"] as const).find((it) => {
     // 0.6.0 has not stored the working directory.
-    const resolved = earlier.resolved?.[it] ??
-      earlier[it].replace(
-        /^(table .+? of )?(.*)$/s,
-        (_, table, path) => (table ?? "") + paths.resolve(path),
-      );
+    const resolved = earlier.resolved?.[it] ?? mapPath(earlier[it], paths.resolve);
     // On Windows, 0.7.0 has stored backslashes, and `*` for the absolute path of every pattern.
     if (resolved === "*" && now[it].endsWith("*")) return false;
     return paths.toSlashes(earlier[it]) !== now[it] &&
-      paths.toSlashes(resolved) !== now.resolved?.[it];
+      keyOf(resolved) !== keyOf(now.resolved?.[it] ?? "");
   });
+}
+
+/** `place` is the result of `describeStep`. */
+function mapPath(place: string, change: (path: string) => string): string {
+  return place.replace(/^(table .+? of )?(.*)$/s, (_, table, path) => (table ?? "") + change(path));
 }
 
 /** Throws FatalError if the directory has continued another copy. */

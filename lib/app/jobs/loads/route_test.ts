@@ -10,6 +10,13 @@ const route = (from: string, to: string) => ({
   resolved: { from: windows.resolve(from), to: windows.resolve(to) },
 });
 
+Deno.test("on Windows, a path in another letter case is the same route", () => {
+  assert.equal(
+    findOtherSide(route("in/*", "s.db"), route("c:/work/IN/*", "S.db"), windows),
+    undefined,
+  );
+});
+
 Deno.test("on Windows, a copy continues the route that 0.7.0 has stored", () => {
   const stored = { from: "*", to: "o\\2.csv", resolved: { from: "*", to: "C:\\work\\o\\2.csv" } };
   assert.equal(findOtherSide(stored, route("in/**/*", "o/2.csv"), windows), undefined);

@@ -1,5 +1,5 @@
 /** Reads the local files that a list of loads lacks. */
-import { basename, join, relative, toSlashes } from "../../../base/paths/mod.ts";
+import { basename, join, nameKey, relative, toSlashes } from "../../../base/paths/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { withoutCompression } from "../../../formats/compression.ts";
 import { FileError } from "../../../formats/file_text.ts";
@@ -81,6 +81,7 @@ async function listFiles(
     files,
     optionsChecksum,
     skipsExisting,
+    nameKey: (name) => nameKey(toSlashes(name)),
     onEmpty,
     convert: (earlier) => convert(earlier, files),
   };

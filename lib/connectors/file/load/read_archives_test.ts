@@ -43,6 +43,13 @@ Deno.test("files of an archive share a table only on request", async () => {
   assert.deepEqual(rows, ['{"id":1}', '{"id":2}']);
 });
 
+Deno.test("a file that the pattern misses only by letter case is read or named", async () => {
+  const archive = zipOf({ "a.csv": "id\n1\n", "B.CSV": "id\n2\n" });
+  const { rows, warnings } = await readZip(archive, { tables: false, unzip: "*.csv" });
+  if (Deno.build.os === "windows") assert.equal(rows.length, 2);
+  else assert.match(warnings.join(), /not read: B\.CSV/);
+});
+
 Deno.test("a name that is not UTF-8 is read in the code page of zip", async () => {
   const { declared } = await readZip(patched((entry) => entry.writeUint8(0x84, 46)));
   assert.deepEqual(declared, ["ä: id int64"]);

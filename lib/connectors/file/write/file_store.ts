@@ -1,6 +1,6 @@
 /** Local files that appear whole or not at all. */
 import { adviceOf } from "../../../steps/advice.ts";
-import { basename, dirname, join, looseKey } from "../../../base/paths/mod.ts";
+import { basename, dirname, extname, join, looseKey } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
 import {
@@ -10,7 +10,7 @@ import {
   rotatedName,
   syncFolder,
 } from "../../../formats/files/line_file.ts";
-import { checkNotBusy, explainBusy, retryWhileBusy } from "../../../formats/files/busy_file.ts";
+import { checkReplaceable, explainBusy, retryWhileBusy } from "../../../formats/files/busy_file.ts";
 import { OpenFile } from "../../../formats/files/open_file.ts";
 import type { ReadFile } from "../../../formats/objects/encoders.ts";
 import { targetHasData } from "../../../steps/options/job_target.ts";
@@ -108,8 +108,8 @@ export class FileStore implements ObjectStore {
     const path = await this.options.resolve(name);
     const { timers } = this.context;
     await this.#claim(name, path);
-    // No file of the job is replaced if Excel has one of them open.
-    await explained(name, () => retryWhileBusy(timers, () => checkNotBusy(path)));
+    // No file of the job is replaced if another program has one of them open.
+    await explained(name, () => checkReplaceable(path, timers));
     const temporary = await explained(name, () => this.#writeBeside(path, bytes));
     return {
       commit: () =>
@@ -120,16 +120,40 @@ export class FileStore implements ObjectStore {
           if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
           await retryWhileBusy(timers, () => Deno.rename(temporary, path));
           await syncFolder(path);
+          if (this.options.replace) await this.#warnOfOthers(name, path);
         }),
       discard: () => Deno.remove(temporary).catch(() => {}),
     };
   }
 
-  async #claim(name: string, path: string): Promise<void> {
+  get #replaced(): Map<string, string[]> {
     const { job = this } = this.context.mode;
     const replaced = REPLACED.get(job) ?? new Map<string, string[]>();
-    const alike = replaced.get(looseKey(path)) ?? [];
-    REPLACED.set(job, replaced.set(looseKey(path), [...alike, path]));
+    REPLACED.set(job, replaced);
+    return replaced;
+  }
+
+  /** Other engines read all files of a partition. */
+  async #warnOfOthers(name: string, path: string): Promise<void> {
+    const folder = dirname(path);
+    if (!basename(folder).includes("=")) return;
+    const added = new Set((await rotatedFiles(path)).map((it) => it.path));
+    const other = (await this.list(`${folder}/`, 0)).find((it) =>
+      extname(it) === extname(path) && !this.#replaced.has(looseKey(it)) && !added.has(it)
+    );
+    if (other === undefined) return;
+    this.context.status.report({
+      kind: "warning",
+      code: "target_layout",
+      key: "other files",
+      text: `${name} is replaced, but not the other files of its partition, such as ` +
+        `${basename(other)}; remove them if they have old rows`,
+    });
+  }
+
+  async #claim(name: string, path: string): Promise<void> {
+    const alike = this.#replaced.get(looseKey(path)) ?? [];
+    this.#replaced.set(looseKey(path), [...alike, path]);
     for (const other of alike) {
       if (!await areTwins(path, other)) continue;
       const also = other === path ? "" : `, also as ${other}`;

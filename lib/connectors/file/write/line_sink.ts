@@ -119,10 +119,10 @@ export class LineSink implements Step {
     return await sizeOf(await this.#resolve(name));
   }
 
-  /** Throws for a path that the sink may not use, and for a CSV file that a job cannot append to. */
+  /** Throws PermanentError for a CSV file that a job cannot append to. */
   async #check(name: string, table: InputTable | undefined): Promise<void> {
-    const path = await this.#resolve(name);
     if (this.#csv === undefined || !startsAfresh(this.context.mode)) return;
+    const path = await this.#resolve(name);
     if (!(await Deno.stat(path).catch(() => undefined))?.isFile) return;
     const fields = table?.isTransformed ? [] : table?.shape.fields.map((it) => it.name) ?? [];
     await explained(name, async () => {
