@@ -186,3 +186,31 @@ for (const othersCount of [0, 3]) {
     assert.deepEqual(left.map(({ text }) => parseInt(text)), othersCount > 0 ? [othersCount] : []);
   });
 }
+
+Deno.test("a job takes its whole backlog, also if messages are on their way after an empty fetch", async () => {
+  const { queue, add } = createQueue(3_000);
+  const { fetch } = queue;
+  let fetchCount = 0;
+  let sentAhead: Awaited<ReturnType<typeof fetch>> = [];
+  queue.fetch = async (room, waitMs) => {
+    add(1);
+    if (++fetchCount === 1) {
+      sentAhead = await fetch(1_000, waitMs);
+      return [];
+    }
+    const messages = sentAhead.length > 0 ? sentAhead : await fetch(Math.min(room, 100), waitMs);
+    sentAhead = [];
+    return messages;
+  };
+  let offset = 0n;
+  let pushedCount = 0;
+  const push: PartitionRead["push"] = (records) => {
+    pushedCount += records.length;
+    offset = records.at(-1)!.sequence;
+    return Promise.resolve();
+  };
+  const progress = createProgress(() => offset);
+  const context = testContext({ mode: { kind: "whole_job", job: {} } });
+  await consume(queue, { push, progress, signal: new AbortController().signal }, context);
+  assert.ok(pushedCount >= 3_000, String(pushedCount));
+});

@@ -52,7 +52,8 @@ export class JobConsumption<Receipt> {
           await this.#pass(0);
           break;
         }
-        if (!hasFetched && await this.#isAtEnd() && !await this.#pass(0)) break;
+        // The messages that a slow broker has sent ahead come first, since a measurement misses them.
+        if (!hasFetched && !await this.#pass(0) && await this.#isAtEnd()) break;
       }
       while (!signal.aborted && this.consumer.heldCount > 0 && await this.#waitForAck());
     } catch (error) {
