@@ -181,6 +181,11 @@ export class Preparation<C extends Column> {
       // Other tables of a template can still follow.
       if (this.#isNamedBySource) await session.writeNote(owner, leftBehind(it), it.name);
     }
+    if (dialect.commitsAlterations && note !== undefined && note.name !== name) {
+      // A repeat of this migration finds the table under its new name, and must find the note there.
+      await session.writeNote(owner, { ...note, name }, note.name);
+      note = { ...note, name };
+    }
     let hasLostRows = this.#table.columns.length === 0 && wasFilled && op !== "truncate" &&
       shape.table?.isComplete === true;
     if (this.#table.columns.length > 0) {

@@ -113,6 +113,25 @@ async function checkEarlierXa(m: MysqlMirror): Promise<void> {
 }
 
 const CASES: Record<string, Case> = {
+  "columns of a renamed table are swapped once, although the migration is repeated": [
+    "mysql",
+    "mysql",
+    async (m) => {
+      await m.from(
+        "create table t (id int primary key, a text, b text); insert into t values (1, 'a', 'b')",
+      );
+      await m.apply({ tables: undefined });
+      await m.equal(ALL);
+      // This column makes the last alteration fail, after the swap.
+      await m.to("alter table t add NewOne int");
+      await m.from(`alter table t rename column a to b, rename column b to a, add new_one int;
+      rename table t to u; insert into u (id, a, b) values (2, 'x', 'y')`);
+      await m.says(/has the column "NewOne"/);
+      assert.deepEqual(await m.to("select name from conveyor_tables"), ["u"]);
+      await m.to("alter table u drop NewOne");
+      await m.equal("select id, a, b from u order by 1");
+    },
+  ],
   "PostgreSQL gets the types and values": ["mysql", "postgres", async (m) => {
     await createHardRow(m.from, "t", portableValues(m));
     await m.apply();

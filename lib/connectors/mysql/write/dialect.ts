@@ -365,6 +365,10 @@ class MysqlSession implements Session<MysqlColumn> {
     } catch (error) {
       if (![NO_DATABASE, ...DENIED].includes(errorNumber(error))) throw error;
     }
+    if (this.#notes !== undefined && oldName !== name) {
+      const all = this.#notes.all.map((it) => it.name === oldName ? { name, definition } : it);
+      this.#notes = { owner, all };
+    }
     await this.#begin();
   }
 
