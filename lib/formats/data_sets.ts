@@ -2,7 +2,7 @@
 
 export type TableFormat = "Delta Lake" | "Iceberg" | "Hudi";
 
-/** Of Hadoop, Spark, Hive and S3A; the logs of tables; the recycle bins of Windows, Synology and QNAP. */
+/** Matches the work folders of Hadoop, Spark, Hive and S3A, the logs of tables, and the recycle bins of Windows, Synology and QNAP. */
 const WORK_FOLDER = new RegExp(
   "^(_temporary|_(task_)?tmp\\..*|_tmp_space\\.db|__magic(_job-.*)?|\\.(spark|hive)-staging.*|_spark_metadata|" +
     "_delta_log|_change_data|\\.hoodie|" +

@@ -5,7 +5,7 @@ import { read } from "./commands.ts";
 import { linksOf } from "./page.ts";
 import { findObstacle, findPosixCommands } from "./powershell.ts";
 
-/** It has its own commands for each system. */
+/** The installation page is exempt, since it has separate commands for each system. */
 const INSTALLATION = "docs/install.md";
 
 async function listFirstGuides(): Promise<string[]> {

@@ -39,7 +39,7 @@ export function patternOf(choice: FileChoice, context: StepContext): FilePattern
   return isPattern(choice.path) ? new FilePattern(choice, context) : undefined;
 }
 
-/** One path or pattern of a list. */
+/** An item of the option `path`, compiled for walking and matching. */
 type Item = {
   readonly text: string;
   readonly walks: readonly Walk[];
@@ -220,7 +220,7 @@ export class FilePattern {
       return;
     }
     const isLast = rest.length === 0;
-    // A folder such as `export [1]` is meant as it is, and does not also stand for `export 1`.
+    // A folder such as `export [1]` matches only itself, and not also `export 1`.
     const named = isLast || /[*?]/.test(step.text)
       ? undefined
       : entries.find(({ name }) => name === step.text);

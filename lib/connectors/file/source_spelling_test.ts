@@ -7,8 +7,8 @@ import { testRuns } from "./follow/fixtures_test.ts";
 import { toStep, toWalks } from "./pattern_steps.ts";
 
 const linux = pathRules("linux", () => "/reports [2027]");
-const mac = pathRules("darwin", () => "/work");
-const windows = pathRules("windows", () => "C:\\work");
+const mac = pathRules("darwin", () => "/jobs");
+const windows = pathRules("windows", () => "C:\\jobs");
 const DECOMPOSED = "Umsätze-1.csv".normalize("NFD");
 
 Deno.test("a pattern starts at its drive or share", () => {
@@ -36,13 +36,13 @@ Deno.test("a name matches as with the system's own wildcards, and nearly on othe
 
 Deno.test("exclusions and the check for loops take every spelling of Windows", () => {
   const isExcluded = excluding(["in\\sub\\*", "*.tmp", "\\\\nas\\data\\old"], windows);
-  for (const path of ["in/sub/a.csv", "c:/work/IN/Sub/a.csv", "in/A.TMP", "//nas/data/old/a.csv"]) {
+  for (const path of ["in/sub/a.csv", "c:/jobs/IN/Sub/a.csv", "in/A.TMP", "//nas/data/old/a.csv"]) {
     assert.ok(isExcluded(path), path);
   }
-  for (const path of ["in/a.csv", "D:/work/in/sub/a.csv"]) assert.ok(!isExcluded(path), path);
+  for (const path of ["in/a.csv", "D:/jobs/in/sub/a.csv"]) assert.ok(!isExcluded(path), path);
   assert.ok(excludingFolders(["in\\sub\\*"], windows)("in/sub"));
-  assert.ok(wouldRead("in\\*.csv", "c:/work/IN/out.CSV", windows));
-  assert.ok(!wouldRead("in\\*.csv", "D:/work/in/out.csv", windows));
+  assert.ok(wouldRead("in\\*.csv", "c:/jobs/IN/out.CSV", windows));
+  assert.ok(!wouldRead("in\\*.csv", "D:/jobs/in/out.csv", windows));
 });
 
 Deno.test("brackets in the working directory are no wildcard", () => {
@@ -74,7 +74,7 @@ for (const follow of [true, false]) {
   );
 }
 
-testRuns("a folder with brackets in its name stands for no other", async (runs) => {
+testRuns("a folder with brackets in its name matches only itself", async (runs) => {
   runs.append({ "e [1]/a.csv": "1\n", "e 1/a.csv": "2\n", "e 3/a.csv": "3\n" });
   assert.deepEqual(await runs.read("e [1]/*.csv", { follow: false }), ["1"]);
   assert.deepEqual((await runs.read("e [13]/*.csv", { follow: false })).sort(), ["2", "3"]);

@@ -1,4 +1,4 @@
-/** One process of the program under test. */
+/** Runs the program under test, and collects its output. */
 import { withTimeout } from "../../support/until.ts";
 
 export type Result = { readonly code: number; readonly stdout: string; readonly stderr: string };

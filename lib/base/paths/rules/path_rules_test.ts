@@ -5,7 +5,7 @@ import { looseKey, pathRules } from "./mod.ts";
 
 const linux = pathRules("linux", () => "/home/ann");
 const mac = pathRules("darwin", () => "/Users/ann");
-const windows = pathRules("windows", () => "C:\\work");
+const windows = pathRules("windows", () => "C:\\jobs");
 const RUNS = { seed: Number(Deno.env.get("PROPERTY_SEED") ?? 1), numRuns: 500 };
 
 const names = fc.array(fc.constantFrom("a", "b.csv", "c d", ".", "..", "x=1"), { maxLength: 4 });
@@ -33,8 +33,8 @@ Deno.test("on Windows, paths lead where those of Node do", () => {
   const path = pathsFrom(roots, ["/", "\\"]);
   fc.assert(
     fc.property(path, path, (a, b) => {
-      const from = win32.resolve("C:\\work", a);
-      const to = win32.resolve("C:\\work", b);
+      const from = win32.resolve("C:\\jobs", a);
+      const to = win32.resolve("C:\\jobs", b);
       assert.equal(windows.toNative(windows.resolve(a, b)), win32.resolve(from, b));
       assert.equal(windows.toNative(windows.dirname(from)), win32.dirname(from));
       assert.equal(windows.toNative(windows.resolve(a, windows.relative(a, b))), to);
@@ -66,14 +66,14 @@ Deno.test("every spelling of Windows gets slashes and its root", () => {
 
 Deno.test("no spelling of Windows leads out of a folder, or hides that a path is in it", () => {
   for (
-    const path of ["in", "IN\\a", "c:/WORK/in/", "\\\\?\\C:\\work\\in\\a", "x\\..\\in", "C:in"]
+    const path of ["in", "IN\\a", "c:/JOBS/in/", "\\\\?\\C:\\jobs\\in\\a", "x\\..\\in", "C:in"]
   ) {
-    assert.ok(windows.isBelow(path, "C:\\work\\in"), path);
+    assert.ok(windows.isBelow(path, "C:\\jobs\\in"), path);
   }
   for (
-    const path of ["in\\..\\a", "in2", "D:\\work\\in", "\\\\work\\in\\a", "..\\..\\..\\in", "D:in"]
+    const path of ["in\\..\\a", "in2", "D:\\jobs\\in", "\\\\jobs\\in\\a", "..\\..\\..\\in", "D:in"]
   ) {
-    assert.ok(!windows.isBelow(path, "C:\\work\\in"), path);
+    assert.ok(!windows.isBelow(path, "C:\\jobs\\in"), path);
   }
   assert.ok(windows.isBelow("//NAS/Data/a", "\\\\nas\\data"));
   assert.ok(!windows.isBelow("//nas/data2/a", "\\\\nas\\data"));
@@ -108,6 +108,6 @@ Deno.test("Windows refuses the names that it would change or hide", () => {
 
 Deno.test("the URL of a file has no host", () => {
   assert.equal(linux.toFileUrl("a b#.db"), "file:///home/ann/a%20b%23.db");
-  assert.equal(windows.toFileUrl("a b.db"), "file:///C:/work/a%20b.db");
+  assert.equal(windows.toFileUrl("a b.db"), "file:///C:/jobs/a%20b.db");
   assert.equal(windows.toFileUrl("\\\\nas\\data\\a.db"), "file:////nas/data/a.db");
 });
