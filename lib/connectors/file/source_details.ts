@@ -26,8 +26,10 @@ With \`format: container\`, the source reads the files of Docker's \`json-file\`
 
 ### Choosing files and lines
 
-Every file that matches a pattern is a partition of its own, so the order between files is not kept. A job with
-\`detectTypes\` reads them in the order of their names. A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
+Every file that matches a pattern is a partition of its own, so the order between files is not kept. Without \`follow\`, a job with
+\`detectTypes\` or \`--data-dir\` reads all files as one partition, in the order of their names.
+
+A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
 A node waits for the first match in an existing folder. A name that [differs only in letter case](../paths.md#patterns) is read or named in a warning.
 
 A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match is read once. An item
@@ -42,7 +44,7 @@ restart continues at the offsets.
 
 ### Files that change
 
-With \`follow\`, see [Following logs](../logs.md). Without it:
+With \`follow\`, see [Following logs](../logs.md). A job with \`--data-dir\` has [its own rules](../nightly-reference.md#files). On a node:
 
 | Change                                 | Result                                                                               |
 | -------------------------------------- | ------------------------------------------------------------------------------------ |

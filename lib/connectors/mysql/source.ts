@@ -20,8 +20,8 @@ export const MYSQL_SOURCE = source({
 
 On a node and with \`--data-dir\`, the cursor works as in the
 [\`postgres\` source](postgres.md#source), also for open transactions, null cursors, times in the future, replicas and edits
-of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deletions need
-[\`mysql_changes\`](mysql_changes.md).
+of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deleted rows need
+[\`mysql_changes\`](mysql_changes.md) or [a sync](../sync.md).
 
 To see open transactions and a \`truncate\`, polling needs the privilege \`process\`; without it, \`describe\` warns.
 

@@ -22,18 +22,19 @@ export const POSTGRES_SOURCE = source({
     `A row becomes a JSON object with its columns, numbers with all their digits. A job without \`--data-dir\`
 [reads a table, a query or several tables whole](../export.md), and needs no cursor.
 
-On a node and with \`--data-dir\`, rows are read in the
-order of the cursor columns, which must rise with every row that is to be read: a serial id finds new rows,
-a column \`updated_at\` also changed ones. The primary key of a table is added to them. Deletions are not
-noticed; [\`postgres_changes\`](postgres_changes.md) sees them. The cursor columns need an index; without one, each batch scans the table.
+On a node and with \`--data-dir\`, rows are read in the order of the cursor columns, and then of the primary key. The cursor must rise with
+every row that is to be read: a serial id finds new rows, and \`updated_at\` also changed ones. Give it an index, or each batch scans the table.
+Deleted rows need [\`postgres_changes\`](postgres_changes.md) or [a sync](../sync.md).
 
 A row is read only when every transaction that was open or prepared when it appeared has ended, since one of
 them may still add a row before it. \`describe\` names a transaction that holds the source back; \`pg_dump\` and
 vacuum do not. A time in whole seconds is read when its second has passed.
 
+Both tables below are for a node. Jobs have [their own rules](../nightly-reference.md#tables).
+
 | Situation                                                                                  | Result                                                                                      |
 | ------------------------------------------------------------------------------------------ | ------------------------------------------------------------------------------------------- |
-| a cursor column is null                                                                    | the row is not read, and is counted as skipped; a job exits with 1                          |
+| a cursor column is null                                                                    | the row is not read, and is counted as skipped                                              |
 | a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                      |
 | a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server  | a warning: rows can be missed                                                               |
 | \`truncate … restart identity\`                                                              | the table is read from its start; if it has already regrown to the position, only a warning |
@@ -41,7 +42,6 @@ vacuum do not. A time in whole seconds is read when its second has passed.
 | an edited query, a table of the same name that was created again or is in another database | reading continues at the position; a warning                                                |
 
 A node also notices the following, usually within ten polls. It reads rows again only if all sinks have a \`key\` and there is no \`dedupe\`.
-Jobs have [rules of their own](../nightly-reference.md#tables).
 
 | Change                                                                                    | With a key                                     | Without   |
 | ----------------------------------------------------------------------------------------- | ---------------------------------------------- | --------- |

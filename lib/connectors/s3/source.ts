@@ -52,8 +52,8 @@ again, with a warning. The metadata \`bucket\`, \`key\` and \`line\` say where a
 with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are. A source that would read the objects of its own
 pipeline is refused.
 
-Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. So does
-[\`once\`](../once.md) with \`--data-dir\`. In a cluster, one node reads at a time. After a crash, reading continues
+Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. A job with
+\`--data-dir\` continues by its [list of loads](../nightly-reference.md#files) instead. In a cluster, one node reads at a time. After a crash, reading continues
 inside the object, and the last records can be delivered again.
 
 **Keep an object until it is read.** A stopped source [cannot notice every removal](../guarantees.md#what-is-not-reported).

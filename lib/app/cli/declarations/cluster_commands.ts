@@ -101,7 +101,7 @@ FILE can be - for standard output or input. Records that wait for delivery are n
     arguments: [],
     flags: ["data-dir", "force", "output"],
     requiredFlags: ["data-dir"],
-    examples: [["Refill a node that does not start", "refill --data-dir /var/lib/conveyor"]],
+    examples: [["Refill a node that does not start", "refill --data-dir /var/lib/conveyor/node"]],
     load: () => import("../commands/cluster/refill.ts"),
   },
   {
