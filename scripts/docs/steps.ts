@@ -90,8 +90,8 @@ field at its end or after 10 seconds, since a later record can have it.
 
 ## Passwords and other secrets
 
-Every option of a built-in step can be a reference in place of a value. The node that runs the step reads it, so that the value
-is neither stored nor shown:
+An option of a built-in step can be a reference in place of a value; the formats of \`parse\` cannot. The node that runs the step
+reads the reference, so that the value is neither stored nor shown:
 
 \`\`\`yaml
 url: { env: DATABASE_URL } # an environment variable of the node
@@ -110,7 +110,7 @@ In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_ST
 
 ## A target per record
 
-The \`path\`, \`table\`, \`collection\`, \`topic\`, \`subject\`, \`stream\`, \`url\` or \`prefix\` of a sink can contain \`\${…}\`: an [expression](../expressions.md) that
+The option that names the target of a sink, such as \`path\`, \`table\`, \`topic\` or \`url\`, can contain \`\${…}\`: an [expression](../expressions.md) that
 returns a string, a number or a bool. If it fails, or returns null or an empty string, the record becomes a dead letter.
 \`\${"$"}{\` is a literal \`\${\`.
 
