@@ -23,11 +23,12 @@ Without \`key\`, each record is inserted. One without an \`_id\` gets an ObjectI
 These ids sort by the second of that time. A retry has the same \`_id\`, so it adds no document; a warning counts such records.
 
 A record can be inserted again if its source reads it again, as after a crash or in a second run of a job. To prevent that, set \`key\`.
+Equal outputs of a service for one record count as one if a restart or over 10,000 inserts lie between them.
 A time series has no unique \`_id\`, so there a retry can add documents, with a warning.
 
 ## URLs
 
-The URLs of Atlas, Cosmos DB and DocumentDB name no database, so set \`database\` beside them.
+The URLs of Atlas, Cosmos DB and DocumentDB name no database, so set \`database\` beside them. The sink is not tested against those services.
 
 | Parameters                                                                                    | Rule                                         |
 | --------------------------------------------------------------------------------------------- | -------------------------------------------- |

@@ -26,7 +26,8 @@ template(name="conveyor" type="string"
 \`\`\`
 
 While the node restarts, rsyslog holds up to 100,000 messages in memory, and retries. Without the last two lines, it discards them.
-The template differs from \`RSYSLOG_SyslogProtocol23Format\` only in that \`message\` does not start with the space after a tag.
+The template differs from \`RSYSLOG_SyslogProtocol23Format\` only in that it removes one space at the start of \`message\`.
+**rsyslog damages JSON that has no tag before it**, since it takes the first key for one. Give such a sender a tag, or let it send to the node.
 
 The source does not authenticate senders, also with \`tls\`; restrict them with a firewall. The metadata \`peer\` has the sender's IP address.
 The messages of a connection keep their order.
@@ -78,7 +79,7 @@ A header can lack its priority, host or tag. Its time can have a fraction and a 
 | Heroku                                 | \`message\` keeps a word in brackets at its start                                                                        |
 | Python, MikroTik, Cisco without a time | without a header, all after the priority is in \`message\`                                                               |
 
-If Cisco's name of a zone is unknown or ambiguous, such as CST, the option \`zone\` applies. A header with an uptime in place of a time
+If Cisco's name of a zone is unknown or ambiguous, such as CST or \`GMT+8\`, the option \`zone\` applies. A header with an uptime in place of a time
 stays in \`message\`, and so does one after the header of a relay. [\`parse\`](parse.md#mixed-lines) gets the fields of a message, and reads syslog from other sources.
 
 ## What a sender can lose
