@@ -8,16 +8,13 @@ export const RABBITMQ_SOURCE = source({
   since: 8,
   summary: "Consumes a queue of RabbitMQ",
   details:
-    `The queue must exist, and be a classic or a quorum queue without auto-delete. [Work queues](../queues.md) says when a message is acknowledged.
+    `[Work queues](../queues.md) says when a message is acknowledged or repeated, and [what the queue needs](../queues.md#rabbitmq).
 
 The body becomes the payload, the routing key \`record.type\`, and the timestamp the event time. Headers become metadata: a list or
 table as JSON, and bytes that are not UTF-8 in base64. So do these properties: \`amqp.contentType\`, \`amqp.contentEncoding\`,
 \`amqp.messageId\`, \`amqp.correlationId\`, \`amqp.replyTo\`, \`amqp.type\`, \`amqp.appId\`, \`amqp.priority\` and \`amqp.timestamp\`.
 A compressed body is not unpacked, and a header with an integer above 2^53 or invalid text can change. Both get a warning.
 A negative decimal in a header is misread without one.
-
-RabbitMQ gives a message no id. After a crash or a lost connection, the messages without an ack can therefore arrive twice, even with
-\`exactlyOnce\`. A warning counts them.
 
 A message that is larger than a record becomes a dead letter with its beginning. It is rejected, so the queue's dead-letter
 exchange gets all of it.
