@@ -15,11 +15,11 @@ export const TEXT = transform({
     `The example writes the line protocol of InfluxDB. A result that is not a string makes a dead letter; \`string(…)\` converts a number.
 Values are not escaped. Key and metadata stay, but later steps and \`\${…}\` no longer find the fields of the old payload.
 
-| Sink                                               | Writes                           |
-| -------------------------------------------------- | -------------------------------- |
-| \`kafka\`, \`nats\`, \`redis\` with \`field\`, \`http\`      | the string as it is              |
-| \`file\`, \`s3\`, \`stdout\`, \`http\` with \`batch: lines\` | the string and a newline         |
-| tables, documents, CSV, Parquet, a JSON list       | a dead letter, unless it is JSON |
+| Sink                                                      | Writes                           |
+| --------------------------------------------------------- | -------------------------------- |
+| \`kafka\`, \`nats\`, \`rabbitmq\`, \`redis\` with \`field\`, \`http\` | the string as it is              |
+| \`file\`, \`s3\`, \`stdout\`, \`http\` with \`batch: lines\`        | the string and a newline         |
+| tables, documents, CSV, Parquet, a JSON list              | a dead letter, unless it is JSON |
 
 In a sink for lines, a string with a newline is a dead letter, so that a value cannot add a line. JSON is joined into one line.
 For \`http\`, set the \`Content-Type\` in \`headers\`.`,

@@ -33,7 +33,7 @@ export const SQLITE_SOURCE = source({
 All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
 to the same database. A pattern selects neither views nor virtual tables, such as those of FTS5; a warning names the latter.
 
-With \`--data-dir\`, the cursor works as in the [\`postgres\` source](postgres.md#source). Each run scans the whole table for its
+With \`--data-dir\`, it continues by [its cursor](../nightly-reference.md#tables). Each run scans the whole table for its
 types, and delivers only the new rows. Times are compared as text, so a warning names a column with several notations.
 To wait for an open transaction, the source takes the lock of writers for an instant. That needs the right to write to the file.
 
