@@ -24,10 +24,26 @@ export type ReadTask =
 export function nextRead(settings: LogSettings, state: LogState): ReadTask | undefined {
   const { files, series, openLines } = state;
   if (files.some(({ phase }) => phase.kind === "missing")) return undefined;
-  const resumed = files.filter(({ key }) => series?.isResumed && key === series.key);
+  const task = nextReadOfText(settings, state);
   const due = openLines.find(({ waitsFor }) => waitsFor === "nothing");
   // A new series would give other numbers to the records that a sink has from the resumed one.
-  if (due !== undefined && !series?.isResumed) return endLine(due, files.at(-1) as LogFile);
+  if (due !== undefined && !series?.isResumed) {
+    // A restart reads the file of the last series first, so that file must be the next in order.
+    return endLine(due, task?.file ?? files.at(-1) as LogFile);
+  }
+  if (task !== undefined) return task;
+  const file = files.at(-1);
+  if (file === undefined || openLines.length === 0) return undefined;
+  const isOver = settings.lifetime === "single" || !isFollowed(file) ||
+    isQuiet(state, file, file.info.isDeleted ? LOG_LIMITS.restMs : LOG_LIMITS.lateMs);
+  if (isOver) return endLine(openLines[0], file);
+  if (!hasTimedOut(settings, state)) return undefined;
+  return endLine(openLines.find(({ waitsFor }) => waitsFor !== "part"), file);
+}
+
+function nextReadOfText(settings: LogSettings, state: LogState): ReadTask | undefined {
+  const { files, series, openLines } = state;
+  const resumed = files.filter(({ key }) => series?.isResumed && key === series.key);
   for (const file of [...resumed, ...files]) {
     const { phase, backlog } = file;
     if (phase.kind === "cut") {
@@ -42,13 +58,7 @@ export function nextRead(settings: LogSettings, state: LogState): ReadTask | und
       return { kind: "file", file, ending };
     }
   }
-  const file = files.at(-1);
-  if (file === undefined || openLines.length === 0) return undefined;
-  const isOver = settings.lifetime === "single" || !isFollowed(file) ||
-    isQuiet(state, file, file.info.isDeleted ? LOG_LIMITS.restMs : LOG_LIMITS.lateMs);
-  if (isOver) return endLine(openLines[0], file);
-  if (!hasTimedOut(settings, state)) return undefined;
-  return endLine(openLines.find(({ waitsFor }) => waitsFor !== "part"), file);
+  return undefined;
 }
 
 function endLine(line: OpenLine | undefined, file: LogFile): ReadTask | undefined {
