@@ -33,3 +33,11 @@ Deno.test("a seed of the simulator of logs repeats its run", async () => {
 Deno.test("a late line does not hide the next rotated file on a disk without times of creation", async () => {
   await assertSingleLinesPass(366252372);
 });
+
+Deno.test("a crash right after a container's record has ended does not skip to the newest file", async () => {
+  await assertLogsPass(579401185, 579401185, "memory");
+});
+
+Deno.test("a late line does not reverse two rotated files on a disk without times of creation", async () => {
+  await assertLogsPass(579401154, 579401154, "memory");
+});

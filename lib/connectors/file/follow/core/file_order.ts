@@ -9,6 +9,7 @@ import {
   type RotatedName,
   withoutPacking,
 } from "./rotated_names.ts";
+import type { Direction } from "./state.ts";
 
 /** Negative if `a` is older. */
 export type FileOrder = (a: Sighting, b: Sighting) => number;
@@ -27,14 +28,28 @@ type Entry = {
 /** A late line or a slow compression shifts a time by less. Beyond it, numbers are a ring, such as days. */
 const SKEW_MS = 3_600_000;
 
-export function createFileOrder(logPath: string, sightings: readonly Sighting[]): FileOrder {
+/** The direction that the newest two of `rotated` show. They are in the order in which they were at the path. */
+export function findKnownDirection(logPath: string, rotated: readonly Sighting[]): Direction {
+  const [older, newer] = rotated.slice(-2);
+  if (older === undefined || newer === undefined) return 0;
+  const a = toEntry(logPath, older);
+  const b = toEntry(logPath, newer);
+  const hasNumbers = a.index !== undefined && b.index !== undefined;
+  return hasNumbers && a.name?.shape === b.name?.shape ? Math.sign(b.index - a.index) : 0;
+}
+
+export function createFileOrder(
+  logPath: string,
+  sightings: readonly Sighting[],
+  known: Direction,
+): FileOrder {
   const entries = new Map(sightings.map((it) => [it, toEntry(logPath, it)]));
   const paths = new Set(sightings.map(({ path }) => path));
   const isTwin = (it: Entry): boolean => it.isCompressed && paths.has(withoutPacking(it.path));
   const numbered = entries.values().filter((it) => it.index !== undefined && !isTwin(it));
   const directions = new Map(
     Map.groupBy(numbered, (it) => it.name?.shape).entries()
-      .map(([shape, alike]) => [shape, findDirection(alike)]),
+      .map(([shape, alike]) => [shape, findDirection(alike, known)]),
   );
   return (first, second) => {
     const a = entries.get(first) as Entry;
@@ -57,7 +72,7 @@ function toEntry(logPath: string, { path = "", info: { bornMs, modifiedMs } }: S
   };
 }
 
-function compare(a: Entry, b: Entry, direction: number): number {
+function compare(a: Entry, b: Entry, direction: Direction): number {
   const byTime = a.isCompressed === b.isCompressed
     ? a.timeMs - b.timeMs
     : a.modifiedMs - b.modifiedMs;
@@ -77,13 +92,13 @@ function compare(a: Entry, b: Entry, direction: number): number {
     Number(a.path > b.path) - Number(a.path < b.path);
 }
 
-/** 1 if the numbers rise with time, as those of log4j; -1 if they fall, as those of logrotate. */
-function findDirection(entries: readonly Entry[]): number {
+function findDirection(entries: readonly Entry[], known: Direction): Direction {
   const sorted = entries.toSorted((a, b) => (a.index ?? 0) - (b.index ?? 0));
   const { index: lowest = 0, name } = sorted[0] as Entry;
   // Numbers that fall start at 0 or 1, or at 2 during a rotation.
   const canFall = lowest <= 2;
-  let votes = 0;
+  // A late line can reverse the times of one pair, so the known direction outweighs one vote.
+  let votes = 1.5 * known;
   for (const [i, higher] of sorted.slice(1).entries()) {
     const lower = sorted[i] as Entry;
     if (lower.isCompressed === higher.isCompressed) {

@@ -3,7 +3,7 @@ import type { Millis } from "../../../../base/mod.ts";
 import { findBackups } from "./backups.ts";
 import { type Claim, findClaim, isClaimed } from "./claims.ts";
 import type { Outcome } from "./effects.ts";
-import { createFileOrder } from "./file_order.ts";
+import { createFileOrder, findKnownDirection } from "./file_order.ts";
 import { fingerprintOf, isPrefix } from "./fingerprint.ts";
 import { withSighting } from "./growth.ts";
 import { Identification, type Match } from "./identify.ts";
@@ -27,7 +27,7 @@ export function applySearch(
   if (listed.some((it) => it !== atPath && isBeingPacked(it, search))) {
     return { state, reports: [], need: { kind: "time" } };
   }
-  const order = createFileOrder(search.path, search.sightings);
+  const order = createFileOrder(search.path, search.sightings, state.direction);
   const found = new Identification(state, search, listed.sort(order), order);
   const foreign = state.files.filter(({ phase }) => phase.kind === "foreign");
   const claim = atPath && !found.isKnown(atPath)
@@ -62,6 +62,7 @@ export function applySearch(
   if (atPath && claim) added.push(...toClaimed(claim, toFile(key, atPath, search, now)));
   const files = [...state.files.map((it) => toFound(it, matches.get(it), search, now)), ...added];
   const newest = state.files.at(-1);
+  const rotated = [...places.filter((it) => it !== atPath), ...anchor ? successors.certain : []];
   const next: LogState = {
     ...state,
     // A file that has returned to the path is the newest again.
@@ -71,6 +72,7 @@ export function applySearch(
     nextKey: key + 1,
     sinceMs: atPath?.info.modifiedMs ?? state.sinceMs,
     shape: findShape(search.path, successors.certain.at(-1) ?? anchor) ?? state.shape,
+    direction: findKnownDirection(search.path, rotated) || state.direction,
     isTruncated: claim && newest && atPath
       ? isSameInode(newest.info, atPath.info) && (anchor !== undefined || arrivals.length > 0)
       : state.isTruncated,

@@ -81,6 +81,9 @@ export type OpenLine = {
   readonly waitsFor: "part" | "line" | "nothing";
 };
 
+/** 1 if the numbers of rotated files rise with time, as those of log4j; -1 if they fall, as those of logrotate; 0 if that is unknown. */
+export type Direction = number;
+
 export type LogState = {
   /** The oldest first. */
   readonly files: readonly LogFile[];
@@ -91,6 +94,8 @@ export type LogState = {
   readonly forgotten: readonly [Millis, Millis] | undefined;
   /** How the rotated files are named, once one was found; see `RotatedName`. */
   readonly shape: string | undefined;
+  /** How the rotated files were numbered when the order of two was last known. It is not stored. */
+  readonly direction: Direction;
   /** Whether the last rotation has copied and truncated the log. */
   readonly isTruncated: boolean;
   readonly series: Series | undefined;
@@ -129,6 +134,7 @@ export function emptyLog(sinceMs: Millis, now: Millis): LogState {
     sinceMs,
     forgotten: undefined,
     shape: undefined,
+    direction: 0,
     isTruncated: false,
     series: undefined,
     openLines: [],
