@@ -5,6 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import { withoutValues } from "../../formats/hive_paths.ts";
 import type { ReadFile } from "../../formats/objects/encoders.ts";
 import type { ObjectStore, PutState, Staged } from "../../formats/objects/object_sink.ts";
+import { warnOfOtherFiles } from "../../formats/objects/other_files.ts";
 import { type Content, spoolContent } from "../../formats/objects/content.ts";
 import { targetHasData } from "../../steps/options/job_target.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
@@ -32,6 +33,8 @@ export class S3Store implements ObjectStore {
   #bucket: Promise<Bucket> | undefined;
   #isChecked = false;
   #lastMs = 0;
+  /** The keys that the job writes. */
+  readonly #staged = new Set<string>();
 
   constructor(private readonly options: S3StoreOptions, private readonly context: StepContext) {}
 
@@ -107,7 +110,14 @@ export class S3Store implements ObjectStore {
     const { signal } = new AbortController();
     const content = await spoolContent(bytes, spoolDir);
     if (this.options.requireEmpty) await this.#requireEmpty(key, signal);
+    this.#staged.add(key);
+    const listOthers = async (folder: string): Promise<string[]> =>
+      (await this.list(folder, 0, signal)).filter((it) => !this.#staged.has(it));
     const upload = async () => {
+      // The listing comes first, so that its failure leaves the object as it is.
+      if (!this.options.requireEmpty) {
+        await warnOfOtherFiles({ name: key, path: key, listOthers }, this.context.status);
+      }
       await (await this.#open()).create(key, content, contentType, signal, true);
     };
     const commit = async () => {

@@ -49,6 +49,26 @@ Deno.test("copy reads and writes one object by its key", async () => {
   assert.deepEqual(s3.lines("out/"), [ORDER.trim()]);
 });
 
+Deno.test("a replaced partition of a folder or a bucket gets a warning for its other files", async () => {
+  await using s3 = new MockS3();
+  await using folder = await jobFolder({ "mon.csv": ORDERS, "tue.csv": ORDERS });
+  const env = { AWS_ENDPOINT_URL: s3.options.endpoint };
+  for (const target of ["out/*.jsonl", "s3://lake/out/*.jsonl"]) {
+    const replace = async (input: string) => {
+      const args = [input, target, "--replace", "--write", "partitionBy=[zip]"];
+      const { code, err } = await copy(folder.path, args, { env });
+      assert.equal(code, 0, err);
+      return err;
+    };
+    await replace("mon.csv");
+    assert.doesNotMatch(await replace("mon.csv"), /other files/);
+    assert.match(
+      await replace("tue.csv"),
+      /not the other files of its partition, such as mon\.jsonl/,
+    );
+  }
+});
+
 Deno.test("before the first row, copy checks the key and waits for its target", async () => {
   await using folder = await jobFolder({ "orders.csv": ORDERS });
   const misspelt = await copy(folder.path, ["orders.csv", "shop.db", "--key", "zi"]);

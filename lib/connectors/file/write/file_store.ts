@@ -1,6 +1,6 @@
 /** Local files that appear whole or not at all. */
 import { adviceOf } from "../../../steps/advice.ts";
-import { basename, dirname, extname, join, looseKey } from "../../../base/paths/mod.ts";
+import { basename, dirname, join, looseKey } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
 import {
@@ -17,6 +17,7 @@ import { targetHasData } from "../../../steps/options/job_target.ts";
 import { startsAfresh, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../../formats/objects/object_sink.ts";
+import { warnOfOtherFiles } from "../../../formats/objects/other_files.ts";
 import type { Content } from "../../../formats/objects/content.ts";
 import { areTwins } from "./name_twins.ts";
 
@@ -133,22 +134,13 @@ export class FileStore implements ObjectStore {
     return replaced;
   }
 
-  /** Other engines read all files of a partition. */
   async #warnOfOthers(name: string, path: string): Promise<void> {
-    const folder = dirname(path);
-    if (!basename(folder).includes("=")) return;
-    const added = new Set((await rotatedFiles(path)).map((it) => it.path));
-    const other = (await this.list(`${folder}/`, 0)).find((it) =>
-      extname(it) === extname(path) && !this.#replaced.has(looseKey(it)) && !added.has(it)
-    );
-    if (other === undefined) return;
-    this.context.status.report({
-      kind: "warning",
-      code: "target_layout",
-      key: "other files",
-      text: `${name} is replaced, but not the other files of its partition, such as ` +
-        `${basename(other)}; remove them if they have old rows`,
-    });
+    const listOthers = async (folder: string): Promise<string[]> => {
+      const added = new Set((await rotatedFiles(path)).map((it) => it.path));
+      return (await this.list(folder, 0))
+        .filter((it) => !this.#replaced.has(looseKey(it)) && !added.has(it));
+    };
+    await warnOfOtherFiles({ name, path, listOthers }, this.context.status);
   }
 
   async #claim(name: string, path: string): Promise<void> {
