@@ -177,6 +177,7 @@ export class Preparation<C extends Column> {
     const wasFilled = note !== undefined || earlier.length > 0 ||
       record.change.op !== "read";
     if (this.#table.columns.length === 0) note = await this.#followRename(earlier[0]);
+    else if (dialect.commitsAlterations) note ??= await this.#findInterruptedRename(earlier[0]);
     for (const it of note?.name === earlier[0]?.name ? [] : earlier) {
       // Other tables of a template can still follow.
       if (this.#isNamedBySource) await session.writeNote(owner, leftBehind(it), it.name);
@@ -259,6 +260,13 @@ export class Preparation<C extends Column> {
     await session.alter(note.name, old, { kind: "renameTable", to: name }, false);
     await this.read("followed");
     return note;
+  }
+
+  /** Returns the note if its table is gone: a migration has renamed the table, and ended before it moved the note. */
+  async #findInterruptedRename(note: Note | undefined): Promise<Note | undefined> {
+    if (note === undefined) return undefined;
+    const old = await this.target.session.readTable(note.name, undefined, false);
+    return old.columns.length === 0 ? note : undefined;
   }
 
   #checkKey({ key, table }: Shape): void {

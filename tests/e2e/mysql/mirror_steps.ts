@@ -132,6 +132,22 @@ const CASES: Record<string, Case> = {
       await m.equal("select id, a, b from u order by 1");
     },
   ],
+  "columns are swapped if the migration has ended right after the rename of their table": [
+    "mysql",
+    "mysql",
+    async (m) => {
+      await m.from(
+        "create table t (id int primary key, a text, b text); insert into t values (1, 'a', 'b')",
+      );
+      await m.apply({ tables: undefined });
+      await m.equal(ALL);
+      await m.to("rename table t to u");
+      await m.from(`alter table t rename column a to b, rename column b to a;
+      rename table t to u; insert into u (id, a, b) values (2, 'x', 'y')`);
+      await m.equal("select id, a, b from u order by 1");
+      assert.deepEqual(await m.to("select name from conveyor_tables"), ["u"]);
+    },
+  ],
   "PostgreSQL gets the types and values": ["mysql", "postgres", async (m) => {
     await createHardRow(m.from, "t", portableValues(m));
     await m.apply();
