@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { runCommand, selectProgram } from "../../../lib/app/cli/mod.ts";
+import type { ProblemJson } from "../../../lib/base/mod.ts";
 import { systemClock, systemTimers } from "../../../lib/base/system.ts";
 import type { Program } from "../../../scripts/program.ts";
 
@@ -16,9 +17,6 @@ export type CopyResult = {
 
 /** The fields of a dead letter that differ between any two runs. */
 const VOLATILE_FIELDS = /"(id|failed_at|event_time|place)":"[^"]*",?/g;
-
-/** The time at which a problem has started differs between any two runs. */
-const PROBLEM_START = /"since": "[^"]*",/g;
 
 /** This warning appears only if the search takes long. */
 const SLOW_SEARCH = "searching a batch for the rows that the database refuses";
@@ -36,7 +34,16 @@ export async function runCopy(
   const { code, out, err } = await (program ? runProgram(program, all) : runInProcess(all));
   const messages = err.split("\n").filter((line) => !line.includes(SLOW_SEARCH)).sort();
   const deadLetters = readDeadLetters(await Deno.readTextFile(rejectsPath));
-  return { code, summary: out.replace(PROBLEM_START, ""), messages, deadLetters };
+  return { code, summary: withoutTiming(out), messages, deadLetters };
+}
+
+/** Leaves out the warning of a slow search, and the time at which each problem has started. */
+function withoutTiming(out: string): string {
+  if (out === "") return out;
+  const summary: { problems: ProblemJson[] } = JSON.parse(out);
+  const problems = summary.problems.filter(({ text }) => !text.includes(SLOW_SEARCH))
+    .map((it) => ({ ...it, since: null }));
+  return JSON.stringify({ ...summary, problems }, null, 2);
 }
 
 async function runInProcess(args: readonly string[]): Promise<Ended> {
