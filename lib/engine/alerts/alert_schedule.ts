@@ -54,7 +54,8 @@ export class AlertSchedule {
       }
     }
     const room = Math.max(0, ALERT_LIMITS.open - open.size);
-    return { started: this.#gather(starts).slice(0, room), ended: this.#gather(ends) };
+    if (this.#isGathering([...starts, ...ends])) return { started: [], ended: [] };
+    return { started: findDue(starts).slice(0, room), ended: findDue(ends) };
   }
 
   /** Returns the ids of the problems that are present. */
@@ -106,10 +107,13 @@ export class AlertSchedule {
   }
 
   /** A change waits for others that are due up to half of `afterMs` later, so that one outage is one message. */
-  #gather(candidates: readonly Candidate[]): Alert[] {
+  #isGathering(candidates: readonly Candidate[]): boolean {
     const firstMs = candidates.reduce((min, [, dueInMs]) => Math.min(min, dueInMs), Infinity);
     const limitMs = firstMs + this.afterMs / 2;
-    if (candidates.some(([, dueInMs]) => dueInMs > 0 && dueInMs <= limitMs)) return [];
-    return candidates.flatMap(([alert, dueInMs]) => dueInMs <= 0 ? alert : []);
+    return candidates.some(([, dueInMs]) => dueInMs > 0 && dueInMs <= limitMs);
   }
+}
+
+function findDue(candidates: readonly Candidate[]): Alert[] {
+  return candidates.flatMap(([alert, dueInMs]) => dueInMs <= 0 ? alert : []);
 }

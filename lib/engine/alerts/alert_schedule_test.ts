@@ -77,3 +77,8 @@ Deno.test("the problem of a node does not end while the node is absent", () => {
   const messages = run(900, (s) => s < 100 ? [expiring] : s <= 500 ? [absent(2)] : []);
   assert.deepEqual(messages, ["60: 1 started", "160: 1 started", "560: 2 ended"]);
 });
+
+Deno.test("the end of a problem waits for the start of its successor", () => {
+  const messages = run(200, (s) => s <= 100 ? [absent(3)] : s >= 115 ? [blocked("p", 115)] : []);
+  assert.deepEqual(messages, ["60: 1 started", "175: 1 started", "175: 1 ended"]);
+});
