@@ -80,6 +80,12 @@ export const CLUSTER_CODES = {
     remedy: 'start the node, or replace it; see "help cluster-guide replacing-a-lost-node"',
     quotesNoRecord: true,
   },
+  two_voters: {
+    effect: "stalled",
+    meaning: "A removal has left two voters. The cluster stops if one of them fails.",
+    remedy: 'add a third voter; see "help cluster-guide replacing-a-lost-node"',
+    quotesNoRecord: true,
+  },
   node_crashing: {
     effect: "stalled",
     meaning: "A node has crashed several times in a row, and waits before it takes work again.",

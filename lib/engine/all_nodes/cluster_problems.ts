@@ -1,7 +1,7 @@
 import { type Clock, groupProblems, type Millis, nodeId, type Problem } from "../../base/mod.ts";
 import type { ClusterStatus, ControlPlane } from "../../cluster/node/api.ts";
 import { alertIdOf, type Pipeline } from "../../cluster/state/mod.ts";
-import { findNodeProblems } from "../problems/node_problems.ts";
+import { findMissingVoter, findNodeProblems } from "../problems/node_problems.ts";
 import { findPipelineProblems } from "../problems/pipeline_problems.ts";
 import { type ClusterProgress, findHealthyNodes, type SummaryReport } from "./cluster_progress.ts";
 import type { NodeUsage } from "./messages.ts";
@@ -38,7 +38,10 @@ export class ClusterProblems {
       this.progress.summaries({ omitsIdle: true }, nodeIds),
     ]);
     const answers = usage.filter((it) => !report.unreachable.includes(it.nodeId));
-    const problems = findNodeProblems(status, answers).map((it) => this.#withFirstStart(it));
+    const problems = findNodeProblems(status, answers)
+      .concat(findMissingVoter(status, plane.localState.removedNodes.removalCount)).map((it) =>
+        this.#withFirstStart(it)
+      );
     const pipelines = [...plane.localState.pipelines.values()];
     const ofPipelines = pipelines.flatMap((pipeline) => this.ofPipeline(pipeline, report));
     return { status, usage, problems: groupProblems(problems.concat(ofPipelines)).flat() };

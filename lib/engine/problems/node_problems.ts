@@ -40,6 +40,18 @@ export function findNodeProblems(
   return found;
 }
 
+/** A new cluster of two is a choice, but two that are left of three are a replacement that is not finished. */
+export function findMissingVoter(
+  { members }: Pick<ClusterStatus, "members">,
+  removalCount: number,
+): Problem[] {
+  const voters = members.filter(({ role }) => role !== "learner" && role !== "worker");
+  if (removalCount === 0 || voters.length !== 2) return [];
+  const ids = voters.map(({ nodeId }) => nodeId).join(" and ");
+  const text = `only nodes ${ids} vote; the cluster stops if one of them fails`;
+  return [createProblem("two_voters", { text })];
+}
+
 function byNode(a: NodeReport, b: NodeReport): number {
   return a.nodeId - b.nodeId;
 }
