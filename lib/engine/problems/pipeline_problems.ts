@@ -55,10 +55,19 @@ export function findPipelineProblems(
     ...findDelays(facts, now),
   ].filter(({ lastAt = now }) => now - lastAt < quietMs);
   const pipelineId = facts.pipeline.spec.id;
-  return [...findLosses(facts), ...current].map((problem) => ({ ...problem, pipelineId }));
+  return [...findLosses(facts), ...findLostRecords(facts), ...current].map((problem) => ({
+    ...problem,
+    pipelineId,
+  }));
 }
 
-function findLosses({ notices, losses, reported, lostWith }: PipelineFacts): Problem[] {
+function findLostRecords({ lostWith }: PipelineFacts): Problem[] {
+  const text = "records may have been lost with a removed node";
+  return Array.from(lostWith, (id) => createProblem("records_lost", { nodeId: id, text }));
+}
+
+/** The losses that stay listed until they are dismissed. */
+function findLosses({ notices, losses, reported }: PipelineFacts): Problem[] {
   const { listed = [], count = 0 } = notices ?? {};
   const found = listed.map(({ stageId, message: text, at: since }) =>
     createProblem("input_vanished", { stageId, since, text })
@@ -67,12 +76,9 @@ function findLosses({ notices, losses, reported, lostWith }: PipelineFacts): Pro
     const text = `earlier notices, whose text is not kept: ${count - listed.length}`;
     found.push(createProblem("input_vanished", { stageId: listed[0]?.stageId, text }));
   }
-  for (const id of lostWith) {
-    const text = "records may have been lost with a removed node";
-    found.push(createProblem("records_lost", { nodeId: id, text }));
-  }
   const all = withLosses(losses, reported.filter(({ effect }) => effect === "loss"), Infinity);
-  return found.concat(all.flatMap(({ problem, isDismissed }) => isDismissed ? [] : problem));
+  found.push(...all.flatMap(({ problem, isDismissed }) => isDismissed ? [] : problem));
+  return found.map((it) => ({ ...it, remedy: `${it.remedy}; then run "dismiss PIPELINE"` }));
 }
 
 /** The repeats of moves that are not dismissed. */
@@ -91,13 +97,15 @@ function findMissingNodes(facts: PipelineFacts): Problem[] {
   const { pipeline: { spec }, isNodeRemoved, awaitedNode, heldBy, onOneDisk } = facts;
   const found: Problem[] = [];
   if (isNodeRemoved) {
-    const text = `belongs to node ${spec.nodeId}, which was removed; set "node" to another one`;
+    const text =
+      `belongs to node ${spec.nodeId}, which was removed; its records wait until you set "node" to another one`;
     found.push(createProblem("pipeline_without_node", { nodeId: nodeId(spec.nodeId), text }));
   } else if (awaitedNode !== undefined) {
     const text = `held: its node ${awaitedNode} does not respond`;
     found.push(createProblem("records_held", { nodeId: awaitedNode, text }));
   }
   for (const id of heldBy) {
+    if (id === awaitedNode) continue;
     const text = `records may wait on node ${id}`;
     found.push(createProblem("records_held", { nodeId: id, text }));
   }
