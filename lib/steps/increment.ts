@@ -1,6 +1,6 @@
 /** What a job with a data directory exchanges with a source and a sink, to load only what the target lacks. */
 
-import type { Millis, ProblemCode, Warning } from "../base/mod.ts";
+import type { Millis, Problem, ProblemCode, Warning } from "../base/mod.ts";
 import type { RecordList, SourceRecords, StepRecord, StepResult } from "../model/record/mod.ts";
 import type { LoadChecks } from "./options/load_checks.ts";
 import type { LoadSession } from "./capabilities/target.ts";
@@ -85,7 +85,11 @@ interface IncrementalLoad<L extends Load> {
   readonly addPart: AddPart<L>;
   addResult(result: LoadResult): void;
   /** Makes the run end with an error, without stopping it. */
-  addError(text: string, code?: ProblemCode): void;
+  addError(
+    text: string,
+    code?: ProblemCode,
+    about?: Pick<Problem, "subject" | "failureKind">,
+  ): void;
 }
 
 export interface FileIncrement extends IncrementalLoad<FileLoad> {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { DatabaseSync } from "node:sqlite";
 import { join } from "@std/path";
-import { jobFolder, once, rows, start, writeManifest } from "../support/jobs.ts";
+import { copy, jobFolder, once, rows, start, writeManifest } from "../support/jobs.ts";
 import { runProgram } from "../support/nodes.ts";
 
 Deno.test("a path from a variable is shown by its name, and a wrong extension is a warning", async () => {
@@ -68,4 +69,30 @@ Deno.test("the alert of a job names the status of a sink, but not its answer", a
   });
   assert.match(JSON.parse(alerts[0]!).problems[0].text, /401/);
   assert.doesNotMatch(alerts[0]!, /card/);
+});
+
+Deno.test("the alert of a sync names the table that has failed, and the kind of failure", async () => {
+  await using folder = await jobFolder();
+  const alerts: string[] = [];
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => {
+      alerts.push(await request.text());
+      return new Response();
+    },
+  );
+  const tables = {
+    "from.db": "create table t (id integer primary key, v text); insert into t values (1, 'card')",
+    "to.db": "create view t as select 1 as id, 'a' as v",
+  };
+  for (const [name, statements] of Object.entries(tables)) {
+    using database = new DatabaseSync(join(folder.path, name));
+    database.exec(statements);
+  }
+  const env = { CONVEYOR_ALERTS__URL: `http://127.0.0.1:${server.addr.port}` };
+  const { code, err } = await copy(folder.path, ["from.db", "to.db", "--sync"], { env });
+  assert.equal(code, 1, err);
+  const [{ text, remedy }] = JSON.parse(alerts[0]!).problems;
+  assert.match(text, /^table t: its options, credentials or privileges do not fit/, err);
+  assert.match(remedy, /the output of the job/);
 });

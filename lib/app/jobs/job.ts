@@ -135,7 +135,7 @@ export class Job {
     return {
       kind,
       errors: [...outcome.errors, ...errors].map((it) => {
-        return { ...it, failureKind: this.#failureKinds.get(`${it.pipelineId}/${it.stageId}`) };
+        return { failureKind: this.#failureKinds.get(`${it.pipelineId}/${it.stageId}`), ...it };
       }),
       ledgers,
       discarded,

@@ -1,16 +1,18 @@
 const TEXTS = {
   unreachable: "cannot connect to its server or service",
-  no_answer: "its server or service does not answer",
+  no_answer: "a call to its server or service gets no answer in time",
+  locked: "another session of its database holds a lock",
   login: "its server refuses the login; check the user, password, database and TLS options",
   tls: "the TLS handshake with its server fails",
   setup: "its options, credentials or privileges do not fit its input or target",
+  input_file: "a file or folder of its input is missing, not readable or not valid",
   no_service: "no healthy service is registered",
   no_majority: "its node has no contact with a majority",
   failing: "every record fails",
   disk: "its node cannot store or copy records",
 } as const;
 
-/** Why a stage is blocked. An alert has this in place of the error, which can quote a record. */
+/** Why a stage is blocked, or a job has failed. An alert has this in place of the error, which can quote a record. */
 export type FailureKind = keyof typeof TEXTS | `http_${number}`;
 
 /** Returns undefined for a kind that only a later version knows. */

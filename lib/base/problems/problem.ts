@@ -28,7 +28,9 @@ export type Problem = {
   readonly text: string;
   /** Follows the text. It can quote a record, so alerts leave it out. */
   readonly detail?: string | undefined;
-  /** The `FailureKind` of a blocked stage, if it is known. */
+  /** The table of a job that the text is about. Alerts keep it, since no record gives that name. */
+  readonly subject?: string | undefined;
+  /** The `FailureKind` of a blocked stage or a failed job, if it is known. */
   readonly failureKind?: string | undefined;
   readonly remedy: string;
 };

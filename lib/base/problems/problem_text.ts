@@ -15,10 +15,11 @@ export function formatProblem(problem: Problem): string {
 
 /** Errors and warnings can quote a record. Unless the code rules that out, a fixed sentence replaces the text. */
 export function withoutRecordData(problem: Problem): Problem {
-  const { code, text, failureKind = "" } = problem;
+  const { code, text, subject, failureKind = "" } = problem;
   const { quotesNoRecord, meaning = code } = findCode(code) ?? {};
   if (!quotesNoRecord) {
-    return { ...problem, text: describeFailureKind(failureKind) ?? meaning, detail: undefined };
+    const reason = describeFailureKind(failureKind) ?? meaning;
+    return { ...problem, text: subject ? `${subject}: ${reason}` : reason, detail: undefined };
   }
   return {
     ...problem,

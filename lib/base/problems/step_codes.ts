@@ -127,7 +127,7 @@ export const STEP_CODES = {
   job_failed: {
     effect: "stalled",
     meaning: "An error or a signal has ended a job, or a part of it.",
-    remedy: "correct the cause, then run the job again",
+    remedy: "correct the cause that the output of the job names, then run the job again",
   },
   target_not_written: {
     effect: "stalled",

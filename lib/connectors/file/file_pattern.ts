@@ -164,7 +164,7 @@ export class FilePattern {
     const text = first &&
       `cannot list ${first}${more}: ${failures.get(first)}; make it readable, or exclude it`;
     if (text === undefined || !endsWithInput(mode)) {
-      status.report({ kind: "wait", key: "folders", text });
+      status.report({ kind: "wait", key: "folders", text, failureKind: "input_file" });
     } else if (this.#readsLogs) {
       // A notice with a known key would fail only the first run.
       const key = this.#noticeKey ??= `folders ${clock.wall()}`;

@@ -33,7 +33,7 @@ export function toPartitions(
         `${FILE_LIMITS.files}; move away those that were read`;
     }
   }
-  status.report({ kind: "wait", key: "pattern", text: problem });
+  status.report({ kind: "wait", key: "pattern", text: problem, failureKind: "input_file" });
   return paths;
 }
 

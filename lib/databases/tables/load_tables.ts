@@ -5,6 +5,7 @@ import { sleep } from "../../base/wait.ts";
 import { loadIdOf, type TableLoad } from "../../steps/loads.ts";
 import {
   type EarlierProgress,
+  findFailureKind,
   type LoadResult,
   PermanentError,
   type Push,
@@ -438,17 +439,20 @@ export class TablesLoad {
   ): void {
     this.#ended.add(this.#idOf(table));
     const { redact = String } = this.run.context;
-    for (const { code, text } of errors) {
-      this.list.addError(redact(`${subjectOf(table)}: ${text}`), code);
+    const subject = redact(subjectOf(table));
+    for (const { code, text, failureKind } of errors) {
+      this.list.addError(`${subject}: ${redact(text)}`, code, { subject, failureKind });
     }
     this.list.addResult({ name: this.#nameOf(table), ...result });
   }
 
   #describe(error: unknown): Warning {
-    const text = error instanceof CatalogChanged
-      ? "it was altered or truncated during the run; run the copy again"
-      : this.database.toError(error).message;
-    return { code: "job_failed", text };
+    const code = "job_failed";
+    if (error instanceof CatalogChanged) {
+      return { code, text: "it was altered or truncated during the run; run the copy again" };
+    }
+    const failure = this.database.toError(error);
+    return { code, text: failure.message, failureKind: findFailureKind(failure) };
   }
 
   #idOf({ name }: SnapshotTable): string {

@@ -2,7 +2,12 @@
 import { backoffPause, type Cancel, type Millis } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import { held, type Hold } from "../../steps/hold.ts";
-import { PermanentError, type SinkContext, type StepResult } from "../../steps/step.ts";
+import {
+  findFailureKind,
+  PermanentError,
+  type SinkContext,
+  type StepResult,
+} from "../../steps/step.ts";
 import { type Content, spoolContent } from "./content.ts";
 import { OpenObjects } from "./open_objects.ts";
 
@@ -130,7 +135,12 @@ export class Round implements Hold {
           context.logger.warn("cannot write an object; retrying", fields);
         }
         [this.state, this.error] = ["failing", error];
-        status.report({ kind: "wait", key: this.#notice, text: error.message });
+        status.report({
+          kind: "wait",
+          key: this.#notice,
+          text: error.message,
+          failureKind: findFailureKind(error),
+        });
         if (error instanceof PermanentError) {
           mode.job?.onPermanentError?.(pipelineId, stageId, redact(error.message));
         }

@@ -1,6 +1,6 @@
 /** A table whose rows are passing the pipeline. */
 
-import type { Warning } from "../../../base/mod.ts";
+import type { FailureKind, Warning } from "../../../base/mod.ts";
 import type { ComparableTarget, TableStart } from "../../../steps/mod.ts";
 
 export type RunningTable = TableStart & {
@@ -20,6 +20,6 @@ export function startRunning(table: TableStart, isNew: boolean): RunningTable {
   return { ...table, isNew, errors: [], isReferred: false, isDropped: false, rows: 0, dead: 0 };
 }
 
-export function addError({ errors }: RunningTable, text: string): void {
-  errors.push({ code: "job_failed", text });
+export function addError({ errors }: RunningTable, text: string, failureKind?: FailureKind): void {
+  errors.push({ code: "job_failed", text, failureKind });
 }

@@ -143,11 +143,15 @@ export abstract class SourceLoads implements PlanGuard {
     this.results.set(result.action === "failed" ? `\0${result.name}` : result.name, result);
   }
 
-  addError(text: string, code: ProblemCode = "job_failed"): void {
+  addError(
+    text: string,
+    code: ProblemCode = "job_failed",
+    about: Pick<Problem, "subject" | "failureKind"> = {},
+  ): void {
     const { spec, stage } = this.source;
     // The error of a table names its stage itself.
     const place = this.kind === "files" ? { pipelineId: spec.id, stageId: stage.id } : {};
-    this.errors.set(text, createProblem(code, { ...place, text }));
+    this.errors.set(text, createProblem(code, { ...place, ...about, text }));
   }
 
   async check(plan: SinkPlan, isNewInput?: (table: TablePlan) => boolean): Promise<SinkPlan> {

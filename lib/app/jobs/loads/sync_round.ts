@@ -101,11 +101,11 @@ export class Round implements SyncRound {
     const first = await this.#planTogether(this.tables);
     if (first.length === 0) return;
     for (const table of this.tables) {
-      for (const text of await this.#planTogether([table])) addError(table, text);
+      for (const text of await this.#planTogether([table])) addError(table, text, "setup");
     }
     const rest = this.tables.filter(({ errors }) => errors.length === 0);
     for (const text of await this.#planTogether(rest)) {
-      for (const table of rest) addError(table, text);
+      for (const table of rest) addError(table, text, "setup");
     }
   }
 

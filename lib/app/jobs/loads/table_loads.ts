@@ -12,6 +12,7 @@ import {
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
 import {
+  findFailureKind,
   type JobOutput,
   type JobSink,
   type ListedTarget,
@@ -285,7 +286,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       if (tables.length === 1) {
         for (const message of error.messages) {
           this.onError(message);
-          addError(tables[0]!, `${spec.id}/${error.stageId}: ${message.text}`);
+          addError(tables[0]!, `${spec.id}/${error.stageId}: ${message.text}`, "setup");
         }
         return;
       }
@@ -322,7 +323,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       } catch (error) {
         const text = `${this.source.spec.id}/${id}: ${messageOf(error)}`;
         if (replaced === undefined) this.addError(text);
-        else addError(replaced, text);
+        else addError(replaced, text, findFailureKind(error));
       }
     }
     this.#running = [];
@@ -404,7 +405,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
           }
         }
         if (error !== undefined && this.#isolates) {
-          addError(table, `${spec.id}/${stage.id}: ${error.message}`);
+          addError(table, `${spec.id}/${stage.id}: ${error.message}`, findFailureKind(error));
           table.isDropped = true;
         }
         if (!table.isDropped) return false;

@@ -5,7 +5,8 @@ import { NODE } from "../sources/codec.ts";
 import type { ProblemCommand } from "./commands.ts";
 import type { Alert, KeptLoss, PipelineLosses } from "./stored_problems.ts";
 
-const PROBLEM = c.record<Problem>({
+/** Only a job has problems with a subject, and it stores none. */
+const PROBLEM = c.record<Omit<Problem, "subject">>({
   code: c.interned,
   effect: c.oneOf(["loss", "repeat", "changed", "stalled", "advice"]),
   pipelineId: c.nullable(c.string),

@@ -166,8 +166,9 @@ export class LogFollower {
       status.report({ kind: "warning", code: "line_incomplete", key, text: warning });
     }
     this.#warning = warning;
-    if (settings.lifetime === "endless") status.report({ kind: "wait", key, text: problem });
-    else this.#showProgress(countUnreadBytes(state));
+    if (settings.lifetime === "endless") {
+      status.report({ kind: "wait", key, text: problem, failureKind: "input_file" });
+    } else this.#showProgress(countUnreadBytes(state));
   }
 
   #showProgress(unreadBytes: number): void {

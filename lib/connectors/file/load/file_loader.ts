@@ -444,7 +444,8 @@ export class FileLoader {
   }
 
   #report(problem: string | undefined): void {
-    this.context.status.report({ kind: "wait", key: this.options.partition, text: problem });
+    const key = this.options.partition;
+    this.context.status.report({ kind: "wait", key, text: problem, failureKind: "input_file" });
   }
 }
 

@@ -41,9 +41,10 @@ export function unavailable(error: unknown): StepUnavailableError {
   const remedy = number === LOCK_TIMEOUT
     ? "; another session holds a lock on the table or its rows, see `show processlist`"
     : "";
-  return new (isLasting(error) ? PermanentError : StepUnavailableError)(
-    `MySQL: ${messageOf(error)}${number > 0 ? ` [${number}]` : ""}${remedy}`,
-  );
+  return new (isLasting(error) ? PermanentError : StepUnavailableError)({
+    text: `MySQL: ${messageOf(error)}${number > 0 ? ` [${number}]` : ""}${remedy}`,
+    failureKind: number === LOCK_TIMEOUT ? "locked" : undefined,
+  });
 }
 
 /** For an error that no record has caused. Missing objects and privileges can be those of one table. */

@@ -46,9 +46,10 @@ export function unavailable(error: unknown): StepUnavailableError {
     : state === NO_SUCH_REFERENCE && messageOf(error).includes("ON CONFLICT")
     ? NO_UNIQUE_KEY
     : "";
-  return new (isLastingState(state) ? PermanentError : StepUnavailableError)(
-    `PostgreSQL: ${messageOf(error)}${state ? ` [${state}]` : ""}${remedy}`,
-  );
+  return new (isLastingState(state) ? PermanentError : StepUnavailableError)({
+    text: `PostgreSQL: ${messageOf(error)}${state ? ` [${state}]` : ""}${remedy}`,
+    failureKind: state === LOCK_TIMEOUT ? "locked" : undefined,
+  });
 }
 
 /** For an error that no record has caused. Missing objects and privileges can be those of one table. */
