@@ -194,7 +194,7 @@ export class TablesSync {
     if (rest.some(({ write }) => typeof write === "object")) return this.#add(rest, true);
     for (const { table, difference } of rest) {
       if (difference.kind === "equal") this.host.end(table, EQUAL);
-      else this.host.end(table, FAILED, [{ code: "job_failed", text: error }]);
+      else this.host.end(table, FAILED, [{ ...error, code: "job_failed" }]);
     }
   }
 

@@ -1,6 +1,6 @@
 /** What a job exchanges with a source and its sinks, to make targets equal to the tables of a snapshot. */
 
-import type { Warning } from "../../base/mod.ts";
+import type { Message, Warning } from "../../base/mod.ts";
 import type { RowReader, TargetLayout } from "./mirror_ports.ts";
 import type { TablePatch } from "../plan/plan.ts";
 
@@ -44,7 +44,7 @@ export interface SyncRound {
   readonly tables: readonly SyncedTable[];
   readonly links: readonly TableLink<SyncedTable>[];
   /** A failure that names no table. The round then takes no rows. */
-  readonly error: string | undefined;
+  readonly error: Message | undefined;
   /** After `end`: whether triggers or rules have fired, which can change any table. */
   readonly hasFiredTriggers: boolean;
   /** Removes the old rows of these tables. The others stay as they are. */

@@ -1,16 +1,17 @@
 /** The sinks' side of a sync: a `replace` of several tables, which can keep the rows that are equal. */
 
-import { messageOf } from "../../../base/mod.ts";
+import { type Message, messageOf } from "../../../base/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
-import type {
-  ComparableTarget,
-  JobSink,
-  ListedTarget,
-  SyncedTable,
-  SyncRound,
-  TableLink,
-  TablePatch,
-  TablePlan,
+import {
+  type ComparableTarget,
+  findFailureKind,
+  type JobSink,
+  type ListedTarget,
+  type SyncedTable,
+  type SyncRound,
+  type TableLink,
+  type TablePatch,
+  type TablePlan,
 } from "../../../steps/mod.ts";
 import { type JobPlans, Refusal, type SinkPlan } from "../job_plans.ts";
 import type { ListedSource } from "./listed_source.ts";
@@ -34,7 +35,7 @@ export type RoundParts = {
 
 export class Round implements SyncRound {
   readonly links: TableLink<RunningTable>[] = [];
-  error: string | undefined;
+  error: Message | undefined;
   hasFiredTriggers = false;
   #plans: readonly SinkPlan[] = [];
   #written: readonly RunningTable[] = [];
@@ -89,7 +90,8 @@ export class Round implements SyncRound {
         this.#claim(id, output?.filledTargets ?? []);
         this.hasFiredTriggers ||= output?.hasFiredTriggers === true;
       } catch (error) {
-        this.error ??= `${spec.id}/${id}: ${messageOf(error)}`;
+        const text = `${spec.id}/${id}: ${messageOf(error)}`;
+        this.error ??= { text, failureKind: findFailureKind(error) };
       }
     }
     onEnded(commits());
@@ -156,7 +158,9 @@ export class Round implements SyncRound {
 
   async #attempt(task: () => Promise<void>): Promise<void> {
     if (this.error !== undefined) return;
-    await task().catch((error: unknown) => this.error = describeRefusal(error));
+    await task().catch((error: unknown) => {
+      this.error = { text: describeRefusal(error), failureKind: "setup" };
+    });
   }
 
   #use<T>(stageId: string, task: (sink: JobSink, signal: AbortSignal) => Promise<T>): Promise<T> {
