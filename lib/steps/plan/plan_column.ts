@@ -56,7 +56,13 @@ function planText(
   place: ColumnPlace,
 ): Decision<ColumnPlan> {
   const { findings, type } = named;
-  if (findings === undefined) return { value: plan, warnings: findPadding(named, column, place) };
+  if (findings === undefined) {
+    const warnings = [
+      ...findPadding(named, column, place),
+      ...findOutdatedText(named, column, place),
+    ];
+    return { value: plan, warnings };
+  }
   if (familyOf(type) === undefined) return { value: plan };
   const where = describe(column, place);
   const { mode, database } = place.rules;
@@ -169,6 +175,25 @@ function findPadding(
       text: `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}`,
     }]
     : [];
+}
+
+/** A column that was created as text takes the values of any later type, but sorts them as text. */
+function findOutdatedText(
+  { source: { native }, type }: NamedColumn,
+  column: ExistingColumn,
+  place: ColumnPlace,
+): Warning[] {
+  const { mode, database } = place.rules;
+  if (native === undefined || mode === "replace" || !mayRetype(column, place)) return [];
+  // A database of another kind, or one without types for dates, can need text for all but integers.
+  const hasOwnType = native.dialect === database?.dialect && database.guessesDates
+    ? type.kind !== "string" && native.name !== column.typeName
+    : type.kind === "integer" && type.isSigned;
+  if (!hasOwnType) return [];
+  const text = `${
+    describe(column, place)
+  } is text, but its source is ${native.name}; ${FOLLOW_TYPE}`;
+  return [{ code: "values_changed", text }];
 }
 
 function isTyped({ source }: NamedColumn): boolean {

@@ -223,8 +223,8 @@ Deno.test("a restored directory reports the dead letters that it lacks", async (
 
 Deno.test("a column that changes its values after a migration of the source gets a warning", async () => {
   await using shop = await openShop(
-    `create table t (id int primary key, a timestamp, b timestamptz, c char(3));
-     insert into t values (1, now(), now(), 'x')`,
+    `create table t (id int primary key, a timestamp, b timestamptz, c char(3), d text);
+     insert into t values (1, now(), now(), 'x', '9')`,
     "--cursor",
     "id",
   );
@@ -232,11 +232,12 @@ Deno.test("a column that changes its values after a migration of the source gets
   const load = async (...flags: string[]) => (await shop.loadTo(target.location, 0, ...flags)).err;
   await load();
   const migration =
-    "alter table t alter a type timestamptz, alter b type timestamp, alter c type text";
+    "alter table t alter a type timestamptz, alter b type timestamp, alter c type text, " +
+    "alter d type int using d::int";
   await shop.run(migration);
   assert.match(
     await load(),
-    /"a" of table t has no time zone.*"b" of table t has a time zone.*"c" of table t pads/s,
+    /"a" of table t has no time zone.*"b" of table t has a time zone.*"c" of table t pads.*"d" of table t is text/s,
   );
   await target.run(migration);
   assert.doesNotMatch(await load("--from-start"), /warning/);
