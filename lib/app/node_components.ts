@@ -21,6 +21,7 @@ import {
   deleteAbandonedOffsets,
   departWorker,
   Dispatcher,
+  findDiskProblems,
   findMissingRecords,
   handOverHistory,
   PipelineStatsReader,
@@ -267,13 +268,16 @@ export async function start(
     history,
     manifestFileOf: (id) => components.pipelineFiles?.fileOf(id),
     findOldestUnfinished: () => components.sources?.findOldestUnfinished() ?? new Map(),
-    readUsage: async () => ({
-      version,
-      httpUrl,
-      problems: findOwnProblems(),
-      sendsAlerts: config.alerts.url !== undefined,
-      ...await readNodeUsage(node.dataDir),
-    }),
+    readUsage: async () => {
+      const usage = await readNodeUsage(node.dataDir);
+      return {
+        version,
+        httpUrl,
+        problems: [...findOwnProblems(), ...findDiskProblems(dir.records, usage)],
+        sendsAlerts: config.alerts.url !== undefined,
+        ...usage,
+      };
+    },
   }, config.alerts.afterMs);
   components.clusterRecords = clusterRecords;
   const { offsets, problems } = clusterRecords;

@@ -74,3 +74,4 @@ export { findRepeats } from "./problems/pipeline_problems.ts";
 export { createAlertMessage } from "./alerts/alert_message.ts";
 export { callReceiver } from "./alerts/call_receiver.ts";
 export { Notifier } from "./alerts/notifier.ts";
+export { findDiskProblems } from "./problems/disk_problems.ts";

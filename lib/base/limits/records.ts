@@ -55,9 +55,11 @@ export const RECORD_LIMITS = {
   groupBytes: 8 * MIB,
   /** Free disk space below which no records are accepted; an eighth of the disk if that is less. */
   diskReserveBytes: 64 * MIB,
-  /** Share of that reserve that dead letters, snapshots and takeovers may use, since they free space. */
+  /** A node reports its disk if this many bytes of records no longer fit; a sixteenth of the disk if that is less. */
+  diskWarningBytes: 512 * MIB,
+  /** Share of the reserve that dead letters, snapshots and takeovers may use, since they free space. */
   outputsReserve: 0.5,
-  /** Share of that reserve that stays free while copies become records. */
+  /** Share of the reserve that stays free while copies become records. */
   movesReserve: 0.125,
 } as const;
 

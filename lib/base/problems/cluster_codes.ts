@@ -110,6 +110,12 @@ export const CLUSTER_CODES = {
     remedy: "delete what is unused, or raise the limit",
     quotesNoRecord: true,
   },
+  disk_nearly_full: {
+    effect: "stalled",
+    meaning: "The disk with the data directory of a node has little or no room for records.",
+    remedy: "free space on that disk or enlarge it, and let blocked pipelines deliver",
+    quotesNoRecord: true,
+  },
   manifest_not_applied: {
     effect: "stalled",
     meaning:
