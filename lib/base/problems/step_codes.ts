@@ -90,7 +90,8 @@ export const STEP_CODES = {
   target_differs: {
     effect: "changed",
     meaning: "The rows of a target differ from those of its source, or can differ.",
-    remedy: "correct the cause, then load the rows again; for a mirror, run verify --repair",
+    remedy:
+      "correct the cause, then load the rows again, as with copy --sync; for a mirror, run verify --repair",
   },
   changes_not_logged: {
     effect: "changed",
