@@ -81,7 +81,7 @@ export class SupervisedPort {
       this.options.logger.info("a port accepts connections again", { port: this.options.name });
     }
     this.#health.onAccepted();
-    if (this.#probe?.connecting && socket.remoteAddress === socket.localAddress) {
+    if (this.#probe?.connecting && isLocal(socket)) {
       this.#undecided.push(socket.on("error", () => {}));
     } else this.#pass(socket);
   }
@@ -135,4 +135,9 @@ export class SupervisedPort {
     if (server.listening) Server.prototype.close.call(server);
     server.listen({ host: this.#address.address, port: this.#address.port, backlog });
   }
+}
+
+/** On Linux, a connection to any loopback address comes from 127.0.0.1. */
+function isLocal({ remoteAddress, localAddress }: Socket): boolean {
+  return remoteAddress === localAddress || remoteAddress === "127.0.0.1";
 }
