@@ -6,6 +6,7 @@ const TEXTS = {
   tls: "the TLS handshake with its server fails",
   setup: "its options, credentials or privileges do not fit its input or target",
   input_file: "a file or folder of its input is missing, not readable or not valid",
+  no_column: "its target lacks a table or a column",
   no_service: "no healthy service is registered",
   no_majority: "its node has no contact with a majority",
   failing: "every record fails",

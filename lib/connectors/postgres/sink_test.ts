@@ -3,6 +3,7 @@ import postgres from "postgres";
 import { type PostgresKind, TestPostgres } from "../../../tests/support/postgres/start.ts";
 import { call, record, testContext, withSink } from "../../steps/fixtures_test.ts";
 import { validateOptions } from "../../steps/options/parse_options.ts";
+import { findFailureKind } from "../../steps/step.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 import type { OpenStep } from "../../engine/catalog/open_step.ts";
 
@@ -137,6 +138,8 @@ Deno.test("the postgres sink", async (test) => {
     );
     await write({ table: "strict" }, async (sink) => {
       await unavailable(sink, { id: 7, m: 7 }, /table strict has no column "m"; add it, set/);
+      const error = await call(sink, [record({ id: 7, m: 7 })]).catch((it) => it);
+      assert.equal(findFailureKind(error), "no_column");
     });
     await write({ table: "strict", key: ["n"] }, async (sink) => {
       await unavailable(

@@ -1,3 +1,4 @@
+import type { Message } from "../../base/mod.ts";
 import type { Shape } from "../../model/record/mod.ts";
 import type { Advice } from "../../steps/advice.ts";
 import { inAnyCase } from "../../steps/names.ts";
@@ -135,7 +136,7 @@ export class TableShape<C extends Column> {
       const column = this.find(name);
       if (column !== undefined) return column;
       throw new TargetError(
-        `table ${this.options.table} has no column "${name}"; add it, or correct key`,
+        lacking(`table ${this.options.table} has no column "${name}"; add it, or correct key`),
       );
     });
   }
@@ -156,22 +157,26 @@ export class TableShape<C extends Column> {
     const missing = this.missingColumns(rows);
     if (!create && this.columns.length === 0) {
       throw new TargetError(
-        `there is no table ${table}; create it or set \`create: true\``,
+        lacking(`there is no table ${table}; create it or set \`create: true\``),
         "missing",
       );
     }
     for (const name of missing.keys()) {
       if (!create) {
         throw new TargetError(
-          `table ${table} has no column "${name}"; add it, set \`create: true\`, or drop the field ` +
-            `with \`remove: [${name}]\``,
+          lacking(
+            `table ${table} has no column "${name}"; add it, set \`create: true\`, or ` +
+              advice.changeField,
+          ),
           "some",
         );
       }
       if (this.#seenNames.has(this.dialect.normalize(name))) {
         throw new TargetError(
-          `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
-            advice.changeField,
+          lacking(
+            `column "${name}" of table ${table} was renamed or dropped; restore it, add it again, or ` +
+              advice.changeField,
+          ),
           "some",
         );
       }
@@ -221,4 +226,8 @@ export class TableShape<C extends Column> {
     for (const name of this.fieldsOf(row).values()) unplaced.delete(name);
     return unplaced;
   }
+}
+
+function lacking(text: string): Message {
+  return { text, failureKind: "no_column" };
 }
