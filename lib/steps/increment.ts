@@ -23,6 +23,8 @@ export type LoadRules = {
   readonly canReplace: boolean;
   /** Whether tables of one name in different schemas have different targets. */
   readonly namesSchemas: boolean;
+  /** Whether an expression reads the name of a record's file, so that the rows of a copy can differ. */
+  readonly readsFileNames: boolean;
   /** Whether the source has the option `sync`. */
   readonly syncs: boolean;
 };

@@ -23,6 +23,7 @@ const WITHOUT_LIST: LoadRules = {
   updates: false,
   canReplace: false,
   namesSchemas: false,
+  readsFileNames: false,
   syncs: false,
 };
 

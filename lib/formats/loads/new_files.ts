@@ -96,7 +96,7 @@ export class NewFiles {
       hasAppend: increment.rules.checks === "none",
       readsReplaced: increment.rules.checks === "warn",
       skipsAll: listing.skipsExisting === true && increment.isFirstRun,
-      hasFileColumn: Boolean(options.fileColumn),
+      hasFileColumn: Boolean(options.fileColumn) || increment.rules.readsFileNames,
       scopeOf: (name: string) => scopeOf(name, options),
       nameKey: listing.nameKey,
     };

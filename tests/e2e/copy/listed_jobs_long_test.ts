@@ -54,6 +54,24 @@ Deno.test("a compressed or copied file is skipped, also while sinks come and go"
   assert.equal(await read(job.path, "out.jsonl"), rows(5, 5));
 });
 
+Deno.test("a copy of a loaded file is new if a step reads its name, and a renamed file is not", async () => {
+  await using job = await openJob({ "in/monday.jsonl": rows(1, 1) });
+  await writeManifest(
+    job.path,
+    `source: { file: "in/*" }, steps: [{ set: { day: record.metadata.file } }],
+      sink: { sqlite: { path: lake.db, table: t, create: true } }`,
+  );
+  await job.run();
+  await Deno.writeTextFile(job.at("in/tuesday.jsonl"), rows(1, 1));
+  await job.run();
+  await Deno.rename(job.at("in/monday.jsonl"), job.at("in/monday-done.jsonl"));
+  await job.run();
+  assert.deepEqual(await job.lake("select day from t order by day"), [
+    "in/monday.jsonl",
+    "in/tuesday.jsonl",
+  ]);
+});
+
 Deno.test("exactlyOnce holds behind a split, although the list is saved later than the rows", async () => {
   const count = 60;
   const files = Array.from(

@@ -23,6 +23,9 @@ export type ListedSource = {
   readonly needsIds: boolean;
 };
 
+/** In JSON: an expression with the metadata `file`, `key` or the whole map, or a `metadata_match` of those two. */
+const FILE_NAME_USE = /record\.metadata(\.\??(file|key)\b|(?!\.\??\w+\b(?!\()))|"key":"(file|key)"/;
+
 /** Undefined if the source keeps positions. */
 export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource | undefined {
   const kind = stage.stageType === "source" ? findStep("source", stage.builtin) : undefined;
@@ -61,6 +64,7 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
       canReplace: isOnly && !keepsKeys && all.every(writesRows) &&
         (reads === "table" || targets.every((it) => it.includes("record.metadata.table"))),
       namesSchemas: targets.every((it) => it.includes("record.metadata.schema")),
+      readsFileNames: readsFileNames(spec),
       syncs: stage.config.get("sync") === "true",
     },
   };
@@ -72,6 +76,11 @@ export function isDatabase({ builtin }: Stage): boolean {
 
 export function takesSourceKey(sink: Stage): boolean {
   return sink.config.get("createKey") === "true" && keyOfSink(sink).length === 0;
+}
+
+function readsFileNames({ stages, edges }: PipelineSpec): boolean {
+  const parts = stages.map(({ config, routingRules }) => [[...config.values()], routingRules]);
+  return FILE_NAME_USE.test(JSON.stringify([parts, edges]));
 }
 
 /** Whether the sink adds plain rows to tables or files. */
