@@ -81,14 +81,19 @@ export class Session {
 
   /** The lines that a command prints, on either stream. */
   async run(command: string): Promise<string[]> {
+    return (await this.runForCode(command)).lines;
+  }
+
+  /** As `run`, with the exit code. */
+  async runForCode(command: string): Promise<{ readonly code: number; readonly lines: string[] }> {
     const [, name, value = ""] = /^export (\w+)=([\w.,:]+)$/.exec(this.#outgoing(command)) ?? [];
     if (name !== undefined) this.#env[name] = value;
     const child = this.#spawn(`( ${this.#outgoing(command)} ) 2>&1`);
     if (command.includes(" & ")) this.#groups.push(child.pid);
     const timer = setTimeout(() => signalGroup(child.pid, "SIGKILL"), COMMAND_MS);
-    const { stdout } = await child.output();
+    const { code, stdout } = await child.output();
     clearTimeout(timer);
-    return this.#lines(new TextDecoder().decode(stdout));
+    return { code, lines: this.#lines(new TextDecoder().decode(stdout)) };
   }
 
   /** Starts a command that goes on, and gives what it has printed once `isReady` says so. */

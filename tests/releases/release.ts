@@ -1,9 +1,10 @@
 // The saved data of releases, and nodes on it.
 
+import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { PROGRAM, type Program, ROOT, sourceProgram } from "../../scripts/program.ts";
 import { run } from "../support/commands.ts";
-import { type CommandResult, runCommand } from "../support/nodes.ts";
+import { type CommandResult, runCommand, type TestNode } from "../support/nodes.ts";
 
 export const DIR = import.meta.dirname!;
 
@@ -27,6 +28,26 @@ export function programIn(cwd: string, checkout?: string): Program {
 
 export function runIn({ command, cwd }: Program, ...args: string[]): Promise<CommandResult> {
   return runCommand([...command, ...args], { cwd });
+}
+
+/** Runs a command that must succeed, and returns its output. */
+export async function runOn(node: TestNode, program: Program, ...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await runIn(program, ...args, `--server=${node.address}`);
+  assert.equal(code, 0, stdout + stderr);
+  return stdout;
+}
+
+/** Applies pipelines, given as their `spec` by name, and leaves them in `pipelines.yaml`. */
+export async function applyTo(
+  node: TestNode,
+  program: Program,
+  specs: Readonly<Record<string, object>>,
+): Promise<void> {
+  const manifests = Object.entries(specs).map(([name, spec]) =>
+    JSON.stringify({ apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name }, spec })
+  );
+  await Deno.writeTextFile(join(program.cwd, "pipelines.yaml"), manifests.join("\n---\n"));
+  await runOn(node, program, "apply", "-f", "pipelines.yaml");
 }
 
 /** Whether `actual` has everything that `expected` has: later versions may add fields. */
