@@ -42,7 +42,7 @@ export function partitionOf(name: string, n: number): number {
 }
 
 /** A pipeline for each input. */
-export function manifestOf({ specs }: Inputs, receiver: Receiver): string {
+export function manifestOf({ specs }: Pick<Inputs, "specs">, receiver: Receiver): string {
   const apiVersion = "conveyor.etl/v1";
   const pipelines = Object.entries(specs).map(([name, spec]) => {
     const sink = { http: { url: receiver.url(name), batch: "json" }, batch: { maxRecords: 1 } };

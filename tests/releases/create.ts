@@ -8,19 +8,24 @@
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "@std/path";
 import manifest from "../../deno.json" with { type: "json" };
+import type { Program } from "../../scripts/program.ts";
 import { run } from "../support/commands.ts";
 import { TestNode, withTempDir } from "../support/nodes.ts";
 import { formatFeatures } from "./features.ts";
 import { SAMPLES_FILE } from "./formats.ts";
 import { DIR, programIn, runIn, unpack } from "./release.ts";
-import { COPIES_ARCHIVE, saveCopies } from "./released_copies.ts";
+import { COPIES_ARCHIVE, saveCopies, WORKER_COPIES_ARCHIVE } from "./released_copies.ts";
 import { fillJobs, JOBS_ARCHIVE } from "./released_jobs.ts";
 import { JOURNAL_FILE, saveJournal } from "./released_journal.ts";
 import { fillLists, LISTS_ARCHIVE } from "./released_lists.ts";
+import { fillLoads, LOADS_ARCHIVE } from "./released_loads.ts";
 import { fillNights, NIGHTS_ARCHIVE } from "./released_nights.ts";
+import { fillOptions, OPTIONS_ARCHIVE } from "./released_options.ts";
 import { POSITIONS_FILE } from "./released_positions.ts";
 import { fillNode, readNode } from "./released_node.ts";
+import { fillProblems, PROBLEMS_ARCHIVE } from "./released_problems.ts";
 import { fillRecords, startBuiltInSource } from "./released_records.ts";
+import { fillSources, SOURCES_ARCHIVE } from "./released_sources.ts";
 import { fillTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
 import { savePositions } from "./save_positions.ts";
 import { readSurface } from "./surface.ts";
@@ -37,6 +42,18 @@ async function save(
 ): Promise<void> {
   const path = join(target, file);
   if (!existsSync(path)) await withTempDir((dir) => write(path, dir));
+}
+
+/** Saves the working directory that `fill` leaves. */
+function saveFolder(archive: string, fill: (program: Program) => Promise<void>): Promise<void> {
+  return save(archive, async (path, dir) => {
+    await fill(programIn(dir, checkout));
+    await run("tar", "-czf", path, "--exclude=audit", "-C", dir, ".");
+  });
+}
+
+function isSince(version: string): boolean {
+  return name.localeCompare(version, "en", { numeric: true }) >= 0;
 }
 
 if (checkout === undefined) {
@@ -68,15 +85,13 @@ await save("data.tar.gz", async (path, dir) => {
   await run("tar", "-czf", path, "--exclude=audit", "-C", dir, ".");
 });
 
-await save(TYPED_ARCHIVE, async (path, dir) => {
-  const program = programIn(dir, checkout);
+await saveFolder(TYPED_ARCHIVE, async (program) => {
   const node = await TestNode.start({ dataDir: "data", program });
   try {
     await fillTypedRecords(node, program);
   } finally {
     await node.crash();
   }
-  await run("tar", "-czf", path, "--exclude=audit", "-C", dir, ".");
 });
 
 await save("surface.txt", async (path, dir) => {
@@ -86,29 +101,26 @@ await save("surface.txt", async (path, dir) => {
   await Deno.writeTextFile(path, `${surface.join("\n")}\n`);
 });
 
-await save(JOBS_ARCHIVE, async (path, dir) => {
-  await fillJobs(programIn(dir, checkout), name !== "0.5.0");
-  await run("tar", "-czf", path, "-C", dir, ".");
-});
+await saveFolder(JOBS_ARCHIVE, (program) => fillJobs(program, isSince("0.6.0")));
+if (isSince("0.6.0")) await saveFolder(NIGHTS_ARCHIVE, fillNights);
 
-if (name !== "0.5.0") {
-  await save(NIGHTS_ARCHIVE, async (path, dir) => {
-    await fillNights(programIn(dir, checkout));
-    await run("tar", "-czf", path, "-C", dir, ".");
-  });
-}
-
-const isSince070 = name.localeCompare("0.7.0", "en", { numeric: true }) >= 0;
-if (isSince070) {
-  await save(LISTS_ARCHIVE, async (path, dir) => {
-    await fillLists(programIn(dir, checkout));
-    await run("tar", "-czf", path, "-C", dir, ".");
-  });
+if (isSince("0.7.0")) {
+  await saveFolder(LISTS_ARCHIVE, fillLists);
   await save(JOURNAL_FILE, (path, dir) => saveJournal(programIn(dir, checkout), path));
 }
 
-await save(COPIES_ARCHIVE, (path, dir) => saveCopies(programIn(dir, checkout), path));
-await save(
-  POSITIONS_FILE,
-  (path, dir) => savePositions(programIn(dir, checkout), path, isSince070),
-);
+if (isSince("0.8.0")) {
+  await saveFolder(LOADS_ARCHIVE, fillLoads);
+  await saveFolder(OPTIONS_ARCHIVE, fillOptions);
+  await saveFolder(PROBLEMS_ARCHIVE, fillProblems);
+  await saveFolder(SOURCES_ARCHIVE, fillSources);
+  await save(
+    WORKER_COPIES_ARCHIVE,
+    (path, dir) => saveCopies(programIn(dir, checkout), path, "worker"),
+  );
+}
+
+await save(COPIES_ARCHIVE, (path, dir) => saveCopies(programIn(dir, checkout), path, "voter"));
+
+const features = { hasStreams: isSince("0.7.0"), hasMultiline: isSince("0.8.0") };
+await save(POSITIONS_FILE, (path, dir) => savePositions(programIn(dir, checkout), path, features));

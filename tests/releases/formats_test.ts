@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { basename, join } from "@std/path";
 import { decodeCommand, encodeCommand, SnapshotDecoder } from "../../lib/cluster/state/mod.ts";
+import * as mysql from "../../lib/connectors/mysql/columns/table.ts";
+import * as postgres from "../../lib/connectors/postgres/write/table.ts";
 import { base64, type Samples, SAMPLES_FILE, snapshotOf, writeStores } from "./formats.ts";
 import { DIR, RELEASES } from "./release.ts";
 
@@ -60,4 +62,9 @@ Deno.test("the samples of a released feature version are those of the release", 
     );
     assert.ok(released === current, `${release}: ${REMEDY}`);
   }
+});
+
+Deno.test("created columns keep the comments by which a sync recognizes them", () => {
+  assert.equal(postgres.CREATED_FOR, "Created for the field ");
+  assert.equal(mysql.CREATED_FOR, "created for the field ");
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { decodeFilePosition } from "../../lib/connectors/file/file_position.ts";
-import { decodeLog } from "../../lib/connectors/file/follow/log_position.ts";
+import { decodeLog, findEarliestOffset } from "../../lib/connectors/file/follow/log_position.ts";
 import { POLL_OPTIONS } from "../../lib/connectors/http/poll/poll_options.ts";
 import { PollStates } from "../../lib/connectors/http/poll/poll_state.ts";
 import * as kafka from "../../lib/connectors/kafka/position.ts";
@@ -45,7 +45,8 @@ const DECODERS: Readonly<Record<string, (state: Uint8Array, stored: Stored) => u
 function decodeFile(position: Uint8Array, sequence: bigint): object | undefined {
   const newest = decodeFilePosition({ sequence, position });
   const log = decodeLog({ position }, undefined, 0);
-  return log?.identity === undefined ? newest : { ...newest, log };
+  if (log?.identity === undefined) return newest;
+  return { ...newest, log, earliestOffset: findEarliestOffset({ sequence, position }) };
 }
 
 /** Returns plain JSON. */

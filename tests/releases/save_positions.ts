@@ -9,14 +9,38 @@ import { getSourcePartitions } from "../../lib/cluster/state/mod.ts";
 import type { Program } from "../../scripts/program.ts";
 import { manifestOf, startInputs } from "../cluster/growing_inputs.ts";
 import { applyManifest, pipelineWhen, Receiver, retryCli } from "../cluster/webhooks.ts";
-import { withNodes } from "../support/cluster.ts";
+import { type TestCluster, withNodes } from "../support/cluster.ts";
 import { decodeSaved, type SavedPosition } from "./released_positions.ts";
 
 const COUNT = 12;
 /** A client numbers these records, so they have only an offset. */
 const PUSHED = ["pushed", "http"];
 
-export function savePositions(program: Program, file: string, hasStreams: boolean): Promise<void> {
+/** The trace is still open when the first line of the other stream is delivered. */
+const OPEN_TRACE: readonly string[] = [
+  "stderr F java.lang.IllegalStateException: no stock",
+  "stdout F first",
+  "stdout F second",
+];
+
+/** Starts a pipeline whose position lies within a stack trace. */
+async function startMultiline(cluster: TestCluster, receiver: Receiver): Promise<void> {
+  const path = join(cluster.dir, "container.log");
+  await Deno.writeTextFile(path, OPEN_TRACE.map((it) => `2026-03-25T10:00:00Z ${it}\n`).join(""));
+  const file = { path, format: "container", follow: true, multiline: { timeout: "1m" } };
+  const specs = { multiline: { node: 1, source: { file } } };
+  await applyManifest(cluster, manifestOf({ specs }, receiver));
+  await pipelineWhen(cluster.node(1), "multiline", (it) => it.ledger.delivered > 0);
+}
+
+/** Whether the release has the sources `nats` and `redis`, and the option `multiline`. */
+export type SourceFeatures = { readonly hasStreams: boolean; readonly hasMultiline: boolean };
+
+export function savePositions(
+  program: Program,
+  file: string,
+  { hasStreams, hasMultiline }: SourceFeatures,
+): Promise<void> {
   return withNodes({ env: { CONVEYOR_STEPS__PATHS: tmpdir() } }, async (cluster) => {
     await using stack = new AsyncDisposableStack();
     const receiver = stack.use(new Receiver());
@@ -36,17 +60,21 @@ export function savePositions(program: Program, file: string, hasStreams: boolea
       await inputs.growTo(last, node);
       for (const name of names) await pipelineWhen(node, name, (it) => it.ledger.delivered >= last);
     }
+    if (hasMultiline) {
+      await startMultiline(cluster, receiver);
+      names.push("multiline");
+    }
     const backup = join(cluster.dir, "cluster.backup");
     await retryCli(node, "backup", "save", backup);
     const { state } = await decodeBackup(readBackupFile(backup), backup);
     const saved = names.map((name): SavedPosition => {
       const [{ position } = {}] = getSourcePartitions(state, `${name}/source`).values();
       assert.ok(position, `${name} has no position`);
-      const { source } = inputs.specs[name] as { source: { poll?: object } };
+      const spec = inputs.specs[name] as { source: { poll?: object } } | undefined;
       const stored = {
         sequence: String(position.sequence),
         base64: position.bytes.toBase64(),
-        options: source.poll,
+        options: spec?.source.poll,
       };
       return { name, ...stored, meaning: decodeSaved(stored) };
     });

@@ -10,7 +10,7 @@ const QUERIES = [
   ...["pipelines", "services", "sidecars", "groups", "offsets", "cluster"].map((kind) =>
     `get ${kind}`
   ),
-  ...["status", "describe pipeline dead", "dead list dead", "token list"],
+  ...["status", "describe pipeline dead", "dead list dead", "token list", "get problems"],
 ];
 const CHANGES = [
   "dead replay dead",
@@ -36,6 +36,7 @@ export async function readSurface(program: Program): Promise<string[]> {
     readJsonOutput(program, "version"),
     readJsonOutput(program, "once", "--file=job.yaml"),
     readJsonOutput(program, "doctor", "--data-dir=data"),
+    readCopyOutput(program),
   ]);
   const lines = [...commandsOf(completion.stdout), ...settingsOf(help.stdout), ...offline.flat()];
   const node = await TestNode.start({ dataDir: "data", program });
@@ -48,6 +49,12 @@ export async function readSurface(program: Program): Promise<string[]> {
     await node.crash();
   }
   return [...new Set(lines)].sort();
+}
+
+async function readCopyOutput(program: Program): Promise<string[]> {
+  await Deno.writeTextFile(`${program.cwd}/in.csv`, "id\n1\n");
+  const loaded = await readJsonOutput(program, "copy in.csv shop.db");
+  return [...loaded, ...await readJsonOutput(program, "copy shop.db lake.db --sync")];
 }
 
 function* commandsOf(fish: string): Generator<string> {
