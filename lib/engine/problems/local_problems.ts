@@ -59,7 +59,8 @@ export class LocalProblems {
           ...describeDeadLetters(stageId, dead),
           ...place,
           since: oldest?.failedAt,
-          detail: detail ?? oldest?.error,
+          // The last error of the stage can be that of a later outage.
+          detail: oldest?.error ?? detail,
         });
       }
       if (failures !== undefined && this.#hasDlq(pipelineId)) {

@@ -25,9 +25,11 @@ async function expectLagSince(node: ClusterNode, postedAt: number): Promise<void
 
 Deno.test("a crash changes no problem", async (t) => {
   await using alerts = new AlertReceiver();
+  let isDown = false;
   await using sink = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
-    ({ url }) => Response.json({ errors: true, ok: false }, { status: Number(url.slice(-3)) }),
+    ({ url }) =>
+      Response.json({ errors: true, ok: false }, { status: isDown ? 503 : Number(url.slice(-3)) }),
   );
   await using redis = await TestRedis.start();
   await redis.run("XADD", "old", `${Date.now() - HOUR_MS}-1`, "n", "1");
@@ -58,6 +60,14 @@ Deno.test("a crash changes no problem", async (t) => {
     });
     await t.step("dead letters keep their time and reason", async () => {
       assert.deepEqual(await findProblem(node, "dead_letters"), dead);
+    });
+    await t.step("a later outage does not become their reason", async () => {
+      isDown = true;
+      await post(node, 2, { name: "dying" });
+      await pipelineWhen(node, "dying", (it) => it.state === "blocked");
+      assert.deepEqual(await findProblem(node, "dead_letters"), dead);
+      isDown = false;
+      await pipelineWhen(node, "dying", (it) => it.state !== "blocked");
     });
     await t.step("an announced problem keeps its start", async () => {
       assert.equal((await findProblem(node, "stage_blocked")).since, blocked.since);
