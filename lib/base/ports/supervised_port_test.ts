@@ -15,7 +15,7 @@ Deno.test("the probe of a port on another loopback address does not count as a c
       socket.destroy();
     });
     await once(server.listen(0, "127.0.1.1"), "listening");
-    const port = new SupervisedPort({ name: "test", server, backlog: 1, logger: silentLogger });
+    const port = new SupervisedPort({ name: "test", server, backlog: 1, logger: silentLogger() });
     const [probe] = await once(server, "connection");
     await until("the probe is closed", () => probe.destroyed || undefined);
     port.stop();
