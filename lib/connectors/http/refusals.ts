@@ -57,6 +57,8 @@ export class Refusals {
 }
 
 function remedyOf(status: number): string {
-  if (status === 503) return "make room in the pipeline or on its node";
+  if (status === 503) {
+    return "correct the other problems, such as a full pipeline or an absent node";
+  }
   return status === 401 || status === 403 ? "correct the token or signature" : "correct the sender";
 }

@@ -32,7 +32,8 @@ export async function deletePipeline(
   if (absent !== undefined) {
     const error =
       `pipeline ${JSON.stringify(pipelineId)} may have pending records on node ${absent}; ` +
-      "wait until that node is back or another has taken over, or use force";
+      "wait until that node is back or another has taken over, set the pipeline's node to one that " +
+      "responds, or use force";
     return { success: false, error };
   }
   const stages = await plane.read(

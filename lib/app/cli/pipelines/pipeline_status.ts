@@ -25,7 +25,7 @@ export function formatLedger(ledger: Ledger__Output): string {
 
 /** "" unless the pipeline waits for the node that it is pinned to. */
 function describeHold({ awaited_node: node }: Ledger__Output): string {
-  return Number(node) > 0 ? `held: its node ${node} does not respond` : "";
+  return Number(node) > 0 ? `held: its node ${node} does not respond; more records can wait` : "";
 }
 
 /** The records that no count includes; "" if there are none. */
