@@ -34,8 +34,8 @@ Deno.test("a late line does not hide the next rotated file on a disk without tim
   await assertSingleLinesPass(366252372);
 });
 
-Deno.test("a crash right after a container's record has ended does not skip to the newest file", async () => {
-  await assertLogsPass(579401185, 579401185, "memory");
+Deno.test("a restart right after a container's record has ended does not skip to the newest file", async () => {
+  for (const seed of [579401185, 61365892]) await assertLogsPass(seed, seed, "memory");
 });
 
 Deno.test("a late line does not reverse two rotated files on a disk without times of creation", async () => {

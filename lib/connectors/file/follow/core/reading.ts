@@ -24,26 +24,10 @@ export type ReadTask =
 export function nextRead(settings: LogSettings, state: LogState): ReadTask | undefined {
   const { files, series, openLines } = state;
   if (files.some(({ phase }) => phase.kind === "missing")) return undefined;
-  const task = nextReadOfText(settings, state);
+  const resumed = files.filter(({ key }) => series?.isResumed && key === series.key);
   const due = openLines.find(({ waitsFor }) => waitsFor === "nothing");
   // A new series would give other numbers to the records that a sink has from the resumed one.
-  if (due !== undefined && !series?.isResumed) {
-    // A restart reads the file of the last series first, so that file must be the next in order.
-    return endLine(due, task?.file ?? files.at(-1) as LogFile);
-  }
-  if (task !== undefined) return task;
-  const file = files.at(-1);
-  if (file === undefined || openLines.length === 0) return undefined;
-  const isOver = settings.lifetime === "single" || !isFollowed(file) ||
-    isQuiet(state, file, file.info.isDeleted ? LOG_LIMITS.restMs : LOG_LIMITS.lateMs);
-  if (isOver) return endLine(openLines[0], file);
-  if (!hasTimedOut(settings, state)) return undefined;
-  return endLine(openLines.find(({ waitsFor }) => waitsFor !== "part"), file);
-}
-
-function nextReadOfText(settings: LogSettings, state: LogState): ReadTask | undefined {
-  const { files, series, openLines } = state;
-  const resumed = files.filter(({ key }) => series?.isResumed && key === series.key);
+  if (due !== undefined && !series?.isResumed) return endLine(due, findLastRead(state));
   for (const file of [...resumed, ...files]) {
     const { phase, backlog } = file;
     if (phase.kind === "cut") {
@@ -58,7 +42,18 @@ function nextReadOfText(settings: LogSettings, state: LogState): ReadTask | unde
       return { kind: "file", file, ending };
     }
   }
-  return undefined;
+  const file = files.at(-1);
+  if (file === undefined || openLines.length === 0) return undefined;
+  const isOver = settings.lifetime === "single" || !isFollowed(file) ||
+    isQuiet(state, file, file.info.isDeleted ? LOG_LIMITS.restMs : LOG_LIMITS.lateMs);
+  if (isOver) return endLine(openLines[0], findLastRead(state));
+  if (!hasTimedOut(settings, state)) return undefined;
+  return endLine(openLines.find(({ waitsFor }) => waitsFor !== "part"), findLastRead(state));
+}
+
+/** An ended line is numbered in a file, which a restart then reads first. A later file would pass the rest of this one. */
+function findLastRead({ files }: LogState): LogFile {
+  return files.findLast(({ cursor }) => cursor.mark.offset > 0) ?? files.at(-1) as LogFile;
 }
 
 function endLine(line: OpenLine | undefined, file: LogFile): ReadTask | undefined {
