@@ -41,3 +41,7 @@ Deno.test("a restart right after a container's record has ended does not skip to
 Deno.test("a late line does not reverse two rotated files on a disk without times of creation", async () => {
   await assertLogsPass(579401154, 579401154, "memory");
 });
+
+Deno.test("the last record of a container times out after a restart beside finished files", async () => {
+  for (const seed of [7010986, 7037491]) await assertLogsPass(seed, seed, "memory");
+});

@@ -2,7 +2,13 @@
 import type { Millis } from "../../../../base/mod.ts";
 import { NO_NEXT_LINE } from "../../../../formats/file_text.ts";
 import { findDueTime } from "../../../../formats/lines/multiline.ts";
-import type { Backlog, LogFile, LogSettings, LogState } from "./state.ts";
+import {
+  type Backlog,
+  isFollowed,
+  type LogFile,
+  type LogSettings,
+  type LogState,
+} from "./state.ts";
 
 export function isJoining(backlog: Backlog): boolean {
   return backlog.kind === "partial" && backlog.waitsFor === NO_NEXT_LINE.waitsFor;
@@ -14,7 +20,7 @@ export function findJoinEnd({ joinMs = 0, lifetime }: LogSettings, file: LogFile
   return findDueTime(joinMs, file.joiningSinceAt ?? Infinity, file.changedAt);
 }
 
-/** Whether no file of a container has grown for the timeout. */
+/** Whether no file of a container has grown for the timeout. No look is planned for a finished one. */
 export function hasTimedOut(settings: LogSettings, { files, observedAt }: LogState): boolean {
-  return files.every((it) => observedAt >= findJoinEnd(settings, it));
+  return files.filter(isFollowed).every((it) => observedAt >= findJoinEnd(settings, it));
 }
