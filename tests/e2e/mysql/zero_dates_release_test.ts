@@ -1,8 +1,10 @@
 // `copy` from MySQL with dates that PostgreSQL cannot hold.
 
 import assert from "node:assert/strict";
-import { copy, jobFolder, once, writeManifest } from "../../support/jobs.ts";
+import { join } from "@std/path";
+import { copy, jobFolder, once, read, writeManifest } from "../../support/jobs.ts";
 import { testWithMysql } from "../../support/mysql/start.ts";
+import { runProgram, TestNode } from "../../support/nodes.ts";
 import { createDatabase } from "../../support/shared_servers.ts";
 import { postgresClient } from "../copy/database_clients.ts";
 
@@ -36,14 +38,26 @@ testWithMysql("a job reads zero dates as null", async (t, server) => {
     });
   }
 
-  await t.step("but not while it polls", async () => {
+  await t.step("with a data directory, but not on a node", async () => {
     const source = { mysql: { url: server.url, table: "t", zeroDates: null } };
     await writeManifest(
       folder.path,
       `source: ${JSON.stringify(source)}, sink: { file: out.jsonl }`,
     );
     const { code, err } = await once(folder.path, ["--data-dir", "state"]);
-    assert.notEqual(code, 0);
-    assert.match(err, /only `once` without --data-dir can read with `zeroDates`/);
+    assert.equal(code, 0, err);
+    const lines = (await read(folder.path, "out.jsonl")).trim().split("\n");
+    assert.equal(lines.length, 20_002);
+    assert.equal(lines.filter((it) => it.endsWith('"d":null,"at":null,"ts":null}')).length, 20_001);
+
+    const node = await TestNode.start({ dataDir: join(folder.path, "node") });
+    try {
+      const file = join(folder.path, "job.yaml");
+      const refused = await runProgram(["apply", "-f", file, "--server", node.address]);
+      assert.notEqual(refused.code, 0);
+      assert.match(refused.stderr, /can read with `zeroDates`/);
+    } finally {
+      await node.crash();
+    }
   });
 });
