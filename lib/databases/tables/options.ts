@@ -157,7 +157,7 @@ export function whyNotPolled(
     return "sync needs the end of a job; run the pipeline with once, or use a mirror";
   }
   if (tables !== undefined) {
-    return `${JOB_ONLY} can read \`tables\`; to follow them, use a source of changes, or one ` +
+    return "only a job can read `tables`; to follow them, use a source of changes, or one " +
       "pipeline with `table` for each";
   }
   if (query === undefined || !Array.isArray(cursor) || cursor.length > 0) return undefined;

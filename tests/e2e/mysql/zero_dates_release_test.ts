@@ -55,7 +55,7 @@ testWithMysql("a job reads zero dates as null", async (t, server) => {
       const file = join(folder.path, "job.yaml");
       const refused = await runProgram(["apply", "-f", file, "--server", node.address]);
       assert.notEqual(refused.code, 0);
-      assert.match(refused.stderr, /can read with `zeroDates`/);
+      assert.match(refused.stdout + refused.stderr, /only a job can read with `zeroDates`/);
     } finally {
       await node.crash();
     }

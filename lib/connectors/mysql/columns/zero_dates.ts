@@ -1,6 +1,5 @@
 /** The option `zeroDates`: a date whose year, month or day is 0 can be read as null. */
 import * as z from "zod";
-import { JOB_ONLY } from "../../../databases/tables/options.ts";
 import type { NamedColumn } from "./result_columns.ts";
 
 export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {
@@ -22,7 +21,7 @@ export function whyNoZeroDates(
   { zeroDates = "keep" }: { zeroDates?: unknown },
 ): string | undefined {
   if (zeroDates === "keep") return undefined;
-  return `${JOB_ONLY} can read with \`zeroDates\`; to follow a table, use mysql_changes, or a ` +
+  return "only a job can read with `zeroDates`; to follow a table, use mysql_changes, or a " +
     "`query` that replaces these dates";
 }
 
