@@ -81,7 +81,7 @@ Deno.test("a source that cannot continue is valid, but not for a node", () => {
   };
   assert.deepEqual(errors({ query: "select 1", cursor: '["a"]' }), ["", ""]);
   assert.match(errors({ query: "select 1" }).join(), /^,only `once` .* without `cursor`; set it/);
-  assert.match(errors({ tables: '["*"]' }).join(), /^,only `once` .* can read `tables`/);
+  assert.match(errors({ tables: '["*"]' }).join(), /^,only a job can read `tables`/);
   assert.match(errors({}).join(), /needs either table, query or tables,$/);
 });
 
