@@ -1,6 +1,6 @@
 const TEXTS = {
   unreachable: "cannot connect to its server or service",
-  no_answer: "a call to its server or service gets no answer in time",
+  no_answer: "its server or service does not answer in time",
   locked: "another session of its database holds a lock",
   login: "its server refuses the login; check the user, password, database and TLS options",
   tls: "the TLS handshake with its server fails",
