@@ -84,7 +84,7 @@ export class Session {
     return (await this.runForCode(command)).lines;
   }
 
-  /** As `run`, with the exit code. */
+  /** Runs a command, and returns its exit code and output. */
   async runForCode(command: string): Promise<{ readonly code: number; readonly lines: string[] }> {
     const [, name, value = ""] = /^export (\w+)=([\w.,:]+)$/.exec(this.#outgoing(command)) ?? [];
     if (name !== undefined) this.#env[name] = value;
