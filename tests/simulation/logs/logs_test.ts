@@ -45,3 +45,9 @@ Deno.test("a late line does not reverse two rotated files on a disk without time
 Deno.test("the last record of a container times out after a restart beside finished files", async () => {
   for (const seed of [7010986, 7037491]) await assertLogsPass(seed, seed, "memory");
 });
+
+Deno.test("a container's rotated file that is read by itself gets a warning of split lines", async () => {
+  await assertLogsPass(7006413, 7006413, "memory");
+  const counts = await assertLogsPass(7013056, 7013056, "memory");
+  assert.ok(counts.has("lines in parts, with a warning"));
+});

@@ -35,6 +35,7 @@ export type History = {
 
 /** Within this time, a running source has seen a file. */
 const NOTICED_MS = 2_500;
+const LONE_FILE = /is read as a log of its own/;
 
 export function* judge(history: History): Generator<Violation> {
   const { host, logs, scenario } = history;
@@ -44,9 +45,12 @@ export function* judge(history: History): Generator<Violation> {
   const written = new Set([BANNER, ...logs.flatMap(({ lines }) => lines.map(({ text }) => text))]);
   const byText = Map.groupBy(deliveries, ({ text }) => text);
   const broken = deliveries.find(({ text }) => !written.has(text));
-  const isSplit = (line: Line): boolean => line.files.size > 1 && !byText.has(line.text);
+  // A line that a crash has left uncommitted is read again, from the files that still exist.
+  const isFinal = (it: Delivery): boolean => it.isCommitted || host.notices.size === 0;
+  const isSplit = ({ files, text }: Line): boolean =>
+    files.size > 1 && !byText.get(text)?.some(isFinal);
   if (
-    broken !== undefined &&
+    broken !== undefined && !hasLoneFile(host) &&
     !logs.some(({ lines }) => lines.some((it) => isSplit(it) || it.isErased))
   ) {
     yield { check: LOG_CHECKS.whole, detail: broken.text.slice(0, 60) };
@@ -78,9 +82,15 @@ function isExpected(warning: string, scenario: Scenario): boolean {
   const { style, delay } = scenario;
   // Until the log is truncated, its copy looks like a backup.
   if (/equals the first \d+ bytes/.test(warning)) return style === "copytruncate";
+  if (LONE_FILE.test(warning)) return scenario.format === "container" && scenario.path === "*.log*";
   if (/is read from its start/.test(warning)) return hasStaleCopy(scenario);
   const hasLongPause = delay?.event === "rest of a line" && delay.ms > LOG_LIMITS.restMs;
   return hasLongPause && /waiting for the end of the line/.test(warning);
+}
+
+/** Whether the source has warned that lines at the ends of a rotated file can arrive in parts. */
+function hasLoneFile({ warnings }: SourceHost): boolean {
+  return warnings.some(({ text }) => LONE_FILE.test(text));
 }
 
 /** Whether the first copy is too old at its truncation to be searched for. */
@@ -175,6 +185,10 @@ function* judgeLosses(
     const isGoneInStop = own.some((it) => it.goneAt !== undefined && wasRestarted(it));
     if (line.isErased || line.isUnwatched || (line.isLate && isGoneInStop)) {
       count("losses that nothing shows");
+      continue;
+    }
+    if (own.length > 1 && hasLoneFile(host)) {
+      count("lines in parts, with a warning");
       continue;
     }
     count("lost lines");

@@ -75,6 +75,7 @@ export async function followLog(run: LogRun): Promise<void> {
     isMatch: pattern !== undefined,
     lifetime: LIFETIMES[context.mode.kind],
     joinMs: multiline?.timeoutMs,
+    spansFiles: format === "container",
   };
   const log = new FollowedLog(state, { settings, identity, known, logs, context });
   const folder = new LogFolder({ ...run, matches: (path) => pattern?.matches(path) === true });

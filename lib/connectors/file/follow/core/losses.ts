@@ -41,6 +41,7 @@ export function findReports(findings: Findings): Report[] {
     ...reportMissed(findings),
     ...reportDoubts(findings),
     ...reportOtherFolder(findings),
+    ...reportLoneFile(findings),
     ...reportOlderPosition(findings),
     ...isReadAgain(findings) ? [{ kind: "read_again" } as const] : [],
   ];
@@ -130,6 +131,15 @@ function* reportOtherFolder(
   const text = `${name} was rotated into a folder that is not searched, so files of quick ` +
     "rotations can be missing; rotate it within its folder, or into a subfolder";
   yield { kind: "warning", code: "input_missed", key: `other folder ${name}`, text };
+}
+
+/** A rotated file that is a log of its own is not joined with its neighbours. */
+function* reportLoneFile({ settings, search, claim }: Findings): Generator<Report> {
+  const isRead = claim?.kind === "new" || claim?.kind === "left";
+  if (!settings.spansFiles || !isRead || !isRotatedName(search)) return;
+  const text = `the rotated file ${settings.name} is read as a log of its own, so a long line or ` +
+    "a trace at its start or end can arrive in parts; use a path that matches no rotated files";
+  yield { kind: "warning", code: "line_split", key: "rotated file", text };
 }
 
 /** A position of 0.6.0, or of a source without `follow`, knows one file, and not its fingerprint. */

@@ -118,6 +118,8 @@ export type LogSettings = {
   readonly lifetime: "endless" | "continued" | "single";
   /** The timeout of `multiline`. */
   readonly joinMs?: Millis | undefined;
+  /** Whether a record can continue in the next file, as the line of a container does. */
+  readonly spansFiles?: boolean;
 };
 
 export const START: Cursor = {
