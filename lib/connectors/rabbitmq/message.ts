@@ -71,7 +71,8 @@ function toPlain(value: unknown): unknown {
   if (type === "timestamp") return inner;
   if (type === "decimal") {
     const { digits, places } = inner as { readonly digits: number; readonly places: number };
-    return Number(`${digits}e-${places}`);
+    // The client reads the digits without their sign, which other clients write.
+    return Number(`${digits | 0}e-${places}`);
   }
   const fields = Object.entries(type === "table" ? inner as object : value);
   return Object.fromEntries(fields.map(([name, it]) => [name, toPlain(it)]));

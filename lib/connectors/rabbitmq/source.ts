@@ -14,7 +14,6 @@ The body becomes the payload, the routing key \`record.type\`, and the timestamp
 table as JSON, and bytes that are not UTF-8 in base64. So do these properties: \`amqp.contentType\`, \`amqp.contentEncoding\`,
 \`amqp.messageId\`, \`amqp.correlationId\`, \`amqp.replyTo\`, \`amqp.type\`, \`amqp.appId\`, \`amqp.priority\` and \`amqp.timestamp\`.
 A compressed body is not unpacked, and a header with an integer above 2^53 or invalid text can change. Both get a warning.
-A negative decimal in a header is misread without one.
 
 A message that is larger than a record becomes a dead letter with its beginning. It is rejected, so the queue's dead-letter
 exchange gets all of it.
