@@ -81,7 +81,7 @@ For lines of logs, such as the field \`line\` of a [file](file.md#formats) with 
 \`access_log\` gives \`client\`, \`identity\`, \`user\`, \`time\` (RFC 3339), \`method\`, \`path\`, \`protocol\`, the numbers
 \`status\` and \`bytes\`, \`referer\`, \`user_agent\`, and \`extra\` for the rest of the line. A request that is not HTTP is all in
 \`path\`. Apache's \`vhost_combined\` also gives \`host\`. A line with other fields in front, as from syslog, is a dead letter.
-\`logfmt\` reads \`a='tis b=2 c=dogs'\` as one value. It leaves \`\\u\` undecoded in a value that also has \`\\x\`.
+\`logfmt\` reads \`a='tis b=2 c=dogs'\` as one value.
 
 To make these fields the whole payload, read the file with \`format: raw\` and write \`parse: { ".": access_log }\`.
 

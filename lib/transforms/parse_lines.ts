@@ -155,10 +155,14 @@ function valueOf(text = "-"): string {
   return quoteString(text.includes("\\") ? unescape(text) : text);
 }
 
+const ESCAPE =
+  /(?:\\x[\da-fA-F]{2})+|\\(["\\bnrtv])|\\(?:u|U00(?=0|10)([\da-fA-F]{2}))([\da-fA-F]{4})/g;
+
 /** Bytes that are not UTF-8 stay as they are written. */
 function unescape(text: string): string {
-  return text.replaceAll(/(?:\\x[\da-fA-F]{2})+|\\(["\\bnrtv])/g, (all, letter?: string) => {
+  return text.replaceAll(ESCAPE, (all, letter?: string, plane = "", digits?: string) => {
     if (letter !== undefined) return CONTROLS[letter] ?? letter;
+    if (digits !== undefined) return String.fromCodePoint(parseInt(plane + digits, 16));
     const bytes = Buffer.from(all.replaceAll("\\x", ""), "hex");
     return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : all;
   });

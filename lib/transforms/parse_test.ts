@@ -106,6 +106,11 @@ Deno.test("in logfmt, a word replaces no value, and single quotes hold one", () 
     ["logfmt", "era='90s a='b c'", "{era:'90s,a:b c}"],
   ]));
 
+Deno.test("in logfmt, escapes of bytes and of characters can share a value", () =>
+  assertParses([
+    ["logfmt", String.raw`a="\x41\u00e9\U0001f600\ud83d\ude00"`, "{a:Aé😀😀}"],
+  ]));
+
 Deno.test("timestamps keep their instant and digits, and ambiguous digits are refused", () =>
   assertParses([
     ["timestamp", "2026-03-01 10:00:00+00", "2026-03-01T10:00:00.000Z"],
