@@ -160,9 +160,9 @@ const ESCAPE =
 
 /** Bytes that are not UTF-8 stay as they are written. */
 function unescape(text: string): string {
-  return text.replaceAll(ESCAPE, (all, letter?: string, plane = "", digits?: string) => {
+  return text.replaceAll(ESCAPE, (all, letter?: string, plane?: string, digits?: string) => {
     if (letter !== undefined) return CONTROLS[letter] ?? letter;
-    if (digits !== undefined) return String.fromCodePoint(parseInt(plane + digits, 16));
+    if (digits !== undefined) return String.fromCodePoint(parseInt((plane ?? "") + digits, 16));
     const bytes = Buffer.from(all.replaceAll("\\x", ""), "hex");
     return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : all;
   });
