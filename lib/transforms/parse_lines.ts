@@ -152,17 +152,21 @@ function timeOf(match: RegExpExecArray): string | undefined {
 
 function valueOf(text = "-"): string {
   if (text === "-") return "null";
-  return quoteString(text.includes("\\") ? unescape(text) : text);
+  return quoteString(text.includes("\\") ? unescape(text, SERVER_ESCAPE) : text);
 }
 
-const ESCAPE =
-  /(?:\\x[\da-fA-F]{2})+|\\(["\\bnrtv])|\\(?:u|U00(?=0|10)([\da-fA-F]{2}))([\da-fA-F]{4})/g;
+const SERVER_ESCAPE = /(?:\\x[\da-fA-F]{2})+|\\(["\\bnrtv])/g;
+/** Go also escapes characters. */
+const GO_ESCAPE = new RegExp(
+  String.raw`${SERVER_ESCAPE.source}|\\(?:u|U000[\da-fA-F]|U0010)[\da-fA-F]{4}`,
+  "g",
+);
 
 /** Bytes that are not UTF-8 stay as they are written. */
-function unescape(text: string): string {
-  return text.replaceAll(ESCAPE, (all, letter?: string, plane?: string, digits?: string) => {
+function unescape(text: string, escape: RegExp): string {
+  return text.replaceAll(escape, (all, letter?: string) => {
     if (letter !== undefined) return CONTROLS[letter] ?? letter;
-    if (digits !== undefined) return String.fromCodePoint(parseInt((plane ?? "") + digits, 16));
+    if (all[1] !== "x") return String.fromCodePoint(parseInt(all.slice(2), 16));
     const bytes = Buffer.from(all.replaceAll("\\x", ""), "hex");
     return isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : all;
   });
@@ -206,5 +210,5 @@ export function parseLogfmt(text: string, accepts: "words" | "pairs"): Row | Mis
 
 function unquote(text: string): string {
   if (!text.includes("\\")) return text;
-  return tryParseJson(`"${text}"`) as string | undefined ?? unescape(text);
+  return tryParseJson(`"${text}"`) as string | undefined ?? unescape(text, GO_ESCAPE);
 }

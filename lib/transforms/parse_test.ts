@@ -4,6 +4,7 @@ import { call, record, testContext } from "../steps/fixtures_test.ts";
 import { openStep } from "../engine/catalog/open_step.ts";
 import { checkOptions, validateOptions } from "../steps/options/parse_options.ts";
 import { PARSE } from "./parse.ts";
+import { parseAccessLog } from "./parse_lines.ts";
 
 const clock = { ...systemClock, wall: () => Date.parse("2027-01-02T00:00:00Z") };
 
@@ -110,6 +111,12 @@ Deno.test("in logfmt, escapes of bytes and of characters can share a value", () 
   assertParses([
     ["logfmt", String.raw`a="\x41\u00e9\U0001f600\ud83d\ude00"`, "{a:Aé😀😀}"],
   ]));
+
+Deno.test("in an access log, the escape of a character stays text", () => {
+  const line = String.raw`::1 - - [01/Mar/2026:10:00:00 +0000] "GET /\u0000\x41 HTTP/1.1" 200 5`;
+  const { values } = parseAccessLog(line) as { values: readonly string[] };
+  assert.ok(values.includes(JSON.stringify(String.raw`/\u0000A`)), `${values}`);
+});
 
 Deno.test("timestamps keep their instant and digits, and ambiguous digits are refused", () =>
   assertParses([
