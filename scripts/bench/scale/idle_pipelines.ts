@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../tests/support/until.ts";
+import { percentile } from "../bench.ts";
 import { STABLE_LEADER, startNodes } from "../support/clusters.ts";
 import { usageOf } from "../support/usage.ts";
 import { applySpecs, readSummaries, runOn } from "./pipelines.ts";
@@ -13,8 +14,9 @@ export type IdleCost = {
   readonly residentBytes: number;
 };
 
-const SETTLE_SECONDS = 5;
-const MEASURED_SECONDS = 10;
+/** V8 shrinks the heap once after the work, so the idle cost is the median of several periods. */
+const PERIODS = 5;
+const PERIOD_SECONDS = 10;
 
 /** Half of the pipelines wait for a webhook, and the others end after one record. */
 export async function measureIdle(count: number, scale: number): Promise<IdleCost> {
@@ -40,20 +42,27 @@ export async function measureIdle(count: number, scale: number): Promise<IdleCos
       }, { everyMs: Math.max(100, count / 2) });
     });
     const applied = usageOf(...pids);
-    await sleep(SETTLE_SECONDS * scale * 1_000);
-    const settled = usageOf(...pids);
-    const idleSeconds = await secondsOf(() => sleep(MEASURED_SECONDS * scale * 1_000));
-    const { cpuSeconds, residentBytes } = usageOf(...pids);
+    const cpuPercents: number[] = [];
+    for (let period = 0; period < PERIODS; period++) {
+      cpuPercents.push(await measureCpuPercent(pids, PERIOD_SECONDS * scale));
+    }
+    const { residentBytes } = usageOf(...pids);
     return {
       applySeconds,
       applyCpuSeconds: applied.cpuSeconds - empty.cpuSeconds,
-      cpuPercent: 100 * (cpuSeconds - settled.cpuSeconds) / idleSeconds,
+      cpuPercent: percentile(cpuPercents, 0.5),
       listSeconds: await secondsOf(() => runOn(cluster, "get", "pipelines")),
       residentBytes,
     };
   } finally {
     await cluster.dispose();
   }
+}
+
+async function measureCpuPercent(pids: readonly number[], seconds: number): Promise<number> {
+  const before = usageOf(...pids).cpuSeconds;
+  const elapsed = await secondsOf(() => sleep(seconds * 1_000));
+  return 100 * (usageOf(...pids).cpuSeconds - before) / elapsed;
 }
 
 async function secondsOf(work: () => Promise<void>): Promise<number> {
