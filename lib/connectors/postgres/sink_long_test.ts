@@ -10,6 +10,7 @@ import { testChanges } from "../../databases/sql/changes_steps_test.ts";
 import { testRefusals } from "../../databases/sql/refusals/refusals_steps_test.ts";
 import { testValues } from "../../databases/sql/values_steps_test.ts";
 import type { StageNotices } from "../../steps/stage_notices.ts";
+import { findFailureKind } from "../../steps/step.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 
 Deno.test("the postgres sink on a server", async (test) => {
@@ -235,7 +236,10 @@ Deno.test("the postgres sink on a server", async (test) => {
     await other.unsafe("begin; lock table t");
     await assert.rejects(
       write([{ id: 1 }], { url: `${server.url}?lock_timeout=50`, key: [] }),
-      { name: "StepUnavailableError", message: /another session holds a lock/ },
+      (error) => {
+        assert.match(String(error), /^StepUnavailableError: .*another session holds a lock/);
+        return findFailureKind(error) === "locked";
+      },
     );
     await other`rollback`;
     other.release();

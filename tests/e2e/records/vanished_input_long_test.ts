@@ -39,6 +39,7 @@ Deno.test("the notice of a removed file outlives restarts until it is dismissed"
       node = await TestNode.start(options);
       assert.match(await run("describe", "job"), /VANISHED INPUT\nsource .*a.gz was removed/);
       assert.match(await run("status"), /pipeline job: .*a.gz.*loss: input_vanished/);
+      assert.match(await run("status", "-o", "json"), /; then run \\"dismiss (job|PIPELINE)\\"/);
       assert.equal(await run("dismiss", "job"), "1 notice dismissed\n");
 
       await node.crash();
