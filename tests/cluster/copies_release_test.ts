@@ -50,12 +50,13 @@ Deno.test("dead letters are listed while their node is absent, and replayed afte
     const replay = await cli(other, "dead", "replay", "hooks");
     assert.deepEqual([replay.code, replay.stdout], [0, "2 records replayed\n"]);
     assert.deepEqual(new Set(receiver.numbers("hooks")), new Set([1, 2, 3]));
-    const { ledger, state } = await pipelineWhen(
+    // Until its next report, the node that took the letters over can still have `records_on_one_disk`.
+    const { ledger } = await pipelineWhen(
       other,
       "hooks",
-      (it) => it.ledger.dead === 0 && it.unreachable_nodes.length === 0,
+      (it) => it.ledger.dead === 0 && it.unreachable_nodes.length === 0 && it.state === "flowing",
     );
-    assert.deepEqual([ledger.accepted, ledger.delivered, state], [3, 3, "flowing"]);
+    assert.deepEqual([ledger.accepted, ledger.delivered], [3, 3]);
   }));
 
 Deno.test("the loss of a node and the holder of its copies is reported", () =>
