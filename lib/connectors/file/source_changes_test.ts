@@ -5,7 +5,8 @@ import { gzipSync, zstdCompressSync } from "node:zlib";
 import { until } from "../../../tests/support/until.ts";
 import { needs } from "../../../tests/support/needs/mod.ts";
 import type { Clock } from "../../base/mod.ts";
-import { systemClock } from "../../base/system.ts";
+import { systemClock, systemTimers } from "../../base/system.ts";
+import { retryWhileBusy } from "../../formats/files/busy_file.ts";
 import {
   call,
   record,
@@ -165,7 +166,7 @@ test("a file that is removed and delivered again is read again", async (folder) 
   const run = await folder.start("*.csv");
   await run.waitFor(1);
   await folder.write("new", "stock\n2\n");
-  await Deno.rename(folder.at("new"), folder.at("a.csv"));
+  await retryWhileBusy(systemTimers, () => Deno.rename(folder.at("new"), folder.at("a.csv")));
   await run.waitFor(2);
   assert.deepEqual(stock(run), ["1", "2"]);
   assert.match(folder.status.warnings.join(), READ_AGAIN);

@@ -4,6 +4,7 @@ import { parquetWriteBuffer } from "hyparquet-writer";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemTimers } from "../../base/system.ts";
 import { openSource } from "../../engine/catalog/open_step.ts";
+import { retryWhileBusy } from "../../formats/files/busy_file.ts";
 import { StandardInput } from "../../formats/files/standard_input.ts";
 import { readAll, SourceRun, testContext, withFolder } from "../../steps/fixtures_test.ts";
 import { describeShape, readFiles } from "./fixtures_test.ts";
@@ -251,7 +252,7 @@ Deno.test("a restart finds the same types, and a node detects those of a new ver
       const rest = await readAll(FILE_SOURCE, options, testContext({ folder }), run.resumeAfter(0));
       assert.deepEqual(rest, ['{"zip":"10115","n":2}']);
       await Deno.writeTextFile(`${path}.new`, "zip,n\n20095,2.5\n");
-      await Deno.rename(`${path}.new`, path);
+      await retryWhileBusy(systemTimers, () => Deno.rename(`${path}.new`, path));
       assert.equal((await run.waitFor(3))[2], '{"zip":"20095","n":2.5}');
     } finally {
       await run.stop();
