@@ -5,6 +5,9 @@ import { assertDefect } from "./defect.ts";
 Deno.test("patch_http_status: node:http2 lacks the constant for status 415", () =>
   assertDefect("http_status.ts", { plain: /^undefined$/, patched: /^415$/ }));
 
+Deno.test("patch_http2: grpc-js leaves a reset in the turn of connect uncaught", () =>
+  assertDefect("early_reset.ts", { plain: /^uncaught: .*ECONNRESET/, patched: /^UNAVAILABLE$/ }));
+
 Deno.test("patch_early_alerts: an error right after the handshake is uncaught", () =>
   assertDefect("early_alerts.ts", {
     plain: /^uncaught: .*decrypt/,

@@ -1,7 +1,8 @@
-/** Repairs how Deno ends HTTP/2 sessions and streams. Importing this file patches all of them in the process. */
+/** Repairs how Deno ends HTTP/2 connections, sessions and streams. Importing this file patches all of them in the process. */
 import { subscribe } from "node:diagnostics_channel";
 import type { EventEmitter } from "node:events";
 import http2, { type Http2Stream } from "node:http2";
+import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
 
@@ -41,6 +42,19 @@ function destroyAfterReset(message: unknown): void {
   });
 }
 
+/**
+ * On Windows, Deno can report a reset in the same turn as `connect`. grpc-js has no listener for errors until its
+ * session starts, so the process would end. It does notice that the socket is closed.
+ */
+function surviveEarlyReset(message: unknown): void {
+  const { socket } = message as { readonly socket: Socket };
+  const ignore = (): void => {};
+  socket.once("connect", () => {
+    socket.on("error", ignore);
+    setImmediate(() => socket.off("error", ignore));
+  });
+}
+
 function patchSessions(): void {
   // Only a session leads to the classes of sessions.
   const probe = http2.performServerHandshake(
@@ -56,3 +70,4 @@ function patchSessions(): void {
 if (typeof http2.performServerHandshake === "function") patchSessions();
 subscribe("http2.server.stream.close", destroyAfterReset);
 subscribe("http2.client.stream.close", destroyAfterReset);
+subscribe("net.client.socket", surviveEarlyReset);
