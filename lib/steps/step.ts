@@ -49,6 +49,11 @@ type Declaration<Role, Created, Options> = {
 
   /** Finds likely mistakes in options that the schema accepts. */
   readonly check?: (written: Written) => readonly Finding[];
+  /**
+   * Throws the error with which the step would block, if only its references or the other system show the cause.
+   * It writes nothing, and shares its checks with the running step. `doctor` calls it for stored pipelines.
+   */
+  inspect?(options: Options, context: FullContext, signal: AbortSignal): Promise<void>;
   /** Finds option values that were added in a later feature version than the option itself. */
   readonly newerValues?: (written: Written) => readonly Feature[];
   /** Returns why these options work only in a job, with the remedy. A node then refuses the pipeline. */

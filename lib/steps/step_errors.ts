@@ -27,6 +27,9 @@ export class StepUnavailableError extends MessageError {
 /** No retry can help: the options or the other system have to change. It ends a job at once. */
 export class PermanentError extends StepUnavailableError {}
 
+/** The step refuses to run until its options state a choice, which the message names. `doctor` lists these errors. */
+export class DecisionError extends PermanentError {}
+
 /** Returns the first kind that an error or one of its causes states. */
 export function findFailureKind(error: unknown): FailureKind | undefined {
   for (let it = error; it instanceof Error; it = it.cause) {
