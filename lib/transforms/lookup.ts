@@ -38,6 +38,10 @@ export function declareLookup(systems: readonly LookupSystem[]): TransformKind {
       reshape: (shape, { into }) =>
         typeof into === "string" ? withoutFields(shape, [fieldPath(into)]) : undefined,
     },
+    async inspect(options, context, signal) {
+      const system = findSystem(systems, options);
+      await system?.inspect?.(options[system.name], context, signal);
+    },
     async create(options, context) {
       const system = findSystem(systems, options);
       if (system === undefined) return lookUpInFile(options as FileOptions, context);

@@ -27,6 +27,11 @@ export {
   type TlsServerOptions,
   tlsServerOptions,
 } from "./tls_connections.ts";
-export { explainTlsFailure, type TlsFailure, type TlsSettingNames } from "./tls_failure.ts";
+export {
+  type Distrust,
+  explainTlsFailure,
+  type TlsFailure,
+  type TlsSettingNames,
+} from "./tls_failure.ts";
 export { findChainError, serverCheck } from "./verify_chain.ts";
 export { verifyServer } from "./verify_server.ts";

@@ -11,8 +11,15 @@ export type TlsSettingNames = {
   readonly insecure?: string;
 };
 
+export type Distrust = {
+  readonly kind: "unknown_issuer" | "other_name" | "invalid";
+  readonly text: string;
+};
+
 export type TlsFailure = {
   readonly message: string;
+  /** What is wrong with the server's certificate, without a remedy. Undefined for other failures. */
+  readonly distrust?: Distrust;
   /** Whether it repeats until a certificate or a setting changes. */
   readonly isLasting: boolean;
   /** The values of `TlsSettingNames` that the message proposes. */
@@ -37,11 +44,11 @@ export function explainTlsFailure(
 ): TlsFailure | undefined {
   const ofClient = (all: (keyof TlsSettingNames)[]): string[] =>
     all.flatMap((it) => names[it] ?? []);
-  const distrust = explainDistrust(reason, names);
+  const distrust = findDistrust(reason);
   if (distrust !== undefined) {
-    const [text, remedy] = distrust;
-    const message = `the certificate of ${host} is not trusted: ${text}`;
-    return { message, isLasting: true, remedies: ofClient([remedy]) };
+    const [advice, remedy] = adviseOn(distrust, names);
+    const message = `the certificate of ${host} is not trusted: ${distrust.text}; ${advice}`;
+    return { message, distrust, isLasting: true, remedies: ofClient([remedy]) };
   }
   const [, refusal] = CLIENT_REFUSED.exec(reason) ?? [];
   if (refusal !== undefined) {
@@ -58,22 +65,33 @@ export function explainTlsFailure(
   return { message, isLasting: false, remedies: ofClient(["pair", "serverName"]) };
 }
 
-function explainDistrust(
-  reason: string,
-  names: TlsSettingNames,
-): [text: string, remedy: keyof TlsSettingNames] | undefined {
-  const orSet = (setting: string | undefined): string => setting ? `, or set ${setting}` : "";
+function findDistrust(reason: string): Distrust | undefined {
   if (UNKNOWN_ISSUER.test(reason)) {
     const file = findUnusableCertFile();
     const note = file === undefined ? "" : ` (SSL_CERT_FILE ${file} has no readable certificate)`;
-    return [`no known CA has signed it${note}; set ${names.ca} to the certificate of its CA`, "ca"];
+    return { kind: "unknown_issuer", text: `no known CA has signed it${note}` };
   }
   const [, mismatch] = OTHER_NAME.exec(reason) ?? [];
   if (mismatch !== undefined) {
-    const text = `it is for another name (${mismatch.trim().slice(0, 150)}); connect by that name`;
-    return [text + orSet(names.serverName), "serverName"];
+    const text = `it is for another name (${mismatch.trim().slice(0, 150)})`;
+    return { kind: "other_name", text };
   }
   const [, problem, validity] = INVALID.exec(reason) ?? [];
-  if ((problem ?? validity) === undefined) return undefined;
-  return [`${problem ?? validity}; replace it on the server${orSet(names.insecure)}`, "insecure"];
+  const text = problem ?? validity;
+  return text === undefined ? undefined : { kind: "invalid", text };
+}
+
+function adviseOn(
+  { kind }: Distrust,
+  names: TlsSettingNames,
+): [advice: string, remedy: keyof TlsSettingNames] {
+  const orSet = (setting: string | undefined): string => setting ? `, or set ${setting}` : "";
+  switch (kind) {
+    case "unknown_issuer":
+      return [`set ${names.ca} to the certificate of its CA`, "ca"];
+    case "other_name":
+      return [`connect by that name${orSet(names.serverName)}`, "serverName"];
+    case "invalid":
+      return [`replace it on the server${orSet(names.insecure)}`, "insecure"];
+  }
 }

@@ -61,6 +61,7 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   newerValues: selectionFeatures,
   input: () => "rereadable",
   changes: true,
+  inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: async (options, context) =>
     (await import("./open_changes_source.ts")).openChanges(options, context),
 });

@@ -60,6 +60,8 @@ ${CHANGE_DETAILS}
   url: { env: DATABASE_URL }
   table: orders
   key: [id]
+  inspect: async (...args) =>
+    (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: true`,
   options: OPTIONS,
   secrets: LOGIN_SECRETS,

@@ -38,6 +38,7 @@ ${URL_DETAILS}`,
   whyJobOnly: (written) => whyNotPolled(written) ?? whyNoZeroDates(written),
   input: () => "rereadable",
   loads: loadsOf,
+  inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: (options, context) => ({
     run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
   }),

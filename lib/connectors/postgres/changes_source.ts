@@ -89,6 +89,7 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   },
   input: () => "rereadable",
   changes: true,
+  inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: async (options, context) =>
     (await import("./open_changes_source.ts")).openChanges(options, context),
 });

@@ -62,6 +62,7 @@ ${URL_DETAILS}`,
   whyJobOnly: whyNotPolled,
   input: () => "rereadable",
   loads: loadsOf,
+  inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: (options, context) => ({
     run: async (read) => (await import("./read_tables.ts")).read(options, { ...read, context }),
   }),

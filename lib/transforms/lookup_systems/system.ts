@@ -19,6 +19,8 @@ export type LookupSystem<Options = unknown> = {
   readonly check?: (written: Written) => readonly Finding[];
   /** Whether the step needs `column` and `key`. Otherwise it refuses them. */
   readonly hasColumns: boolean;
+  /** As `inspect` of a step. */
+  inspect?(options: Options, context: StepContext, signal: AbortSignal): Promise<void>;
   open(options: Options, match: Match, context: StepContext): Promise<Finder>;
 };
 

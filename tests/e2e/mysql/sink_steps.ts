@@ -6,7 +6,6 @@ import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { testChanges } from "../../../lib/databases/sql/changes_steps_test.ts";
 import { testRefusals } from "../../../lib/databases/sql/refusals/refusals_steps_test.ts";
 import { testValues } from "../../../lib/databases/sql/values_steps_test.ts";
-import { StageNotices } from "../../../lib/steps/mod.ts";
 import { run as runTool } from "../../support/commands.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
@@ -177,26 +176,20 @@ export async function testSink(t: Deno.TestContext, server: TestMysql): Promise<
       write([{ id: 1 }], { url: `${trusted}&ssl-mode=VERIFY_IDENTITY` }),
       /for another name|does not match certificate|NotValidForName/,
     );
-    const status = new StageNotices(context.clock);
-    const connect = () =>
-      withSink(
-        MYSQL_SINK,
-        { url: trusted, table: "t", key: ["id"] },
-        { ...context, status },
-        async (sink) => {
-          await call(sink, [record({ id: 1 })]);
-        },
-      );
-    await connect();
-    assert.doesNotMatch(status.warnings.join(), /ssl-ca/);
     const path = join(server.dir, "data/server-cert.pem");
     const genuine = await Deno.readTextFile(path);
     await runTool("sh", "-c", WRITE_VERSION_1, join(server.dir, "data"));
     await server.run("alter instance reload tls");
-    await connect();
-    await Deno.writeTextFile(path, genuine);
-    await server.run("alter instance reload tls");
-    assert.match(status.warnings.join(), /ssl-ca does not prove the identity/);
+    try {
+      await assert.rejects(
+        write([{ id: 1 }], { url: trusted }),
+        /ssl-ca does not prove the identity .* set ssl-mode=required in the URL/,
+      );
+      await writeAll([{ id: 1 }], { url: `${trusted}&ssl-mode=required` });
+    } finally {
+      await Deno.writeTextFile(path, genuine);
+      await server.run("alter instance reload tls");
+    }
   });
 
   await testValues(t, { kind: MYSQL_SINK, options: { url }, run });

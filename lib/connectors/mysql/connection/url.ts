@@ -12,12 +12,15 @@ const PARAMETERS = [
 ];
 const ADDRESS = /^(?:\[([\da-f:.]+)\]|([^:[\]]*))(?::(\d{1,5}))?$/i;
 
+export type SslMode = typeof SSL_MODES[number];
+
 export type Address = { readonly host: string; readonly port: number };
 
 export type Target = {
   readonly addresses: readonly Address[];
   readonly database: string | undefined;
-  readonly sslMode: typeof SSL_MODES[number];
+  /** Undefined if neither the URL nor the options state one. The address then decides. */
+  readonly sslMode: SslMode | undefined;
   /** The option `tls`, if it is set. */
   readonly tls: ClientTls | undefined;
   /** With `user` and `password`. */
@@ -26,9 +29,10 @@ export type Target = {
 
 export const URL_DETAILS: string =
   `The URL is \`mysql://user:password@host:3306/database\`, also for MariaDB. Of several hosts, separated by commas, the first
-writable one is used. Its parameters are those of the \`mysql\` client: \`ssl-mode\` (\`preferred\` by default, or \`verify_ca\` with
-\`ssl-ca\`), \`ssl-ca\`, \`ssl-cert\`, \`ssl-key\`, \`socket\`, \`connect-timeout\`, and \`get-server-public-key=true\` to log in to MySQL
-without TLS. Its files must be in the working directory or \`steps.paths\`.`;
+writable one is used. Its parameters are those of the \`mysql\` client: \`ssl-mode\`,
+\`ssl-ca\`, \`ssl-cert\`, \`ssl-key\`, \`socket\`, \`connect-timeout\`, and \`get-server-public-key=true\` to log in to MySQL
+without TLS. Its files must be in the working directory or \`steps.paths\`. Without \`ssl-mode\`, \`ssl-ca\` means \`verify_ca\`;
+without both, [the address decides](../security.md#without-a-stated-mode).`;
 
 /** The options of `login` replace their parts of the URL. Errors contain no part of the password. */
 export function parseUrl(url: string, login: LoginOptions = {}): Target {
@@ -49,9 +53,7 @@ export function parseUrl(url: string, login: LoginOptions = {}): Target {
   if (login.username !== undefined) parameters.set("user", login.username);
   if (login.password !== undefined) parameters.set("password", login.password);
   const tls = requiredTls(login.tls);
-  const mode = parameters.get("ssl-mode") ?? (parameters.has("ssl-ca") ? "verify_ca" : "preferred");
-  const sslMode = SSL_MODES.find((it) => fold(it) === fold(mode));
-  if (sslMode === undefined) throw invalid(`ssl-mode must be one of ${SSL_MODES.join(", ")}`);
+  const sslMode = readSslMode(parameters);
   if (!parameters.has("user")) {
     throw invalid("it has no user; write mysql://user@host/database, or set username");
   }
@@ -62,6 +64,14 @@ export function parseUrl(url: string, login: LoginOptions = {}): Target {
     tls,
     parameters,
   };
+}
+
+function readSslMode(parameters: ReadonlyMap<string, string>): SslMode | undefined {
+  const written = parameters.get("ssl-mode");
+  if (written === undefined) return parameters.has("ssl-ca") ? "verify_ca" : undefined;
+  const mode = SSL_MODES.find((it) => fold(it) === fold(written));
+  if (mode === undefined) throw invalid(`ssl-mode must be one of ${SSL_MODES.join(", ")}`);
+  return mode;
 }
 
 function parseAddress(text: string): Address {

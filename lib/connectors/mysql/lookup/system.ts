@@ -20,6 +20,7 @@ export const MYSQL_LOOKUP: LookupSystem<ServerTableOptions> = {
   secrets: LOGIN_SECRETS,
   check: checkOptions,
   hasColumns: true,
+  inspect: async (...args) => (await import("../connection/inspect.ts")).inspectConnection(...args),
   async open(options, match, context) {
     const { MysqlRowFinder } = await import("./row_finder.ts");
     return new TableFinder(options, match, new MysqlRowFinder(options, match.columns, context));

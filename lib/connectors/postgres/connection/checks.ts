@@ -2,13 +2,17 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { type Finding, StepUnavailableError } from "../../../steps/step.ts";
-import { parseUrl } from "./url.ts";
+import { isUnixSocket, parseUrl } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
+import { asReference } from "../../../steps/options/reference.ts";
 import { checkTls } from "../../../steps/tls_option.ts";
 
 export const URL_OPTION: z.ZodString = z.string().regex(/^postgres(ql)?:\/\//, {
   error: "must be a URL such as postgres://user@host:5432/database",
 }).meta({ description: "Connection URL; with a password it must be a reference" });
+
+export const TLS_ON_SOCKET: string =
+  "has no effect, since PostgreSQL uses no TLS on a Unix socket; remove it, or connect to a host";
 
 /** PostgreSQL cuts longer names off without an error. */
 export function isTooLong(name: string): boolean {
@@ -22,17 +26,20 @@ export function checkOptions(
 ): Finding[] {
   const listed = Array.isArray(tables) ? tables : [];
   return [
-    ...checkUrl(url),
+    ...checkUrl(url, tls),
     ...checkTls(tls, "tls"),
     ...checkTable("table", table),
     ...listed.flatMap((name, i) => checkTable(`tables[${i}]`, name)),
   ];
 }
 
-function checkUrl(url: unknown): Finding[] {
+function checkUrl(url: unknown, tls: unknown): Finding[] {
   try {
-    if (typeof url === "string") parseUrl(url, () => undefined);
-    return [];
+    if (typeof url !== "string") return [];
+    const { servers } = parseUrl(url, () => undefined);
+    // A reference can be `false`.
+    const isUnused = tls && asReference(tls) === undefined && servers.every(isUnixSocket);
+    return isUnused ? [{ severity: "error", path: "tls", message: TLS_ON_SOCKET }] : [];
   } catch (error) {
     if (!(error instanceof StepUnavailableError)) throw error;
     return [{ severity: "error", path: "url", message: error.message }];

@@ -1,32 +1,35 @@
 /** Opens a connection as libpq does: the hosts in turn, each with and without TLS as `sslmode` says. */
 import type { Buffer } from "node:buffer";
+import type { Socket } from "node:net";
 import { userInfo } from "node:os";
 import type { Duplex } from "node:stream";
-import type { ConnectionOptions } from "node:tls";
 // @ts-types="@types/pg"
 import type { Client, ClientConfig } from "pg";
-import { explainTlsFailure, type TlsSettingNames } from "../../../base/credentials/mod.ts";
 import { STEP_LIMITS } from "../../../base/mod.ts";
-import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type Endpoint, openScopedSocket } from "../../../steps/servers/address_scope.ts";
+import { toConnectError } from "../../../steps/servers/unstated_mode.ts";
+import { DecisionError, PermanentError, type StepContext } from "../../../steps/step.ts";
 import { withTimeLimit } from "../../../steps/time_limit.ts";
+import { TLS_ON_SOCKET } from "./checks.ts";
 import { CopyDataFilter, type OnCopyData } from "./copy_data.ts";
-import { isLastingState, messageOf, sqlState } from "./errors.ts";
-import { listTransports } from "./tls.ts";
-import type { Server, SessionKind, Target } from "./url.ts";
-import { tlsSettingNames } from "../../../steps/tls_option.ts";
+import { messageOf } from "./errors.ts";
+import { CLEAR_PASSWORD, explainLogin, NO_TLS } from "./login_errors.ts";
+import { chooseMode, listTransports, readPems, type Transport } from "./tls.ts";
+import { isUnixSocket, type Server, type SessionKind, type Target } from "./url.ts";
 
 /** `name` is for messages, such as `PostgreSQL at db:5432`. */
 export type Connection = { readonly client: Client; readonly name: string };
 
 type Context = Pick<StepContext, "timers" | "status" | "files">;
 
-const FILTERS = new WeakMap<Client, CopyDataFilter>();
-const NO_TLS = "The server does not support SSL connections";
-const TLS_NAMES: TlsSettingNames = {
-  ca: "sslrootcert",
-  pair: "sslcert and sslkey",
-  insecure: "sslmode=require without sslrootcert",
+/** One try to log in, on a socket that is connected and unused. */
+type Attempt = {
+  readonly socket: Socket;
+  readonly ssl: Transport;
+  readonly allowsClearPassword: boolean;
 };
+
+const FILTERS = new WeakMap<Client, CopyDataFilter>();
 const NO_PASSWORD = "the server needs a password; add it to the URL, or set password";
 const NO_BINDING = "channel_binding=require needs TLS and SCRAM, which the server does not use";
 
@@ -36,11 +39,14 @@ export async function connect(
   signal: AbortSignal,
 ): Promise<Connection> {
   const { sessionKind, servers, options } = target;
+  if (target.tls !== undefined && servers.every(isUnixSocket)) {
+    throw new DecisionError(`tls ${TLS_ON_SOCKET}`);
+  }
   const seconds = Number(options.get("connect_timeout") ?? 0);
   const limitMs = seconds > 0 ? 1_000 * seconds : STEP_LIMITS.connectTimeoutMs;
   const kinds = sessionKind === "prefer-standby" ? ["standby", "any"] as const : [sessionKind];
   const errors = new Map<string, string>();
-  let isPermanent = true;
+  const causes: unknown[] = [];
   for (const kind of kinds) {
     for (const server of servers) {
       const address = `${
@@ -56,15 +62,12 @@ export async function connect(
         return { client, name };
       } catch (error) {
         signal.throwIfAborted();
-        isPermanent &&= error instanceof PermanentError;
+        causes.push(error);
         errors.set(address, `cannot connect to ${address}: ${messageOf(error)}`);
       }
     }
   }
-  throw new (isPermanent ? PermanentError : StepUnavailableError)({
-    text: `PostgreSQL: ${[...errors.values()].join("; ")}`,
-    failureKind: isPermanent ? "login" : "unreachable",
-  });
+  throw toConnectError(`PostgreSQL: ${[...errors.values()].join("; ")}`, causes);
 }
 
 /** `listener` gets the output of `copy` and of replication, which the library does not see. */
@@ -84,73 +87,80 @@ async function connectTo(
   { files }: Context,
   signal: AbortSignal,
 ): Promise<Client> {
-  const errors = new Set<string>();
-  let isRefused = false;
-  for (const ssl of await listTransports(target, server, files)) {
-    const { client, logIn } = await createClient(target, server, ssl);
-    signal.throwIfAborted();
-    let shouldFallBack = false;
-    client.connection.once("connect", () => shouldFallBack = true);
+  // Loaded when it is needed: a node without such a step saves the memory.
+  // @ts-types="@types/pg"
+  const library = await import("pg");
+  const pems = await readPems(target, server, files);
+  const errors: Error[] = [];
+  for (;;) {
+    // Each attempt is judged by its own socket, since a name can have several addresses.
+    const { socket, scope } = await openScopedSocket(endpointOf(server), signal);
+    const mode = chooseMode(target, scope);
+    const transports = listTransports(target, server, mode, pems);
+    const isLast = errors.length >= transports.length - 1;
+    const ssl = transports.at(isLast ? -1 : errors.length) as Transport;
+    const allowsClearPassword = ssl !== false || scope === "local" || target.sslMode !== undefined;
+    const attempt = { socket, ssl, allowsClearPassword };
+    const { client, logIn } = createClient(library.Client, target, server, attempt);
     signal.addEventListener("abort", () => destroy(client));
+    let isLoggedIn = false;
     try {
       await logIn();
-      shouldFallBack = false;
+      isLoggedIn = true;
       await checkKind(client, kind);
       return client;
     } catch (error) {
       destroy(client);
-      errors.add(explain(error, target));
-      if (messageOf(error) !== NO_TLS || errors.size === 1) isRefused = isRefusal(error);
-      if (!shouldFallBack) break;
+      errors.push(explainLogin(error, target, mode));
+      if (isLast || isLoggedIn) throw joinErrors(errors);
     }
   }
-  if (errors.size > 1) errors.delete(NO_TLS);
-  throw new (isRefused ? PermanentError : Error)([...errors].join(", then "));
 }
 
-/** The login fails again until the URL or the server's settings change. */
-function isRefusal(error: unknown): boolean {
-  const message = messageOf(error);
-  return isLastingState(sqlState(error)) || [NO_TLS, NO_BINDING, NO_PASSWORD].includes(message) ||
-    explainTlsFailure(message, "the server", TLS_NAMES)?.isLasting === true;
+function endpointOf(server: Server): Endpoint {
+  const { address, port } = server;
+  return isUnixSocket(server) ? { path: `${address}/.s.PGSQL.${port}` } : { host: address, port };
 }
 
-function explain(error: unknown, { tls }: Target): string {
-  const [message, state] = [messageOf(error), sqlState(error)];
-  if (state !== undefined) return `${message} [${state}]`;
-  const names = tls ? tlsSettingNames("tls") : TLS_NAMES;
-  return explainTlsFailure(message, "the server", names)?.message ?? message;
+/** The last error decides the kind. A server without TLS is no error if another attempt was made. */
+function joinErrors(all: readonly Error[]): Error {
+  const errors = all.length > 1 ? all.filter(({ message }) => message !== NO_TLS) : all;
+  const last = errors.at(-1) as Error;
+  if (errors.length === 1) return last;
+  const text = [...new Set(errors.map(({ message }) => message))].join(", then ");
+  if (last instanceof DecisionError) return new DecisionError(text);
+  return new (last instanceof PermanentError ? PermanentError : Error)(text);
 }
 
-async function createClient(
+function createClient(
+  LibraryClient: typeof Client,
   { options }: Target,
   { address, port }: Server,
-  ssl: ConnectionOptions | false,
-): Promise<{ readonly client: Client; readonly logIn: () => Promise<void> }> {
-  // Loaded when it is needed: a node without such a step saves the memory.
-  // @ts-types="@types/pg"
-  const { Client } = await import("pg");
+  { socket, ssl, allowsClearPassword }: Attempt,
+): { readonly client: Client; readonly logIn: () => Promise<void> } {
   const binding = options.get("channel_binding") ?? "disable";
   let [offersBinding, hasProvedItself] = [false, false];
+  let asksForClearPassword = false;
   const user = options.get("user") ?? userInfo().username;
-  const client = new Client({
+  const getPassword = (): string => {
+    if (binding === "require" && !(ssl && offersBinding)) throw new PermanentError(NO_BINDING);
+    const password = options.get("password");
+    if (password === undefined) throw new PermanentError(NO_PASSWORD);
+    if (asksForClearPassword && !allowsClearPassword) throw new DecisionError(CLEAR_PASSWORD);
+    return password;
+  };
+  const client = new LibraryClient({
+    stream: () => asUnconnected(socket),
     host: address,
     port,
     user,
     database: options.get("dbname") ?? user,
-    password: () => {
-      if (binding === "require" && !(ssl && offersBinding)) throw new Error(NO_BINDING);
-      const password = options.get("password");
-      if (password === undefined) throw new Error(NO_PASSWORD);
-      return password;
-    },
+    password: getPassword,
     options: options.get("options"),
     application_name: options.get("application_name"),
     ssl,
     sslnegotiation: (ssl && options.get("sslnegotiation")) || "postgres",
     enableChannelBinding: ssl !== false && binding !== "disable",
-    keepAlive: true,
-    keepAliveInitialDelayMillis: 60_000,
     replication: options.get("replication"),
     pipeline: !options.has("replication"),
   } as ClientConfig);
@@ -160,14 +170,28 @@ async function createClient(
     offersBinding = mechanisms.includes("SCRAM-SHA-256-PLUS");
   });
   client.connection.on("authenticationSASLFinal", () => hasProvedItself = true);
+  client.connection.on("authenticationCleartextPassword", () => {
+    asksForClearPassword = true;
+    // The library keeps the password after an earlier request, such as for MD5, and would send it unchecked.
+    Reflect.set(client, "password", getPassword);
+  });
   filterMessages(client);
   const logIn = async () => {
     await client.connect();
     // The input of `COPY` is sent behind its statement. The library would answer that it has none.
     client.connection.removeAllListeners("copyInResponse");
-    if (binding === "require" && !hasProvedItself) throw new Error(NO_BINDING);
+    if (binding === "require" && !hasProvedItself) throw new PermanentError(NO_BINDING);
   };
   return { client, logIn };
+}
+
+/** The library connects its socket itself, and waits for the event. */
+function asUnconnected(socket: Socket): Socket {
+  socket.connect = (): Socket => {
+    queueMicrotask(() => socket.emit("connect"));
+    return socket;
+  };
+  return socket;
 }
 
 /** Also catches what the library throws from its `data` listener, as for GSSAPI, which would end the process. */

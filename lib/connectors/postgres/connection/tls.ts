@@ -1,31 +1,62 @@
+/** Decides how a connection uses TLS. */
 import { isIP } from "node:net";
 import type { ConnectionOptions, PeerCertificate } from "node:tls";
 import { serverCheck, toConnectionOptions } from "../../../base/credentials/mod.ts";
+import type { Scope } from "../../../steps/servers/address_scope.ts";
 import { type FileAccess, PermanentError } from "../../../steps/step.ts";
-import type { Server, Target } from "./url.ts";
+import { isUnixSocket, type Server, type SslMode, type Target } from "./url.ts";
 
-/** The ways to connect to a server, in the order in which they are tried. `false` is plain text. */
-export async function listTransports(
-  target: Target,
-  { host, address }: Server,
-  files: FileAccess,
-): Promise<readonly (ConnectionOptions | false)[]> {
-  if (target.sslMode === "disable" || address.startsWith("/")) return [false];
-  const tls = await tlsOptions(target, host, files);
-  if (target.sslMode === "allow") return [false, tls];
-  return target.sslMode === "prefer" ? [tls, false] : [tls];
+/** `false` is plain text. */
+export type Transport = ConnectionOptions | false;
+
+/** The contents of the files. */
+export type Pems = {
+  readonly ca?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+};
+
+export function chooseMode({ sslMode, options }: Target, scope: Scope): SslMode {
+  if (sslMode !== undefined) return sslMode;
+  if (scope === "public") return "verify-full";
+  // With `prefer`, a server that fails the check would get the connection in plain text.
+  return scope === "private" && options.has("sslrootcert") ? "verify-ca" : "prefer";
 }
 
-async function tlsOptions(
+export async function readPems(
   { sslMode, options, tls }: Target,
-  host: string,
+  server: Server,
   files: FileAccess,
-): Promise<ConnectionOptions> {
+): Promise<Pems> {
+  if (sslMode === "disable" || isUnixSocket(server)) return {};
   const read = (name: string) => readFile(name, options.get(name), files);
   const isSystem = options.get("sslrootcert") === "system";
-  const ca = tls?.ca ?? (isSystem ? undefined : await read("sslrootcert"));
-  const cert = tls?.cert ?? await read("sslcert");
-  const key = tls?.key ?? await read("sslkey");
+  return {
+    ca: tls?.ca ?? (isSystem ? undefined : await read("sslrootcert")),
+    cert: tls?.cert ?? await read("sslcert"),
+    key: tls?.key ?? await read("sslkey"),
+  };
+}
+
+/** The ways to connect to a server, in the order in which they are tried. */
+export function listTransports(
+  target: Target,
+  server: Server,
+  sslMode: SslMode,
+  pems: Pems,
+): readonly Transport[] {
+  if (sslMode === "disable" || isUnixSocket(server)) return [false];
+  const tls = tlsOptions(target, server.host, sslMode, pems);
+  if (sslMode === "allow") return [false, tls];
+  return sslMode === "prefer" ? [tls, false] : [tls];
+}
+
+function tlsOptions(
+  { options, tls }: Target,
+  host: string,
+  sslMode: SslMode,
+  { ca, cert, key }: Pems,
+): ConnectionOptions {
   const common: ConnectionOptions = {
     ...(cert !== undefined && { cert, key: key ?? cert }),
     ...(isIP(host) === 0 && { servername: host }),

@@ -25,7 +25,8 @@ export type Target = {
   readonly servers: readonly Server[];
   /** The option `tls`, if it is set. */
   readonly tls: ClientTls | undefined;
-  readonly sslMode: SslMode;
+  /** Undefined if neither the URL, the options nor `PGSSLMODE` state one. The address then decides. */
+  readonly sslMode: SslMode | undefined;
   readonly sessionKind: SessionKind;
   /** Options of libpq, by their names. */
   readonly options: ReadonlyMap<string, string>;
@@ -97,7 +98,7 @@ export function parseUrl(
   if (!/^-?\d+$/.test(options.get("connect_timeout") ?? "0")) {
     throw invalid("connect_timeout must be a number of seconds");
   }
-  const sslMode = choose(options, "sslmode", SSL_MODES) ?? "prefer";
+  const sslMode = choose(options, "sslmode", SSL_MODES);
   return {
     servers: listServers(options),
     tls,
@@ -106,6 +107,10 @@ export function parseUrl(
     options,
     settings,
   };
+}
+
+export function isUnixSocket({ address }: Server): boolean {
+  return address.startsWith("/");
 }
 
 /** Finds the time zone among the server's arguments. Each transaction sets a zone, which would otherwise replace it. */

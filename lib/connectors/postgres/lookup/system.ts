@@ -20,6 +20,7 @@ export const POSTGRES_LOOKUP: LookupSystem<ServerTableOptions> = {
   secrets: LOGIN_SECRETS,
   check: checkOptions,
   hasColumns: true,
+  inspect: async (...args) => (await import("../connection/inspect.ts")).inspectConnection(...args),
   async open(options, match, context) {
     const { PostgresRowFinder } = await import("./row_finder.ts");
     return new TableFinder(options, match, new PostgresRowFinder(options, match.columns, context));
