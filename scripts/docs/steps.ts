@@ -98,7 +98,8 @@ url: { env: DATABASE_URL } # an environment variable of the node
 token: { file: secrets/token } # the content of a file on the node
 \`\`\`
 
-A password that is written into a manifest is refused, and what looks like a key gets a warning. Variables named
+A password that is written into a manifest is refused. So is a value of 16 or more characters with a digit, under a name such as \`key\`
+or \`token\` in a URL, header or body. Variables named
 \`CONVEYOR_*\` cannot be read. A replaced file takes effect within seconds, also in a running source.
 [Security](../security.md#secrets-of-pipelines) says what is removed from messages.
 

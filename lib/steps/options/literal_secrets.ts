@@ -12,6 +12,8 @@ const KEY_NAME =
 const PAGE_NAME = /(page|next|continuation|skip|sync|delta)[-_]?token$/i;
 /** Shorter values of such names are settings, such as `code=DE`. */
 const MIN_KEY_CHARS = 8;
+/** Generated keys have at least this length, and nearly always a digit. */
+const MIN_RANDOM_CHARS = 16;
 const AUTHORIZATION = /^\s*(?:bearer|basic|token) +(\S+)\s*$/i;
 /** The webhooks of Slack and Discord, and bots of Telegram. */
 const KEY_IN_PATH =
@@ -57,26 +59,45 @@ export function literalPasswords(options: unknown): string[] {
   return passwords;
 }
 
-/** A warning for each text that looks like a key. It can be something else, so it is accepted. */
+/**
+ * An error for each value that has the name and the form of a key. A short value or one without a digit can be a
+ * setting, such as `key=customer_id`, and gets a warning.
+ */
 export function likelySecrets(kind: StepKind, options: unknown): Finding[] {
   const findings: Finding[] = [];
-  const isKey = (value: string) => value.length >= MIN_KEY_CHARS && !value.includes("${");
   const hasPassword = Object(options).password !== undefined;
   visitStrings(options, [], (path, text) => {
     // A transform that calls out has the options of its system in a map.
     const own = kind.role !== "transform" ? path : "callsOut" in kind ? path.slice(1) : undefined;
     const isSent = own !== undefined && own.length > 1 &&
       (own[0] === "headers" || own[0] === "body");
-    const hasKey = isSent
-      ? isKey(text) && (isKeyName(String(path.at(-1))) || AUTHORIZATION.test(text))
-      : (path[0] === "url" || own?.[0] === "url") &&
-        (keysInQuery(text).some(isKey) || KEY_IN_PATH.test(text));
-    const hasToken = !hasPassword && path[0] === "url" && tokensIn(text).length > 0;
-    if (!hasKey && !hasToken) return;
-    const message = `seems to contain a secret, ${remedy(kind, path)}`;
-    findings.push({ severity: "warning", path: formatPath(path), message });
+    const isUrl = path[0] === "url" || own?.[0] === "url";
+    const keys = [
+      ...isSent ? keysInField(String(path.at(-1)), text).filter(canBeKey) : [],
+      ...isUrl ? keysInQuery(text).filter(canBeKey) : [],
+      ...!hasPassword && path[0] === "url" ? tokensIn(text) : [],
+    ];
+    if (keys.some(isRandom) || (isUrl && KEY_IN_PATH.test(text))) {
+      const message = `contains a secret, ${remedy(kind, path)}`;
+      findings.push({ severity: "error", path: formatPath(path), message });
+    } else if (keys.length > 0) {
+      const message = `seems to contain a secret, ${remedy(kind, path)}`;
+      findings.push({ severity: "warning", path: formatPath(path), message });
+    }
   });
   return findings;
+}
+
+function keysInField(name: string, value: string): string[] {
+  return isKeyName(name) || AUTHORIZATION.test(value) ? [value] : [];
+}
+
+function canBeKey(value: string): boolean {
+  return value.length >= MIN_KEY_CHARS && !value.includes("${");
+}
+
+function isRandom(value: string): boolean {
+  return value.length >= MIN_RANDOM_CHARS && /\d/.test(value);
 }
 
 function remedy(kind: StepKind, path: readonly PropertyKey[]): string {

@@ -52,29 +52,37 @@ Deno.test("replaced values are removed too, up to the limit", () => {
   assert.equal(redactor.redact("<v0> <v1>"), "<v0> ***");
 });
 
-Deno.test("a literal key is accepted with a warning that does not show it", () => {
+Deno.test("a literal key is refused, a doubtful one gets a warning, and neither is shown", () => {
   const url = "https://example.com/a";
-  const keyed = [
+  const withKey = (key: string): object[] => [
     ...["key", "access_key", "api-key", "sig", "X-Amz-Signature"].map((name) => ({
-      url: `${url}?a=1&${name}=abc123abc123`,
+      url: `${url}?a=1&${name}=${key}`,
     })),
     ...["X-Auth-Key", "api_key", "Ocp-Apim-Subscription-Key"].map((name) => ({
       url,
-      headers: { [name]: "abc123abc123" },
+      headers: { [name]: key },
     })),
-    { url, headers: { "X-Login": "Bearer abc123abc123" } },
-    { url: "https://example.com/services/T01/B02/abc123abc123" },
   ];
+  const keyed = {
+    error: [
+      ...withKey("abc123abc123abc1"),
+      { url, headers: { "X-Login": "Bearer abc123abc123" } },
+      { url: "https://example.com/services/T01/B02/abc123abc123" },
+    ],
+    warning: [...withKey("abc123abc123abc"), ...withKey("customer_reference")],
+  };
   const plain = [
     { url: `${url}?code=DE&sort_key=created_at&author=somebody1` },
     { url, headers: { "X-Partition-Key": "customers", "X-Auth-Key": { env: "KEY" } } },
   ];
   for (const kind of [findStep("source", "poll")!, findStep("sink", "http")!]) {
-    for (const options of keyed) {
-      assert.deepEqual(validateOptions(kind, options), []);
-      const [finding, ...others] = checkOptions(kind, options);
-      assert.deepEqual([finding?.severity, others], ["warning", []], JSON.stringify(options));
-      assert.match(finding!.message, /^seems to contain a secret(?!.*abc123)/);
+    for (const [severity, list] of Object.entries(keyed)) {
+      for (const options of list) {
+        assert.deepEqual(validateOptions(kind, options), []);
+        const [finding, ...others] = checkOptions(kind, options);
+        assert.deepEqual([finding?.severity, others], [severity, []], JSON.stringify(options));
+        assert.match(finding!.message, /^(seems to contain|contains) a secret(?!.*abc123)/);
+      }
     }
     for (const options of plain) assert.deepEqual(checkOptions(kind, options), []);
   }
