@@ -1,7 +1,7 @@
 import { bypassesProxy, explainTlsFailure } from "../base/credentials/mod.ts";
 import type { VerifyingAgent } from "../base/https/mod.ts";
 import { messageOf, throwFetchCause } from "../base/mod.ts";
-import { PermanentError, StepUnavailableError } from "./step.ts";
+import { StepUnavailableError } from "./step.ts";
 import {
   forOtherOrigins,
   httpsFieldsOf,
@@ -16,8 +16,6 @@ export type HttpClientOptions = {
   /** `tls` is for the origin of this URL. */
   readonly url: string;
   readonly tls?: TlsOption | undefined;
-  /** The option `password`, which is never sent in the clear if `tls` is set. */
-  readonly password?: string | undefined;
   /** The path of the option, for messages; by default `tls`. */
   readonly tlsPath?: string;
   /** Whether `tls.ca` adds to the default authorities. */
@@ -46,11 +44,6 @@ export class HttpClient {
     this.#path = options.tlsPath ?? "tls";
     this.#tls = httpsFieldsOf(options.tls, this.#path, options.url);
     this.#needsAgent = this.#tls !== undefined;
-    if (this.#tls && options.password !== undefined && this.#origin.startsWith("http:")) {
-      throw new PermanentError(
-        `${this.#path} does not encrypt the password for a URL with http:; use https:, or remove ${this.#path}`,
-      );
-    }
   }
 
   /** Throws StepUnavailableError if TLS fails, and else as `fetch` does. */

@@ -11,8 +11,8 @@ Deno.test("a failed connection names the proxy that applies, without its login",
   ]);
 });
 
-Deno.test("a password is not sent in the clear beside settings for TLS", () => {
-  const options = { tls: { serverName: "shop" }, password: "secret" };
-  assert.throws(() => new HttpClient({ ...options, url: "http://shop" }), /does not encrypt/);
-  assert.doesNotThrow(() => new HttpClient({ ...options, url: "https://shop" }));
+Deno.test("no request is sent in the clear beside settings for TLS", () => {
+  const tls = { serverName: "shop" };
+  assert.throws(() => new HttpClient({ tls, url: "http://shop" }), /tls has no effect/);
+  assert.doesNotThrow(() => new HttpClient({ tls, url: "https://shop" }));
 });

@@ -9,7 +9,7 @@ import {
   type TlsSettingNames,
 } from "../base/credentials/mod.ts";
 import { messageOf, type NamedOption } from "../base/mod.ts";
-import { type Finding, PermanentError, type Reporter, StepUnavailableError } from "./step.ts";
+import { DecisionError, type Finding, PermanentError, StepUnavailableError } from "./step.ts";
 
 export const TLS_FIELDS = z.strictObject({
   ca: z.string().optional(),
@@ -23,7 +23,7 @@ export const TLS_FIELDS = z.strictObject({
 
 export type TlsOptions = z.output<typeof TLS_FIELDS>;
 
-/** `true` requires TLS with the defaults. `false` leaves the choice to the URL. */
+/** `true` requires TLS with the defaults. `false` leaves the choice to the URL; without one, it allows plain text. */
 export type TlsOption = TlsOptions | boolean;
 
 /** The option of a client. `switchSince` is the feature version from which it can be a boolean. */
@@ -42,34 +42,18 @@ export function tlsOption(
 /** The option of the steps that send HTTP requests, where it was only a map at first. */
 export const HTTPS_OPTION: ReturnType<typeof tlsOption> = tlsOption({ since: 7, switchSince: 8 });
 
-const NEEDS_HTTPS = "is true, but the URL starts with http:; use https:";
-const NOT_ENCRYPTED = "does not encrypt a URL with http:; use https:";
+const NOT_ENCRYPTED = "has no effect, since the URL starts with http:; use https:, or remove it";
 
-/** Warns of a map at `path` beside a plain URL. `checkTls` cannot see a URL that comes from a reference. */
-export function warnIfPlain(
-  status: Reporter,
-  { tls, url }: {
-    readonly tls?: TlsOption | undefined;
-    readonly url: string | readonly string[] | undefined;
-  },
-  path: string = "tls",
-): void {
-  const isPlain = typeof tls === "object" && [url].flat().some(isPlainHttp);
-  status.report({
-    kind: "warning",
-    code: "connection_doubtful",
-    key: path,
-    text: isPlain ? `${path} ${NOT_ENCRYPTED}` : undefined,
-  });
-}
-
-/** Returns the fields for requests to `url`. Throws PermanentError if the URL rules out the required TLS. */
+/**
+ * Returns the fields for requests to `url`, which can be a list. Throws DecisionError if a URL rules out TLS.
+ * `checkTls` cannot see a URL that comes from a reference.
+ */
 export function httpsFieldsOf(
   tls: TlsOption | undefined,
   path: string,
-  url: string | undefined,
+  url: string | readonly string[] | undefined,
 ): TlsOptions | undefined {
-  if (tls === true && isPlainHttp(url)) throw new PermanentError(`${path} ${NEEDS_HTTPS}`);
+  if (tls && hasPlainHttp(url)) throw new DecisionError(`${path} ${NOT_ENCRYPTED}`);
   return typeof tls === "object" ? tls : undefined;
 }
 
@@ -83,9 +67,17 @@ const REMEDIES: readonly NamedOption[] = [["tls.ca", "FILE"], ["tls.cert", "FILE
   "NAME",
 ], ["tls.insecure", "true"]];
 
+/** For the option as a manifest has it. A reference does not count, since its value can be `false`. */
+export function asksForTls(tls: unknown): boolean {
+  if (typeof tls !== "object" || tls === null) return tls === true;
+  return !("env" in tls || "file" in tls);
+}
+
 /** `path` is that of the option, and `url` the address that it is for. */
 export function checkTls(tls: unknown, path: string, url?: unknown): Finding[] {
-  if (tls === true && isPlainHttp(url)) return [{ severity: "error", path, message: NEEDS_HTTPS }];
+  if (asksForTls(tls) && hasPlainHttp(url)) {
+    return [{ severity: "error", path, message: NOT_ENCRYPTED }];
+  }
   if (typeof tls !== "object" || tls === null) return [];
   const findings = Object.entries(tls).flatMap(([name, value]): Finding[] => {
     if (!["ca", "cert"].includes(name) || typeof value !== "string" || isPem(value)) return [];
@@ -105,13 +97,6 @@ export function checkTls(tls: unknown, path: string, url?: unknown): Finding[] {
     const message =
       `accepts any certificate, so another server can read and change the data; set ${path}.ca instead`;
     findings.push({ severity: "warning", path: `${path}.insecure`, message });
-  }
-  if (isPlainHttp(url)) {
-    findings.push({
-      severity: "warning",
-      path,
-      message: NOT_ENCRYPTED,
-    });
   }
   return findings;
 }
@@ -166,8 +151,8 @@ export function toTlsError(
   });
 }
 
-function isPlainHttp(url: unknown): boolean {
-  return typeof url === "string" && /^\s*http:/i.test(url);
+function hasPlainHttp(url: unknown): boolean {
+  return [url].flat().some((it) => typeof it === "string" && /^\s*http:/i.test(it));
 }
 
 function isPem(text: string): boolean {

@@ -12,7 +12,6 @@ import {
   type OAuth2Options,
   requestGrant,
 } from "./oauth2.ts";
-import { warnIfPlain } from "../../steps/tls_option.ts";
 
 /** Times are on the monotonic clock. */
 type Token = { readonly value: string; readonly renewAt: Millis; readonly expiresAt: Millis };
@@ -37,7 +36,6 @@ export class AccessTokens {
     private readonly context: StepContext,
   ) {
     this.#client = new HttpClient(clientOptionsOf(options, api));
-    warnIfPlain(context.status, { tls: options.tls, url: options.tokenUrl }, "oauth2.tls");
   }
 
   /**
@@ -122,7 +120,8 @@ function clientOptionsOf(
   const tlsPath = "oauth2.tls";
   if (tls !== undefined) return { url, tls, tlsPath };
   if (new URL(url).origin === new URL(api.url).origin) return api;
-  const ca = typeof api.tls === "object" ? api.tls.ca : undefined;
+  const isSecure = new URL(url).protocol === "https:";
+  const ca = isSecure && typeof api.tls === "object" ? api.tls.ca : undefined;
   return { url, tls: ca === undefined ? undefined : { ca }, tlsPath, keepsDefaults: true };
 }
 

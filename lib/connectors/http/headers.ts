@@ -4,9 +4,9 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { durationBetween } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
-import { checkTls, HTTPS_OPTION } from "../../steps/tls_option.ts";
+import { checkTls, HTTPS_OPTION, httpsFieldsOf, type TlsOption } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
-import { OAUTH2_OPTION, OAUTH2_SECRETS } from "./oauth2.ts";
+import { OAUTH2_OPTION, OAUTH2_SECRETS, type OAuth2Options } from "./oauth2.ts";
 import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
 
 /** These headers carry credentials. */
@@ -52,6 +52,19 @@ export function checkRequestTls(
 ): Finding[] {
   const { tokenUrl, tls: tokenTls } = Object(oauth2);
   return [...checkTls(tls, "tls", url), ...checkTls(tokenTls, "oauth2.tls", tokenUrl)];
+}
+
+type RequestTls = {
+  readonly tls?: TlsOption | undefined;
+  readonly oauth2?: OAuth2Options | undefined;
+};
+
+/** Rejects as the clients of a step throw for its resolved options. It sends no request. */
+export function inspectRequestTls(url: string, { tls, oauth2 }: RequestTls): Promise<void> {
+  return Promise.try(() => {
+    httpsFieldsOf(tls, "tls", url);
+    httpsFieldsOf(oauth2?.tls, "oauth2.tls", oauth2?.tokenUrl);
+  });
 }
 
 export function checkHeaders({ headers = {} }: Readonly<Record<string, unknown>>): Finding[] {

@@ -1,6 +1,6 @@
 import { sink } from "../../steps/define_step.ts";
 import { TEMPLATE_DETAILS } from "../../steps/options/template.ts";
-import { REQUEST_SECRETS } from "./headers.ts";
+import { inspectRequestTls, REQUEST_SECRETS } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { HttpSink } from "./send/http_sink.ts";
 import { checkSinkOptions, isFile, OPTIONS } from "./send/options.ts";
@@ -74,5 +74,6 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
   target: { rules: { value: URL_SEGMENT } },
   identifiesRequests: true,
+  inspect: (options) => inspectRequestTls(options.url.sample("x"), options),
   create: (options, context) => new HttpSink(options, context),
 });

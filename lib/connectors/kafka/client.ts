@@ -6,6 +6,7 @@ import { PermanentError } from "../../steps/step.ts";
 import { type WaitContext, withTimeLimit } from "../../steps/time_limit.ts";
 import { requiredTls } from "../../steps/tls_option.ts";
 import type { Connection } from "./options.ts";
+import { PlainTextGuard } from "./plain_text_guard.ts";
 import type { Login } from "../../steps/login_options.ts";
 
 type Client = Pick<Kafka.Producer, "metadata" | "connections"> & {
@@ -31,6 +32,8 @@ export function clientOptions(options: Omit<Connection, "topic">): ClientOptions
     requestTimeout: 2 * STEP_LIMITS.callTimeoutMs,
     autocreateTopics: false,
     ...(tls && { tls: toConnectionOptions(tls) }),
+    ...(options.tls === undefined &&
+      { context: new PlainTextGuard(username === undefined ? undefined : mechanism) }),
     ...(username !== undefined && { sasl: { mechanism, username, password } }),
   };
 }
@@ -42,6 +45,7 @@ type ClientOptions = {
   readonly requestTimeout: number;
   readonly autocreateTopics: boolean;
   readonly tls?: ConnectionOptions;
+  readonly context?: PlainTextGuard;
   readonly sasl?: Login & Pick<Connection, "mechanism">;
 };
 

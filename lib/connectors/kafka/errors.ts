@@ -1,7 +1,7 @@
 /** Messages for the errors of the Kafka client. */
 import { explainTlsFailure } from "../../base/credentials/mod.ts";
 import type { Message } from "../../base/mod.ts";
-import { PermanentError, StepUnavailableError } from "../../steps/step.ts";
+import { DecisionError, PermanentError, StepUnavailableError } from "../../steps/step.ts";
 import { tlsSettingNames } from "../../steps/tls_option.ts";
 import { TargetError } from "../../steps/write_records.ts";
 import type { Connection } from "./options.ts";
@@ -39,6 +39,8 @@ export function hasErrorId(error: unknown, id: string): boolean {
 
 export function unavailable(error: unknown, connection: Connection): StepUnavailableError {
   if (error instanceof StepUnavailableError) return error;
+  const refusal = errorsIn(error).find((it) => it instanceof DecisionError);
+  if (refusal !== undefined) return refusal;
   const { text, cause, isLasting } = diagnose(error, connection);
   return new (isLasting ? PermanentError : StepUnavailableError)({ text: `Kafka: ${text}`, cause });
 }

@@ -56,7 +56,7 @@ export function checkConnection(options: Written): Finding[] {
   return [
     ...checkLogin(options),
     ...checkTls(tls, "tls"),
-    ...checkTls(own, "registry.tls"),
+    ...checkTls(own, "registry.tls", written.url),
     ...findings.map((it) => ({ ...it, path: `registry.${it.path}` })),
   ];
 }

@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import type * as Kafka from "@platformatic/kafka";
 // In the bundle, `import()` of a CommonJS module has no named exports.
 import { Ajv2020 } from "ajv/dist/2020.js";
+import { PlainTextGuard } from "./plain_text_guard.ts";
 
 /** The library compiles 40 validators as it loads, which takes longer than all its modules, and uses few of them. */
 export async function importLibrary(): Promise<typeof Kafka> {
@@ -35,11 +36,25 @@ function patchLibrary({ Connection, Writer }: typeof Kafka): void {
     try {
       const result = connect.apply(this, args);
       containErrors(this.socket);
+      if (this.context instanceof PlainTextGuard) {
+        guardSocket(this.socket, `${this.host}:${this.port}`, this.context);
+      }
       return result;
     } catch (error) {
       // For example an invalid key. The caller can be the listener of another socket.
       this.emit("error", error as Error);
     }
+  };
+}
+
+/** The library has no hook between the connect of a socket and its first request, also to an advertised broker. */
+function guardSocket(socket: Socket, name: string, guard: PlainTextGuard): void {
+  const emit = socket.emit.bind(socket) as (...args: unknown[]) => boolean;
+  socket.emit = (...args: unknown[]): boolean => {
+    const refusal = args[0] === "connect" && guard.findRefusal(name, socket.remoteAddress);
+    if (!refusal) return emit(...args);
+    socket.destroy(refusal);
+    return true;
   };
 }
 

@@ -14,6 +14,7 @@ import { createBatchProducer } from "./batch_producer.ts";
 import { callBrokers, clientOptions, closeClient, findTopic, loadKafka } from "./client.ts";
 import { topicError } from "./errors.ts";
 import { toMessageParts } from "./message_parts.ts";
+import { inspectConnections } from "./inspect.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { isUnanswered, refusalOf, writtenPartitions } from "./produce_errors.ts";
 import { type BatchMessage, encodeBatch, EncodedMessages } from "./record_batch.ts";
@@ -125,6 +126,7 @@ ${TEMPLATE_DETAILS}`,
   ],
   isBulk: true,
   target: { rules: { value: PART_OF_NAME } },
+  inspect: (...args) => inspectConnections(...args),
   create: (options, context) => new KafkaSink(options, context),
 });
 

@@ -7,6 +7,7 @@ import { GroupInUseError, unavailable } from "./errors.ts";
 import { MessageContents } from "./message_contents.ts";
 import { EMPTY_PARTS, TOMBSTONE_AS_OBJECT } from "../../steps/tombstone.ts";
 import { EXACT_HEADERS } from "./message_parts.ts";
+import { inspectConnections } from "./inspect.ts";
 import { checkConnection, CONNECTION, SECRETS, TOPIC } from "./options.ts";
 import { PartitionReader } from "./partition_reader.ts";
 import { withoutNext } from "./position.ts";
@@ -104,6 +105,7 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
     since: () => 4,
     rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
   },
+  inspect: (...args) => inspectConnections(...args),
   create: (options, context) => new KafkaSource(options, context),
 });
 

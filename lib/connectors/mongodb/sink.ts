@@ -29,6 +29,7 @@ A time series has no unique \`_id\`, so there a retry can add documents, with a 
 ## URLs
 
 The URLs of Atlas, Cosmos DB and DocumentDB name no database, so set \`database\` beside them. The sink is not tested against those services.
+If neither \`tls\` nor \`mongodb+srv:\` states a mode, [the address decides](../security.md#without-a-stated-mode).
 
 | Parameters                                                                                    | Rule                                         |
 | --------------------------------------------------------------------------------------------- | -------------------------------------------- |
@@ -101,6 +102,7 @@ A regular expression in a key matches only itself, and \`$code\` is only stored.
   isBulk: true,
   identifiesRequests: true,
   target: { rules: { value: PART_OF_NAME } },
+  inspect: async (...args) => (await import("./client.ts")).inspectConnection(...args),
   async create(options, context) {
     const { MongoSink } = await import("./writer.ts");
     return new MongoSink(options, context);

@@ -1,5 +1,5 @@
 /** Decides which parameters of a URL are accepted. None may weaken the acks, or read files and credentials of the node. */
-import { splitUrl } from "../../base/mod.ts";
+import { percentDecoded, splitUrl } from "../../base/mod.ts";
 
 type Parameter = {
   /** In lower case, since the driver ignores the case. */
@@ -46,6 +46,11 @@ export function findRefusedParameters(url: string, hasCa: boolean): string[] {
 /** Returns the names of the parameters that a node of 0.7.0 refuses. */
 export function findNewerParameters(url: string): string[] {
   return parametersOf(url).filter(({ text }) => !OF_VERSION_7.test(text)).map(nameOf);
+}
+
+export function findParameter(url: string, name: string): string | undefined {
+  const value = parametersOf(url).find((it) => it.name === name.toLowerCase())?.value;
+  return value && percentDecoded(value);
 }
 
 /** Returns the query for the driver, with each of `defaults` that the URL does not set. */

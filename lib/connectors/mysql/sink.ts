@@ -60,8 +60,6 @@ ${CHANGE_DETAILS}
   url: { env: DATABASE_URL }
   table: orders
   key: [id]
-  inspect: async (...args) =>
-    (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: true`,
   options: OPTIONS,
   secrets: LOGIN_SECRETS,
@@ -75,5 +73,6 @@ ${CHANGE_DETAILS}
   ],
   isBulk: true,
   ...sqlCapabilities(NAME_RULES),
+  inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),
   create: async (...args) => (await import("./open_sink.ts")).openSink(...args),
 });

@@ -2,14 +2,9 @@
 import { S3Client, type S3ClientConfig } from "@aws-sdk/client-s3";
 import { VerifyingAgent } from "../../base/https/mod.ts";
 import type { StepContext } from "../../steps/step.ts";
-import {
-  forOtherOrigins,
-  httpsFieldsOf,
-  toClientTls,
-  warnIfPlain,
-} from "../../steps/tls_option.ts";
+import { forOtherOrigins, toClientTls } from "../../steps/tls_option.ts";
 import { concernsCredentials } from "./errors.ts";
-import type { BucketOptions } from "./options.ts";
+import { type BucketOptions, findEndpoint, tlsFieldsOf } from "./options.ts";
 
 type Http = {
   path: string;
@@ -35,8 +30,7 @@ export class Client {
   readonly #addresses = new Set<string>();
 
   constructor(options: BucketOptions, context: StepContext) {
-    const tls = toClientTls(httpsFieldsOf(options.tls, "tls", options.endpoint) ?? {}, "tls");
-    warnIfPlain(context.status, { tls: options.tls, url: options.endpoint });
+    const tls = toClientTls(tlsFieldsOf(options, context), "tls");
     const httpsAgent = new VerifyingAgent({
       tlsFor: (host, port) => this.#addresses.has(`${host}:${port}`) ? tls : forOtherOrigins(tls),
       usesProxy: false,
@@ -72,8 +66,7 @@ export class Client {
 
 function configOf(options: BucketOptions, context: StepContext): S3ClientConfig {
   const { endpoint, region, pathStyle, credentials, anonymous } = options;
-  const isOther = (endpoint ?? context.env("AWS_ENDPOINT_URL_S3") ??
-    context.env("AWS_ENDPOINT_URL")) !== undefined;
+  const isOther = findEndpoint(options, context) !== undefined;
   const usual = region === undefined ? new S3Client({ logger: QUIET }).config.region : undefined;
   return {
     ...endpoint && { endpoint },

@@ -2,8 +2,8 @@
 import { Minimatch } from "minimatch";
 import * as z from "zod";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
-import { type Finding, type StepStatus } from "../../steps/step.ts";
-import { checkTls, HTTPS_OPTION } from "../../steps/tls_option.ts";
+import { type Finding, type StepContext, type StepStatus } from "../../steps/step.ts";
+import { checkTls, HTTPS_OPTION, httpsFieldsOf, type TlsOptions } from "../../steps/tls_option.ts";
 
 export const BUCKET_OPTIONS = {
   bucket: z.string().regex(/^[\w.-]{1,255}$/, {
@@ -64,6 +64,23 @@ export function checkAccess(written: Readonly<Record<string, unknown>>): Finding
     findings.push({ severity: "error", path: "kmsKeyId", message: "needs encryption: aws:kms" });
   }
   return findings;
+}
+
+/** Returns undefined for AWS itself. */
+export function findEndpoint(
+  { endpoint }: BucketOptions,
+  { env }: StepContext,
+): string | undefined {
+  return endpoint ?? env("AWS_ENDPOINT_URL_S3") ?? env("AWS_ENDPOINT_URL");
+}
+
+/** Throws DecisionError if the endpoint rules out TLS. */
+export function tlsFieldsOf(options: BucketOptions, context: StepContext): TlsOptions {
+  return httpsFieldsOf(options.tls, "tls", findEndpoint(options, context)) ?? {};
+}
+
+export function inspectAccess(options: BucketOptions, context: StepContext): Promise<void> {
+  return Promise.try(() => void tlsFieldsOf(options, context));
 }
 
 export function checkPrefix({ prefix }: Readonly<Record<string, unknown>>): Finding[] {

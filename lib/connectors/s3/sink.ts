@@ -33,6 +33,7 @@ import {
   checkAccess,
   checkPrefix,
   ENCRYPTION_OPTIONS,
+  inspectAccess,
   SECRETS,
 } from "./options.ts";
 import { S3Store } from "./s3_store.ts";
@@ -138,6 +139,7 @@ control character or a leading dot. Slashes that are written in the expression m
     },
     logsChanges: (config) => logsChanges(config, config.get("format")),
   },
+  inspect: (options, context) => inspectAccess(options, context),
   create(options, context) {
     const { object, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const target = object ?? prefix;

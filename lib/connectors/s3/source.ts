@@ -13,7 +13,14 @@ import {
 } from "../../formats/options/format_options.ts";
 import { checkTyping, TYPING } from "../../formats/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
-import { BUCKET_OPTIONS, checkAccess, checkPrefix, PREFIX_ITSELF, SECRETS } from "./options.ts";
+import {
+  BUCKET_OPTIONS,
+  checkAccess,
+  checkPrefix,
+  inspectAccess,
+  PREFIX_ITSELF,
+  SECRETS,
+} from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { endsWithInput, incrementOf, PermanentError } from "../../steps/step.ts";
@@ -111,6 +118,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   exactlyOnce: { since: () => 5 },
   loads: () => "files",
   checkLoop: checkBucketLoop,
+  inspect: (options, context) => inspectAccess(options, context),
   create: (options, context) => ({
     async run(read) {
       const increment = incrementOf(context);

@@ -1,5 +1,5 @@
 /** The scope of a server's address decides what a connection needs if its options state no TLS mode. */
-import { lookup, type LookupAddress } from "node:dns";
+import { lookup, type LookupAddress, type LookupOptions } from "node:dns";
 import { once } from "node:events";
 import { BlockList, connect, isIP, type LookupFunction, type Socket } from "node:net";
 
@@ -36,7 +36,11 @@ export function scopeOf(address: string | undefined): Scope {
 }
 
 /** A server in a private network can also have a public IPv6 address, which the resolver would put first. */
-export const lookUpNearestFirst: LookupFunction = (host, options, callback) => {
+export function lookUpNearestFirst(
+  host: string,
+  options: LookupOptions,
+  callback: Parameters<LookupFunction>[2],
+): void {
   const rankOf = ({ address }: LookupAddress): number => SCOPES.indexOf(scopeOf(address));
   lookup(host, { ...options, all: true }, (error, found) => {
     const sorted = found?.toSorted((a, b) => rankOf(a) - rankOf(b)) ?? [];
@@ -44,7 +48,7 @@ export const lookUpNearestFirst: LookupFunction = (host, options, callback) => {
     if (options.all || first === undefined) callback(error, sorted);
     else callback(null, first.address, first.family);
   });
-};
+}
 
 /**
  * Connects, and sends nothing. The scope is that of the connected peer, so no later answer of DNS can change it.

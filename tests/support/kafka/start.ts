@@ -18,12 +18,16 @@ export class TestKafka {
     private readonly dir: string,
   ) {}
 
-  static async start(certificates?: CertificatePaths): Promise<TestKafka> {
+  /** `saslHost` is the host that the broker advertises for `saslAddress`. */
+  static async start(
+    certificates?: CertificatePaths,
+    saslHost: string = "127.0.0.1",
+  ): Promise<TestKafka> {
     await needs("kafka");
     const dir = await Deno.makeTempDir({ prefix: "conveyor-kafka-" });
     const kafka = new TestKafka(freeAddress(), freeAddress(), freeAddress(), dir);
     const tls = certificates ? await tlsSettings(dir, certificates) : "";
-    await Deno.writeTextFile(join(dir, "server.properties"), settings(dir, kafka, tls));
+    await Deno.writeTextFile(join(dir, "server.properties"), settings(dir, kafka, tls, saslHost));
     const id = "4L6g3nShT-eMCtK--X86sw";
     await run(
       ...java("kafka.tools.StorageTool", "format", "-t", id, "-c", `${dir}/server.properties`),
@@ -91,7 +95,7 @@ ssl.client.auth=required
 `;
 }
 
-function settings(dir: string, kafka: TestKafka, tls: string): string {
+function settings(dir: string, kafka: TestKafka, tls: string, saslHost: string): string {
   const controller = freeAddress();
   const listeners = [
     `PLAINTEXT://${kafka.address}`,
@@ -99,10 +103,13 @@ function settings(dir: string, kafka: TestKafka, tls: string): string {
     ...(tls === "" ? [] : [`SSL://${kafka.tlsAddress}`]),
     `CONTROLLER://${controller}`,
   ];
+  const advertised = listeners.slice(0, -1)
+    .map((it) => it.replace(/(?<=^SASL_PLAINTEXT:\/\/)[^:]+/, saslHost));
   return `process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@${controller}
 listeners=${listeners.join()}
+advertised.listeners=${advertised.join()}
 ${tls}sasl.enabled.mechanisms=PLAIN
 listener.name.sasl_plaintext.plain.sasl.jaas.config=\\
   org.apache.kafka.common.security.plain.PlainLoginModule required user_me="s3cret";

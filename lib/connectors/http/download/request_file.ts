@@ -9,7 +9,6 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { REDIRECTS, withoutUnpacking } from "../poll/page_fetch.ts";
 import { loginHeader, withoutUser } from "../login.ts";
 import type { ServerOptions } from "../../../steps/login_options.ts";
-import { warnIfPlain } from "../../../steps/tls_option.ts";
 
 export type DownloadOptions = ServerOptions & {
   readonly headers: Readonly<Record<string, string>>;
@@ -33,7 +32,6 @@ export async function requestFile(
 ): Promise<Answered> {
   const { status, timers } = context;
   const client = new HttpClient(options);
-  warnIfPlain(status, options);
   try {
     for (;;) {
       const result = await request(client, options, context, limit).catch(toOutage);

@@ -10,7 +10,13 @@ import {
 import { checkTyping, TYPING } from "../../../formats/options/typing_options.ts";
 import { SpooledFiles } from "../../../formats/files/spooled_file.ts";
 import { readWholeFiles, requireWholeJob } from "../../../formats/files/whole_files.ts";
-import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import {
+  checkHeaders,
+  checkRequestTls,
+  inspectRequestTls,
+  REQUEST_OPTIONS,
+  REQUEST_SECRETS,
+} from "../headers.ts";
 import { HTTP_URL } from "../url_template.ts";
 import { fetchFile } from "./fetch_file.ts";
 import { checkLogin } from "../login.ts";
@@ -59,6 +65,7 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
   ],
   input: () => "rereadable",
   whyJobOnly: () => "download reads its file once; run the pipeline with once, or use poll",
+  inspect: (options) => inspectRequestTls(options.url, options),
   create: (options, context) => ({
     async run(read) {
       requireWholeJob(context, "download");

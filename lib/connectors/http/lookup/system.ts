@@ -5,7 +5,13 @@ import { checkExpression, checkLiteral } from "../../../steps/options/check_expr
 import { readText } from "../../../steps/options/read_text.ts";
 import { integer, jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
-import { checkHeaders, checkRequestTls, REQUEST_OPTIONS, REQUEST_SECRETS } from "../headers.ts";
+import {
+  checkHeaders,
+  checkRequestTls,
+  inspectRequestTls,
+  REQUEST_OPTIONS,
+  REQUEST_SECRETS,
+} from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { urlTemplate } from "../url_template.ts";
 import { HttpFinder } from "./http_finder.ts";
@@ -46,5 +52,6 @@ export const HTTP_LOOKUP: LookupSystem<z.output<typeof OPTIONS>> = {
     ...checkOAuth2(written),
   ],
   hasColumns: false,
+  inspect: (options) => inspectRequestTls(options.url.sample("x"), options),
   open: (options, _match, context) => Promise.resolve(new HttpFinder(options, context)),
 };

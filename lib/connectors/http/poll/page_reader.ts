@@ -16,7 +16,6 @@ import { findItemLimit, unpackPage } from "./page_content.ts";
 import { fetchPage, PageError, type PageResponse } from "./page_fetch.ts";
 import type { PageCursor, PageRequest } from "./page_request.ts";
 import type { PollOptions } from "./poll_options.ts";
-import { warnIfPlain } from "../../../steps/tls_option.ts";
 
 const [MIN_RETRY_MS, MAX_RETRY_MS] = [500, 60_000];
 /** Requests after which a job gives up on a response that is no page. */
@@ -42,7 +41,6 @@ export class PageReader {
     private readonly signal: AbortSignal,
   ) {
     this.#client = new HttpClient(options);
-    warnIfPlain(context.status, options);
     this.#tokens = options.oauth2 && new AccessTokens(options.oauth2, options, context);
   }
 

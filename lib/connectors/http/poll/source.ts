@@ -1,5 +1,11 @@
 import { source } from "../../../steps/define_step.ts";
-import { checkHeaders, checkRequestTls, HEADER_NAME, REQUEST_SECRETS } from "../headers.ts";
+import {
+  checkHeaders,
+  checkRequestTls,
+  HEADER_NAME,
+  inspectRequestTls,
+  REQUEST_SECRETS,
+} from "../headers.ts";
 import { checkOAuth2 } from "../oauth2.ts";
 import { describeFields, findItems } from "./page_content.ts";
 import { templatesIn } from "./page_request.ts";
@@ -60,6 +66,7 @@ export const POLL = source({
       return { items: [json], warning };
     },
   },
+  inspect: (options) => inspectRequestTls(options.url, options),
   create: (options, context) => ({ run: (read) => poll(options, context, read) }),
 });
 

@@ -18,7 +18,6 @@ import type { Options } from "./options.ts";
 import { isOutage, isSuccess } from "./statuses.ts";
 import type { LoginOptions } from "../../../steps/login_options.ts";
 import { loginHeader, withoutUser } from "../login.ts";
-import { warnIfPlain } from "../../../steps/tls_option.ts";
 
 export type Reply = {
   readonly status: number;
@@ -61,8 +60,7 @@ export class PacedHttpClient {
     private readonly readBody?: ReadBody,
   ) {
     const api = { url: options.url.sample("x"), tls: options.tls };
-    this.#client = new HttpClient({ ...api, password: options.password });
-    warnIfPlain(context.status, api);
+    this.#client = new HttpClient(api);
     const hasLogin = options.username !== undefined || options.password !== undefined;
     this.#login = hasLogin ? loginHeader({ ...options, url: api.url }).authorization : undefined;
     const kept = context.keep<{ tokens?: AccessTokens | undefined }>("tokens", () => ({}));

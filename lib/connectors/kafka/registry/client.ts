@@ -6,7 +6,7 @@ import { HttpClient } from "../../../steps/http_client.ts";
 import { exchange } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import type { ReadingOptions } from "./options.ts";
-import { warnIfPlain } from "../../../steps/tls_option.ts";
+import { httpsFieldsOf } from "../../../steps/tls_option.ts";
 
 const SCHEMA = z.object({
   schema: z.string(),
@@ -39,6 +39,11 @@ export function adviseOnKeys(error: unknown): never {
   );
 }
 
+/** Throws DecisionError if `tls` has no effect on one of the URLs, also on one that only an outage would bring into use. */
+export function checkRegistryTls({ tls, url }: ReadingOptions): void {
+  httpsFieldsOf(tls, "registry.tls", url);
+}
+
 /** Methods return undefined for what the registry does not have. They throw StepUnavailableError. */
 export class RegistryClient {
   /** For messages. */
@@ -50,7 +55,7 @@ export class RegistryClient {
   constructor(private readonly options: ReadingOptions, private readonly context: StepContext) {
     this.#urls = [options.url].flat().map((url) => new URL(url));
     this.name = `the registry at ${this.#urls.map(({ host }) => host).join(", ")}`;
-    warnIfPlain(context.status, options, "registry.tls");
+    checkRegistryTls(options);
   }
 
   /** `subject` selects the context, and is what some registries authorize. */

@@ -4,8 +4,7 @@ import * as z from "zod";
 import { type Finding, StepUnavailableError } from "../../../steps/step.ts";
 import { isUnixSocket, parseUrl } from "./url.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
-import { asReference } from "../../../steps/options/reference.ts";
-import { checkTls } from "../../../steps/tls_option.ts";
+import { asksForTls, checkTls } from "../../../steps/tls_option.ts";
 
 export const URL_OPTION: z.ZodString = z.string().regex(/^postgres(ql)?:\/\//, {
   error: "must be a URL such as postgres://user@host:5432/database",
@@ -37,8 +36,7 @@ function checkUrl(url: unknown, tls: unknown): Finding[] {
   try {
     if (typeof url !== "string") return [];
     const { servers } = parseUrl(url, () => undefined);
-    // A reference can be `false`.
-    const isUnused = tls && asReference(tls) === undefined && servers.every(isUnixSocket);
+    const isUnused = asksForTls(tls) && servers.every(isUnixSocket);
     return isUnused ? [{ severity: "error", path: "tls", message: TLS_ON_SOCKET }] : [];
   } catch (error) {
     if (!(error instanceof StepUnavailableError)) throw error;
