@@ -18,6 +18,8 @@ import { BrowserSessions, type HttpAccess } from "../api/http/mod.ts";
 import type { ControlPlane } from "../cluster/node/mod.ts";
 import { type Logger, rateLimited } from "../base/telemetry/mod.ts";
 import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../cluster/transport/mod.ts";
+import { makePrivateFolder } from "../base/private_files/mod.ts";
+import { FILE_NAMES } from "../cluster/storage/mod.ts";
 
 /** Anyone who can reach a port can cause failed handshakes. */
 const HANDSHAKE_LOG_INTERVAL_MS = 10_000;
@@ -144,7 +146,8 @@ export function openNodeAccess(
 /** The first file of a start that is written into the data directory. */
 function openAuditLog(dataDir: string, logger: Logger): AuditLog {
   try {
-    return new AuditLog({ ...system, dir: join(dataDir, "audit"), logger });
+    makePrivateFolder(dataDir);
+    return new AuditLog({ ...system, dir: join(dataDir, FILE_NAMES.audit), logger });
   } catch (error) {
     throw new FatalError(`cannot write to data directory ${dataDir}: ${messageOf(error)}`);
   }

@@ -61,6 +61,8 @@ export type SinkContext<Names = never> =
     readonly stage?:
       & Pick<Stage, "ordering" | "parallelism">
       & Partial<Pick<Stage, "batch" | "config">>;
+    /** Whether the sink is the `dlq` of its pipeline. */
+    readonly takesDeadLetters?: boolean | undefined;
     /** Whether the node is stopping. The sink then ends its call after the open write, with the results so far. */
     readonly isStopping?: () => boolean;
     /** Replaces the sink if the file of a secret has changed. The engine checks before each call; timers must ask. */

@@ -14,6 +14,7 @@ import { syncDirectory } from "../../cluster/storage/mod.ts";
 import { encodeEntry, KeyFile } from "./key_file.ts";
 import { idOf, type Origin, originOf } from "./origin.ts";
 import { findStep } from "../../engine/catalog/mod.ts";
+import { PRIVATE_FILE_MODE, PRIVATE_FOLDER_MODE } from "../../base/private_files/mod.ts";
 
 type StageKeys = {
   readonly file: KeyFile;
@@ -115,8 +116,8 @@ export class JobKeys {
         "the last run was killed, so dedupe can lack its last keys, and their duplicates can pass";
       return this.warn(createProblem("duplicates_pass", { pipelineId, text }));
     }
-    await Deno.mkdir(folder, { recursive: true });
-    await Deno.writeTextFile(path, "");
+    await Deno.mkdir(folder, { recursive: true, mode: PRIVATE_FOLDER_MODE });
+    await Deno.writeTextFile(path, "", { mode: PRIVATE_FILE_MODE });
     syncDirectory(folder);
   }
 

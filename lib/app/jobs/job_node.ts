@@ -33,6 +33,11 @@ import {
 } from "../../cluster/storage/mod.ts";
 import { silentLogger } from "../../base/telemetry/mod.ts";
 import { portWithoutPeers } from "../../cluster/transport/without_peers.ts";
+import {
+  makePrivateFolder,
+  PRIVATE_FILE_MODE,
+  restrictEntries,
+} from "../../base/private_files/mod.ts";
 
 type Pipeline = Pick<CompiledPipeline, "spec" | "unnamedIds">;
 
@@ -80,6 +85,10 @@ export type Delivery = {
 const ID = nodeId(1);
 /** Marks the data directories of jobs. A job disables other pipelines and deletes dead letters. */
 const MARK = "once";
+
+/** What a job keeps in its data directory, beside the files of a node. */
+const JOB_ENTRIES =
+  /^(once|from-start|types|dedupe|(copy|loads-.+)\.json|(deleted|rejects)\.jsonl)$/;
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 const logger = silentLogger();
 const newIncarnation = (): Incarnation => randomHex(8) as Incarnation;
@@ -171,6 +180,7 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
 
 async function openJobDir(path: string): Promise<DataDir> {
   await markDirectory(path);
+  restrictEntries(path, (name) => JOB_ENTRIES.test(name));
   return await openMigratedDataDir(path, ID, newIncarnation, logger);
 }
 
@@ -185,8 +195,8 @@ async function markDirectory(path: string): Promise<void> {
     throw new FatalError(`${path} is the data directory of a node; give the job one of its own`);
   }
   try {
-    await Deno.mkdir(path, { recursive: true, mode: 0o700 });
-    await Deno.writeTextFile(join(path, MARK), "");
+    makePrivateFolder(path);
+    await Deno.writeTextFile(join(path, MARK), "", { mode: PRIVATE_FILE_MODE });
   } catch (error) {
     throw new FatalError(`cannot write to data directory ${path}: ${(error as Error).message}`);
   }

@@ -6,6 +6,7 @@ import { FatalError, messageOf } from "../../base/mod.ts";
 import { saveFile, syncDirectory } from "../../cluster/storage/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { type KeptText, PermanentError } from "../../steps/mod.ts";
+import { PRIVATE_FOLDER_MODE } from "../../base/private_files/mod.ts";
 
 const FOLDER = "types";
 
@@ -56,7 +57,7 @@ export async function readIfPresent(path: string): Promise<string | undefined> {
 }
 
 async function write(dataDir: string, folder: string, path: string, text: string): Promise<void> {
-  await Deno.mkdir(folder, { recursive: true });
+  await Deno.mkdir(folder, { recursive: true, mode: PRIVATE_FOLDER_MODE });
   await saveFile(path, [new TextEncoder().encode(text)]);
   for (const parent of [join(dataDir, FOLDER), dataDir]) syncDirectory(parent);
 }

@@ -45,7 +45,7 @@ export class KeyFile {
   }
 
   async append(entries: readonly Buffer[]): Promise<void> {
-    const file = await open(this.path, "a");
+    const file = await open(this.path, "a", 0o600);
     try {
       await file.appendFile(Buffer.concat([...toBlocks(entries)]));
       await file.datasync();

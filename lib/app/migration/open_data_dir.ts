@@ -14,6 +14,7 @@ import {
   FORMAT,
   KvRecordStore,
   openDataDir,
+  openPrivateKv,
   RecordMarkFile,
   type StateStores,
   syncDirectory,
@@ -93,7 +94,7 @@ async function withStore(
   let store: KvRecordStore | undefined;
   try {
     store = await KvRecordStore.open({
-      open: () => Deno.openKv(file),
+      open: () => openPrivateKv(file),
       hasDiskSpace: () => true,
       mark,
     });

@@ -3,6 +3,7 @@ import { ConveyorError, FatalError, NODE_LIMITS, type NodeId } from "../../base/
 import { applyUncommitted, recoverNode } from "../../cluster/node/mod.ts";
 import { PRESENCE_VERSION } from "../../cluster/state/mod.ts";
 import {
+  DAMAGED_RECORDS_PREFIX,
   FILE_NAMES,
   IdentityFile,
   isRecordFile,
@@ -65,7 +66,7 @@ async function whyNoCopies(stores: StateStores): Promise<string | undefined> {
 
 async function moveRecordFiles(path: string): Promise<string> {
   const names = await Array.fromAsync(Deno.readDir(path), ({ name }) => name);
-  const target = await Deno.makeTempDir({ dir: path, prefix: "damaged-records-" });
+  const target = await Deno.makeTempDir({ dir: path, prefix: DAMAGED_RECORDS_PREFIX });
   // The mark last: until then a node refuses to start on what is left.
   const isMark = (name: string) => Number(name === FILE_NAMES.recordMark);
   for (const name of names.filter(isRecordFile).sort((a, b) => isMark(a) - isMark(b))) {

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "../../base/paths/mod.ts";
 import { type BackupInfo, decodeBackup, verifyBackup } from "../../cluster/backup/mod.ts";
 import { BACKUP_LIMITS, ConveyorError, FatalError } from "../../base/mod.ts";
@@ -8,6 +9,7 @@ import {
   RESTORED_BACKUP,
   saveFile,
 } from "../../cluster/storage/mod.ts";
+import { makePrivateFolder } from "../../base/private_files/mod.ts";
 
 /** Creates a data directory from the backup in `file`, which is verified first. */
 export async function restoreBackup(file: string, target: string): Promise<BackupInfo> {
@@ -57,11 +59,11 @@ export async function createRestoredDir(
   target: string,
   prepare: () => Promise<PreparedBackup>,
 ): Promise<BackupInfo> {
-  await Deno.mkdir(target, { recursive: true, mode: 0o700 });
-  if ((await listEntries(target)).length > 0) {
+  if (existsSync(target) && (await listEntries(target)).length > 0) {
     const message = `${target} is not empty; restore into a new directory`;
     throw new ConveyorError("failed_precondition", message);
   }
+  makePrivateFolder(target);
   const path = join(target, RESTORED_BACKUP);
   try {
     await Deno.writeTextFile(path + PARTIAL_SUFFIX, "", { mode: 0o600 });

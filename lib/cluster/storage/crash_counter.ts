@@ -1,4 +1,5 @@
 import { join } from "../../base/paths/mod.ts";
+import { FILE_NAMES } from "./data_dir.ts";
 
 /** The runs of a node in a row that have not ended with a stop. */
 export interface CrashCounter {
@@ -6,11 +7,9 @@ export interface CrashCounter {
   write(count: number): void;
 }
 
-const FILE_NAME = "crashes";
-
 /** A worker keeps the file when it gets a new id. The count only delays work, so errors are ignored. */
 export function openCrashCounter(dataDir: string): CrashCounter {
-  const file = join(dataDir, FILE_NAME);
+  const file = join(dataDir, FILE_NAMES.crashes);
   return {
     read(): number {
       try {

@@ -17,6 +17,12 @@ import { shrinkDatabase } from "./records/shrink_database.ts";
 import { verifyKeys } from "./records/verify_keys.ts";
 import { KvSnapshotStore } from "./snapshots/kv_snapshot_store.ts";
 import type { SnapshotStore } from "./snapshots/snapshot_store.ts";
+import { openPrivateKv } from "./files/private_kv.ts";
+import {
+  makePrivateFolder,
+  PRIVATE_FILE_MODE,
+  restrictEntries,
+} from "../../base/private_files/mod.ts";
 
 /** An open data directory. It is locked against other processes until `close`. */
 export type DataDir = {
@@ -45,14 +51,26 @@ export const FILE_NAMES = {
   recordMark: "records.mark",
   backups: "backups",
   history: "history",
+  audit: "audit",
+  crashes: "crashes",
 } as const;
 
 /** The backup from which the first node on a restored directory takes its state. */
 export const RESTORED_BACKUP = "restore.backup";
 
+/** Starts the name of a folder to which `refill` has moved the records. */
+export const DAMAGED_RECORDS_PREFIX = "damaged-records-";
+
 /** Whether a file of a data directory belongs to the records: SQLite adds suffixes to its name. */
 export function isRecordFile(name: string): boolean {
   return name.startsWith(FILE_NAMES.records) || name === FILE_NAMES.recordMark;
+}
+
+/** A data directory can also hold files of the user, as with `--data-dir .`. */
+function isOwnEntry(name: string): boolean {
+  const base = name.replace(/(\.new|\.part)?(-wal|-shm|-journal)?$/, "");
+  return [...Object.values(FILE_NAMES), RESTORED_BACKUP].includes(base) ||
+    name.startsWith(DAMAGED_RECORDS_PREFIX);
 }
 
 /**
@@ -121,13 +139,20 @@ export async function openDataDir(
 export function lockDirectory(path: string): Deno.FsFile {
   let lock: Deno.FsFile;
   try {
-    Deno.mkdirSync(path, { recursive: true, mode: 0o700 });
-    lock = Deno.openSync(join(path, FILE_NAMES.lock), { read: true, write: true, create: true });
+    makePrivateFolder(path);
+    lock = Deno.openSync(join(path, FILE_NAMES.lock), {
+      read: true,
+      write: true,
+      create: true,
+      mode: PRIVATE_FILE_MODE,
+    });
   } catch (error) {
     throw new FatalError(`cannot write to data directory ${path}: ${messageOf(error)}`);
   }
   if (lock.tryLockSync(true)) {
     writeProcessId(lock);
+    // Earlier versions left these files readable, and so does the `fsGroup` of Kubernetes.
+    restrictEntries(path, isOwnEntry);
     return lock;
   }
   const processId = readProcessId(lock);
@@ -207,7 +232,7 @@ export function dataLossAdvice(nodeId: NodeId): string {
 
 async function openKv(path: string, advice = ""): Promise<Deno.Kv> {
   try {
-    return await Deno.openKv(path);
+    return await openPrivateKv(path);
   } catch (error) {
     throw new FatalError(`cannot open database ${path}: ${messageOf(error)}${advice}`);
   }

@@ -10,6 +10,7 @@
 export * from "./backups/backup_files.ts";
 export * from "./data_dir.ts";
 export { decodeChecksummed, DIRECTORY_FORMAT, FORMAT } from "./files/checksummed_json.ts";
+export { openPrivateKv } from "./files/private_kv.ts";
 export { syncDirectory } from "./files/replace_file.ts";
 export * from "./files/save_file.ts";
 export * from "./identity/identity_file.ts";

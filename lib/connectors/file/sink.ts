@@ -116,7 +116,7 @@ A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return
 ### Dead letters
 
 As the \`dlq\` of a pipeline, the sink writes only the payloads, and warns of that unless \`reasons\` is set. With \`reasons: true\`, each line has \`id\`, \`pipeline_id\`,
-\`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`.
+\`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`. The file has mode 600.
 
 ### A file per value
 

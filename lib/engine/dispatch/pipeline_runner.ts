@@ -414,6 +414,7 @@ export class PipelineRunner implements PipelinePorts {
           ...options,
           pipelineId,
           isStopping,
+          takesDeadLetters: id === DEAD_LETTER_STAGE,
           backlog: this.#lendBacklog(),
           watchDeadLetters: (listener) => this.#deadLetterListeners.set(pool, listener),
           findPartition: (id) => findSourcePartition(this.routes.spec, id, options),

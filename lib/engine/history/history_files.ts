@@ -109,7 +109,7 @@ export class HistoryFiles {
       });
       // Not recursive: a data directory that was deleted must not come back.
       await Deno.mkdir(this.folder, { mode: 0o700 }).catch(() => {});
-      await Deno.writeFile(temporary, bytes);
+      await Deno.writeFile(temporary, bytes, { mode: 0o600 });
       await Deno.rename(temporary, file);
       this.#isFailing = false;
     } catch (error) {

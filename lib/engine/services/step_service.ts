@@ -42,6 +42,7 @@ export type StepServiceOptions = SharedBackoffOptions & {
   readonly plane?: ControlPlane;
   readonly backlog?: Backlog | undefined;
   readonly watchDeadLetters?: ((listener: (record: StepRecord) => void) => void) | undefined;
+  readonly takesDeadLetters?: boolean;
   readonly findPartition?: ClusterMemory["findPartition"];
   readonly isStopping?: () => boolean;
   readonly clock: Clock;
@@ -84,6 +85,7 @@ export class StepService implements StageService {
       status,
       backlog: options.backlog,
       watchDeadLetters: options.watchDeadLetters,
+      takesDeadLetters: options.takesDeadLetters,
       memory: this.#witness,
       requestScope: () =>
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),

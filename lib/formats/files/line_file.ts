@@ -47,9 +47,9 @@ export function isWrittenBy(path: string, pipelineId: string): boolean {
   return Boolean(WRITERS.get(path)?.pipelines.get(pipelineId));
 }
 
-/** Opens the file, which is created with its folder. Other programs may append to it too. */
-export async function openForAppending(path: string): Promise<Deno.FsFile> {
-  const open = () => Deno.open(path, { read: true, append: true, create: true });
+/** Opens the file, which is created with its folder. Other programs may append to it too. `mode` is for a new file. */
+export async function openForAppending(path: string, mode = 0o666): Promise<Deno.FsFile> {
+  const open = () => Deno.open(path, { read: true, append: true, create: true, mode });
   return await open().catch(() => Deno.mkdir(dirname(path), { recursive: true }).then(open));
 }
 

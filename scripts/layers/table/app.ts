@@ -26,6 +26,7 @@ export const APP: Layers = {
     purpose: "Data directories from backups and from those of stopped nodes",
     folders: [
       "base",
+      "base/private_files",
       "cluster/backup",
       "cluster/node",
       "cluster/state",
@@ -41,6 +42,7 @@ export const APP: Layers = {
       "base",
       "base/config",
       "base/credentials",
+      "base/private_files",
       "model/manifest",
       "model/pipeline",
       "model/record",
@@ -76,6 +78,7 @@ export const APP: Layers = {
       "base/auth",
       "base/config",
       "base/credentials",
+      "base/private_files",
       "base/https",
       "base/protobuf",
       "model/aliases",

@@ -32,6 +32,10 @@ export const BASE: Layers = {
     purpose: "Local paths on this system; every component that is not pure may import it",
     folders: ["base/paths/rules"],
   },
+  "base/private_files": impure({
+    purpose: "Modes of the files and folders that the program keeps",
+    folders: [],
+  }),
   "base/protobuf": pure({
     purpose: "Reads and writes protobuf messages without generated types",
     folders: ["base"],

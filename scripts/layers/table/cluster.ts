@@ -69,7 +69,7 @@ export const CLUSTER: Layers = {
   }),
   "cluster/storage": impure({
     purpose: "Log, snapshots, records and identity on disk",
-    folders: ["base", "cluster/raft"],
+    folders: ["base", "base/private_files", "cluster/raft"],
     packages: ["@msgpack/msgpack"],
     subfolders: {
       files: { purpose: "Atomic and checksummed files, batches of KV writes", folders: [] },

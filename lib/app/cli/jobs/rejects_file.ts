@@ -8,6 +8,7 @@ import { checkReplaceable, explainBusy } from "../../../formats/mod.ts";
 import { CommandError } from "../errors.ts";
 import type { Io } from "../io.ts";
 import { parseReject } from "./reject_line.ts";
+import { PRIVATE_FILE_MODE, restrictToOwner } from "../../../base/private_files/mod.ts";
 
 const [NEWLINE, CHUNK_BYTES] = [0x0a, 256 * 1_024];
 
@@ -43,7 +44,8 @@ export class RejectsFile implements Disposable {
     if (isLazy && !await Deno.stat(path).catch(() => undefined)) {
       return new RejectsFile(path, undefined, true, 0);
     }
-    const file = await open(path, "a").catch(cannotWrite(path));
+    const file = await open(path, "a", PRIVATE_FILE_MODE).catch(cannotWrite(path));
+    restrictToOwner(path);
     const info = await file.stat();
     const rejects = new RejectsFile(path, file, info.isFile(), info.isFile() ? info.size : 0);
     // An editor or a crash can leave the last line open.
@@ -54,7 +56,7 @@ export class RejectsFile implements Disposable {
 
   async append(lines: readonly string[]): Promise<void> {
     const { path } = this;
-    const file = this.file ??= await open(path, "a", 0o600).catch(cannotWrite(path));
+    const file = this.file ??= await open(path, "a", PRIVATE_FILE_MODE).catch(cannotWrite(path));
     const text = `${this.#needsLineBreak ? "\n" : ""}${lines.join("\n")}\n`;
     this.#needsLineBreak = false;
     await file.appendFile(text).catch(cannotWrite(path));

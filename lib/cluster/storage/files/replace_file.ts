@@ -1,4 +1,12 @@
 import { dirname } from "../../../base/paths/mod.ts";
+import { PRIVATE_FILE_MODE } from "../../../base/private_files/mod.ts";
+
+const NEW_FILE: Deno.OpenOptions = {
+  write: true,
+  create: true,
+  truncate: true,
+  mode: PRIVATE_FILE_MODE,
+};
 
 /**
  * Replaces the file at `path` atomically: after a crash it contains either the old or the new
@@ -6,7 +14,7 @@ import { dirname } from "../../../base/paths/mod.ts";
  */
 export function replaceFile(path: string, content: string): void {
   const temporary = `${path}.new`;
-  const file = Deno.openSync(temporary, { write: true, create: true, truncate: true });
+  const file = Deno.openSync(temporary, NEW_FILE);
   try {
     const bytes = new TextEncoder().encode(content);
     for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
@@ -21,7 +29,7 @@ export function replaceFile(path: string, content: string): void {
 /** The same without blocking the process. Calls for one file must not overlap. */
 export async function replaceFileInBackground(path: string, content: string): Promise<void> {
   const temporary = `${path}.new`;
-  const file = await Deno.open(temporary, { write: true, create: true, truncate: true });
+  const file = await Deno.open(temporary, NEW_FILE);
   try {
     const bytes = new TextEncoder().encode(content);
     for (let at = 0; at < bytes.length;) at += await file.write(bytes.subarray(at));

@@ -1,5 +1,6 @@
 import { crc32 } from "node:zlib";
 import { DamagedDataError } from "../../../base/mod.ts";
+import { PRIVATE_FILE_MODE } from "../../../base/private_files/mod.ts";
 
 /** A slot contains a sequence number (8 bytes), the body, and a checksum (4 bytes). */
 const SEQUENCE_BYTES = 8;
@@ -20,7 +21,12 @@ export class SlotFile {
   /** Creates the file if necessary. Throws FatalError if both slots are damaged. */
   constructor(path: string, bodyBytes: number) {
     this.#slotBytes = SEQUENCE_BYTES + bodyBytes + CHECKSUM_BYTES;
-    this.#file = Deno.openSync(path, { read: true, write: true, create: true });
+    this.#file = Deno.openSync(path, {
+      read: true,
+      write: true,
+      create: true,
+      mode: PRIVATE_FILE_MODE,
+    });
     try {
       this.latest = this.#readNewest(path);
     } catch (error) {

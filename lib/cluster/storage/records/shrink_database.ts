@@ -4,6 +4,7 @@ import { RECORD_LIMITS } from "../../../base/mod.ts";
 import { KvBatch, type KvMutation } from "../files/kv_batch.ts";
 import { syncDirectory } from "../files/replace_file.ts";
 import { FreePages } from "./free_pages.ts";
+import { openPrivateKv } from "../files/private_kv.ts";
 
 /**
  * Replaces a closed database that is mostly free pages with a copy of its entries. Deno KV never shrinks
@@ -32,7 +33,7 @@ async function copyIfMostlyFree(path: string, copy: string): Promise<boolean> {
     const used = statSync(path).size - free;
     const { shrinkMinFreeBytes, shrinkMaxUsedBytes } = RECORD_LIMITS;
     if (free < Math.max(used, shrinkMinFreeBytes) || used > shrinkMaxUsedBytes) return false;
-    using target = await Deno.openKv(copy);
+    using target = await openPrivateKv(copy);
     const batch = new KvBatch(target);
     for await (const { key, value } of source.list({ prefix: [] })) {
       // Only a few values are not bytes: the format and counters.

@@ -14,12 +14,13 @@ import { checkReplaceable, explainBusy, retryWhileBusy } from "../../../formats/
 import { OpenFile } from "../../../formats/files/open_file.ts";
 import type { ReadFile } from "../../../formats/objects/encoders.ts";
 import { targetHasData } from "../../../steps/options/job_target.ts";
-import { startsAfresh, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
+import { type SinkContext, startsAfresh, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import type { ObjectStore, PutState, Staged } from "../../../formats/objects/object_sink.ts";
 import { warnOfOtherFiles } from "../../../formats/objects/other_files.ts";
 import type { Content } from "../../../formats/objects/content.ts";
 import { areTwins } from "./name_twins.ts";
+import { PRIVATE_FILE_MODE, restrictToOwner } from "../../../base/private_files/mod.ts";
 
 export type FileStoreOptions = {
   /** Returns the real path. */
@@ -33,7 +34,7 @@ export type FileStoreOptions = {
 const REPLACED = new WeakMap<object, Map<string, string[]>>();
 
 export class FileStore implements ObjectStore {
-  constructor(private readonly options: FileStoreOptions, private readonly context: StepContext) {}
+  constructor(private readonly options: FileStoreOptions, private readonly context: SinkContext) {}
 
   async check(name: string): Promise<void> {
     const path = await this.options.resolve(name);
@@ -119,6 +120,7 @@ export class FileStore implements ObjectStore {
             {};
           await Deno.chown(temporary, uid, gid).catch(() => {});
           if (mode !== null) await Deno.chmod(temporary, mode & 0o777);
+          if (this.context.takesDeadLetters) restrictToOwner(temporary);
           await retryWhileBusy(timers, () => Deno.rename(temporary, path));
           await syncFolder(path);
           if (this.options.replace) await this.#warnOfOthers(name, path);
@@ -161,7 +163,16 @@ export class FileStore implements ObjectStore {
     const temporary = join(dirname(path), `.${id.slice(0, 16)}.tmp`);
     await Deno.mkdir(dirname(path), { recursive: true });
     await Deno.remove(temporary).catch(() => {});
-    using file = await Deno.open(temporary, { write: true, createNew: true });
+    // The new content must not be open to more users than the file that it replaces.
+    const replaced = this.options.replace
+      ? await Deno.stat(path).catch(() => undefined)
+      : undefined;
+    const usualMode = (replaced?.mode ?? 0o666) & 0o777;
+    using file = await Deno.open(temporary, {
+      write: true,
+      createNew: true,
+      mode: this.context.takesDeadLetters ? PRIVATE_FILE_MODE : usualMode,
+    });
     try {
       await writeDurably(file, bytes);
       return temporary;

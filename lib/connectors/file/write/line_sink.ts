@@ -39,6 +39,7 @@ import { CsvFile, type Lines } from "./csv_file.ts";
 import { explained, sizeOf } from "./file_store.ts";
 import type { TargetPaths } from "./target_paths.ts";
 import { FILE_LIMITS } from "../limits.ts";
+import { PRIVATE_FILE_MODE, restrictToOwner } from "../../../base/private_files/mod.ts";
 
 type LineSinkOptions = CsvOutputOptions & {
   readonly format?: string | undefined;
@@ -174,7 +175,7 @@ export class LineSink implements Step {
     const { timers } = this.context;
     let wider: Required<Lines> | undefined;
     {
-      using file = await retryWhileBusy(timers, () => openForAppending(path));
+      using file = await retryWhileBusy(timers, () => this.#open(path));
       // A repair would change the time of the last write.
       let stat = await file.stat();
       const lastWriteMs = stat.mtime?.getTime() ?? 0;
@@ -215,7 +216,7 @@ export class LineSink implements Step {
     // The file is closed now, since not every file system replaces an open one.
     if (wider !== undefined) {
       await csv?.addColumns(path, wider.added);
-      using file = await openForAppending(path);
+      using file = await this.#open(path);
       await appendDurably(file, path, wider.lines, (await file.stat()).size);
       return wider.results;
     }
@@ -234,6 +235,12 @@ export class LineSink implements Step {
         "renamed with the time, and a new file was started; set columns to keep one file",
       options: [["columns"]],
     });
+  }
+
+  #open(path: string): Promise<Deno.FsFile> {
+    if (!this.context.takesDeadLetters) return openForAppending(path);
+    restrictToOwner(path);
+    return openForAppending(path, PRIVATE_FILE_MODE);
   }
 
   #isDue(newSize: number, lastWriteMs: Millis): boolean {
