@@ -47,10 +47,16 @@ export {
   writtenOptions,
 } from "./options/parse_options.ts";
 export type { LoadChecks } from "./options/load_checks.ts";
-export { literalPasswords } from "./options/literal_secrets.ts";
+export { isSecretField, literalPasswords } from "./options/literal_secrets.ts";
 export { findMisplacedLists } from "./options/misplaced_lists.ts";
 export { Redactor } from "./options/redactor.ts";
-export { asReference, fileUseOf, resolveReference } from "./options/reference.ts";
+export {
+  asReference,
+  fileUseOf,
+  type Reference,
+  referenceError,
+  resolveReference,
+} from "./options/reference.ts";
 export { ReferencedValues } from "./options/referenced_values.ts";
 export { fromStageConfig, toStageConfig } from "./options/stage_config.ts";
 export { parseTemplate } from "./options/template.ts";

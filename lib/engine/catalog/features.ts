@@ -20,6 +20,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { aliasScopeOf, findNewSpellings, SPELLINGS_SINCE } from "../../model/aliases/mod.ts";
+import { referencesOf } from "./service_config.ts";
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 
@@ -47,6 +48,9 @@ function featuresOf({ stages, edges, deadLetter, nodeId, alerts }: PipelineSpec)
   const links = [...edges, ...stages.flatMap(({ routingRules }) => routingRules)];
   return [
     ...alerts === undefined ? [] : [{ name: "alerts", since: 8 }],
+    ...stages.some((stage) => referencesOf(stage).size > 0)
+      ? [{ name: "a reference in the config of a service", since: 9 }]
+      : [],
     ...steps.flatMap(featuresOfStep),
     ...pinned.flatMap(featuresOfStep).filter(({ since }) => since > PINNED_OPTIONS_VERSION),
     ...[...pinned, ...steps].flatMap(featuresOfValues),

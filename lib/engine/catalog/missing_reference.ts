@@ -9,6 +9,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { stepsOf } from "./validate_steps.ts";
+import { referencesOf } from "./service_config.ts";
 
 export type ReferenceAccess = Pick<HostContext, "env" | "files" | "mode">;
 
@@ -26,8 +27,11 @@ export async function findMissingReference(
 ): Promise<string | undefined> {
   for (const { stageType, builtin, config } of stepsOf(spec)) {
     const kind = findStep(stageType, builtin);
-    if (kind === undefined) continue;
     try {
+      for (const reference of referencesOf({ stageType, builtin, config }).values()) {
+        await resolveReference(reference, access);
+      }
+      if (kind === undefined) continue;
       await resolveOptions(
         kind,
         fromStageConfig(config),

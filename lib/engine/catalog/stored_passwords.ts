@@ -1,13 +1,18 @@
 /** Older versions stored some passwords, which they did not recognize. Such a pipeline runs, but shows none. */
 import { hideLogins, hidePasswords } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import { hideServiceSecrets } from "./service_config.ts";
 
-/** Hides the passwords of built-in steps for display. The config of a service stays, since that service reads it. */
+/** Hides the passwords of built-in steps and of services for display. */
 export function withoutPasswords(spec: PipelineSpec): PipelineSpec {
   const { stages, deadLetter } = spec;
   return {
     ...spec,
-    stages: stages.map((stage) => stage.builtin === "" ? stage : hideInStep(stage)),
+    stages: stages.map((stage) =>
+      stage.builtin === ""
+        ? { ...stage, config: hideServiceSecrets(stage.config) }
+        : hideInStep(stage)
+    ),
     ...deadLetter?.builtIn &&
       { deadLetter: { ...deadLetter, builtIn: hideInStep(deadLetter.builtIn) } },
   };

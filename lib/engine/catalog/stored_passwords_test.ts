@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { withoutPasswords } from "./stored_passwords.ts";
 
-Deno.test("a stored pipeline shows no password of a built-in step", () => {
+Deno.test("a stored pipeline shows no password of a built-in step or of a service", () => {
   const configOf = (password: string) =>
     new Map([
       ["url", `postgres://me@corp:${password}@db/shop`],
@@ -11,7 +11,7 @@ Deno.test("a stored pipeline shows no password of a built-in step", () => {
   const specOf = (password: string) => ({
     stages: [{ builtin: "postgres", config: configOf(password) }, {
       builtin: "",
-      config: configOf("own"),
+      config: new Map([...configOf(password)].slice(0, 1)),
     }],
     deadLetter: { builtIn: { builtin: "postgres", config: configOf(password) } },
   });

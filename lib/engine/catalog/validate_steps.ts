@@ -12,6 +12,7 @@ import {
 import { findStep, STEPS } from "./steps.ts";
 import { sinksOf } from "./sinks.ts";
 import { replicaOptionsOf } from "./target_tables.ts";
+import { validateServiceConfig } from "./service_config.ts";
 
 /** Errors of the built-in steps of a pipeline, with paths as those of `validatePipeline`. */
 export function validateSteps(spec: PipelineSpec): FieldError[] {
@@ -26,7 +27,9 @@ export function checkSteps(spec: PipelineSpec): Finding[] {
   const ofSink = sink === undefined ? [] : checkStep({ stageType: "sink", ...sink });
   if (sink && isExactlyOnce(sink)) ofSink.push(refuseExactlyOnce("is not for dead letters"));
   const ofStages = stages.flatMap((stage, i) => {
-    if (stage.builtin === "") return [];
+    if (stage.builtin === "") {
+      return validateServiceConfig(stage).map((it) => below(`config.stages[${i}]`, asError(it)));
+    }
     const findings = checkStep(stage);
     if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
     if (stage.stageType === "source") findings.push(...checkLoop(spec, stage));

@@ -4,7 +4,9 @@ import type { RecordList } from "../../model/record/mod.ts";
 import { PATHS } from "../wire/service_messages.ts";
 import type { Channel } from "./channel.ts";
 import { ServiceCallError } from "./service_call_error.ts";
-import { callSink, callTransform } from "./service_calls.ts";
+import { type CallContext, callSink, callTransform } from "./service_calls.ts";
+import type { ServiceResults } from "./service_results.ts";
+import type { ServiceSettings } from "./service_settings.ts";
 import type { StageResults, StageService } from "./stage_service.ts";
 import { Code } from "./status_code.ts";
 
@@ -12,6 +14,7 @@ export type CallOptions = {
   readonly timeoutMs: number;
   /** Unique per call. */
   readonly nextBatchId: () => string;
+  readonly settings: ServiceSettings;
 };
 
 /** A transform or sink that is reached by gRPC. */
@@ -38,7 +41,7 @@ export class GrpcStageService implements StageService {
     const context = { call, batchId: nextBatchId(), timeoutMs };
     const { results, unmatchedCount } = this.stage.stageType === "sink"
       ? await callSink(this.stage.id, records, context)
-      : await callTransform(this.stage, records, context);
+      : await this.#transform(records, context);
     if (this.serviceId !== "") {
       const { takenCounts } = channel;
       takenCounts.set(this.serviceId, (takenCounts.get(this.serviceId) ?? 0) + records.length);
@@ -53,6 +56,20 @@ export class GrpcStageService implements StageService {
       }),
       unmatchedCount,
     };
+  }
+
+  async #transform(records: RecordList, context: CallContext): Promise<ServiceResults> {
+    const { settings } = this.options;
+    if (!settings.hasReferences) return await callTransform(this.stage, records, context);
+    const stage = { ...this.stage, config: await settings.resolve() };
+    const response = await callTransform(stage, records, context).catch((error: unknown) => {
+      if (error instanceof ServiceCallError) error.message = settings.redact(error.message);
+      throw error;
+    });
+    const results = response.results.map((result) =>
+      result.kind === "failed" ? { ...result, error: settings.redact(result.error) } : result
+    );
+    return { ...response, results };
   }
 
   async probe(signal: AbortSignal): Promise<void> {

@@ -15,6 +15,7 @@ import { type BalancingTarget, LoadBalancer } from "./load_balancer.ts";
 import type { ServiceCallError } from "./service_call_error.ts";
 import type { StageService, StageServices } from "./stage_service.ts";
 import { StepService, type StepServiceOptions } from "./step_service.ts";
+import { ServiceSettings } from "./service_settings.ts";
 
 /** How calls to a service are doing. */
 type CallState = {
@@ -26,7 +27,7 @@ type CallState = {
   readonly outage?: ServiceCallError | undefined;
 };
 
-export type ServicePoolOptions = StepServiceOptions & Omit<CallOptions, "timeoutMs"> & {
+export type ServicePoolOptions = StepServiceOptions & Pick<CallOptions, "nextBatchId"> & {
   readonly channels: ChannelPool;
 };
 
@@ -49,12 +50,14 @@ export class ServicePool implements StageServices {
   #services: readonly PooledService[] = [];
   #registrations: ReadonlySet<string> = new Set();
   #stage: Stage;
+  #settings: ServiceSettings;
   #step: StepService | undefined;
   readonly #changes = new ChangeDetector();
 
   /** Call `update` before the first use. */
   constructor(stage: Stage, private readonly options: ServicePoolOptions) {
     this.#stage = stage;
+    this.#settings = new ServiceSettings(stage, options.access, options.clock);
     this.#balancer = new LoadBalancer(options.rng);
   }
 
@@ -88,6 +91,9 @@ export class ServicePool implements StageServices {
   /** Finds the services of the stage. One that has just registered is called without backoff. */
   update(state: ReplicatedState, stage = this.#stage): void {
     if (!this.#changes.hasChanged(state.services) && stage === this.#stage) return;
+    if (stage !== this.#stage) {
+      this.#settings = new ServiceSettings(stage, this.options.access, this.options.clock);
+    }
     const { selector: { serviceName: name, groupId, labels }, endpoint } = this.#stage = stage;
     this.#updateStep(stage);
     if (this.#step !== undefined) {
@@ -165,7 +171,7 @@ export class ServicePool implements StageServices {
         serviceId,
         getChannel,
         this.#stage,
-        { timeoutMs, nextBatchId },
+        { timeoutMs, nextBatchId, settings: this.#settings },
         addressees,
       ),
       weight: Math.max(1, weight),

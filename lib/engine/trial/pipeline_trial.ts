@@ -27,6 +27,7 @@ import { TrialError } from "./trial_error.ts";
 import { findSampleSource } from "./sample_source.ts";
 import { SinkFields } from "./sink_fields.ts";
 import { failureOf } from "../services/stage_call.ts";
+import { ServiceSettings } from "../services/service_settings.ts";
 
 /** What a stage has made of a record, or of one of its outputs. */
 export type TrialStep = {
@@ -241,12 +242,17 @@ export class PipelineTrial {
     const { access = TRIAL_ACCESS, env, skipsServices } = this.options;
     const answers = this.options.answers?.get(stage.id);
     if (answers !== undefined) return new FixedAnswers(stage.id, answers, this.#context.clock);
+    const trialAccess = {
+      ...access,
+      mode: IN_TRIAL,
+      env: (name: string) => env?.get(name) ?? access.env(name),
+    };
     if (runsInPass(stage)) {
       return new StepService(stage, {
         nextProbes: new Map(),
         ...this.#context,
         pipelineId: this.spec.id,
-        access: { ...access, mode: IN_TRIAL, env: (name) => env?.get(name) ?? access.env(name) },
+        access: trialAccess,
       });
     }
     if (skipsServices || stage.builtin !== "" || endpoint === undefined) return undefined;
@@ -254,6 +260,7 @@ export class PipelineTrial {
     return new GrpcStageService("", () => this.#channels.get(endpoint), stage, {
       timeoutMs: DELIVERY_LIMITS.callTimeoutMs,
       nextBatchId: () => `test-${++batches}`,
+      settings: new ServiceSettings(stage, trialAccess, this.#context.clock),
     });
   }
 }
