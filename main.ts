@@ -14,8 +14,10 @@ import {
   type VersionInfo,
   versionText,
 } from "./lib/app/cli/mod.ts";
+import type { Host } from "./lib/app/serve.ts";
 import { formatConfigErrors, resolveConfig } from "./lib/base/config/mod.ts";
 import { openDescriptorList, raiseDescriptorLimit } from "./lib/base/descriptors/mod.ts";
+import { openSocketOwners } from "./lib/base/owner/mod.ts";
 import { lineWriter } from "./lib/base/telemetry/mod.ts";
 
 /** Deno opens a share or a mapped drive only with all permissions. A command keeps them, and a node if its settings name one. */
@@ -39,7 +41,7 @@ function versionInfo(): VersionInfo {
 }
 
 /** Runs a node, unless the arguments are invalid or ask for help or the version. */
-async function runNode(args: readonly string[]): Promise<number> {
+async function runNode(args: readonly string[], host: Host): Promise<number> {
   const resolution = resolveConfig({ args, env: Deno.env.toObject(), readFile });
   switch (resolution.kind) {
     case "help":
@@ -58,7 +60,7 @@ async function runNode(args: readonly string[]): Promise<number> {
         if (!await usesShare(resolution.config)) revokePermissions(false);
       }
       const { serve } = await import("./lib/app/serve.ts");
-      return await serve(resolution.config, versionInfo());
+      return await serve(resolution.config, versionInfo(), host);
     }
     default: {
       const rest: never = resolution;
@@ -96,7 +98,10 @@ function revokePermissions(startsProgram: boolean): void {
   if (!startsProgram) Deno.permissions.revokeSync({ name: "run" });
 }
 
-export async function main(): Promise<number> {
+/** `openOwners` returns undefined on a system that does not tell the user of a socket. */
+export async function main(
+  openOwners: () => Host["socketOwners"] = openSocketOwners,
+): Promise<number> {
   const program = selectProgram(Deno.args);
   const startsProgram = program.kind === "command" && !!program.command.arguments[0]?.isProgram;
   // The user's program would inherit the limit, and one that calls `select` fails above 1,024.
@@ -111,13 +116,15 @@ export async function main(): Promise<number> {
     udp.loadSocketOptions();
     (await import("./lib/base/thread/mod.ts")).openThreadTimes();
   }
+  const socketOwners = program.kind === "command" ? undefined : openOwners();
   if (!HAS_SHARES) revokePermissions(startsProgram);
   switch (program.kind) {
     case "node":
-      return await runNode(program.args);
+      return await runNode(program.args, { socketOwners, isInteractive: Deno.stdout.isTerminal() });
     case "quickstart": {
-      const flags = await prepareQuickstart(program.args, console);
-      return flags === undefined ? EXIT.failure : await runNode(flags);
+      const flags = await prepareQuickstart(program.args, console, socketOwners === undefined);
+      if (flags === undefined) return EXIT.failure;
+      return await runNode(flags, { socketOwners, isInteractive: true });
     }
     case "help":
       console.log(programHelp().trimEnd());

@@ -245,8 +245,8 @@ security:
   # Allowed: empty, or the path of a file
   admin_token_file: ""
 
-  # Allow addresses at which everyone on the network has full access (--insecure). Without it, a
-  # node with such an address does not start.
+  # Give everyone who can reach a port without credentials full access (--insecure). Without it,
+  # such a port must be on loopback, and obeys only the node's user.
   # Allowed: true or false
   insecure: false
 

@@ -5,6 +5,11 @@ import { nodeCommand, PROGRAM, type Program } from "./program.ts";
 /** Loopback addresses with ports chosen by the system. */
 const ANY_PORTS = ["listen", "raft", "http"].map((name) => `--${name}-addr=127.0.0.1:0`);
 
+/** On other systems a node knows its user by a token, which the clients of tests do not send. */
+const OWNER_ENV: Readonly<Record<string, string>> = Deno.build.os === "linux"
+  ? {}
+  : { CONVEYOR_SECURITY__INSECURE: "true" };
+
 export type NodeOptions = {
   readonly dataDir: string;
   /** Additional flags, which override the defaults. */
@@ -59,7 +64,7 @@ export class NodeProcess {
     program: Program = PROGRAM,
   ): NodeProcess {
     const command = [...commandPrefix, ...nodeCommand(program), "--log-format", "json", ...flags];
-    return NodeProcess.exec(command, env, program.cwd);
+    return NodeProcess.exec(command, { ...OWNER_ENV, ...env }, program.cwd);
   }
 
   /** Runs a whole command line, which must select the log format `json`. */

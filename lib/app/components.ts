@@ -2,6 +2,7 @@ import type { DnsServer } from "../api/dns/mod.ts";
 import type { GrpcServer } from "../api/grpc/mod.ts";
 import type { HttpServer, PostRoutes } from "../api/http/mod.ts";
 import type { Metrics } from "../api/metrics/mod.ts";
+import type { SocketOwners } from "../base/owner/mod.ts";
 import type { Ports } from "../base/ports/mod.ts";
 import type { LineBuffer } from "../base/telemetry/mod.ts";
 import type { ClockMonitor, Node } from "../cluster/node/mod.ts";
@@ -18,11 +19,15 @@ import type {
 } from "../engine/mod.ts";
 import type { NodeTrials } from "../engine/trial/mod.ts";
 import type { NodeAccess } from "./node_access.ts";
+import type { OwnerCheck } from "./owner_check.ts";
 import type { PipelineFiles } from "./pipeline_files/mod.ts";
 
 /** Running components, in the order in which they start. */
 export type Components = {
   readonly log: LineBuffer;
+  /** Undefined on a system that does not tell the user of a socket. */
+  readonly socketOwners: SocketOwners | undefined;
+  owner?: OwnerCheck;
   ports?: Ports;
   stopWatchingMemory?: () => void;
   access?: NodeAccess;

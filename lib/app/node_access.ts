@@ -20,6 +20,7 @@ import { type Logger, rateLimited } from "../base/telemetry/mod.ts";
 import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../cluster/transport/mod.ts";
 import { makePrivateFolder } from "../base/private_files/mod.ts";
 import { FILE_NAMES } from "../cluster/storage/mod.ts";
+import type { OwnerCheck } from "./owner_check.ts";
 
 /** Anyone who can reach a port can cause failed handshakes. */
 const HANDSHAKE_LOG_INTERVAL_MS = 10_000;
@@ -50,6 +51,7 @@ export type NodeAccess = {
  */
 export function openNodeAccess(
   { node, cluster, dns, tls, security }: Config,
+  owner: OwnerCheck,
   plane: () => ControlPlane | undefined,
   logger: Logger,
 ): NodeAccess {
@@ -61,6 +63,7 @@ export function openNodeAccess(
     now: () => Math.max(systemClock.wall(), plane()?.localState.time ?? 0),
     tokens: () => plane()?.localState.tokens,
     adminTokenHash: () => credentials.adminTokenHash?.current,
+    isOwner: owner.isOwner,
   });
   const createSecret = () => randomHex(SECRET_BYTES);
   const handshakeLogger = rateLimited(logger, {
@@ -130,7 +133,7 @@ export function openNodeAccess(
       requiresCertificate: false,
     }),
     sockets: cluster.secret === undefined
-      ? plainOrTls
+      ? owner.limitPeers(plainOrTls)
       : secretSockets(plainOrTls, cluster.secret, systemTimers),
     adminTokenHash: () => credentials.adminTokenHash?.current,
     serviceCertificates: credentials.tls.grpc,

@@ -50,10 +50,15 @@ import { ON_NODE } from "../steps/mod.ts";
 import { Mirrors } from "../engine/catalog/mod.ts";
 import { FILE_NAMES, openCrashCounter } from "../cluster/storage/mod.ts";
 import { type Logger, openTracing, type Tracing } from "../base/telemetry/mod.ts";
+import { openOwnerCheck, type OwnerCheck } from "./owner_check.ts";
 
 const system = { clock: systemClock, timers: systemTimers, rng: systemRng };
 
-function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): AllowedFiles {
+function allowedFiles(
+  { node, steps, tls, security }: Config,
+  owner: OwnerCheck,
+  logger: Logger,
+): AllowedFiles {
   // The default of a systemd unit.
   const here = resolve(".");
   const isInRoot = dirname(here) === here;
@@ -71,6 +76,7 @@ function allowedFiles({ node, steps, tls, security }: Config, logger: Logger): A
     ...ports.map((port) => port?.cert),
     security.adminTokenFile,
     security.settingsFile,
+    owner.files?.secretPath,
   ];
   return new AllowedFiles({
     folders: isInRoot ? steps.paths : [".", ...steps.paths],
@@ -116,7 +122,8 @@ export async function start(
   collectStartupGarbage();
   const admission = new MemoryGuard(config.limits.memoryThreshold, systemClock);
   components.stopWatchingMemory = admission.watch(systemTimers);
-  const access = openNodeAccess(config, () => components.node?.controlPlane, logger);
+  const owner = components.owner = openOwnerCheck(config, components.socketOwners);
+  const access = openNodeAccess(config, owner, () => components.node?.controlPlane, logger);
   components.access = access;
   metrics.attach({ certificates: access.certificateExpiries });
   metrics.attach({ logs: { node: components.log, audit: access.audit } });
@@ -183,7 +190,7 @@ export async function start(
     onFatal,
   });
   const lent = {
-    files: allowedFiles(config, logger),
+    files: allowedFiles(config, owner, logger),
     http: posts,
     listenAddresses: config.steps.listen,
     mode: ON_NODE,
@@ -322,6 +329,9 @@ export async function start(
     tracing,
     logger,
   });
+  if (owner.isOwner !== undefined) {
+    await owner.files?.publishToken(node.listenAddr.host, components.grpc.port);
+  }
   metrics.attach({ grpc: components.grpc });
   if (config.dns !== undefined) {
     const { startDnsServer } = await import("../api/dns/mod.ts");
@@ -373,6 +383,23 @@ export function logAddresses(
   logger.info(`try it: ${commandLine(`status --server ${grpc?.address}`)}`);
 }
 
+/** Says how the node's user opens the web page, if that takes a token. `showsToken` is false for a log that others may read. */
+export function logPageLink(
+  { tls }: Config,
+  logger: Logger,
+  { http, owner }: Components,
+  showsToken: boolean,
+): void {
+  const files = owner?.files;
+  if (http === undefined || files?.tokenPath === undefined) return;
+  const link = `${tls.http === undefined ? "http" : "https"}://${http.address}/#token=`;
+  logger.info(
+    showsToken
+      ? `open the web page: ${link}${files.token}`
+      : `open the web page: ${link}TOKEN, with the token in ${files.tokenPath}`,
+  );
+}
+
 async function stopDelivery(components: Components): Promise<void> {
   components.ports?.stop();
   components.pipelineFiles?.stop();
@@ -397,6 +424,7 @@ async function stopDelivery(components: Components): Promise<void> {
 export async function stop(components: Components, logger: Logger): Promise<void> {
   const { dir, node, records } = components;
   components.notifier?.stop();
+  components.owner?.files?.withdrawToken();
   if (dir?.identity.get().isWorker && node && records) {
     const options = {
       ...system,

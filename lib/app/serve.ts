@@ -5,7 +5,7 @@ import { EXIT, type VersionInfo } from "./cli/mod.ts";
 import type { Config } from "../base/config/mod.ts";
 import type { Components } from "./components.ts";
 import { locateDataDir } from "./migration/mod.ts";
-import { logAddresses, start, stop } from "./node_components.ts";
+import { logAddresses, logPageLink, start, stop } from "./node_components.ts";
 import {
   createLogger,
   LineBuffer,
@@ -16,8 +16,13 @@ import {
 /** Ctrl-C can arrive twice: from the terminal, and from `deno task` or the launcher. */
 const DUPLICATE_SIGNAL_MS = 150;
 
+export type Host = Pick<Components, "socketOwners"> & {
+  /** Whether the user reads the output, so that it can have a token. */
+  readonly isInteractive: boolean;
+};
+
 /** Resolves with the exit code once the node has stopped. */
-export async function serve(settings: Config, build: VersionInfo): Promise<number> {
+export async function serve(settings: Config, build: VersionInfo, host: Host): Promise<number> {
   const dataDir = locateDataDir(settings.node.dataDir);
   const config: Config = { ...settings, node: { ...settings.node, dataDir } };
   const log = new LineBuffer({
@@ -66,11 +71,12 @@ export async function serve(settings: Config, build: VersionInfo): Promise<numbe
     logger.error(message);
     ended.resolve(EXIT.ok);
   };
-  const components: Components = { log };
+  const components: Components = { log, socketOwners: host.socketOwners };
   let code: number = EXIT.ok;
   try {
     await start(config, build, logger, components, stopping.signal, onFatal, onRemoved);
     logAddresses(config, logger, components);
+    logPageLink(config, logger, components, host.isInteractive);
     code = await ended.promise;
   } catch (error) {
     code = exitCodeOf(error, logger, stopping.signal);

@@ -5,6 +5,7 @@ import {
   type Authenticator,
   type Client,
   type Identity,
+  isOtherUser,
   mayCall,
   type Permission,
 } from "../../base/auth/mod.ts";
@@ -25,6 +26,8 @@ export type HttpAccess = {
 
 /** A request that is refused: its HTTP status and the reason. */
 export type Refusal = { readonly status: 401 | 403; readonly reason: string };
+
+const NOT_THE_OWNER = "not the token of this node; open the link that it printed at its last start";
 
 /** Whether the URL has a parameter with a token, which would end up in logs and histories. */
 export function hasTokenInUrl({ url = "" }: Pick<IncomingMessage, "url">): boolean {
@@ -62,11 +65,11 @@ export async function identifyByToken(
   token: string,
   access: HttpAccess,
 ): Promise<Identity | Refusal> {
-  const client = { token, certificate: commonNameOf(request.socket) };
-  const result = await authenticate(client, access);
-  if ("role" in result) return result;
+  const result = await authenticate({ ...clientOf(request), token }, access);
+  // A session outlives this connection, so it keeps the result of the check.
+  if ("role" in result && !isOtherUser(result)) return { ...result, isOwner: undefined };
   recordRefusal(request, undefined, access);
-  return { status: 401, reason: result.reason };
+  return { status: 401, reason: "reason" in result ? result.reason : NOT_THE_OWNER };
 }
 
 export function recordRefusal(
@@ -114,5 +117,6 @@ function clientOf({ headers, socket }: IncomingMessage): Client {
   return {
     token: authorization === undefined ? undefined : token,
     certificate: commonNameOf(socket),
+    connection: socket,
   };
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { CheckpointInfo__Output } from "../../../proto/gen/conveyor_etl/checkpoint/CheckpointInfo.ts";
-import { allow, EVERYONE, operate, READERS } from "../../base/auth/mod.ts";
+import { allow, EVERYONE, operateServices, READERS } from "../../base/auth/mod.ts";
 import { ConveyorError } from "../../base/mod.ts";
 import { count, next, offset, page, time } from "./fields.ts";
 import { formatTime } from "./format.ts";
@@ -72,7 +72,7 @@ export const CHECKPOINT_OPERATIONS = [
   }),
   operation("checkpoint", "DeleteCheckpoint", {
     summary: "Delete the checkpoint of a service",
-    permission: operate(({ service_id }) => [service_id]),
+    permission: operateServices(({ service_id }) => [service_id]),
     route: "DELETE /api/checkpoints/{service_id}",
     input: service,
     output: service,

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import type { GroupOffsets__Output } from "../../../proto/gen/conveyor_etl/checkpoint/GroupOffsets.ts";
-import { allow, EVERYONE, operate } from "../../base/auth/mod.ts";
+import { allow, EVERYONE, operateServices } from "../../base/auth/mod.ts";
 import { ConveyorError } from "../../base/mod.ts";
 import { count, next, offset, page } from "./fields.ts";
 import { operation } from "./operation.ts";
@@ -30,7 +30,7 @@ export const GROUP_OFFSET_OPERATIONS = [
   }),
   operation("checkpoint", "DeleteGroupOffsets", {
     summary: "Delete the offsets of a consumer group without members",
-    permission: operate(({ group_id }) => [group_id]),
+    permission: operateServices(({ group_id }) => [group_id]),
     route: "DELETE /api/group-offsets/{group_id}",
     input: group,
     output: () => group().extend({ deleted_partitions: count }),

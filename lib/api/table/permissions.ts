@@ -9,6 +9,7 @@ import {
   EVERYONE,
   ofInstance,
   operate,
+  operatePipeline,
   type Permission,
   PUBLIC,
   READERS,
@@ -53,6 +54,7 @@ const CHECKPOINTS: Permissions<"checkpoint"> = {
   CommitOffset: {
     ...allow(["operator", "source", "worker"], ({ source_id }) => [source_id]),
     isAudited: ({ reset }) => reset,
+    changes: ({ source_id }) => ({ sourceId: source_id }),
   },
   GetSourceOffset: allow(EVERYONE),
   ListSources: allow(EVERYONE),
@@ -64,7 +66,10 @@ const CHECKPOINTS: Permissions<"checkpoint"> = {
   ReportWatermark: allow(["source", "worker"], ({ watermark }) => [watermark?.source_id ?? ""]),
   GetWatermark: allow(EVERYONE),
   SaveCheckpoint: allow(["source", "worker"], ({ service_id }) => [service_id]),
-  DeleteOffsets: operate(({ source_id }) => [source_id]),
+  DeleteOffsets: {
+    ...operate(({ source_id }) => [source_id]),
+    changes: ({ source_id }) => ({ sourceId: source_id }),
+  },
   GetPipelineCheckpoints: allow(
     [...READERS, "worker", "sidecar"],
     ({ pipeline_id }) => [pipeline_id],
@@ -94,13 +99,16 @@ const ADMIN: Permissions<"admin"> = {
   CreatePipeline: {
     ...operate(({ config }) => [config?.id ?? ""]),
     isAudited: ({ validate_only, list_obstacles }) => !validate_only || list_obstacles,
+    // The handlers of this call and the next also check the new stages.
+    changes: ({ config }) => ({ pipelineId: config?.id ?? "" }),
   },
   UpdatePipeline: {
     ...operate(({ pipeline_id, config }) => [pipeline_id, config?.id || pipeline_id]),
     isAudited: ({ validate_only, list_obstacles }) => !validate_only || list_obstacles,
+    changes: ({ pipeline_id, config }) => ({ pipelineId: pipeline_id || config?.id || "" }),
   },
-  DeletePipeline: operate(({ pipeline_id }) => [pipeline_id]),
-  DisablePipeline: operate(({ pipeline_id }) => [pipeline_id]),
+  DeletePipeline: operatePipeline(),
+  DisablePipeline: operatePipeline(),
   // It loads both databases, and shows keys.
   VerifyPipeline: operate(({ pipeline_id }) => [pipeline_id]),
   // It shows the schema of the source.
@@ -115,12 +123,13 @@ const ADMIN: Permissions<"admin"> = {
   GetPipelineHistory: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
   GetClusterStatus: allow(EVERYONE),
   GetMetrics: allow(READERS),
-  ListDeadRecords: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
+  // Dead letters have payloads, and a search reveals them by its matches.
+  ListDeadRecords: allow(["operator"], ({ pipeline_id }) => [pipeline_id]),
   // Without a pipeline, a limited token sees those of its own.
   ListDeadLetterReasons: allow(READERS, ({ pipeline_id }) => pipeline_id ? [pipeline_id] : []),
   ReplayDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   DiscardDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
-  SearchDeadRecords: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
+  SearchDeadRecords: allow(["operator"], ({ pipeline_id }) => [pipeline_id]),
   ReplayMatchingDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   DiscardMatchingDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   // Records can contain secrets, so the audit log shows who has looked at them.

@@ -1,10 +1,10 @@
 import * as z from "zod";
-import { operate } from "../../base/auth/mod.ts";
+import { operate, operatePipeline } from "../../base/auth/mod.ts";
 import { count } from "./fields.ts";
 import { formatCount } from "./format.ts";
 import { operation } from "./operation.ts";
 
-const permission = operate<{ readonly pipeline_id: string }>(({ pipeline_id }) => [pipeline_id]);
+const permission = operatePipeline<{ readonly pipeline_id: string }>();
 
 const pipeline = () => z.object({ id: z.string() });
 const stage = () =>
@@ -103,7 +103,7 @@ export const PIPELINE_OPERATIONS = [
   }),
   operation("admin", "RereadTable", {
     summary: "Read one table of a mirror again",
-    permission,
+    permission: operate(({ pipeline_id }) => [pipeline_id]),
     route: "POST /api/pipelines/{id}/reread",
     input: () => pipeline().extend({ table: z.string().min(1) }),
     output: () => changed().extend({ table: z.string() }),

@@ -51,6 +51,8 @@ export class ClusterClient {
   #client: Client | undefined;
   /** The certificates of `#client`. */
   #tls: Connection["tls"];
+  /** The address of `#client`. */
+  #dialed = "";
   #serverIndex = 0;
   /** Finds a node. Other calls wait for it: each failure would skip a server. */
   #firstCall: Promise<unknown> | undefined;
@@ -181,13 +183,27 @@ export class ClusterClient {
 
   #metadata(): Metadata {
     const metadata = new Metadata();
-    const { token } = this.connection;
+    const token = this.connection.token ?? this.#findOwnerToken();
     if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
     return metadata;
   }
 
-  async #connect({ host, port, hostPort }: Address): Promise<Client> {
+  /** Reads it for each call, since a node has a new one after a restart. */
+  #findOwnerToken(): string | undefined {
+    // A token that a crash has left would take the place of the certificate's role.
+    if (this.#tls?.cert !== undefined) return undefined;
+    const server = this.servers[this.#serverIndex];
+    const found = server && this.connection.findOwnerToken?.(server);
+    const isThatNode = this.#tls !== undefined || found?.hostPort === this.#dialed;
+    return isThatNode ? found?.token : undefined;
+  }
+
+  async #connect(server: Address): Promise<Client> {
+    const { host, port } = server;
     const { tls } = this.connection;
+    // With TLS, the name stays: the certificate is for it.
+    const ownNode = tls === undefined ? this.connection.findOwnerToken?.(server) : undefined;
+    const hostPort = this.#dialed = ownNode?.hostPort ?? server.hostPort;
     this.#tls = tls;
     const { credentials, options } = tls === undefined ? PLAIN : tlsChannel(host, tls);
     const client = new Client(hostPort, credentials, {

@@ -1,5 +1,7 @@
 import type { Buffer } from "node:buffer";
 import { ConveyorError } from "../../base/mod.ts";
+import type { Address } from "../../base/config/mod.ts";
+import { findOwnerToken, type OwnerToken } from "../../base/owner/mod.ts";
 import {
   formatCertificates,
   type PemFile,
@@ -15,6 +17,8 @@ export type Connection = {
   readonly token: string | undefined;
   /** Undefined to connect without TLS. */
   readonly tls: ClientCertificates | undefined;
+  /** Returns the token that a node of this user has left for its commands. `token` wins over it. */
+  readonly findOwnerToken?: (server: Address) => OwnerToken | undefined;
 };
 
 /** Contents of PEM files. */
@@ -46,6 +50,7 @@ export function readConnection(flagValues: FlagValues, io: ConnectionIo): Connec
     get tls(): ClientCertificates | undefined {
       return readTls();
     },
+    findOwnerToken: (server) => findOwnerToken(server, io.env),
   };
 }
 

@@ -2,11 +2,21 @@ import { type Millis, TOKEN_LIMITS } from "../mod.ts";
 import { FULL_ACCESS, type Identity } from "./identity.ts";
 import { hashToken, type Token, type TokenLookup } from "./token.ts";
 
+/** The addresses of a TCP connection, as a socket has them. */
+export type TcpEnds = {
+  readonly localAddress?: string | undefined;
+  readonly localPort?: number | undefined;
+  readonly remoteAddress?: string | undefined;
+  readonly remotePort?: number | undefined;
+};
+
 /** What a client shows of itself. */
 export type Client = {
   readonly token: string | undefined;
   /** Common name of its certificate, which the server has verified. */
   readonly certificate: string | undefined;
+  /** The same object for all calls of one connection. */
+  readonly connection?: TcpEnds | undefined;
 };
 
 export type AuthenticatorOptions = {
@@ -16,9 +26,11 @@ export type AuthenticatorOptions = {
   readonly tokens: () => TokenLookup | undefined;
   /**
    * The hash of the admin token. Undefined if there is none: authentication is then off, and every
-   * client that can connect has full access.
+   * client that can connect is admitted.
    */
   readonly adminTokenHash: () => string | undefined;
+  /** Whether a client is the node's user, if authentication is off. Without it, every client has full access. */
+  readonly isOwner?: ((client: Client) => boolean) | undefined;
 };
 
 /** Why a client has no identity. */
@@ -48,10 +60,13 @@ export class Authenticator {
     return this.#options.adminTokenHash() !== undefined;
   }
 
-  identify({ token, certificate }: Client): Identity | Unidentified {
+  identify(client: Client): Identity | Unidentified {
+    const { token, certificate } = client;
     const adminTokenHash = this.#options.adminTokenHash();
     if (adminTokenHash === undefined) {
-      return certificate === undefined ? FULL_ACCESS : { ...FULL_ACCESS, name: certificate };
+      return certificate === undefined
+        ? this.#identifyUser(client)
+        : { ...FULL_ACCESS, name: certificate };
     }
     if (token !== undefined) return this.#identifyToken(token, adminTokenHash);
     if (certificate === undefined) return NO_TOKEN;
@@ -69,6 +84,13 @@ export class Authenticator {
       ? tokens?.findCertificate(token.name)
       : tokens?.findByHash(token.hash);
     return current === token && !this.#isExpired(token);
+  }
+
+  #identifyUser(client: Client): Identity {
+    const { isOwner } = this.#options;
+    if (isOwner === undefined) return FULL_ACCESS;
+    let answer: boolean | undefined;
+    return { ...FULL_ACCESS, isOwner: () => answer ??= isOwner(client) };
   }
 
   #identifyToken(token: string, adminTokenHash: string): Identity | Unidentified {

@@ -12,9 +12,11 @@ export type Identity = {
   /** What identifies it: a token of the cluster, or the admin token; nothing without authentication. */
   readonly token?: Token;
   readonly adminTokenHash?: string;
+  /** Set if a node without tokens obeys only its own user. The first call can be slow, so call it last. */
+  readonly isOwner?: (() => boolean) | undefined;
 };
 
-/** Every client, if authentication is off. */
+/** A client of a node without tokens, unless `isOwner` is added. */
 export const FULL_ACCESS: Identity = { name: "", role: "admin", only: [] };
 
 /** A client that has shown nothing of itself. */

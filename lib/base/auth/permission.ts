@@ -11,7 +11,17 @@ export type Permission<Request = never> = {
   readonly startsWithServiceId?: boolean;
   /** Whether the audit log records the call. It records every refused call. */
   readonly isAudited?: (request: Request, client: Identity) => boolean;
+  /** On a node without tokens, other users may make the call unless it changes built-in steps. See `isForOwner`. */
+  readonly changes?: (request: Request) => ChangedObject;
 };
+
+/** What a call changes. Empty if that belongs to no pipeline. */
+export type ChangedObject = { readonly pipelineId?: string; readonly sourceId?: string };
+
+/** Whether a node without tokens refuses the call to other users. That is the default for calls of operators and admins. */
+export function isForOwner({ roles, changes }: Pick<Permission, "roles" | "changes">): boolean {
+  return roles !== undefined && changes === undefined && roles.every((role) => role === "operator");
+}
 
 /** Whether the role is sufficient. Names are checked when the request is decoded. */
 export function mayCall({ role, only }: Identity, { roles }: Pick<Permission, "roles">): boolean {
@@ -52,6 +62,21 @@ export function ofInstance<Request>(permission: Permission<Request>): Permission
 /** A change by an operator, which the audit log records. */
 export function operate<Request = unknown>(names?: Names<Request>): Permission<Request> {
   return { ...allow(["operator"], names), isAudited: () => true };
+}
+
+/** A change of one pipeline by an operator. */
+export function operatePipeline<Request extends { readonly pipeline_id: string }>(): Permission<
+  Request
+> {
+  return {
+    ...operate<Request>(({ pipeline_id }) => [pipeline_id]),
+    changes: ({ pipeline_id }) => ({ pipelineId: pipeline_id }),
+  };
+}
+
+/** A change by an operator of what only services use, such as a checkpoint. */
+export function operateServices<Request = unknown>(names: Names<Request>): Permission<Request> {
+  return { ...operate(names), changes: () => ({}) };
 }
 
 /** A change that only `admin` may make, which the audit log records. */

@@ -90,6 +90,8 @@ export type Config = {
     readonly settingsFile: string;
     /** Addresses at which everyone on the network has full access, as `--insecure` allows. */
     readonly openAddresses: readonly string[];
+    /** Whether a port without credentials also obeys other users of the machine. */
+    readonly isInsecure: boolean;
   };
   readonly sidecars: {
     readonly heartbeatIntervalSecs: number;
@@ -193,6 +195,7 @@ export function toConfig(settings: ValidSettings, settingsFile: string): Config 
     security: {
       adminTokenFile: security.admin_token_file || undefined,
       settingsFile,
+      isInsecure: security.insecure,
       openAddresses: findOpenAddresses(settings).map(({ address }) => address.hostPort),
     },
     sidecars: { heartbeatIntervalSecs: sidecars.heartbeat_interval_secs },

@@ -64,7 +64,12 @@ Deno.test("only the node id is required", () => {
     steps: { paths: [], listen: [] },
     dns: undefined,
     tls: { grpc: undefined, raft: undefined, http: undefined },
-    security: { adminTokenFile: undefined, settingsFile: "config/router.yaml", openAddresses: [] },
+    security: {
+      adminTokenFile: undefined,
+      isInsecure: false,
+      settingsFile: "config/router.yaml",
+      openAddresses: [],
+    },
     sidecars: { heartbeatIntervalSecs: 10 },
     limits: { maxStateBytes: 1_073_741_824, memoryThreshold: 0.85 },
     retention: { filesMs: 604_800_000, groupOffsetsMs: 0, expiredTokensMs: 604_800_000 },

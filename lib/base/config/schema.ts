@@ -290,8 +290,8 @@ const security = z.strictObject({
     details: "Clients then need this token, or one that `token create` makes.",
   }),
   insecure: allows(z.boolean(), "true or false").default(false).meta({
-    description: "Allow addresses at which everyone on the network has full access",
-    details: "Without it, a node with such an address does not start.",
+    description: "Give everyone who can reach a port without credentials full access",
+    details: "Without it, such a port must be on loopback, and obeys only the node's user.",
   }),
 }).describe("Access of clients. `help security` explains it.");
 

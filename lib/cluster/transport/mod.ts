@@ -10,6 +10,7 @@ export * from "./transport.ts";
 export type { Refusal } from "./frames/frame.ts";
 export { loadFrameCodec } from "./frames/frame_codec.ts";
 export type { RejectReason, TransportMetrics } from "./tcp/observer.ts";
+export { ownUserSockets } from "./tcp/own_user_sockets.ts";
 export { secretSockets } from "./tcp/secret_sockets.ts";
 export { plainSockets, type Sockets } from "./tcp/sockets.ts";
 export { openRaftPort } from "./tcp/tcp_port.ts";

@@ -15,6 +15,7 @@ export { findMissingReference, hasReferences, type ReferenceAccess } from "./mis
 export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
 export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from "./push_paths.ts";
+export { usesNodeRights } from "./node_rights.ts";
 export { referencesOf } from "./service_config.ts";
 export { traceTables } from "./trace_tables.ts";
 export { findReplayWarning } from "./replay_warning.ts";

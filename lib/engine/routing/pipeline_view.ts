@@ -54,7 +54,10 @@ export class PipelineView {
     const registrationId = identity?.registrationId;
     const cached = this.#cachedRoutes.get(sourceId);
     if (cached !== undefined && cached.registrationId === registrationId) return cached;
-    const names = identity === undefined ? [sourceId] : [sourceId, identity.name];
+    // Otherwise a service that registers with the id of a built-in source would draw its records to other pipelines.
+    const names = identity === undefined || this.#isBuiltIn(sourceId)
+      ? [sourceId]
+      : [sourceId, identity.name];
     const candidates = names.flatMap((name) => [...this.#bySourceName.get(name)?.values() ?? []]);
     const specs = [...new Set(candidates)]
       .filter((routes) => sourceStagesFor(routes, sourceId, identity).length > 0)
@@ -69,6 +72,14 @@ export class PipelineView {
     if (specs.length > 0) this.#cachedRoutes.set(sourceId, route);
     else this.#cachedRoutes.delete(sourceId);
     return route;
+  }
+
+  #isBuiltIn(sourceId: string): boolean {
+    return [...this.#bySourceName.get(sourceId)?.values() ?? []].some(({ spec }) =>
+      spec.stages.some(({ stageType, builtin, selector }) =>
+        stageType === "source" && builtin !== "" && selector.serviceName === sourceId
+      )
+    );
   }
 
   /** The node that has to own the partitions of a source; undefined for any. */

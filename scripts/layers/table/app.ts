@@ -80,6 +80,7 @@ export const APP: Layers = {
       "base/credentials",
       "base/private_files",
       "base/https",
+      "base/owner",
       "base/protobuf",
       "model/aliases",
       "model/manifest",

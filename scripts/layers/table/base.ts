@@ -52,6 +52,10 @@ export const BASE: Layers = {
     folders: ["base"],
     packages: ["node:crypto"],
   }),
+  "base/owner": impure({
+    purpose: "Recognizes the user who runs a node, by a socket or by a token",
+    folders: ["base", "base/auth", "base/private_files"],
+  }),
   "base/audit": impure({
     purpose: "Log of changes and refused calls of a node",
     folders: ["base"],

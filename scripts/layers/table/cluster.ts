@@ -82,7 +82,7 @@ export const CLUSTER: Layers = {
   }),
   "cluster/transport": impure({
     purpose: "Messages between nodes over TCP",
-    folders: ["base", "base/credentials", "base/ports", "cluster/raft"],
+    folders: ["base", "base/credentials", "base/owner", "base/ports", "cluster/raft"],
     packages: ["@msgpack/msgpack", "protobufjs"],
     generatedTypes: true,
     subfolders: {

@@ -197,7 +197,13 @@ Deno.test("a browser signs in with a token, and its session ends with the token"
     assert.equal((await signIn("forged")).status, 401);
     const token = await node.createToken({ name: "ann", role: "ROLE_OPERATOR" });
     const { headers, body } = await signIn(token);
-    assert.deepEqual(body, { name: "ann", role: "operator", only: [], needs_token: true });
+    assert.deepEqual(body, {
+      name: "ann",
+      role: "operator",
+      only: [],
+      needs_token: true,
+      is_other_user: false,
+    });
     const [cookie = "", ...attributes] = headers.get("set-cookie")?.split("; ") ?? [];
     assert.ok(!cookie.includes(token));
     for (const attribute of ["HttpOnly", "Secure", "SameSite=Strict"]) {

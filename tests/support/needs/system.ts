@@ -26,6 +26,10 @@ export const SYSTEM_NEEDS = {
   linux: provided("Linux, with /proc and its devices", Deno.build.os === "linux"),
   "posix-shell": provided("a POSIX shell and its tools", IS_POSIX),
   "posix-files": provided("a POSIX file system: modes, devices, deleting any open file", IS_POSIX),
+  "other-user": provided(
+    "Linux as root, to run a process as another user",
+    Deno.build.os === "linux" && Deno.uid() === 0,
+  ),
   "creation-times": {
     description: "a file system that knows when a file was created",
     isMet: () => Promise.resolve(hasCreationTimes()),

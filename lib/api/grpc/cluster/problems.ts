@@ -7,6 +7,7 @@ import type { CallAccess } from "../rpc/call_access.ts";
 import { toWireProblem } from "../rpc/encoding/problem.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
+import { showProblem } from "../rpc/record_texts.ts";
 
 /** RouterAdmin.ListProblems. */
 export function addListProblems(
@@ -20,11 +21,11 @@ export function addListProblems(
   });
 }
 
-/** Leaves out the problems of pipelines that the client may not see. */
+/** Leaves out the problems of pipelines that the client may not see, and the values of records. */
 export function selectVisible(problems: readonly Problem[], access: CallAccess): Problem[] {
   const permission = permissionOf("conveyor_etl.router.RouterAdmin/ListProblems");
   const seesPipelines = mayCall(access.identity, permission);
   return problems.filter(({ pipelineId }) =>
     pipelineId === undefined || (seesPipelines && access.mayUse(pipelineId))
-  );
+  ).map((problem) => showProblem(problem, access));
 }

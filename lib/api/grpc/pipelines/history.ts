@@ -5,6 +5,7 @@ import { toTimestamp } from "../rpc/encoding/time.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { checkId, RequestErrors } from "../rpc/validation.ts";
+import { showText } from "../rpc/record_texts.ts";
 
 export type HistoryAccess = Pick<ClusterRecords, "readHistory">;
 
@@ -35,7 +36,9 @@ export function addHistory(
         lag_ms: lagMs,
         dead_letters: deadLetters,
       })),
-      events: events.map(({ at, type, nodeId, stageId, message }) => {
+      events: events.map(({ at, type, nodeId, stageId, message: text }) => {
+        const hasError = type === "blocked" || type === "paused";
+        const message = hasError ? showText(text, call.access) : text;
         return { time: toTimestamp(at), type, node_id: nodeId, stage_id: stageId, message };
       }),
       unreachable_nodes: [...unreachable],

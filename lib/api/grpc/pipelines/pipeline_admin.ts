@@ -36,6 +36,7 @@ import * as requests from "./requests.ts";
 import { withoutPasswords } from "../../../engine/catalog/mod.ts";
 import { toPipelineConfig } from "./pipeline_config.ts";
 import { toPipelineStatus } from "./responses.ts";
+import { showProgress } from "../rpc/record_texts.ts";
 
 /** The pipeline methods of RouterAdmin. */
 export function addPipelineAdmin(
@@ -64,6 +65,7 @@ function addCreateAndUpdate(
 ): void {
   methods.unary(CreatePipeline, async (request, call, requestBytes) => {
     const command = requests.parseCreatePipeline(request, requestBytes);
+    await call.access.confirmPipeline(command.spec);
     await checkInCluster(context, command.spec, call);
     if (request.validate_only) await validateOnly(context, command, call);
     else await storePipeline(context, command, call);
@@ -75,6 +77,7 @@ function addCreateAndUpdate(
     UpdatePipeline,
     async (request, call, requestBytes): Promise<UpdatePipelineResponse> => {
       const command = requests.parseUpdatePipeline(request, requestBytes);
+      await call.access.confirmPipeline(command.spec);
       await checkInCluster(context, command.spec, call);
       const version = request.validate_only
         ? await validateOnly(context, command, call)
@@ -143,8 +146,9 @@ function addQueries(
     // Taken first, so that records do not seem younger than they are.
     const wallMs = clock.wall();
     const { stages, ledger, manifestFiles = [], nodeIds = [] } = await progress.report(pipelineId);
+    const shown = new Map(Array.from(stages, ([id, it]) => [id, showProgress(it, call.access)]));
     const status = {
-      ...toPipelineStatus(pipeline, stages, ledger, hosting, notices, wallMs),
+      ...toPipelineStatus(pipeline, shown, ledger, hosting, notices, wallMs),
       manifest_files: [...manifestFiles],
       node_ids: [...nodeIds],
     };

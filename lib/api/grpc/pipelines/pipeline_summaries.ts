@@ -10,11 +10,13 @@ import type { ListPipelineSummariesResponse } from "../../../../proto/gen/convey
 import type { PipelineSummary as WireSummary } from "../../../../proto/gen/conveyor_etl/router/PipelineSummary.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import type { StageProblem as WireProblem } from "../../../../proto/gen/conveyor_etl/router/StageProblem.ts";
+import type { CallAccess } from "../rpc/call_access.ts";
 import type { HandlerContext } from "../rpc/handler_context.ts";
 import type { MethodRegistrar } from "../rpc/method_registrar.ts";
 import { toWireProblem } from "../rpc/encoding/problem.ts";
 import { toTimestamp } from "../rpc/encoding/time.ts";
 import { isErrorPast } from "./past_errors.ts";
+import { showProblem, showText } from "../rpc/record_texts.ts";
 
 /** RouterAdmin.ListPipelineSummaries. */
 export function addPipelineSummaries(
@@ -39,9 +41,17 @@ export function addPipelineSummaries(
             const { id } = pipeline.spec;
             const lastRecordAt = plane.localState.lastRecordTimes.get(id);
             return {
-              ...toSummary(pipeline, report?.summaries.get(id), report?.missing.get(id), wallMs),
+              ...toSummary(
+                pipeline,
+                report?.summaries.get(id),
+                report?.missing.get(id),
+                wallMs,
+                call.access,
+              ),
               vanished_inputs: getNotices(plane.localState, id).count,
-              problems: (report && problems?.ofPipeline(pipeline, report))?.map(toWireProblem) ??
+              problems: (report && problems?.ofPipeline(pipeline, report))?.map((problem) =>
+                toWireProblem(showProblem(problem, call.access))
+              ) ??
                 [],
               last_record_at: lastRecordAt === undefined ? null : toTimestamp(lastRecordAt),
             };
@@ -58,6 +68,7 @@ function toSummary(
   summary: PipelineSummary | undefined,
   missing: MissingRecords | undefined,
   wallMs: Millis,
+  access: CallAccess,
 ): WireSummary {
   const sources = spec.stages.filter(({ stageType }) => stageType === "source");
   const heldBy = new Set(missing?.heldBy);
@@ -77,8 +88,8 @@ function toSummary(
     oldest_waiting_ms: Math.round(summary?.oldestWaiting ?? 0),
     lag_ms: Math.round(lagOf(summary)),
     records_dead: summary?.dead ?? 0,
-    blocked: toProblem(summary?.blocked),
-    last_error: toProblem(summary?.lastError),
+    blocked: toProblem(summary?.blocked, access),
+    last_error: toProblem(summary?.lastError, access),
     last_error_is_past: summary?.lastError !== undefined && isErrorPast(spec, {
       errorAt: summary.lastError.at,
       isBlocked: summary.blocked !== undefined,
@@ -93,8 +104,12 @@ function toSummary(
   };
 }
 
-function toProblem(problem: StageProblem | undefined): WireProblem | null {
+function toProblem(problem: StageProblem | undefined, access: CallAccess): WireProblem | null {
   if (problem === undefined) return null;
   const { stageId, message, at } = problem;
-  return { stage_id: stageId, message, time: at === 0 ? null : toTimestamp(at) };
+  return {
+    stage_id: stageId,
+    message: showText(message, access),
+    time: at === 0 ? null : toTimestamp(at),
+  };
 }

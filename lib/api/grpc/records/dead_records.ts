@@ -41,9 +41,11 @@ export function addDeadRecords(
     );
     const readable = reasons.filter(({ pipelineId }) => call.access.mayUse(pipelineId));
     return {
-      reasons: readable.map(({ pipelineId, stageId, reason, count }) => {
-        return { pipeline_id: pipelineId, stage_id: stageId, reason, count };
-      }),
+      reasons: (call.access.seesRecords ? readable : countByStage(readable)).map(
+        ({ pipelineId, stageId, reason, count }) => {
+          return { pipeline_id: pipelineId, stage_id: stageId, reason, count };
+        },
+      ),
       incomplete: !isComplete,
       unreachable_nodes: [...unreachable],
     };
@@ -102,6 +104,18 @@ export function addDeadRecords(
     );
     return { discarded: count, next, unreachable_nodes: [...unreachable] };
   });
+}
+
+type ReasonCount = Awaited<ReturnType<DeadRecordAccess["deadLetterReasons"]>>["reasons"][number];
+
+/** A reason can have a value of a record without quotes, so these counts have none. */
+function countByStage(reasons: readonly ReasonCount[]): ReasonCount[] {
+  const stages = new Map<string, ReasonCount>();
+  for (const one of reasons) {
+    const key = JSON.stringify([one.pipelineId, one.stageId]);
+    stages.set(key, { ...one, reason: "", count: one.count + (stages.get(key)?.count ?? 0) });
+  }
+  return [...stages.values()];
 }
 
 /** Without any id, all dead letters are selected. */

@@ -1,17 +1,25 @@
 import { status as Code } from "@grpc/grpc-js";
 import {
   ANONYMOUS,
+  type ChangedObject,
   type Identity,
+  isForOwner,
+  isOtherUser,
   matchesNames,
   mayCall,
+  maySeeRecords,
   mayUseInstance,
+  requireOwner,
 } from "../../../base/auth/mod.ts";
 import { ConveyorError, GRPC_LIMITS, type Revision } from "../../../base/mod.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import type { RawCall } from "./raw_call.ts";
 import { describe } from "./call_guard.ts";
 import type { HandlerContext } from "./handler_context.ts";
 import { codeName } from "./status.ts";
 import { type MethodPermission, permissionOf } from "../../table/mod.ts";
+import { findSharedSource, isBuiltInObject, mayBeBuiltInSource } from "./built_in_objects.ts";
+import { usesNodeRights } from "../../../engine/catalog/mod.ts";
 
 /** What the client of one call may do, and what the audit log records of the call. */
 export class CallAccess {
@@ -39,6 +47,11 @@ export class CallAccess {
     return this.#identity;
   }
 
+  /** Whether responses may have payloads, and errors that can quote them. */
+  get seesRecords(): boolean {
+    return maySeeRecords(this.#identity);
+  }
+
   /**
    * Identifies the client. Returns a promise only if it has to wait. Throws ConveyorError
    * `unauthenticated` or `permission_denied`.
@@ -52,6 +65,7 @@ export class CallAccess {
 
   #checkRole(identity: Identity): void {
     this.#identity = identity;
+    if (isForOwner(this.#permission)) requireOwner(identity, `call ${this.#method}`);
     if (mayCall(identity, this.#permission)) return;
     const admin = identity.role === "admin" ? "an admin that is not limited to names" : "admin";
     const roles = [admin, ...this.#permission.roles ?? []].join(" or ");
@@ -83,6 +97,39 @@ export class CallAccess {
     return this.#context.plane.read(() => {
       if (!this.#mayUseInstance(id)) this.checkNames([id]);
     }, { consistency: "linearizable" });
+  }
+
+  /**
+   * Fails with ConveyorError `permission_denied` if another user would change built-in steps. Returns a
+   * promise only if it has to wait.
+   */
+  confirmChange(request: unknown): Promise<void> | undefined {
+    if (this.#identity.isOwner === undefined) return undefined;
+    const changed: ChangedObject = this.#permission.changes?.(request) ?? {};
+    const { pipelineId, sourceId = "" } = changed;
+    if (pipelineId === undefined && !mayBeBuiltInSource(sourceId)) return undefined;
+    if (!isOtherUser(this.#identity)) return undefined;
+    const action = pipelineId === undefined
+      ? `change the offsets of the built-in source ${JSON.stringify(sourceId)}`
+      : `change pipeline ${JSON.stringify(pipelineId)}, which has built-in steps or references`;
+    return this.#context.plane.read((state) => {
+      if (isBuiltInObject(state, changed)) requireOwner(this.#identity, action);
+    }, { consistency: "linearizable" });
+  }
+
+  /** Fails with ConveyorError `permission_denied` if the client is another user, and the pipeline is not for those. */
+  async confirmPipeline(spec: PipelineSpec): Promise<void> {
+    if (!isOtherUser(this.#identity)) return;
+    if (usesNodeRights(spec)) requireOwner(this.#identity, "apply built-in steps or references");
+    const source = await this.#context.plane.read(
+      (state) => findSharedSource(state, spec),
+      { consistency: "linearizable" },
+    );
+    if (source === undefined) return;
+    const action = `read the source ${
+      JSON.stringify(source)
+    }, which is kept for pipelines with built-in steps`;
+    requireOwner(this.#identity, action);
   }
 
   #mayUseInstance(serviceId: string): boolean {

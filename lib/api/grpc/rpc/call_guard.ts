@@ -4,6 +4,7 @@ import {
   type Client,
   FULL_ACCESS,
   type Identity,
+  type TcpEnds,
 } from "../../../base/auth/mod.ts";
 import { ConveyorError } from "../../../base/mod.ts";
 import { commonNameOf } from "../../../base/credentials/mod.ts";
@@ -12,10 +13,14 @@ import { LocalCall } from "./local_calls.ts";
 import { http2StreamOf, type RawCall, readProperty } from "./raw_call.ts";
 import type { MethodPermission } from "../../table/mod.ts";
 
+type Peer = Omit<Client, "token">;
+
+const UNKNOWN_PEER: Peer = { certificate: undefined };
+
 /** Identifies the clients of calls. */
 export class CallGuard {
-  /** Common names by HTTP/2 session; undefined for a client without a certificate. */
-  readonly #certificates = new WeakMap<object, { readonly name: string | undefined }>();
+  /** By HTTP/2 session. */
+  readonly #peers = new WeakMap<object, Peer>();
 
   /** Without an authenticator, every client has full access. */
   constructor(
@@ -59,23 +64,28 @@ export class CallGuard {
   #clientOf(raw: Pick<RawCall, "metadata">): Client {
     const [header] = raw.metadata.get("authorization");
     const [, token] = /^bearer +(\S+) *$/i.exec(String(header ?? "")) ?? [];
-    return {
-      token: header === undefined ? undefined : token ?? "",
-      certificate: this.#nameOf(raw),
-    };
+    const { certificate, connection } = this.#peerOf(raw);
+    return { token: header === undefined ? undefined : token ?? "", certificate, connection };
   }
 
-  #nameOf(raw: object): string | undefined {
+  #peerOf(raw: object): Peer {
     const session = readProperty(http2StreamOf(raw), "session");
-    if (typeof session !== "object" || session === null) return undefined;
-    let certificate = this.#certificates.get(session);
-    if (certificate === undefined) {
+    if (typeof session !== "object" || session === null) return UNKNOWN_PEER;
+    let peer = this.#peers.get(session);
+    if (peer === undefined) {
       const socket = readProperty(session, "socket");
-      certificate = { name: isSocket(socket) ? commonNameOf(socket) : undefined };
-      this.#certificates.set(session, certificate);
+      peer = isSocket(socket)
+        ? { certificate: commonNameOf(socket), connection: endsOf(socket) }
+        : UNKNOWN_PEER;
+      this.#peers.set(session, peer);
     }
-    return certificate.name;
+    return peer;
   }
+}
+
+/** Returns a copy, since the socket of a closed session throws. */
+function endsOf({ localAddress, localPort, remoteAddress, remotePort }: TcpEnds): TcpEnds {
+  return { localAddress, localPort, remoteAddress, remotePort };
 }
 
 function isSocket(value: unknown): value is Parameters<typeof commonNameOf>[0] {

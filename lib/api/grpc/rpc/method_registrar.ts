@@ -74,7 +74,7 @@ export class MethodRegistrar {
         this.context.admission.admit(method.path);
         const request = decodeRequest(method, raw.request);
         call.access.checkRequest(request);
-        const confirmed = call.access.confirmInstance();
+        const confirmed = call.access.confirmInstance() ?? call.access.confirmChange(request);
         if (confirmed !== undefined) await confirmed;
         const response = await handler(request, call, raw.request.length);
         await this.#respond(raw, call, response, reply);

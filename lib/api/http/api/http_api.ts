@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { type Identity, mayCall } from "../../../base/auth/mod.ts";
+import { type Identity, isOtherUser, mayCall, requireOwner } from "../../../base/auth/mod.ts";
 import {
   type Admission,
   API_LIMITS,
@@ -111,6 +111,8 @@ export class HttpApi {
         return undefined;
       }
       case "GET /api/pipelines/{id}/tap": {
+        // Once the stream is open, a refusal has no status.
+        requireOwner(identity, "tap a pipeline");
         const { grpc } = this.#contextOf(client);
         await checkTap(parameters as TapParameters, grpc);
         const stream = this.#streams.open(response, client);
@@ -187,7 +189,7 @@ export class HttpApi {
     client: LocalCallOptions,
   ): void {
     const { role, only } = client.identity;
-    const key = JSON.stringify([role, only, path]);
+    const key = JSON.stringify([role, only, isOtherUser(client.identity), path]);
     let watched = this.#watched.get(key);
     if (watched === undefined) {
       const read = async () => {

@@ -1,16 +1,23 @@
 /** Signing in and out with the web page. */
 import type { IncomingMessage } from "node:http";
-import type { Identity } from "../../../base/auth/mod.ts";
+import { type Identity, isOtherUser } from "../../../base/auth/mod.ts";
 import { ConveyorError } from "../../../base/mod.ts";
 import { type HttpAccess, identifyByToken } from "../client_identity.ts";
 import type { Session } from "./contract.ts";
 import type { ApiResponse } from "./handler.ts";
 
 export function getSession(
-  { name, role, only }: Identity,
+  identity: Identity,
   { authenticator }: HttpAccess,
 ): Session {
-  return { name, role, only: [...only], needs_token: authenticator.isEnabled };
+  const { name, role, only } = identity;
+  return {
+    name,
+    role,
+    only: [...only],
+    needs_token: authenticator.isEnabled,
+    is_other_user: isOtherUser(identity),
+  };
 }
 
 /** Fails with ConveyorError `unauthenticated`. */

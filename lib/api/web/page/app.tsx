@@ -91,6 +91,7 @@ function Frame(): JSX.Element {
       <main id="main" tabIndex={-1}>
         <InterruptionNotice />
         <OpenAccessNotice />
+        <OtherUserNotice />
         <Page />
       </main>
       <ActionDialog />
@@ -111,6 +112,16 @@ function OpenAccessNotice(): JSX.Element | null {
   return (
     <Notice state="paused" title="This node runs with --insecure">
       Everyone who can reach it has full access.
+    </Notice>
+  );
+}
+
+function OtherUserNotice(): JSX.Element | null {
+  if (!session.value?.is_other_user) return null;
+  return (
+    <Notice state="paused" title="This page is read-only, and shows no payloads">
+      The node has no tokens, so it obeys only the user who runs it. If that is you, open the link
+      that it printed at its last start.
     </Notice>
   );
 }

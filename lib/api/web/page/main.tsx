@@ -18,6 +18,18 @@ if (arrival !== undefined) {
   history.replaceState(null, "", location.pathname + location.search);
 }
 
+// A node that cannot recognize its user by the socket prints a link with a token. Browsers do not send a fragment.
+const [, token] = /^#token=(\w+)$/.exec(location.hash) ?? [];
+if (token !== undefined) {
+  history.replaceState(null, "", location.pathname + location.search);
+  // With the token of an earlier start, the page opens as for another user, and says so.
+  await call("POST /api/session", { token }).catch(() => undefined);
+}
+// A link that differs only in its fragment does not load the page again.
+addEventListener("hashchange", () => {
+  if (location.hash.startsWith("#token=")) location.reload();
+});
+
 escapeBidiOnRender();
 render(<App />, document.body);
 

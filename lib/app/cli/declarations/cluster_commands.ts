@@ -40,7 +40,7 @@ Actions:
   list    show names, roles and expiry of all tokens
   revoke  end the access of a token
 
-viewer reads; operator also applies, enables, disables and replays; admin may do everything. Services have the roles source, worker and sidecar.`,
+viewer reads all but payloads; operator also reads those, applies, enables, disables and replays; admin may do everything. Services have the roles source, worker and sidecar.`,
     arguments: [
       { name: "ACTION", isRequired: true, choices: ["create", "list", "revoke"] },
       { name: "NAME", isRequired: false },

@@ -9,11 +9,12 @@ const FOLDER = "quickstart";
 
 /**
  * Writes the pipeline unless it exists. Returns the flags for `run`, of which those in `args` win; undefined
- * after an error.
+ * after an error. With `linkHasToken`, the node prints the link to its web page.
  */
 export async function prepareQuickstart(
   args: readonly string[],
   output: { log(text: string): void; error(text: string): void },
+  linkHasToken: boolean,
 ): Promise<string[] | undefined> {
   const flags = [
     ...["--node-id", "1", "--data-dir", join(FOLDER, "data")],
@@ -31,7 +32,11 @@ export async function prepareQuickstart(
   }
   output.log(`The pipeline ${path} prints its records below, and stores them
 in the SQLite database ${join(FOLDER, DATABASE)}. Edit it: a change takes effect when you save it.
-${watchHint(args)}In another terminal, try: ${commandLine("describe pipeline orders")}
+${
+    linkHasToken
+      ? "Watch it in a browser: open the link below.\n"
+      : watchHint(args)
+  }In another terminal, try: ${commandLine("describe pipeline orders")}
 Stop with Ctrl-C. To start over, delete ${FOLDER}/.
 `);
   return flags;

@@ -4,12 +4,14 @@ import { manifestSchema } from "../../../operations/manifest_schema.ts";
 import { applyPipeline } from "../../../operations/mod.ts";
 import { toBytes } from "../convert.ts";
 import type { Handlers } from "../handler.ts";
+import { requireOwner } from "../../../../base/auth/mod.ts";
 
 let schema: Record<string, unknown> | undefined;
 
 export const TRIAL_HANDLERS: Handlers<"GET /api/manifests/schema" | "POST /api/manifests/try"> = {
   "GET /api/manifests/schema": () => Promise.resolve(schema ??= manifestSchema()),
-  "POST /api/manifests/try": async (input, { grpc, runTrial }) => {
+  "POST /api/manifests/try": async (input, { identity, grpc, runTrial }) => {
+    requireOwner(identity, "try a manifest");
     const { manifest, pipeline_id: id, records, answers } = input;
     const { pipelines, errors } = await loadPipelines([{ name: "manifest", content: manifest }]);
     if (errors.length > 0) {

@@ -41,4 +41,5 @@ export const session = z.object({
   role: z.enum(["viewer", "operator", "admin", "source", "worker", "sidecar"]),
   only: z.array(z.string()).describe("Patterns of the names that it may use; empty for all"),
   needs_token: z.boolean().describe("Whether clients have to sign in"),
+  is_other_user: z.boolean().describe("The node has no tokens, and another user runs it"),
 });

@@ -6,8 +6,9 @@ export const isSignedOut = signal(false);
 
 export const session = signal<Session | undefined>(undefined);
 
-/** Whether the reader may change anything. The node checks it again. */
+/** Whether the reader may change anything, and see payloads. The node checks it again. */
 export const canChange = computed(() => {
+  if (session.value?.is_other_user) return false;
   const role = session.value?.role;
   return role === undefined || role === "operator" || role === "admin";
 });

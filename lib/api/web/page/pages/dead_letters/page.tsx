@@ -13,6 +13,7 @@ import { BulkProgress } from "./progress.tsx";
 import { choicesOf, countOf, select, selection } from "./selection.ts";
 import { useLetters } from "./use_letters.ts";
 import { useSearch } from "./use_search.ts";
+import { canChange } from "../../state/session.ts";
 
 export function DeadLettersPage(): JSX.Element {
   const { data, error } = useLive("GET /api/dead-letters/reasons", {});
@@ -42,7 +43,9 @@ export function DeadLettersPage(): JSX.Element {
         </section>
       )}
       {reasons !== undefined && pipeline !== undefined && (
-        <Panels reasons={reasons} pipeline={pipeline} />
+        canChange.value
+          ? <Panels reasons={reasons} pipeline={pipeline} />
+          : <Counts reasons={reasons} />
       )}
     </>
   );
@@ -57,10 +60,26 @@ function Summary({ reasons }: Props): JSX.Element {
     <span class="muted">
       {reasons.length === 0
         ? "None. Records that fail for good are kept here until you replay or discard them."
-        : `${plural(countOf(reasons), "record")} in ${plural(pipelines, "pipeline")}, for ${
-          plural(kinds, "reason")
+        : `${plural(countOf(reasons), "record")} in ${plural(pipelines, "pipeline")}${
+          canChange.value ? `, for ${plural(kinds, "reason")}` : ""
         }. They are kept until you replay or discard them.`}
     </span>
+  );
+}
+
+/** For a reader who may see no payloads. */
+function Counts({ reasons }: Props): JSX.Element {
+  return (
+    <section class="panel">
+      <div class="body">
+        {reasons.map(({ pipeline_id, stage_id, count }) => (
+          <p key={`${pipeline_id} ${stage_id}`}>
+            {plural(count, "record")} at stage {stage_id} of pipeline {pipeline_id}
+          </p>
+        ))}
+        <p class="muted">Reading dead letters requires the role operator.</p>
+      </div>
+    </section>
   );
 }
 

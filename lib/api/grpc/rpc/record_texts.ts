@@ -1,0 +1,28 @@
+/** Errors and warnings can quote a record. These functions hide them from a client that may see no payload. */
+import { type Problem, withoutRecordData } from "../../../base/mod.ts";
+import type { StageProgress } from "../../../engine/mod.ts";
+import type { CallAccess } from "./call_access.ts";
+
+type Reader = Pick<CallAccess, "seesRecords">;
+
+const HIDDEN_TEXT = "hidden from this client, since it can quote a record";
+
+export function showText(text: string, reader: Reader): string {
+  return text === "" || reader.seesRecords ? text : HIDDEN_TEXT;
+}
+
+/** The client gets the same text as an alert. */
+export function showProblem(problem: Problem, reader: Reader): Problem {
+  const isOfPipeline = problem.pipelineId !== undefined;
+  return !isOfPipeline || reader.seesRecords ? problem : withoutRecordData(problem);
+}
+
+export function showProgress(progress: StageProgress, reader: Reader): StageProgress {
+  const { lastError, blockedBy, warnings } = progress;
+  return {
+    ...progress,
+    lastError: lastError && showText(lastError, reader),
+    blockedBy: blockedBy && showText(blockedBy, reader),
+    warnings: warnings?.map((text) => showText(text, reader)),
+  };
+}
