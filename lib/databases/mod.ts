@@ -23,3 +23,4 @@ export { sendRequests } from "./mirror/requests.ts";
 export { type OtherSink, sharesTarget } from "./mirror/shared_target.ts";
 export { newVerdict, type Verdict, Verification } from "./mirror/verify.ts";
 export { whyNotExactlyOnce } from "./sql/exactly_once/check.ts";
+export { checkMirrorSource } from "./changes/exposed_tables.ts";

@@ -13,6 +13,7 @@ export type Advice = {
       | "cursor"
       | "exclude"
       | "excludeColumns"
+      | "maskColumns"
       | "overlap"
       | "into"
       | "query"
@@ -20,6 +21,10 @@ export type Advice = {
       string
     >
   >;
+  /** For a field with a name like that of a hidden one. */
+  readonly hideOrIgnore: (field: string) => string;
+  /** For a new column, as `TABLE.COLUMN`. */
+  readonly maskOrClear: (column: string) => string;
   /** Makes a source read all its input again. */
   readonly startAgain: string;
   /** Replaces a remedy that names a step which converts values. */
@@ -40,11 +45,14 @@ export const STEP_ADVICE: Advice = {
     cursor: "`cursor`",
     exclude: "`exclude`",
     excludeColumns: "`excludeColumns`",
+    maskColumns: "`columns`",
     overlap: "`overlap`",
     query: "`query`",
     into: "the target",
     sync: "`sync`",
   },
+  hideOrIgnore: (field) => `correct the name, or add ${field} to the step or to its \`ignore\``,
+  maskOrClear: (column) => `add ${column} to \`columns\` or to \`clearColumns\``,
   startAgain: "delete the source's offsets",
 };
 

@@ -4,6 +4,7 @@ import type { Logger } from "../base/telemetry/mod.ts";
 import type { Stage } from "../model/pipeline/mod.ts";
 import type * as capabilities from "./capabilities/capabilities.ts";
 import type { Mode } from "./mode.ts";
+import type { Notice } from "./notice.ts";
 import type { StepStatus } from "./step_status.ts";
 
 export type StepContext = {
@@ -41,6 +42,8 @@ export type SourceContext<Names = never> =
     readonly featureVersion?: () => number;
     /** Returns the key of a sink if all sinks update rows by one, so that reading a row again repeats nothing. */
     readonly sinkKey?: () => readonly string[];
+    /** A source that knows its columns calls it before its first row, and after each change of them. */
+    readonly findExposures?: capabilities.FindExposures;
     /** Returns the position at which each partition continues. */
     readonly positions?: () => ReadonlyMap<number, Uint8Array>;
     /** Returns the number of the record before that position. */
@@ -73,7 +76,12 @@ export type SinkContext<Names = never> =
 export type FullContext = SourceContext<string> & TransformContext<string> & SinkContext<string>;
 
 /** What a caller of `openStep` or `openSource` provides. Those functions add the omitted fields. */
-export type HostContext = Omit<FullContext, "keep" | "redact" | "addSecret" | "refresh">;
+export type HostContext = Omit<FullContext, "keep" | "redact" | "addSecret" | "refresh"> & {
+  /** Returns why the stage of a stored pipeline must not run. The step is then not created. */
+  readonly whyRefused?: () => string | undefined;
+  /** Returns a notice without the values that a later step hides. */
+  readonly conceal?: (notice: Notice) => Notice;
+};
 
 export interface FileAccess {
   /** Returns the absolute path. Throws StepUnavailableError if steps may not use it for `use`, by default `read`. */

@@ -23,11 +23,14 @@ export type {
 } from "./capabilities/mirror_ports.ts";
 
 export { baseNumber } from "./numbering.ts";
-export { type Advice, adviceOf } from "./advice.ts";
+export { type Advice, adviceOf, STEP_ADVICE } from "./advice.ts";
+export * from "./column_entries.ts";
+export { isSimilarName } from "./similar_names.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { inSlices, Slices } from "./in_slices.ts";
 export * from "./loads.ts";
 export * from "./ranges.ts";
+export { withTimeLimit } from "./time_limit.ts";
 export { keepState } from "./keep_state.ts";
 export { KEY_BYTES, restartRemedy } from "./job.ts";
 export {
@@ -41,6 +44,7 @@ export {
 export {
   checkOptions,
   OptionsError,
+  optionsWithoutValues,
   resolveOptions,
   validateOptions,
   withShorthand,

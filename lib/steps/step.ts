@@ -47,7 +47,7 @@ type Declaration<Role, Created, Options> = {
   /** Creates the step. Every command loads all declarations, so a large step imports its code here. */
   create(options: Options, context: FullContext): Created | Promise<Created>;
 
-  /** Finds likely mistakes in options that the schema accepts. */
+  /** Finds mistakes in options that the schema accepts. */
   readonly check?: (written: Written) => readonly Finding[];
   /**
    * Throws the error with which the step would block, if only its references or the other system show the cause.
@@ -72,6 +72,8 @@ export type SourceKind<Options = unknown> =
   & {
     /** Says what the source gets when it reads its input a second time. */
     readonly input: (written: Written) => InputKind;
+    /** Says what is lost while the pipeline is blocked, if the input cannot wait. */
+    readonly whyCannotWait?: (written: Written) => string;
     /** Finds the sinks of the same pipeline whose output the source would read. */
     readonly checkLoop?: (
       source: ConfiguredStep,

@@ -1,14 +1,22 @@
-import { hash } from "node:crypto";
 import * as z from "zod";
 import { transform } from "../steps/define_step.ts";
-import { stringOf, withoutFields } from "../model/record/mod.ts";
+import { stringOf } from "../model/record/mod.ts";
+import { columnsIn } from "../steps/column_entries.ts";
 import { fields, integer } from "../steps/options/schema.ts";
-import { checkFields, fieldPath } from "../steps/options/field_paths.ts";
-import { editFields } from "./edit_fields.ts";
+import { checkFields } from "../steps/options/field_paths.ts";
+import { DecisionError, type Finding, type Written } from "../steps/step.ts";
+import { type Hiding, reshapeHidden } from "./hidden_table.ts";
+import { hideFields } from "./hide_fields.ts";
+import { hiddenNamesOf, HIDING_SINCE, IGNORE_OPTION } from "./hiding_options.ts";
 import { hmacSha256 } from "./hmac.ts";
-import { reshapeEach } from "./transform_each.ts";
 
 type Mask = (value: string) => string;
+
+const COLUMNS = z.array(z.string().regex(/.\../, "must be TABLE.COLUMN, such as customer.email"))
+  .min(1).optional();
+
+const PLAIN_HASH = "a hash without a secret can be reversed by trying all values";
+const KEEP_VALUES = "to keep such hashes, use `set: { FIELD: sha256(string(record.json.FIELD)) }`";
 
 export const MASK = transform({
   name: "mask",
@@ -16,13 +24,11 @@ export const MASK = transform({
   summary: "Hides personal data in fields of the JSON payload",
   details:
     `\`stars\` replaces every character by \`*\`, except the last \`keep\` ones; a value with fewer than twice as many
-characters keeps none. \`hash\` replaces the value by its SHA-256 hash in hex, so that equal values stay equal and
-can still be joined. Short or common values, such as phone numbers, can be found by trying all of them: set
-\`secret\` to prevent that (HMAC-SHA256).
+characters keeps none. \`hash\` replaces the value by its HMAC-SHA256 in hex, so that equal values stay equal and
+can still be joined. Null stays null. Numbers, lists and maps are masked as their JSON text.
 
-A path goes through lists: \`contacts.email\` masks the email of every contact. Null stays null, and
-fields that a record does not have are ignored. Numbers, lists and maps are masked as their JSON text.
-\`test\` and \`describe\` warn of a field that was in no record.`,
+A path goes through lists: \`contacts.email\` masks the email of every contact. [Masking](../masking.md) says how the
+names are checked.`,
   example: `mask:
   fields: [email, customer.phone]
   with: hash
@@ -30,28 +36,64 @@ fields that a record does not have are ignored. Numbers, lists and maps are mask
   shorthand: "fields",
   secrets: /^secret$/,
   options: z.strictObject({
-    fields: fields().meta({ description: "Fields to mask" }),
+    fields: fields().optional().meta({ description: "Fields to mask in all records" }),
+    columns: COLUMNS.meta({
+      since: HIDING_SINCE,
+      description: "Columns to mask in one table, such as `customer.email`, or in all: `*.email`",
+    }),
     with: z.enum(["stars", "hash"]).default("stars").meta({ description: "How to mask them" }),
     keep: integer(0, 100).default(0).meta({
       description: "Number of characters at the end that `stars` keeps",
     }),
-    secret: z.string().default("").meta({
-      description: "String that is hashed with each value, so that others cannot compute the hash",
+    secret: z.string().optional().meta({
+      description: "Key of the hash. `hash` needs one that is not empty",
     }),
+    clearColumns: COLUMNS.meta({
+      since: HIDING_SINCE,
+      description:
+        "The unmasked columns of a table that [stops when it gains one](../masking.md#new-columns)",
+    }),
+    ignore: IGNORE_OPTION,
   }),
-  check: checkFields,
-  rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
-  create: ({ fields, with: kind, keep, secret }, context) => {
-    const paths = fields.map(fieldPath);
-    const mask: Mask = kind === "stars" ? starsMask(keep) : hashMask(secret);
-    const edits = paths.map((path) => ({ path, edit: (value: string) => maskValue(value, mask) }));
-    return reshapeEach(
-      context,
-      (shape) => withoutFields(shape, paths),
-      (record, missing) => editFields(record, edits, missing),
-    );
+  check: checkMask,
+  hides: { namesOf: hiddenNamesOf, needsFields: true },
+  rows: {
+    reshape: (shape, options, metadata) => reshapeHidden(shape, hidingOf(options), metadata),
+    skips: ({ fields, columns = [] }, metadata) =>
+      fields === undefined && columnsIn(columns, metadata).length === 0,
+  },
+  inspect: ({ with: kind, secret }) =>
+    Promise.try(() => void (kind === "hash" && hashMask(secret))),
+  create: (options, context) => {
+    const mask = options.with === "stars" ? starsMask(options.keep) : hashMask(options.secret);
+    const edit = (value: string): string => maskValue(value, mask);
+    return hideFields({ ...hidingOf(options), edit, editsKeys: true }, context);
   },
 });
+
+function hidingOf(options: Written): Hiding {
+  return { names: hiddenNamesOf(options), keepsKeys: options.with === "hash" };
+}
+
+function checkMask(written: Written): Finding[] {
+  const findings = checkFields(written);
+  const refuse = (path: string, message: string): void =>
+    void findings.push({ severity: "error", path, message });
+  if ((written.fields ?? written.columns ?? written.clearColumns) === undefined) {
+    refuse("fields", "is missing; list the fields to mask, or set columns");
+  }
+  for (const option of ["columns", "clearColumns"]) {
+    if (!hiddenNamesOf({ [option]: written[option] }).hasReference) continue;
+    refuse(option, "cannot be a reference, since it is checked against the source; list the names");
+  }
+  if (written.with === "hash" && !written.secret) {
+    refuse(
+      "secret",
+      `is missing, and ${PLAIN_HASH}; set \`secret: { env: NAME }\`, or ${KEEP_VALUES}`,
+    );
+  }
+  return findings;
+}
 
 function maskValue(json: string, mask: Mask): string {
   if (json === "null") return json;
@@ -74,6 +116,10 @@ function countCharacters(value: string): number {
   return count;
 }
 
-function hashMask(secret: string): Mask {
-  return secret === "" ? (value) => hash("sha256", value, "hex") : hmacSha256(secret);
+/** Throws DecisionError. A job runner passes a secret that it lacks as an empty variable. */
+function hashMask(secret = ""): Mask {
+  if (secret.trim() !== "") return hmacSha256(secret);
+  throw new DecisionError(
+    `secret must not be empty, since ${PLAIN_HASH}; give it a value, or ${KEEP_VALUES}`,
+  );
 }

@@ -78,12 +78,18 @@ Deno.test("a field that was in no record is a warning until it is seen", async (
   for (const [kind, options] of stepsOn("email")) {
     const send = watch(kind, options);
     assert.equal(await send({ id: 1 }), "the field email was in no record so far; check its name");
-    assert.match(await send({ Email: "a" }), /so far; did you mean Email\?$/);
+    assert.match(await send({ emaix: null }), /so far; did you mean emaix\?$/);
     assert.equal(await send({ email: "a" }), "");
     assert.equal(await send({ id: 1 }), "");
   }
-  assert.match(await watch(MASK, ["mail"])({ users: [{ mail: 1 }] }), /mean users\.mail\?$/);
-  assert.match(await watch(MASK, ["a.phnoe"])({ a: { phone: 1 } }), /mean a\.phone\?$/);
+  assert.match(
+    await watch(PARSE, { mail: "number" })({ users: [{ mail: 1 }] }),
+    /mean users\.mail\?$/,
+  );
+  assert.match(
+    await watch(PARSE, { "a.phnoe": "number" })({ a: { phone: 1 } }),
+    /mean a\.phone\?$/,
+  );
 });
 
 Deno.test("text that would be calculated is refused", () => {

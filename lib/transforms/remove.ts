@@ -1,30 +1,35 @@
 import * as z from "zod";
-import { withoutFields } from "../model/record/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import { fields } from "../steps/options/schema.ts";
-import { checkFields, fieldPath } from "../steps/options/field_paths.ts";
-import { editFields } from "./edit_fields.ts";
-import { reshapeEach } from "./transform_each.ts";
+import { checkFields } from "../steps/options/field_paths.ts";
+import { reshapeHidden } from "./hidden_table.ts";
+import { hideFields } from "./hide_fields.ts";
+import { hiddenNamesOf, IGNORE_OPTION } from "./hiding_options.ts";
 
 export const REMOVE = transform({
   name: "remove",
   since: 1,
   summary: "Removes fields of the JSON payload",
   details:
-    "Fields that a record does not have are ignored. A path goes through lists: `items.price` " +
-    "removes the price of every item. `test` and `describe` warn of a field that was in no record.",
+    `A path goes through lists: \`items.price\` removes the price of every item. A record can lack a field, but is a dead
+letter if it has one with a [similar name](../masking.md#similar-names) in its place.`,
   example: "remove: [card, customer.phone]",
   shorthand: "fields",
-  options: z.strictObject({ fields: fields().meta({ description: "Fields to remove" }) }),
+  options: z.strictObject({
+    fields: fields().meta({ description: "Fields to remove" }),
+    ignore: IGNORE_OPTION,
+  }),
   check: checkFields,
-  rows: { reshape: (shape, { fields }) => withoutFields(shape, fields.map(fieldPath)) },
-  create: ({ fields }, context) => {
-    const paths = fields.map(fieldPath);
-    const edits = paths.map((path) => ({ path, edit: () => undefined }));
-    return reshapeEach(
-      context,
-      (shape) => withoutFields(shape, paths),
-      (record, missing) => editFields(record, edits, missing),
-    );
+  hides: { namesOf: hiddenNamesOf, needsFields: false },
+  rows: {
+    reshape: (shape, options, metadata) =>
+      reshapeHidden(shape, { names: hiddenNamesOf(options), keepsKeys: false }, metadata),
   },
+  create: (options, context) =>
+    hideFields({
+      names: hiddenNamesOf(options),
+      edit: () => undefined,
+      keepsKeys: false,
+      editsKeys: false,
+    }, context),
 });

@@ -97,10 +97,6 @@ Deno.test("mask hides values with stars or a hash, and never passes on what it c
     const hash = createHmac("sha256", SECRET).update("ä").digest("hex");
     assert.deepEqual(await call(step, [record({ mail: "ä" })]), [`{"mail":"${hash}"}`]);
   }
-  assert.match(
-    (await transform(MASK, { fields: ["a"], with: "hash" }, { a: "" }))[0] ?? "",
-    /e3b0c442/,
-  );
 });
 
 Deno.test("parse turns text into values, and rejects what is not in the format", async () => {

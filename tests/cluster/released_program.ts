@@ -11,6 +11,7 @@ export const RELEASE_0_4_0 = "112db96";
 export const RELEASE_0_5_0 = "74a8556";
 export const RELEASE_0_6_0 = "d1dce35c";
 export const RELEASE_0_7_0 = "079193b3";
+export const RELEASE_0_8_0 = "8810612c";
 
 /** Returns the version of Deno that the README of a release names. */
 async function denoVersionOf(release: string): Promise<string> {

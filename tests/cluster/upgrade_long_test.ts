@@ -6,13 +6,13 @@ import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { withNodes } from "../support/cluster.ts";
 import { retry, until } from "../support/until.ts";
 import { withLoad } from "./load/load.ts";
-import { checkOut, RELEASE_0_7_0 } from "./released_program.ts";
+import { checkOut, RELEASE_0_8_0 } from "./released_program.ts";
 import { applyPipelines, pipelineWhen, post, range, Receiver, whenFinished } from "./webhooks.ts";
 
 Deno.test("a rolling upgrade from the last release loses no write and no waiting record", () =>
   withNodes({}, async (cluster) => {
     await using receiver = new Receiver();
-    const released = await checkOut(join(cluster.dir, "released"), RELEASE_0_7_0);
+    const released = await checkOut(join(cluster.dir, "released"), RELEASE_0_8_0);
     await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
     await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
     const first = cluster.node(1);

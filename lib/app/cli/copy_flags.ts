@@ -19,6 +19,17 @@ export const COPY_FLAGS = {
     isRepeatable: true,
     help: "TABLE.COLUMN or pattern to leave out; can be repeated",
   },
+  mask: {
+    name: "mask",
+    value: "COLUMN=METHOD",
+    isRepeatable: true,
+    help: "Mask a column, such as customer.email=hash or card=stars; can be repeated",
+  },
+  "mask-secret": {
+    name: "mask-secret",
+    value: "env:NAME",
+    help: "Variable, or file:PATH, with the secret of the hashes",
+  },
   query: { name: "query", value: "SQL", help: "Query to read in place of tables" },
   cursor: {
     name: "cursor",

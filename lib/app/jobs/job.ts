@@ -9,10 +9,19 @@ import {
   type Problem,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
+import { findExposures, findStep, readsTables, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import type { JobContext, KeptText, Mode, Notice, StageProblem } from "../../steps/mod.ts";
+import {
+  DecisionError,
+  type DeclaredTables,
+  type JobContext,
+  type KeptText,
+  type Mode,
+  type Notice,
+  type StageProblem,
+  STEP_ADVICE,
+} from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import type { JobKeys } from "./job_keys.ts";
@@ -23,6 +32,7 @@ import { createStageProblem, isDue, toProblem, type Warn } from "./job_problems.
 import { type Blockage, findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state.ts";
 import { JobLoads } from "./loads/job_loads.ts";
 import { openLoads, openSyncs } from "./loads/open_loads.ts";
+import { toTableColumns } from "./lost_columns.ts";
 import type { Origin } from "./origin.ts";
 import type { Replay } from "./replay.ts";
 import type { JobOptions, JobResult } from "./job_options.ts";
@@ -297,6 +307,7 @@ export class Job {
         loads.ofSink(pipelineId, stageId)?.targets.get(stageId)?.addOutput(output);
       },
       declare: (pipelineId, stageId, input) => {
+        this.#checkFiles(pipelineId, stageId, input);
         outputs.onDeclared(pipelineId, input);
         return this.#plans.declare(pipelineId, stageId, input, loads.of(pipelineId, stageId));
       },
@@ -320,6 +331,23 @@ export class Job {
       onPermanentError: (pipelineId, stageId, message) =>
         void this.#permanentErrors.set(`${pipelineId}/${stageId}`, [message]),
     };
+  }
+
+  /** A source of a database checks its own tables. Throws DecisionError. */
+  #checkFiles(pipelineId: string, sourceId: string, input: DeclaredTables): void {
+    const spec = this.node.specs.find(({ id }) => id === pipelineId);
+    if (spec === undefined || spec.stages.some((it) => it.id === sourceId && readsTables(it))) {
+      return;
+    }
+    const loaded = this.#loads.of(pipelineId, sourceId)?.kept.list.ofKind("file") ?? [];
+    const [first] = findExposures({
+      spec,
+      sourceId,
+      tables: input.tables.map(toTableColumns).filter(({ columns }) => columns.length > 0),
+      isPartial: loaded.some(({ rows }) => rows > 0),
+      advice: this.parts.advice ?? STEP_ADVICE,
+    });
+    if (first !== undefined) throw new DecisionError(first.text);
   }
 
   #onNotice(pipelineId: string, stageId: string, notice: Notice): void {

@@ -21,6 +21,7 @@ import {
 import type { JobListener } from "./job_listener.ts";
 import { toProblem } from "./job_problems.ts";
 import type { Blockage } from "./job_state.ts";
+import { findLostColumns } from "./lost_columns.ts";
 
 const RETRY_MS: Millis = 500;
 const SETTLE: Backoff = { initial: 1, max: 8 };
@@ -105,14 +106,15 @@ export class JobPlans {
     const { id: pipelineId } = spec;
     const directSink = findDirectSink(spec, sourceId);
     const plans: SinkPlan[] = [];
-    const reached = await traceTables(spec, sourceId, input.tables);
+    const reached = traceTables(spec, sourceId, input.tables);
     // A guard needs the names of the targets also behind a step that hides the fields. Such a step can keep a
     // table from the sink, so only a record may empty its target.
     const unknown = guard?.replaces !== false ? undefined : input.tables.map(({ metadata }) => {
       return { metadata, shape: { fields: [], key: [] }, isTransformed: true };
     });
     const traits = guard && { widensToText: true, asksForData: guard.asksForData };
-    for (const { id: stageId, stageType, builtin } of spec.stages) {
+    for (const stage of spec.stages) {
+      const { id: stageId, stageType, builtin } = stage;
       const tables = reached.get(stageId) ?? unknown;
       if (stageType !== "sink" || builtin === "" || tables === undefined) continue;
       const traced = { ...input, ...traits, tables, isDirect: stageId === directSink };
@@ -122,7 +124,10 @@ export class JobPlans {
         (sink, signal) => sink.plan(traced, signal),
       );
       const plan = { ...found, pipelineId, stageId };
-      plans.push(await guard?.check(plan) ?? plan);
+      const checked = await guard?.check(plan) ?? plan;
+      const planned = { spec, sourceId, sink: stage, inputs: input.tables };
+      const lost = await findLostColumns(planned, found.tables);
+      plans.push({ ...checked, refusals: [...checked.refusals, ...lost] });
     }
     return plans;
   }

@@ -58,7 +58,7 @@ a dead letter. Parquet, \`json\` and compression are for [\`once\`](../once.md);
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
   newerValues: newerOutput,
   whyJobOnly: ({ format }) => format === "json" ? LIST_NEEDS_JOB : undefined,
-  target: { isStandardOutput: true },
+  target: { isStandardOutput: true, showsRecords: true },
   create(options, context) {
     const output = outputOf(options.format);
     if (context.mode.job === undefined && (output.isBinary || outerCompression(options))) {

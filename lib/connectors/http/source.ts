@@ -134,6 +134,7 @@ A request waits until there is room for all its records. Only one that could nev
   check: (written) =>
     [checkMetadata, checkFormat, checkSignatureOptions].flatMap((check) => check(written)),
   input: () => "transient",
+  whyCannotWait: () => "a sender that does not retry loses the requests that are refused",
   exactlyOnce: { since: () => 4 },
   options: OPTIONS,
   newerValues: (written) => newerFormat(written, 4),

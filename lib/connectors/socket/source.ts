@@ -128,6 +128,10 @@ of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB
   options: OPTIONS,
   check: ({ tls }) => checkTls(tls, "tls"),
   input: () => "transient",
+  whyCannotWait: ({ protocol }) =>
+    protocol === "udp"
+      ? "UDP datagrams are dropped"
+      : "a sender can drop the messages that it cannot send",
   exactlyOnce: { since: () => 7 },
   push: { drains: true },
   create: (options, context) => ({

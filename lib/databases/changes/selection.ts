@@ -1,13 +1,17 @@
 /** The options `tables` and `exclude` of a source. */
 import { crc32 } from "node:zlib";
 import * as z from "zod";
+import { adviceOf } from "../../steps/advice.ts";
 import { matchesPattern } from "../../steps/names.ts";
 import {
   type ConfiguredStep,
+  DecisionError,
   type Feature,
   type Finding,
   PermanentError,
+  type StepContext,
 } from "../../steps/step.ts";
+import { whyExclusionFails } from "../../steps/unused_exclusion.ts";
 import { patterns } from "../../steps/options/schema.ts";
 
 export type Selection = {
@@ -67,13 +71,13 @@ export function checkOwnTables(
   if (isNarrowed || !sinks.some((it) => it.config.get("url") === config.get("url"))) return [];
   const message =
     "is that of a sink too, so the source would read the rows that it writes, for ever; " +
-    "name the sink's tables in exclude";
+    "add a pattern for the sink's tables to exclude";
   return [{ severity: "warning", path: "config.url", message }];
 }
 
 /** Whether `select` needs the tables of the database. */
-export function needsListing({ tables }: Selection): boolean {
-  return tables?.some((it) => it.includes("*")) ?? true;
+export function needsListing({ tables, exclude = [] }: Selection): boolean {
+  return exclude.length > 0 || (tables?.some((it) => it.includes("*")) ?? true);
 }
 
 /** `isNear`: whether the default, and a pattern without a schema, apply to a table. */
@@ -156,6 +160,23 @@ export function listNames(tables: readonly { readonly sqlName: string }[]): stri
   const names = tables.slice(0, LISTED_NAMES).map(({ sqlName }) => sqlName).join(", ");
   const restCount = tables.length - LISTED_NAMES;
   return restCount > 0 ? `${names} and ${restCount} more` : names;
+}
+
+/** After a typo in `exclude`, the target would get what it must not. `read` are the selected tables. Throws DecisionError. */
+export function refuseUnusedExcludes(
+  entries: readonly string[],
+  read: readonly Pick<TableName, "name">[],
+  { mode }: Pick<StepContext, "mode">,
+): void {
+  const { exclude, excludeColumns } = adviceOf(mode).options;
+  const names = read.map(({ name }) => name);
+  for (const entry of entries) {
+    const isColumn = names.some((name) => entry.toLowerCase().startsWith(`${name.toLowerCase()}.`));
+    const problem = isColumn
+      ? `${entry} matches no table; to leave out a column, use ${excludeColumns}`
+      : whyExclusionFails(entry, names, "table");
+    if (problem !== undefined) throw new DecisionError(`${exclude}: ${problem}`);
+  }
 }
 
 /** A job that cannot read all that it was asked to reads nothing. */

@@ -2,7 +2,7 @@
 import { adviceOf } from "../../steps/advice.ts";
 import { matchesPattern } from "../../steps/names.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
-import { listNames, type SkippedTable, type TableName } from "../changes/selection.ts";
+import { refuseUnusedExcludes, type SkippedTable, type TableName } from "../changes/selection.ts";
 import type { TableOptions } from "./options.ts";
 import { hasName } from "./table_rules.ts";
 
@@ -26,6 +26,7 @@ export function applyExclusions<T extends Table>(
   { tables, skipped, unusedExcludes = [] }: Found<T>,
   context: StepContext,
 ): T[] {
+  refuseUnusedExcludes(unusedExcludes, tables, context);
   const { excludeColumns = [] } = options;
   const refuse = (problem: string): never => {
     throw new PermanentError(
@@ -55,7 +56,6 @@ export function applyExclusions<T extends Table>(
     return { ...table, columns };
   });
   for (const entry of unused) refuse(`${entry} matches no column of this copy`);
-  warnOfUnused(unusedExcludes, tables, context);
   return narrowed;
 }
 
@@ -85,27 +85,4 @@ function isNeeded(
   return [...keys, ...own.flatMap(({ columns }) => columns)].some((it) =>
     it.toLowerCase() === column.toLowerCase()
   );
-}
-
-function warnOfUnused(
-  entries: readonly string[],
-  tables: readonly Table[],
-  { mode, status, keep }: StepContext,
-): void {
-  const { exclude, excludeColumns } = adviceOf(mode).options;
-  const state = keep("unused excludes", () => ({ isReported: false }));
-  if (entries.length === 0 || state.isReported) return;
-  state.isReported = true;
-  for (const entry of entries) {
-    const remedy = entry.includes(".") ? `, or use ${excludeColumns} to leave out a column` : "";
-    const text =
-      `${exclude}: ${entry} matches no table, so it leaves nothing out; correct it${remedy}`;
-    status.report({ kind: "warning", code: "option_doubtful", key: text, text });
-  }
-  // A job prints a note at once, but a warning possibly after the first write.
-  const names = listNames(tables.map(({ name }) => ({ sqlName: name })));
-  status.report({
-    kind: "note",
-    text: `${exclude} matches nothing with ${entries.join(", ")}; the selected tables are ${names}`,
-  });
 }

@@ -13,6 +13,7 @@ import {
   type TableOutcome,
   type TableStart,
 } from "../../steps/step.ts";
+import { findStopped } from "../changes/exposed_tables.ts";
 import { CatalogChanged, type Run } from "../changes/ports.ts";
 import { type Cursor, decodePosition } from "./cursor.ts";
 import { countRows, CursorQueries } from "./cursor_queries.ts";
@@ -212,6 +213,7 @@ export class TablesLoad {
 
   #chooseMethods({ tables, skipped }: Snapshot): Surveyed[] {
     const { rules } = this;
+    const stopped = findStopped(this.run.context, tables, skipped);
     if (rules.hasSeveralTables) this.#checkSelection({ tables, skipped });
     const byTarget = Map.groupBy(tables, (it) => this.#nameOf(it).toLowerCase());
     return tables.filter((table) => !this.#ended.has(this.#idOf(table))).flatMap((table) => {
@@ -219,6 +221,7 @@ export class TablesLoad {
       const twin = byTarget.get(this.#nameOf(table).toLowerCase())?.find((it) => it !== table)
         ?.name;
       try {
+        if (stopped.has(table)) throw new PermanentError(stopped.get(table));
         if (twin === undefined || earlier !== undefined) {
           return { table, method: chooseMethod(table, this.rules, earlier) };
         }

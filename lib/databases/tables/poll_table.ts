@@ -7,6 +7,7 @@ import { baseNumber } from "../../steps/numbering.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { endsWithInput, PermanentError } from "../../steps/step.ts";
 import { TimeLimitError } from "../../steps/time_limit.ts";
+import { refuseExposed } from "../changes/exposed_tables.ts";
 import { CatalogChanged, type Run, type Tuple } from "../changes/ports.ts";
 import { findChangedColumns } from "./change_rules.ts";
 import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
@@ -129,6 +130,7 @@ export class TablePoll {
       : undefined;
     context.status.report({ kind: "warning", code: "option_doubtful", key: "overlap", text });
     const snapshot = await this.database.open(rules, cleanUp);
+    refuseExposed(context, snapshot.tables, []);
     const table = snapshot.tables[0] as SnapshotTable;
     const method = chooseMethod(table, rules, undefined) as Opened["method"];
     const names = method.cursor.map(({ name }) => name);

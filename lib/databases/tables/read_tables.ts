@@ -8,6 +8,7 @@ import {
   PermanentError,
   type TableIncrement,
 } from "../../steps/step.ts";
+import { refuseExposed } from "../changes/exposed_tables.ts";
 import { CatalogChanged, type Run } from "../changes/ports.ts";
 import { refuseSkipped } from "../changes/selection.ts";
 import { TablesLoad } from "./load_tables.ts";
@@ -85,6 +86,7 @@ async function readOnce(
   await using cleanUp = new AsyncDisposableStack();
   const snapshot = await database.open(rules, cleanUp);
   refuseSkipped(snapshot.skipped);
+  refuseExposed(context, snapshot.tables, []);
   const scans = new Map<TableRows, Scan>();
   for (const table of snapshot.tables) {
     const columns = requireColumns(

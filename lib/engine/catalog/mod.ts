@@ -17,7 +17,12 @@ export { type OpenSource, openSource, type OpenStep, openStep } from "./open_ste
 export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from "./push_paths.ts";
 export { usesNodeRights } from "./node_rights.ts";
 export { referencesOf } from "./service_config.ts";
-export { traceTables } from "./trace_tables.ts";
+export { skipsTable, traceTables } from "./trace_tables.ts";
+export { conceal, concealNotice } from "./conceal.ts";
+export { describeLost, findExposures, listNeededFields } from "./exposures.ts";
+export { hidingFrom, hidingStagesOf, readsTables, showsDeadLetters } from "./hiding_stages.ts";
+export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
+export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
 export { keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
@@ -30,6 +35,7 @@ export {
   validateForNodes,
   validateNode,
   validateSteps,
+  whyRefused,
 } from "./validate_steps.ts";
 export {
   type CutoverAction,

@@ -13,6 +13,7 @@ import {
 import { sleep } from "../../base/wait.ts";
 import { SourceBatch } from "../../model/record/mod.ts";
 import {
+  DecisionError,
   findFailureKind,
   type FullContext,
   type HostContext,
@@ -127,6 +128,20 @@ export function openSource(
   };
 }
 
+/** Runs `inspect` of a step in place of `create`. Throws what that throws, without the values of references. */
+export async function inspectStep(
+  kind: StepKind,
+  options: unknown,
+  context: HostContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const create = async (resolved: unknown, full: FullContext): Promise<object> => {
+    await kind.inspect?.(resolved, full, signal);
+    return {};
+  };
+  await new Opener({ ...kind, create } as StepKind, options, context).use(() => Promise.resolve());
+}
+
 /** A step with the values that its references had when it was created. */
 type Instance<T> = {
   readonly step: Promise<T>;
@@ -142,6 +157,7 @@ type Instance<T> = {
 class Opener<T extends Step | SourceStep> {
   readonly #redactor = new Redactor();
   readonly #context: FullContext;
+  readonly #whyRefused: HostContext["whyRefused"];
   #current: Instance<T> | undefined;
   /** The newest step that was created. */
   last: T | undefined;
@@ -152,11 +168,13 @@ class Opener<T extends Step | SourceStep> {
     context: HostContext,
   ) {
     for (const password of literalPasswords(options)) this.#redactor.add(password);
+    this.#whyRefused = context.whyRefused;
+    const status = this.#redactor.wrapStatus(context.status);
     this.#context = {
       ...context,
       keep: keepState(),
       logger: this.#redactor.wrap(context.logger),
-      status: this.#redactor.wrapStatus(context.status),
+      status: { ...status, report: (it) => status.report(context.conceal?.(it) ?? it) },
       redact: (text) => this.#redactor.redact(text),
       addSecret: (value) => this.#redactor.addIssued(value),
       refresh: () => this.use(() => Promise.resolve()),
@@ -293,6 +311,8 @@ class Opener<T extends Step | SourceStep> {
       this.#redactor.add(text, namesFile ? `$${reference.env}` : undefined);
       return text;
     }).then(async (options) => {
+      const refusal = this.#whyRefused?.();
+      if (refusal !== undefined) throw new DecisionError(refusal);
       // The schema of the kind has validated the options.
       const step = await this.kind.create(options, this.#context);
       return this.last = step as T;
@@ -311,12 +331,12 @@ class Opener<T extends Step | SourceStep> {
     if (data !== undefined) this.#context.status.report({ kind: "error", ...data, failureKind });
     const message = this.#redactor.redact(messageOf(error));
     if (error instanceof StepUnavailableError) {
-      const redacted =
-        new (error instanceof PermanentError ? PermanentError : StepUnavailableError)(
-          { text: message, failureKind },
-          error.results.map((it) => it && this.redactResult(it)),
-          error.address,
-        );
+      const Kind = [DecisionError, PermanentError].find((it) => error instanceof it);
+      const redacted = new (Kind ?? StepUnavailableError)(
+        { text: message, failureKind },
+        error.results.map((it) => it && this.redactResult(it)),
+        error.address,
+      );
       redacted.unanswered = error.unanswered;
       return redacted;
     }

@@ -8,11 +8,14 @@ export type PositionEnvelope = {
   readonly source?: string;
   /** For messages. Only the source can tell whether its input is still the same. */
   readonly input?: string;
+  /** See `MaskedColumns`. */
+  readonly masked?: string;
   readonly state: Uint8Array;
 };
 
 /** The first feature version whose nodes open it. */
 const ENVELOPE_SINCE = 5;
+const MASKED_SINCE = 9;
 /** No earlier position starts with the first byte, which UTF-8 lacks. The second is the version. */
 const PREFIX = Uint8Array.of(0xff, 1);
 const NEWLINE = 0x0a;
@@ -24,20 +27,24 @@ export function sealPosition(
   { builtin, config }: ConfiguredStep,
   state: Uint8Array,
   featureVersion: number,
+  masked: string = "",
 ): Uint8Array {
   if (featureVersion < ENVELOPE_SINCE) return state;
   const input = INPUT_OPTIONS.flatMap((name) => config.get(name) ?? []).join(" ").slice(
     0,
     INPUT_CHARS,
   );
-  return concatBytes([PREFIX, Buffer.from(`${JSON.stringify([builtin, input])}\n`), state]);
+  const head = [builtin, input, ...masked !== "" && featureVersion >= MASKED_SINCE ? [masked] : []];
+  return concatBytes([PREFIX, Buffer.from(`${JSON.stringify(head)}\n`), state]);
 }
 
 export function openPosition(bytes: Uint8Array): PositionEnvelope {
   if (bytes[0] !== PREFIX[0] || bytes[1] !== PREFIX[1]) return { state: bytes };
   const end = bytes.indexOf(NEWLINE);
-  const [source, input] = JSON.parse(Buffer.from(bytes.subarray(PREFIX.length, end)).toString());
-  return { source, input, state: bytes.subarray(end + 1) };
+  const [source, input, masked] = JSON.parse(
+    Buffer.from(bytes.subarray(PREFIX.length, end)).toString(),
+  );
+  return { source, input, ...masked && { masked }, state: bytes.subarray(end + 1) };
 }
 
 /** The state with which a source resumes. Throws PermanentError if it could skip records from there. */

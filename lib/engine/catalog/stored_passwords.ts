@@ -1,4 +1,4 @@
-/** Older versions stored some passwords, which they did not recognize. Such a pipeline runs, but shows none. */
+/** Older versions stored some passwords, which they did not recognize. Such a pipeline is blocked, and shows none. */
 import { hideLogins, hidePasswords } from "../../base/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { hideServiceSecrets } from "./service_config.ts";

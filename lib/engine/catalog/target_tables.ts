@@ -16,7 +16,7 @@ import {
   type TargetTables,
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
-import { reshapeOf } from "./trace_tables.ts";
+import { reshapeOf, skipsTable } from "./trace_tables.ts";
 
 export function sourceOfChanges({ stages }: PipelineSpec): Stage | undefined {
   return stages.find(({ stageType, builtin }) =>
@@ -94,7 +94,7 @@ export class PipelineTargetTables implements TargetTables {
     if (target.table === undefined) {
       return `the table of stage ${stage.id} depends on more than the source's table`;
     }
-    const { shape, isDirect, obstacle } = await this.#trace(stage, table.shape);
+    const { shape, isDirect, obstacle } = this.#trace(stage, table.shape, metadata);
     const names = new Map(table.shape.fields.flatMap(({ name, id }) => {
       const field = shape?.fields.find((it) => it.id === id);
       return field === undefined ? [] : [[name, field.name]];
@@ -116,7 +116,11 @@ export class PipelineTargetTables implements TargetTables {
     const sharedWith = shares.find((it) => it.shares === true)?.pipelineId ??
       (unknown && await exists() ? unknown.pipelineId : undefined);
     const readSent = async (): Promise<SentTable> => {
-      const traced = await this.#trace(stage, { ...table.shape, fields: await table.readFields() });
+      const traced = this.#trace(
+        stage,
+        { ...table.shape, fields: await table.readFields() },
+        metadata,
+      );
       return {
         sqlName: table.sqlName,
         metadata,
@@ -139,7 +143,7 @@ export class PipelineTargetTables implements TargetTables {
       },
       find: async () => {
         const fields = await table.readFields();
-        const sent = (await this.#trace(stage, { ...table.shape, fields })).shape ?? NO_SHAPE;
+        const sent = this.#trace(stage, { ...table.shape, fields }, metadata).shape ?? NO_SHAPE;
         const found = await step.withReplica((it) => it.describe(metadata, sent, this.signal));
         return foundIn(targetTable, fields, found);
       },
@@ -168,15 +172,16 @@ export class PipelineTargetTables implements TargetTables {
   }
 
   /** Follows the shape from the source to `stage`. A transform that says nothing is taken to keep the names. */
-  async #trace(
+  #trace(
     stage: Stage,
     given: Shape,
-  ): Promise<{ readonly shape: Shape | undefined } & Pick<TargetTable, "isDirect" | "obstacle">> {
+    metadata: ReadonlyMap<string, string>,
+  ): { readonly shape: Shape | undefined } & Pick<TargetTable, "isDirect" | "obstacle"> {
     const { stages, edges } = this.spec;
     const [edge, ...more] = edges.filter(({ toStage }) => toStage === stage.id);
     const from = stages.find(({ id }) => id === edge?.fromStage);
     if (from === undefined) return { shape: given, isDirect: true, obstacle: undefined };
-    const before = await this.#trace(from, given);
+    const before = this.#trace(from, given, metadata);
     const isRouted = more.length > 0 || edge?.condition !== undefined ||
       from.routingRules.length > 0;
     const traced = isRouted
@@ -186,8 +191,8 @@ export class PipelineTargetTables implements TargetTables {
         obstacle: `a route decides which rows reach stage ${stage.id}`,
       }
       : before;
-    if (stage.stageType !== "transform") return traced;
-    const reshape = await reshapeOf(stage);
+    if (stage.stageType !== "transform" || skipsTable(stage, metadata)) return traced;
+    const reshape = reshapeOf(stage);
     if (reshape === undefined) {
       return {
         ...traced,
@@ -195,7 +200,7 @@ export class PipelineTargetTables implements TargetTables {
         obstacle: `transform ${stage.id} can drop or change rows`,
       };
     }
-    const shape = traced.shape && reshape(traced.shape);
+    const shape = traced.shape && reshape(traced.shape, metadata);
     const replaces = shape === undefined ? `transform ${stage.id} replaces the payload` : undefined;
     return { shape, isDirect: false, obstacle: traced.obstacle ?? replaces };
   }

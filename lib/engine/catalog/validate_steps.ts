@@ -45,12 +45,27 @@ export function checkSteps(spec: PipelineSpec): Finding[] {
 /** Expressions are compiled for a check, and every status needs its result. */
 const FINDINGS = new WeakMap<PipelineSpec, readonly Finding[]>();
 
-/** What `checkSteps` finds in a stage of a stored pipeline, which runs nevertheless. */
+/** Returns the warnings of `checkSteps` for a stage of a stored pipeline. */
 export function stageWarnings(spec: PipelineSpec, stage: Stage): string[] {
+  return describeFindings(spec, `config.stages[${spec.stages.indexOf(stage)}].`, "warning");
+}
+
+/** Returns the errors that block a stage of a stored pipeline. Any other id is that of its `dlq`. */
+export function whyRefused(spec: PipelineSpec, stageId: string): string | undefined {
+  const index = spec.stages.findIndex(({ id }) => id === stageId);
+  const prefix = index < 0 ? "config.dead_letter." : `config.stages[${index}].`;
+  return describeFindings(spec, prefix, "error").join("; ") || undefined;
+}
+
+function describeFindings(
+  spec: PipelineSpec,
+  parent: string,
+  severity: Finding["severity"],
+): string[] {
   const findings = FINDINGS.get(spec) ?? checkSteps(spec);
   FINDINGS.set(spec, findings);
-  const prefix = `config.stages[${spec.stages.indexOf(stage)}].config.`;
-  return findings.filter(({ path }) => path.startsWith(prefix))
+  const prefix = `${parent}config.`;
+  return findings.filter((it) => it.severity === severity && it.path.startsWith(prefix))
     .map(({ path, message }) => `${path.slice(prefix.length)}: ${message}`);
 }
 

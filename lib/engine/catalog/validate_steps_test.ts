@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
-import { stageWarnings, validateForNodes, validateNode, validateSteps } from "./validate_steps.ts";
+import {
+  stageWarnings,
+  validateForNodes,
+  validateNode,
+  validateSteps,
+  whyRefused,
+} from "./validate_steps.ts";
 
 /** Errors of a pipeline `orders` whose stages `source`, `step` and `sink` are changed so. */
 function errorsOf(changes: Readonly<Record<string, Partial<Stage>>>): string[] {
@@ -85,7 +91,7 @@ Deno.test("a source that cannot continue is valid, but not for a node", () => {
   assert.match(errors({}).join(), /needs either table, query or tables,$/);
 });
 
-Deno.test("a source that would read its pipeline's output is refused, and warned of once stored", () => {
+Deno.test("a source that would read its pipeline's output is refused, and blocks once stored", () => {
   const file = (path: string) => ({ builtin: "file", config: new Map([["path", path]]) });
   const spec = pipelineOf("orders", [["source", "sink"]]);
   const [source, sink] = spec.stages as [Stage, Stage];
@@ -93,7 +99,8 @@ Deno.test("a source that would read its pipeline's output is refused, and warned
   const check = (read: string, written: string) => {
     const stages = [{ ...source, ...file(read), selector }, { ...sink, ...file(written) }];
     const stored = { ...spec, stages };
-    return [validateSteps(stored).length, ...stages.flatMap((it) => stageWarnings(stored, it))];
+    const texts = stages.flatMap((it) => whyRefused(stored, it.id) ?? stageWarnings(stored, it));
+    return [validateSteps(stored).length, ...texts];
   };
   assert.deepEqual(check("d/*.jsonl", "./d/clean.jsonl"), [
     1,

@@ -25,6 +25,7 @@ import { type RecordList, StepRecord } from "../../model/record/mod.ts";
 import { type Hold, holdOf } from "../../steps/mod.ts";
 import type { Receipt } from "../buffer/mod.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
+import { bytesForDlq, concealOutcome } from "./conceal_failures.ts";
 import { addFailureMetadata } from "../store/dead_letter_info.ts";
 import { describePart } from "./describe_part.ts";
 
@@ -117,11 +118,14 @@ export class PipelineDriver {
       ...options,
       describePart,
       withIndex: (record, index) => record.withIndex(index),
-      describeFailure: ({ record: { bytes, index }, stageId, error, attempts }) =>
-        new StepRecord(
+      describeFailure: (letter) => {
+        const { record: { index }, stageId, error, attempts } = letter;
+        const bytes = bytesForDlq(this.#router.routes.spec, letter);
+        return new StepRecord(
           addFailureMetadata(bytes, options.pipelineId, stageId, error, attempts),
           index,
-        ),
+        );
+      },
     });
   }
 
@@ -269,7 +273,9 @@ export class PipelineDriver {
     const started = deferral ?? this.ports.call(stageId, kind, records);
     if ("until" in started) return this.send({ type: "call_deferred", call, deferral: started });
     this.send({ type: "call_started", call });
-    void started.then((outcome) => {
+    const { spec } = this.#router.routes;
+    void started.then((given) => {
+      const outcome = concealOutcome(spec, stageId, records, given);
       let last: Hold | undefined;
       for (const verdict of outcome.verdicts) {
         const hold = holdOf(verdict);

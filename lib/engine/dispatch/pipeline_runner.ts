@@ -413,6 +413,7 @@ export class PipelineRunner implements PipelinePorts {
         new ServicePool(stage, {
           ...options,
           pipelineId,
+          spec: () => this.routes.spec,
           isStopping,
           takesDeadLetters: id === DEAD_LETTER_STAGE,
           backlog: this.#lendBacklog(),

@@ -7,7 +7,13 @@ import {
   type Stage,
   STAGE_DEFAULTS,
 } from "../../model/pipeline/mod.ts";
-import { findStep, isReplica, partsVersionOf, runsInPass } from "../catalog/mod.ts";
+import {
+  findStep,
+  isReplica,
+  partsVersionOf,
+  runsInPass,
+  showsDeadLetters,
+} from "../catalog/mod.ts";
 import type { PipelineRoutes } from "../routing/pipeline_routes.ts";
 
 /** The stages that get calls, by their ids in the plan. */
@@ -65,7 +71,7 @@ export function planOf(
       maxRetries: deadLetter?.maxRetries ?? limits.retries,
       backoff: { initial, max: Math.max(initial, deadLetter?.maxBackoff || limits.maxBackoffMs) },
     },
-    keepsDeadLetters: deadLetter?.keep ?? false,
+    keepsDeadLetters: deadLetter?.keep === true || showsDeadLetters(routes.spec),
     gathering: {
       timeMs: Math.max(0, ...waiting.map(({ batch }) => batch.maxWaitMs)),
       records: Math.max(0, ...waiting.map(({ batch }) => batch.maxRecords || limits.batchRecords)),

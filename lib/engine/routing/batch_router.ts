@@ -8,6 +8,7 @@ import {
   type Stage,
 } from "../../model/pipeline/mod.ts";
 import { countOutputs, outputsOf, RecordList, type StepRecord } from "../../model/record/mod.ts";
+import { conceal } from "../catalog/mod.ts";
 import type { TappedCall } from "../taps/tap.ts";
 import type { TappedResult } from "../taps/tap_event.ts";
 import type { EvaluationBudget } from "./evaluation_budget.ts";
@@ -156,7 +157,7 @@ export class BatchRouter {
     const isReadable = (position: number): boolean => {
       const record = all.at(position);
       const error = errorOf?.(record);
-      if (error !== undefined) routing.dead.push({ record, stageId, error, attempts: 1 });
+      if (error !== undefined) routing.dead.push(this.#toLetter(record, stageId, error));
       return error === undefined;
     };
     const records = errorOf ? all.pick([...all.indexes.keys()].filter(isReadable)) : all;
@@ -198,12 +199,7 @@ export class BatchRouter {
         try {
           found.push(routes.next(stageId, context, onCondition));
         } catch (error) {
-          routing.dead.push({
-            record: inputs.at(i),
-            stageId,
-            error: messageOf(error),
-            attempts: 1,
-          });
+          routing.dead.push(this.#toLetter(inputs.at(i), stageId, messageOf(error)));
           continue inputs;
         } finally {
           if (budget.consume(context)) await budget.yield();
@@ -225,6 +221,11 @@ export class BatchRouter {
         : records.map((it, i) => parts[i] ? it.withEnvelope(it.bytes, parts[i]) : it);
       this.#add(stageId, target, sent, routing);
     }
+  }
+
+  #toLetter(record: StepRecord, stageId: string, reason: string): Letter {
+    const error = conceal(this.routes.spec, stageId, record)?.redact(reason) ?? reason;
+    return { record, stageId, error, attempts: 1 };
   }
 
   #add(stageId: string, target: string, records: RecordList, { next, replays }: Routing): void {

@@ -1,8 +1,15 @@
 import { type Clock, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { isExactlyOnce, type Stage } from "../../model/pipeline/mod.ts";
+import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
 import { isSuccess, type RecordList, type StepRecord } from "../../model/record/mod.ts";
-import { findStep, type OpenStep, openStep } from "../catalog/mod.ts";
+import {
+  concealNotice,
+  findStep,
+  hidingStagesOf,
+  type OpenStep,
+  openStep,
+  whyRefused,
+} from "../catalog/mod.ts";
 import {
   type Backlog,
   type ClusterMemory,
@@ -10,6 +17,7 @@ import {
   type HostContext,
   type JobContext,
   type JoinPass,
+  type Notice,
   PermanentError,
   StageNotices,
   StepUnavailableError,
@@ -38,6 +46,8 @@ export type StepAccess =
 export type StepServiceOptions = SharedBackoffOptions & {
   readonly pipelineId: string;
   readonly access: StepAccess;
+  /** Returns the pipeline as it is now. */
+  readonly spec?: () => PipelineSpec;
   /** For a sink with `exactlyOnce`, or one that `identifiesRequests`. */
   readonly plane?: ControlPlane;
   readonly backlog?: Backlog | undefined;
@@ -61,7 +71,7 @@ export class StepService implements StageService {
   #isClosed = false;
 
   constructor(private readonly stage: Stage, private readonly options: StepServiceOptions) {
-    const { access, pipelineId, clock, timers, rng, logger, plane } = options;
+    const { access, pipelineId, clock, timers, rng, logger, plane, spec } = options;
     const kind = findStep(stage.stageType === "sink" ? "sink" : "transform", stage.builtin);
     this.#witness = plane && kind?.role === "sink" && kind.exactlyOnce && isExactlyOnce(stage)
       ? new SinkWitness(stage.id, { ...options, plane })
@@ -87,6 +97,12 @@ export class StepService implements StageService {
       watchDeadLetters: options.watchDeadLetters,
       takesDeadLetters: options.takesDeadLetters,
       memory: this.#witness,
+      ...spec && {
+        whyRefused: () => whyRefused(spec(), stage.id),
+        conceal: (notice: Notice) => concealNotice(spec(), stage.id, notice),
+        hiddenByOthers: () =>
+          hidingStagesOf(spec()).find((it) => it.stage.id === stage.id)?.others ?? [],
+      },
       requestScope: () =>
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),
     };

@@ -39,6 +39,7 @@ import { PartitionRetirement } from "./partition_retirement.ts";
 import type { PartitionRunOptions } from "./partition_run.ts";
 import { PartitionRuns } from "./partition_runs.ts";
 import { findSourceDuty, type SourceDuty } from "./plan_role.ts";
+import { SourceGuard } from "./source_guard.ts";
 import { findSinkKey, type SourceStage } from "./source_stages.ts";
 import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
@@ -140,8 +141,12 @@ export class RunningSource {
       store: (key, text) => storeNotice(origin, key, text),
     });
     options.records.sourceNotices.set(sourceId, status);
+    const guard = new SourceGuard(found, options.plane, stepAccess.mode);
     const context = {
       ...stepAccess,
+      whyRefused: guard.whyRefused,
+      conceal: guard.conceal,
+      findExposures: guard.findExposures,
       pipelineId,
       stageId: stage.id,
       clock,
@@ -181,8 +186,11 @@ export class RunningSource {
       createdRevision: found.createdRevision,
       status,
       storage,
-      seal: (state) => sealPosition(stage, state, context.featureVersion()),
-      unseal: (bytes) => stateFor(kind, input === "stable", bytes, restartRemedy(context)),
+      seal: (state) => sealPosition(stage, state, context.featureVersion(), guard.masked.text),
+      unseal: (bytes) => {
+        guard.masked.restore(openPosition(bytes).masked ?? "");
+        return stateFor(kind, input === "stable", bytes, restartRemedy(context));
+      },
       flush: () => options.held?.flushIfAllHeld(pipelineId),
       failsForGood,
       mayDrain: () => {

@@ -1,6 +1,6 @@
 import type { Pipeline, ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, keyOfSink, localSteps } from "../catalog/mod.ts";
+import { findStep, hidingFrom, keyOfSink, localSteps, readsTables } from "../catalog/mod.ts";
 import { PipelineChanges } from "../routing/watch_changes.ts";
 
 /** A stage with a built-in source. */
@@ -11,6 +11,8 @@ export type SourceStage = {
   readonly stage: Stage;
   /** The pipeline has steps that belong to one machine. */
   readonly isLocal: boolean;
+  /** The names that are checked against the tables of the source. It starts again when they change. */
+  readonly hidden: string;
   /** Otherwise the source only reports what the other system retains for it. */
   readonly isEnabled: boolean;
 };
@@ -48,13 +50,17 @@ function stagesOf({ spec, createdRevision = 0 }: Pipeline): SourceStage[] {
   return spec.stages
     .filter(({ stageType, builtin }) => stageType === "source" && builtin !== "")
     .filter(({ builtin }) => isEnabled || findStep("source", builtin)?.remoteState)
-    .map((stage) => ({ pipelineId, createdRevision, stage, isLocal, isEnabled }));
+    .map((stage) => {
+      const names = hidingFrom(spec, stage.id).map(({ names }) => names);
+      const hidden = names.length > 0 && readsTables(stage) ? JSON.stringify(names) : "";
+      return { pipelineId, createdRevision, stage, isLocal, hidden, isEnabled };
+    });
 }
 
 /** Whether a source can keep running after a change of its pipeline. */
 export function isSameSource(a: SourceStage, b: SourceStage): boolean {
   const { builtin, config } = a.stage;
-  return a.isLocal === b.isLocal && a.isEnabled === b.isEnabled &&
+  return a.isLocal === b.isLocal && a.isEnabled === b.isEnabled && a.hidden === b.hidden &&
     a.createdRevision === b.createdRevision && builtin === b.stage.builtin &&
     config.size === b.stage.config.size &&
     [...config].every(([name, value]) => b.stage.config.get(name) === value);

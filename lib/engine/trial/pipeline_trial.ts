@@ -252,6 +252,7 @@ export class PipelineTrial {
         nextProbes: new Map(),
         ...this.#context,
         pipelineId: this.spec.id,
+        spec: () => this.spec,
         access: trialAccess,
       });
     }

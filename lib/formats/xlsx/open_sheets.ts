@@ -1,5 +1,6 @@
 /** Opens the sheets that are read, and reports those that are not. */
 import type { Message } from "../../base/mod.ts";
+import { whyExclusionFails } from "../../steps/unused_exclusion.ts";
 import { ContentError, quote } from "../file_text.ts";
 import { SAMPLE_ROWS } from "../header/find_header.ts";
 import type { FormatOptions } from "../read_options.ts";
@@ -69,9 +70,10 @@ function checkChoice(
     });
   }
   for (const name of excludeSheets.filter((it) => !all.some((sheet) => matches(it, sheet)))) {
-    notices?.onWarning("option_doubtful", {
-      text: `has no sheet ${quote(name)} to leave out, only ${listOf(all)}`,
-    });
+    const problem = whyExclusionFails(name, filled.map((it) => it.name), "sheet");
+    if (problem !== undefined) {
+      throw new ContentError({ text: `cannot leave out a sheet: ${problem}` });
+    }
   }
   const hidden = all.filter((it) =>
     it.isHidden && !filled.includes(it) && !isExcluded(it, options)

@@ -170,15 +170,21 @@ export function findPayload(
 }
 
 /** An encoded record with other metadata. */
-export function withMetadata(bytes: Uint8Array, metadata: ReadonlyMap<string, string>): Uint8Array {
+export function withMetadata(
+  bytes: Uint8Array,
+  metadata: ReadonlyMap<string, string>,
+  key?: Uint8Array,
+): Uint8Array {
   const reader = new ProtobufReader(bytes);
   const writer = new ProtobufWriter(bytes.length);
   while (!reader.isAtEnd) {
     const start = reader.offset;
     const tag = reader.tag();
     reader.skip(tag);
-    if (tag !== tagOf(5, BYTES)) writer.append(bytes, start, reader.offset);
+    const isReplaced = tag === tagOf(5, BYTES) || (key !== undefined && tag === tagOf(3, BYTES));
+    if (!isReplaced) writer.append(bytes, start, reader.offset);
   }
+  if (key !== undefined) writer.bytes(3, key);
   metadata.forEach((value, name) => writer.entry(5, name, value));
   return writer.finish();
 }

@@ -57,5 +57,5 @@ export {
   type SourceRecords,
   toSourceBatch,
 } from "./source_batch.ts";
-export { sourceErrorOf } from "./source_error.ts";
+export { ERROR as SOURCE_ERROR, sourceErrorOf } from "./source_error.ts";
 export * from "./timestamp.ts";

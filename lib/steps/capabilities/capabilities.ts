@@ -9,6 +9,7 @@ import type { CallsOut } from "./calls_out.ts";
 import type { Edits } from "./edits.ts";
 import type { ExactlyOnceSink, ExactlyOnceSource } from "./exactly_once.ts";
 import type { Files, ForgetsPartitions } from "./files.ts";
+import type { Hides } from "./hides.ts";
 import type { Keys } from "./keys.ts";
 import type { Loads } from "./loads.ts";
 import type { Changes, Cutover, ReplicaSink, Rows } from "./mirror.ts";
@@ -21,6 +22,7 @@ import type { Target } from "./target.ts";
 
 export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
+export type { Exposure, FindExposures, HiddenNames, TableColumns } from "./hides.ts";
 export type { Backlog, KeptKeys } from "./keys.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
@@ -43,6 +45,7 @@ export type SourceCapabilities = {
 export type TransformCapabilities<Options = unknown> = {
   callsOut: CallsOut;
   files: Files;
+  hides: Hides;
   keys: Keys;
   rows: Rows<Options>;
 };

@@ -4,6 +4,8 @@ import type { Destination, Origin } from "./cutover/ports.ts";
 import type { MirrorAccess, MirrorSource, Replica } from "./mirror_ports.ts";
 import type { Config } from "../options/written.ts";
 
+type Metadata = ReadonlyMap<string, string>;
+
 type MirrorContext = { readonly mirrors?: MirrorAccess };
 
 /** Connects to a database, runs `task` with the connection, and disconnects. */
@@ -24,7 +26,9 @@ export type Changes = {
 export type Rows<Options> = {
   traits: {
     /** Returns the fields whose values the transform leaves unchanged. Each record must give exactly one output. */
-    reshape?(shape: Shape, options: Options): Shape | undefined;
+    reshape?(shape: Shape, options: Options, metadata: Metadata): Shape | undefined;
+    /** Whether the rows of the table with this metadata pass unchanged. */
+    skips?(options: Options, metadata: Metadata): boolean;
     /** Whether `reshape` applies with these options; by default it does. */
     readonly hasReshape?: (config: Config) => boolean;
     /** Whether the transform only drops records, by their values alone, so that every table passes it. */

@@ -183,6 +183,8 @@ export interface MirrorSource {
   tables(): Promise<readonly MirroredTable[]>;
   /** The selected tables that the last call of `tables` has left out, and why. */
   readonly skipped: readonly { readonly sqlName: string; readonly problem: string }[];
+  /** Set by `tables`: the entries of `exclude` that match no table. */
+  readonly unusedExcludes?: readonly string[] | undefined;
   /** Set by `tables` if the database may hide selected ones, with the remedy. */
   readonly whyHidden?: string | undefined;
   /** Resolves when the request is durable. The running source carries it out between its changes. */

@@ -21,6 +21,8 @@ export type Target = {
     readonly logsChanges?: (config: Config) => boolean | undefined;
     /** Whether the target is standard output. A job then prints its own result to standard error. */
     readonly isStandardOutput?: boolean;
+    /** Whether it prints or posts records, instead of storing them. As a `dlq`, it gets no value that a step hides. */
+    readonly showsRecords?: boolean;
   };
   methods: Partial<
     Pick<JobSink, "plan" | "expect" | "measure" | "withLoads" | "hold" | "listTargets">

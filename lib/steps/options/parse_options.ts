@@ -58,6 +58,16 @@ export function writtenOptions(kind: StepKind, config: Config): Written {
   return parse(kind, fromStageConfig(config)).value as Written;
 }
 
+/** Parses valid options with a placeholder for each reference. Returns them as written if that does not fit. */
+export function optionsWithoutValues(kind: StepKind, config: Config): unknown {
+  const parsed = parse(kind, fromStageConfig(config));
+  if (parsed.ok) return parsed.options;
+  const filled = referencesIn(parsed)
+    .reduce((value, { path }) => withValueAt(value, path, "x"), parsed.value);
+  const again = parse(kind, filled);
+  return again.ok ? again.options : parsed.value;
+}
+
 /** Parses valid options and resolves their references. Throws what `resolve` throws. */
 export async function resolveOptions(
   kind: StepKind,

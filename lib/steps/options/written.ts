@@ -11,7 +11,7 @@ export type Config = Stage["config"];
 /** A built-in step with its options, in a stage or as a dead-letter sink. */
 export type ConfiguredStep = Pick<Stage, "builtin" | "config">;
 
-/** A result of `check`. An error refuses a new pipeline, and is a warning for a stored one. */
+/** A result of `check`. An error refuses a new pipeline, and blocks the stage of a stored one. */
 export type Finding = FieldError & { readonly severity: "error" | "warning" };
 
 /** Something that a pipeline uses, with the first feature version that has it. */

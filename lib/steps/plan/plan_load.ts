@@ -69,6 +69,7 @@ function planTable(
       ? "append"
       : rules.mode,
     columns: columns.map(({ value }) => value),
+    ...existing && { existingColumns: existing.columns.map(({ name }) => name) },
     ...asksForData && hasData !== undefined ? { hasData } : {},
   };
   const own = {

@@ -101,7 +101,7 @@ export const HEAVY_INPUTS: readonly HeavyInput[] = [
     },
   ),
   posted("mask", "record of 6 MB, mask with hash", () => order(57_000), {
-    mask: { fields: ["items.email"], with: "hash" },
+    mask: { fields: ["items.email"], with: "hash", secret: { env: "PATH" } },
   }),
   posted("stars", "string of 8 MB, mask with stars", () => `{"a":"${"x".repeat(8e6)}"}`, {
     mask: ["a"],

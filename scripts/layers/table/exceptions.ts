@@ -77,6 +77,7 @@ export const ORDINARY_WORDS: readonly string[] = [
   "http",
   "keep",
   "lookup",
+  "mask",
   "parse",
   "remove",
   "rename",

@@ -21,6 +21,7 @@ export const BELOW_STEPS: readonly string[] = [
 export const STEP_HELPERS: readonly string[] = [
   "advice.ts",
   "changed_values.ts",
+  "column_entries.ts",
   "define_step.ts",
   "hold.ts",
   "http_client.ts",
@@ -36,11 +37,13 @@ export const STEP_HELPERS: readonly string[] = [
   "numbering.ts",
   "ranges.ts",
   "read_again.ts",
+  "similar_names.ts",
   "stage_notices.ts",
   "step.ts",
   "time_limit.ts",
   "tls_option.ts",
   "tombstone.ts",
+  "unused_exclusion.ts",
   "write_records.ts",
 ];
 
@@ -48,7 +51,7 @@ export const STEPS: Layers = {
   steps: impure({
     purpose: "The interface of steps, and helpers for all of them",
     folders: BELOW_STEPS,
-    packages: ["zod"],
+    packages: ["fastest-levenshtein", "zod"],
     subfolders: {
       capabilities: {
         purpose: "What a step can declare beyond the basics",

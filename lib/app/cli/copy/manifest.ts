@@ -10,6 +10,7 @@ import {
 } from "../../../steps/mod.ts";
 import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
+import { type Naming, planMasks } from "./masks.ts";
 import { type CopyRequest, hasSeveralTables } from "./request.ts";
 import { aliasScopeOf, toCurrent } from "../../../model/aliases/mod.ts";
 
@@ -18,7 +19,11 @@ type Options = WrittenStep["options"];
 /** `table`: a template for the name of the target. */
 type Reading = { readonly options: Options; readonly table: string };
 
-export type CopySteps = { readonly source: WrittenStep; readonly sink: WrittenStep };
+export type CopySteps = {
+  readonly source: WrittenStep;
+  readonly transforms: readonly WrittenStep[];
+  readonly sink: WrittenStep;
+};
 
 const SOURCE_TABLE = "${record.metadata.table}";
 /** In a database and in a path, such a name needs no escape. */
@@ -51,18 +56,19 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
       request.read,
     ),
   };
+  const transforms = planMasks(request.masks, namingOf(origin, source.options, request));
   try {
     const sink = target.stepFor(table, existingFor(origin, target, request), request.write);
     const isCsv = merge(sink.options, request.write).format === "csv";
     const own = toCurrent(aliasScopeOf({ role: "sink", name: sink.name }), request.write);
     const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, own);
-    return { source, sink: { name: sink.name, options: written } };
+    return { source, transforms, sink: { name: sink.name, options: written } };
   } catch (error) {
     throw explainFor("TO", error);
   }
 }
 
-export function manifestOf({ source, sink }: CopySteps): unknown {
+export function manifestOf({ source, transforms, sink }: CopySteps): unknown {
   const read = toCurrent(aliasScopeOf({ role: "source", name: source.name }), source.options);
   return {
     apiVersion: "conveyor.etl/v1",
@@ -70,9 +76,18 @@ export function manifestOf({ source, sink }: CopySteps): unknown {
     metadata: { name: "copy" },
     spec: {
       source: { id: "from", [source.name]: read },
+      ...transforms.length > 0 &&
+        { steps: transforms.map(({ name, options }) => ({ [name]: options })) },
       sink: { id: "to", [sink.name]: sink.options },
     },
   };
+}
+
+function namingOf(origin: Origin, read: Options, { query, into }: CopyRequest): Naming {
+  const hasTables = origin.kind === "database" ? query === undefined : read.tables === true;
+  if (hasTables) return { kind: "tables" };
+  const stem = origin.kind === "files" ? origin.name.split(".")[0] : undefined;
+  return { kind: "nameless", names: [stem, into].filter((it) => it !== undefined) };
 }
 
 /** A workbook takes tables as a folder does. Only the rows of a query or of standard input have no name. */

@@ -32,11 +32,15 @@ export function adviceFor(steps: CopySteps): Advice {
       cursor: "--cursor",
       exclude: "--exclude",
       excludeColumns: "--exclude-column",
+      maskColumns: "--mask",
       overlap: "--overlap",
       query: "--query",
       into: "--into",
       sync: "--sync",
     },
+    hideOrIgnore: (field) =>
+      `correct the name, or add --mask ${field}=stars or --mask ${field}=ignore`,
+    maskOrClear: (column) => `add --mask ${column}=stars or --mask ${column}=clear`,
     startAgain: "add --from-start",
     useFilledTarget: options.format === "xlsx" || options.format === "json"
       ? "add --replace, or give TO another name"

@@ -5,6 +5,7 @@ import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { FlagName } from "../flags.ts";
 import { parseSeconds } from "../parse_seconds.ts";
+import { type MaskRequest, parseMasks } from "./masks.ts";
 
 type Options = WrittenStep["options"];
 
@@ -15,6 +16,7 @@ export type CopyRequest = {
   readonly tables: readonly string[];
   readonly exclude: readonly string[];
   readonly query: string | undefined;
+  readonly masks: MaskRequest;
   readonly cursors: readonly TableCursor[];
   readonly overlapMs: number;
   readonly hasAppend: boolean;
@@ -92,6 +94,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   return {
     into: all("into")[0],
     ...selection,
+    masks: parseMasks(flagValues),
     cursors: all("cursor").map((text) => parseCursor(text, selection)),
     overlapMs: parseSeconds("overlap", all("overlap").at(-1) ?? "0s") * 1_000,
     hasAppend: flagValues.has("append"),

@@ -128,16 +128,20 @@ FILE can be - for standard output or input. Records that wait for delivery are n
   },
   {
     name: "doctor",
-    summary: "Check the settings and data directory of a stopped node",
+    summary: "Check a stopped node, or the pipelines of a cluster before an upgrade",
     description:
       "Verifies everything that a node verifies when it starts, and all stored records. " +
-      "Works on a copy and does not change the data directory.",
+      "Works on a copy and does not change the data directory. With --server, it lists the " +
+      "pipelines of a running cluster that this version blocks. For that it reads their references " +
+      "and connects to their servers, as a node does.",
     arguments: [],
-    flags: ["config", "data-dir", "scratch", "output"],
+    flags: ["config", "data-dir", "scratch", "server", "output"],
+    flagHelp: { server: "Node of the cluster whose pipelines are checked" },
     examples: [
       ["Check the node with the default settings", "doctor"],
       ["Check a restored data directory", "doctor --data-dir /mnt/restored"],
       ["Check a settings file before a rollout", "doctor --config router.yaml"],
+      ["List the pipelines that an upgrade will block", "doctor --server 127.0.0.1:50051"],
     ],
     load: () => import("../commands/cluster/doctor.ts"),
   },

@@ -22,6 +22,8 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       "table",
       "exclude",
       "exclude-column",
+      "mask",
+      "mask-secret",
       "query",
       "into",
       "append",
@@ -60,6 +62,10 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
       ["Load only new files", 'copy "in/*.csv" env:SHOP --into sales --data-dir state'],
       ["Make a second database equal to the first", "copy env:SHOP env:REPORTS --sync"],
       [
+        "The same, with hashes in place of the addresses",
+        "copy env:SHOP env:REPORTS --sync --mask customer.email=hash --mask-secret env:SECRET",
+      ],
+      [
         "Show the tables and columns, and write nothing",
         "copy orders.csv shop.db --replace --dry-run",
       ],
@@ -70,6 +76,7 @@ export const JOB_COMMANDS: readonly CliCommand[] = [
     topics: [
       ["copy-guide", "A first job"],
       ["sync", "Keeping a database equal"],
+      ["masking", "Hiding personal data"],
       ["nightly-loads", "Loading only what is new"],
       ["replace", "Replacing a table or file"],
       ["steps/file source", "The options of --read for a file"],

@@ -3,12 +3,15 @@ import type { DeadRecord__Output } from "../../../../proto/gen/conveyor_etl/rout
 import type { Message, Millis, Problem } from "../../../base/mod.ts";
 import type { JobDeadLetter, JobListener, JobProgress, NamedOptions } from "../../jobs/mod.ts";
 import { formatRecordId } from "../../../api/operations/dead_letter_ids.ts";
+import { conceal } from "../../../engine/catalog/mod.ts";
+import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import type { StageProblem } from "../../../steps/mod.ts";
 import { ProtobufWriter } from "../../../base/protobuf/mod.ts";
 import { escapeControlCharacters, formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { formatBytes } from "../records/payload.ts";
 import { formatProgress } from "./format_progress.ts";
+import { hidesData } from "./hidden_data.ts";
 import { formatWarning, type ProblemReport } from "./problem_report.ts";
 import { formatReject } from "./reject_line.ts";
 import type { RepeatedReasons } from "./repeated_reasons.ts";
@@ -28,6 +31,7 @@ export class JobReport implements JobListener {
   /** Without `repeats`, no dead letter is printed. */
   constructor(
     private readonly io: Io,
+    private readonly specs: readonly PipelineSpec[],
     private readonly rejects: RejectsFile | undefined,
     private readonly repeats: RepeatedReasons | undefined,
     private readonly problems: ProblemReport,
@@ -88,6 +92,8 @@ export class JobReport implements JobListener {
     if (rejects !== undefined) {
       const remedy = rejects.isRegular ? `; after a correction, ${this.replayRemedy}` : "";
       io.err(`${count} added to ${rejects.path}${remedy}\n`);
+    } else if (this.specs.some(hidesData)) {
+      io.err("to get all of them with their hidden values, run with --rejects FILE\n");
     } else if (summary !== "") {
       io.err("to get all of them, run with --rejects FILE\n");
     }
@@ -96,9 +102,9 @@ export class JobReport implements JobListener {
   #printLetters(letters: readonly DeadRecord__Output[]): void {
     const { repeats } = this;
     if (repeats === undefined) return this.problems.forgetErrors();
-    const printed = letters.map(describeLetter).filter(({ stage, reason }) =>
-      repeats.add(stage, reason)
-    );
+    const printed = letters.map((it) => describeLetter(it, this.specs)).filter((
+      { stage, reason },
+    ) => repeats.add(stage, reason));
     this.problems.printErrors(
       printed.map(({ place, stage, reason, payload }) =>
         `${place}: ${stage}: ${reason}\n  ${formatBytes(payload)}\n`
@@ -119,6 +125,7 @@ async function decodeLetters(
 
 function describeLetter(
   { record, pipeline_id, stage_id, error }: DeadRecord__Output,
+  specs: readonly PipelineSpec[],
 ): Readonly<Record<"place" | "stage" | "reason", string>> & { readonly payload: Uint8Array } {
   const { file, line } = record?.metadata ?? {};
   const place = file !== undefined && line !== undefined
@@ -126,10 +133,14 @@ function describeLetter(
     : formatRecordId(record?.id);
   // The errors of a source begin with the place.
   const reason = error.startsWith(`${place}: `) ? error.slice(place.length + 2) : error;
+  const payload = record?.payload ?? new Uint8Array();
+  const metadata = new Map(Object.entries(record?.metadata ?? {}));
+  const spec = specs.find(({ id }) => id === pipeline_id);
+  const concealed = spec && conceal(spec, stage_id, { payload, metadata });
   return {
     place: escapeControlCharacters(place),
     stage: escapeControlCharacters(`${pipeline_id}/${stage_id}`),
     reason: escapeControlCharacters(reason),
-    payload: record?.payload ?? new Uint8Array(),
+    payload: concealed === undefined ? payload : Buffer.from(concealed.payload),
   };
 }

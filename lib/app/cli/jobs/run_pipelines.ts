@@ -25,6 +25,7 @@ import type { Io } from "../io.ts";
 import { checkStdinReaders, isStdout, withoutStdout } from "../standard_streams.ts";
 import { formatLoads } from "./format_loads.ts";
 import { formatPlan, plannedTables } from "./format_plan.ts";
+import { checkHidingSteps, hidesData, temporaryRejects } from "./hidden_data.ts";
 import { readConfig } from "./job_config.ts";
 import { JobReport } from "./job_report.ts";
 import type { ProblemReport } from "./problem_report.ts";
@@ -61,6 +62,7 @@ export async function runPipelines(
   const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
   const config = readConfig(invocation, io);
   const specs = pipelines.map(({ spec }) => spec);
+  await checkHidingSteps(specs, io);
   const { clock, timers } = io;
   const files = { tls: config.tls, adminToken: undefined, hasPeers: false };
   const credentials = openNodeCredentials(files, { clock, timers, logger: silentLogger() });
@@ -69,6 +71,8 @@ export async function runPipelines(
   // The next run does not read the records of dead letters again.
   const rejectsPath = chosenPath ??
     (invocation.dataDir === undefined ? undefined : join(invocation.dataDir, DEFAULT_REJECTS));
+  const losesValues = specs.some((it) => hasTransientInput(it) && hidesData(it));
+  const filePath = rejectsPath ?? (losesValues ? temporaryRejects() : undefined);
   const { flagValues } = invocation;
   problems.isStdoutTaken = isStdout(rejectsPath) || specs.some(printsRecords);
   checkStdinReaders(flagValues, specs.some(standardInputOf) ? ["the source"] : []);
@@ -78,14 +82,15 @@ export async function runPipelines(
   if (conflict !== undefined) throw new UsageError(conflict);
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath, io);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
-  using rejects = rejectsPath === undefined
+  using rejects = filePath === undefined
     ? undefined
-    : isStdout(rejectsPath)
+    : isStdout(filePath)
     ? RejectsFile.onStdout(io)
-    : await RejectsFile.open(rejectsPath, { isLazy: chosenPath === undefined });
+    : await RejectsFile.open(filePath, { isLazy: chosenPath === undefined });
   const isOnlyCopy = rejects === undefined && specs.some(hasTransientInput);
   const report = new JobReport(
     io,
+    specs,
     rejects,
     chosenPath === undefined ? new RepeatedReasons(isOnlyCopy) : undefined,
     problems,
@@ -187,6 +192,8 @@ function checkRejects(specs: readonly PipelineSpec[], path: string): void {
     ? findRejectsConflict(specs, path)
     : specs.some(printsRecords)
     ? "a sink writes to standard output"
+    : specs.some(hidesData)
+    ? "standard output would show the values that a step hides"
     : undefined;
   if (conflict !== undefined) throw new UsageError(`--rejects: ${conflict}; choose another file`);
 }

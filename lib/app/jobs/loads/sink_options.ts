@@ -14,12 +14,12 @@ export type LentKeys = {
 
 export const NO_KEYS: LentKeys = { keys: {}, mayChange: false };
 
-export async function lendKeys(
+export function lendKeys(
   { spec, stage, sinks, lendsKeys }: ListedSource,
   { input, replaces }: TableStart,
-): Promise<LentKeys> {
+): LentKeys {
   if (!lendsKeys || replaces || input.shape.key.length === 0) return NO_KEYS;
-  const traced = await traceTables(spec, stage.id, [input]);
+  const traced = traceTables(spec, stage.id, [input]);
   const keys: Record<string, readonly string[]> = {};
   let mayChange = false;
   for (const { id } of sinks.filter(takesSourceKey)) {

@@ -1,6 +1,7 @@
 /** The sinks' side of a sync: a `replace` of several tables, which can keep the rows that are equal. */
 
 import { type Message, messageOf } from "../../../base/mod.ts";
+import { skipsTable } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import {
   type ComparableTarget,
@@ -143,8 +144,10 @@ export class Round implements SyncRound {
     const { definition, action, name } = plan;
     const table = this.#tableOf(plan);
     table.isNew ||= action === "create";
-    if (definition === undefined || stages.length > 2 || edges[0]?.condition !== undefined) return;
     const { metadata, shape } = table.input;
+    const isDirect = stages.filter((it) => !skipsTable(it, metadata)).length === 2 &&
+      edges.every(({ condition }) => condition === undefined);
+    if (definition === undefined || !isDirect) return;
     table.target = {
       ...definition,
       describe: () => sink.withReplica((it) => it.describe(metadata, shape, signal, name)),

@@ -119,7 +119,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   async startTables(all: readonly TableStart[]): Promise<readonly TableOutcome[]> {
     const { kept: { list, options: { plans } }, source: { spec, reads, isDirect } } = this;
     const first = all[0] as TableStart;
-    const { keys } = this.#lent = await lendKeys(this.source, first);
+    const { keys } = this.#lent = lendKeys(this.source, first);
     // The next run could not tell which options a waiting record needs.
     if (reads === "tables" || Object.keys(keys).length > 0) {
       await plans.settle(spec.id);

@@ -24,8 +24,9 @@ import type { Command, CommandType } from "../command.ts";
  * 7: the plan of all partitions; workers; siblings of a registration; options with `since: 7`.
  * 8: a worker's records are on two voters; nodes report their load; losses, alerts and the time of the last record;
  *    pauses of partitions.
+ * 9: options with `since: 9`; the position of a source notes which tables have a masked field.
  */
-export const FEATURE_VERSION = 8;
+export const FEATURE_VERSION = 9;
 
 export const COPIES_VERSION = 3;
 

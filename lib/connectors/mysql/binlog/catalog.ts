@@ -30,7 +30,6 @@ export type Catalog = TableCatalog<Table> & {
   readonly sequences: readonly { readonly sqlName: string }[];
   /** Lets the user see all tables of the databases in which they are selected; empty if it does. */
   readonly missingGrants: readonly string[];
-  readonly unusedExcludes?: readonly string[];
 };
 
 /** What saves statements. `names`: the tables that can have changed, in lower case; all by default. */
@@ -186,11 +185,11 @@ function whyDenied({ account }: Server, sqlName: string): string {
 /** Only a pattern with a dot reaches other databases. */
 async function listTables(
   { rows, server }: Client,
-  { tables }: Selection,
+  { tables, exclude = [] }: Selection,
 ): Promise<(TableName & { readonly isSequence: boolean })[]> {
   const patterns = tables?.filter((it) => it.includes("*")) ?? ["*"];
   if (patterns.some((it) => !it.includes("."))) defaultSchemaOf(server);
-  const where = patterns.some((it) => it.includes("."))
+  const where = [...tables ?? [], ...exclude].some((it) => it.includes("."))
     ? "table_schema not in ('mysql', 'sys', 'performance_schema', 'information_schema')"
     : "table_schema = database()";
   const found = await rows(

@@ -23,6 +23,7 @@ import { explainHidden } from "./warnings.ts";
 export class MysqlMirrorSource implements MirrorSource {
   readonly reader: MysqlRows;
   skipped: readonly SkippedTable[] = [];
+  unusedExcludes: readonly string[] | undefined;
   whyHidden: string | undefined;
   #tables: readonly Table[] = [];
 
@@ -41,6 +42,7 @@ export class MysqlMirrorSource implements MirrorSource {
     const catalog = await this.#use((client) => readCatalog(client, this.selection, [], earlier));
     this.#tables = catalog.tables;
     this.skipped = catalog.skipped;
+    this.unusedExcludes = catalog.unusedExcludes;
     this.whyHidden = explainHidden(catalog);
     return catalog.tables.map((it) =>
       toMirrored(it, () => formatOf(it.columns, it.key, undefined))

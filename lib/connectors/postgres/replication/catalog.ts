@@ -54,7 +54,10 @@ export async function readCatalog(
 ): Promise<Catalog> {
   const publication = await readPublication(query, names);
   const all = await listCandidates(query, names, selection, publication);
-  const { names: listed, matched, unmatched, isExcluded } = select(selection, all);
+  const { names: listed, matched, unmatched, isExcluded, findUnusedExcludes } = select(
+    selection,
+    all,
+  );
   const found = await lookUp(query, [...listed.map(quoteTable), ...matched.map(quotedNameOf)]);
   const skipped: SkippedTable[] = listed.filter((_, i) => found[i] === undefined).map((name) => ({
     sqlName: name,
@@ -82,7 +85,8 @@ export async function readCatalog(
     if (problem === undefined) tables.push(table);
     else skipped.push({ sqlName: table.sqlName, problem, isNamed: named.has(table.oid) });
   }
-  return { ...publication, tables, skipped: [...skipped, ...unmatched] };
+  const unusedExcludes = await withoutExisting(query, findUnusedExcludes());
+  return { ...publication, tables, skipped: [...skipped, ...unmatched], unusedExcludes };
 }
 
 /** Changes with nearly all that `readCatalog` reads, for a small part of its cost with many tables. */
@@ -92,6 +96,12 @@ export async function readFingerprint(query: Query): Promise<string> {
   );
   const [row] = await query<{ readonly text: string }>(`select concat_ws(' ', ${sums}) as text`);
   return row?.text ?? "";
+}
+
+/** A table that the user's publication lacks is no candidate, but its name is no typo. */
+async function withoutExisting(query: Query, exclude: readonly string[]): Promise<string[]> {
+  if (exclude.length === 0) return [];
+  return select({ exclude }, await listTables(query)).findUnusedExcludes();
 }
 
 /** A publication of the user decides which tables there are. */

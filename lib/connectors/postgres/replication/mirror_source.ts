@@ -34,6 +34,7 @@ export function rowsOf(
 export class PostgresMirrorSource implements MirrorSource {
   readonly reader: PostgresRows;
   skipped: readonly SkippedTable[] = [];
+  unusedExcludes: readonly string[] | undefined;
   #tables: readonly Table[] = [];
 
   constructor(
@@ -51,6 +52,7 @@ export class PostgresMirrorSource implements MirrorSource {
     const catalog = await readCatalog(this.query, this.names, this.selection, needs);
     this.#tables = catalog.tables;
     this.skipped = catalog.skipped;
+    this.unusedExcludes = catalog.unusedExcludes;
     return this.#tables.map((it) =>
       toMirrored(it, () => loadFormat(this.query, it.columns, it.key, undefined))
     );

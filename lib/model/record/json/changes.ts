@@ -10,9 +10,13 @@ import { InvalidJsonError, itemsOf, openerOf, unitAt } from "./scan.ts";
 /** Returns the new text of a value, or undefined to remove it. */
 export type Edit = (value: string) => string | undefined;
 
+/** Returns the paths that stand for `path` in an object; undefined if that is `path` itself. */
+export type Spell = (row: Row, path: string) => readonly string[] | undefined;
+
 export type RenameOutcome = "renamed" | "missing" | "taken";
 
 export interface Change {
+  readonly spell?: Spell | undefined;
   /** Changes the field at `index`, and the earlier ones with its name. */
   apply(row: Row, index: number): Row;
 }
@@ -20,7 +24,7 @@ export interface Change {
 export class Editing implements Change {
   isFound = false;
 
-  constructor(private readonly edit: Edit) {}
+  constructor(private readonly edit: Edit, readonly spell?: Spell) {}
 
   apply(row: Row, index: number): Row {
     this.isFound = true;
@@ -71,6 +75,10 @@ export class Renaming implements Change {
 
 /** Applies `change` to every object that has the last field of `path`. */
 export function changeRow(given: Row, path: string, change: Change): Row {
+  const spellings = change.spell?.(given, path);
+  if (spellings !== undefined) {
+    return spellings.reduce((row, spelling) => changeRow(row, spelling, change), given);
+  }
   const row = changeField(given, path, change);
   if (!path.includes(".")) return row;
   let values: string[] | undefined;
@@ -112,6 +120,12 @@ function changeItems(value: string, path: string, change: Change, listDepth: num
 
 /** The form of `changeRow` that yields. */
 export function* changeRowYielding(given: Row, path: string, change: Change): Work<Row> {
+  const spellings = change.spell?.(given, path);
+  if (spellings !== undefined) {
+    let changed = given;
+    for (const spelling of spellings) changed = yield* changeRowYielding(changed, spelling, change);
+    return changed;
+  }
   const row = changeField(given, path, change);
   let values: string[] | undefined;
   for (const { index, rest } of row.layout.findBranches(path)) {

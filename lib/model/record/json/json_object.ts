@@ -7,6 +7,7 @@ import {
   type RenameOutcome,
   Renaming,
   setInRow,
+  type Spell,
 } from "./changes.ts";
 import { type CutRow, cutRow, cutRowYielding, type Spacing } from "./cut_row.ts";
 import type { Layout } from "./layout.ts";
@@ -125,15 +126,15 @@ export class JsonObject {
   }
 
   /** Edits every value at `path`, and returns whether there is any. */
-  edit(path: string, edit: Edit): boolean {
-    const editing = new Editing(edit);
+  edit(path: string, edit: Edit, spell?: Spell): boolean {
+    const editing = new Editing(edit, spell);
     this.#replace(changeRow(this.#row, path, editing));
     return editing.isFound;
   }
 
   /** Edits a large object, and yields in between. */
-  *editYielding(path: string, edit: Edit): Work<boolean> {
-    const editing = new Editing(edit);
+  *editYielding(path: string, edit: Edit, spell?: Spell): Work<boolean> {
+    const editing = new Editing(edit, spell);
     this.#replace(yield* changeRowYielding(this.#row, path, editing));
     return editing.isFound;
   }

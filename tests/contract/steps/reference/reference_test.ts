@@ -6,14 +6,25 @@ import { record, testContext, withFolder } from "../../../../lib/steps/fixtures_
 import { Slices } from "../../../../lib/steps/in_slices.ts";
 import { runPass } from "../../../../lib/transforms/pass.ts";
 import { TRANSFORMS } from "../../../../lib/transforms/transforms.ts";
-import { object, print, removeSpace, style, type Tree } from "./json_tree.ts";
+import { isObject, nameOf, object, print, removeSpace, style, type Tree } from "./json_tree.ts";
 import { DeadLetter, LOOKUP_ROW, type PlainStep, plainStep } from "./plain_steps.ts";
 
-async function runReal(steps: PlainStep[], records: RecordList, folder: string) {
+function pathsIn(tree: Tree): string[] {
+  if (!isObject(tree)) return Array.isArray(tree) ? tree.flatMap(pathsIn) : [];
+  return tree.fields.flatMap((field) => [
+    nameOf(field),
+    ...pathsIn(field[1]).map((path) => `${nameOf(field)}.${path}`),
+  ]);
+}
+
+/** The reference knows no similar names, so the steps that hide data ignore all `paths`. */
+async function runReal(steps: PlainStep[], records: RecordList, folder: string, paths: string[]) {
   if (steps.length === 0) return { records, deadCount: 0 };
   const opened = steps.map(({ name, options }) => {
     const written = name === "lookup" ? { ...options, file: `${folder}/rows.jsonl` } : options;
-    return openStep(findStep("transform", name)!, written, testContext({ folder }));
+    const kind = findStep("transform", name)!;
+    const ignored = kind.hides && { ignore: paths };
+    return openStep(kind, { ...written, ...ignored }, testContext({ folder }));
   });
   const outcome = await runPass(opened.map(({ join }, i) => ({ id: `${i}`, join })), records, {
     slices: new Slices(testContext()),
@@ -36,8 +47,10 @@ async function runReal(steps: PlainStep[], records: RecordList, folder: string) 
 function runPlain(steps: PlainStep[], inputs: Tree[], effective: Set<string>) {
   let deadCount = 0;
   let trees = inputs;
+  const paths = new Set<string>();
   for (const { name, run } of steps) {
     const seen = new Set<string>();
+    for (const path of trees.flatMap(pathsIn)) paths.add(path).add(path.replace(/^\.+/, ""));
     trees = trees.flatMap((tree) => {
       try {
         const outputs = run(tree, seen);
@@ -50,7 +63,7 @@ function runPlain(steps: PlainStep[], inputs: Tree[], effective: Set<string>) {
       }
     });
   }
-  return { trees, deadCount };
+  return { trees, deadCount, paths: [...paths].filter(Boolean) };
 }
 
 /** The stars of a masked object count its spaces too. */
@@ -80,9 +93,14 @@ Deno.test("any steps on any objects give the digits, order and dead letters of a
         ),
       );
       const records = [...texts.values()].map((text, i) => record(text, { sequence: i + 1 }));
-      const first = await runReal(steps.slice(0, firstPassCount), RecordList.of(records), folder);
-      const second = await runReal(steps.slice(firstPassCount), first.records, folder);
-      const { trees, deadCount } = runPlain(steps, [...texts.keys()], effective);
+      const { trees, deadCount, paths } = runPlain(steps, [...texts.keys()], effective);
+      const first = await runReal(
+        steps.slice(0, firstPassCount),
+        RecordList.of(records),
+        folder,
+        paths,
+      );
+      const second = await runReal(steps.slice(firstPassCount), first.records, folder, paths);
       const outputs = Array.from(second.records, ({ text }) => text);
       assert.deepEqual(outputs.map(normalize), trees.map((it) => normalize(print(it))));
       assert.equal(first.deadCount + second.deadCount, deadCount);

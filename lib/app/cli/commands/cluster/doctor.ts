@@ -16,6 +16,10 @@ import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
+  if (invocation.flagValues.has("server")) {
+    const { checkPipelines } = await import("./doctor_pipelines.ts");
+    return await checkPipelines(invocation, io);
+  }
   const { errors, warnings = [], dataDir: configured, id } = readConfiguration(invocation, io);
   const dataDir = configured && locateDataDir(configured);
   const diagnosis = dataDir === undefined

@@ -84,6 +84,7 @@ async function compile(steps: CopySteps): Promise<readonly CompiledPipeline[]> {
 /** The user has not seen the manifest, so its lines say nothing. */
 function describe({ path, message }: ManifestError): string {
   const [, role, option] = /^spec\.(source|sink)(?:\.\w+\.(.*))?/.exec(path) ?? [];
+  if (path.startsWith("spec.steps")) return `--mask: ${message}`;
   const side = role === undefined ? [] : [role === "source" ? "FROM" : "TO"];
   return [...side, ...option ? [option] : [], message].join(": ");
 }

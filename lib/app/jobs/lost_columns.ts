@@ -1,0 +1,62 @@
+/** A job keeps no columns of its last run. Its targets show which masked fields a table has lost. */
+import type { Message } from "../../base/mod.ts";
+import { describeLost, findStep, listNeededFields, readsTables } from "../../engine/catalog/mod.ts";
+import { readSample } from "../../engine/trial/mod.ts";
+import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
+import { StepRecord } from "../../model/record/mod.ts";
+import { findStarts, type InputTable, type TableColumns, type TablePlan } from "../../steps/mod.ts";
+
+export type PlannedSink = {
+  readonly spec: PipelineSpec;
+  readonly sourceId: string;
+  readonly sink: Stage;
+  /** As the source has declared them. */
+  readonly inputs: readonly InputTable[];
+};
+
+export function toTableColumns({ metadata, shape }: InputTable): TableColumns {
+  return { metadata, columns: shape.fields.map(({ name }) => name) };
+}
+
+export async function findLostColumns(
+  planned: PlannedSink,
+  plans: readonly TablePlan[],
+): Promise<Message[]> {
+  const { spec, sourceId, inputs } = planned;
+  const readsFiles = !readsTables(stageOf(spec, sourceId));
+  const refusals: Message[] = [];
+  for (const plan of plans) {
+    const tables = inputs.filter((it) => it.metadata === plan.input?.metadata).map(toTableColumns);
+    const absent = listNeededFields({ spec, sourceId, tables }).filter((it) => !it.isPresent);
+    const stored = absent.length === 0 ? [] : await readColumns(planned, plan);
+    for (const field of absent.filter(({ path }) => findStarts(stored, path).length > 0)) {
+      // Files can lack an optional field. Only another one in its place is a sign of a rename.
+      const hasNew = field.table.columns.some((it) => findStarts(stored, it).length === 0);
+      if (readsFiles && !hasNew) continue;
+      refusals.push({ text: describeLost(field, `its target ${plan.name} has`) });
+    }
+  }
+  return refusals;
+}
+
+async function readColumns(
+  { spec, sink }: PlannedSink,
+  { name, existingColumns }: TablePlan,
+): Promise<readonly string[]> {
+  if (existingColumns !== undefined) return existingColumns;
+  const { replica, files } = findStep("sink", sink.builtin) ?? {};
+  if (replica !== undefined || !files?.isLocal) return [];
+  let names: readonly string[] = [];
+  const takeFirst = ([bytes]: readonly Uint8Array[]): Promise<void> => {
+    if (bytes !== undefined) names = new StepRecord(bytes).object.names;
+    return Promise.reject(new Error("the first record is enough"));
+  };
+  const reader = { ...sink, builtin: "" };
+  // A file that is missing, or has no objects, shows nothing.
+  await readSample(spec, reader, name, takeFirst).catch(() => {});
+  return names;
+}
+
+function stageOf({ stages }: PipelineSpec, stageId: string): Stage {
+  return stages.find(({ id }) => id === stageId) as Stage;
+}

@@ -1,0 +1,213 @@
+// Jobs that hide data, judged in their targets and in what they print.
+
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { join } from "@std/path";
+import { copy, jobFolder, once, read, start, writeManifest } from "../../support/jobs.ts";
+import { sqliteTarget } from "../copy/sqlite_target.ts";
+import { openPair, openPostgres } from "../sync/pair.ts";
+
+const SHOP = `create table customer (id integer primary key, email text, phone integer);
+  create table staff (id integer primary key, email text);
+  insert into customer values (1, 'ann@x.org', 5551234); insert into staff values (1, 'bob@x.org')`;
+const SOURCE = `source: { sqlite: { path: shop.db, tables: ["*"], sync: true } }`;
+const TABLE = "${record.metadata.table}";
+const CARD = "4111111111111111";
+
+const hmac = (value: string) => createHmac("sha256", "key").update(value).digest("hex");
+
+async function openShop() {
+  const folder = await jobFolder({ secret: "key" });
+  const source = sqliteTarget(join(folder.path, "shop.db"));
+  await source.run(SHOP);
+  return { ...folder, source, target: sqliteTarget(join(folder.path, "bi.db")) };
+}
+
+Deno.test("a sync masks columns by their table, and stops before it writes a renamed one", async () => {
+  await using pair = await openPair(openPostgres, openPostgres);
+  const { source, target } = pair;
+  await source.run(SHOP);
+  await Deno.writeTextFile(join(pair.folder, "secret"), "key");
+  const flags = (column: string) => [
+    `--mask=customer.${column}=hash`,
+    "--mask=customer.phone=stars:2",
+    "--mask-secret=file:secret",
+  ];
+  await pair.sync(0, ...flags("email"));
+  const masked = [`1,${hmac("ann@x.org")},*****34`];
+  assert.deepEqual(await target.run("select * from customer"), masked);
+  await pair.assertEqual("select * from staff");
+
+  await source.run("insert into staff values (2, 'eve@x.org')");
+  assert.match((await pair.sync(0, ...flags("email"))).out, /^staff: 1 added/m);
+
+  await source.run("alter table customer rename email to contact; delete from staff");
+  const { err } = await pair.sync(1, ...flags("email"));
+  assert.match(err, /--mask: table customer has no column email/);
+  assert.deepEqual(await target.run("select * from customer"), masked);
+  assert.deepEqual(await target.run("select count(*) from staff"), ["2"]);
+
+  await pair.sync(0, ...flags("contact"));
+  assert.deepEqual(await target.run("select contact from customer"), [hmac("ann@x.org")]);
+});
+
+Deno.test("a mask or an exclusion that matches nothing is refused before the first write", async () => {
+  await using shop = await openShop();
+  const cases: [flags: string[], code: number, error: RegExp][] = [
+    [["--mask", "custmer.email=stars"], 1, /names no table .*did you mean customer/],
+    [["--mask", "customer.emial=stars"], 1, /has no column emial; did you mean email/],
+    [["--mask", "ssn=stars"], 1, /no table has a column ssn/],
+    [["--mask", "customer.email=hash"], 2, /add --mask-secret.*sha256\(\)/],
+    [["--mask", "customer.email=hash", "--mask-secret", "env:S"], 1, /must not be empty.*sha256\(/],
+    [["--exclude", "customers"], 1, /--exclude: customers matches no table; did you mean customer/],
+    [["--exclude", "customer_*"], 1, /customer_\* matches no table, but customer is similar/],
+    [["--exclude", "customer.email"], 1, /to leave out a column, use --exclude-column/],
+  ];
+  for (const [flags, code, error] of cases) {
+    for (const mode of [[], ["--sync"]]) {
+      const ended = await copy(shop.path, ["shop.db", "bi.db", ...mode, ...flags], {
+        env: { S: "" },
+      });
+      assert.match(ended.err, error);
+      assert.equal(ended.code, code);
+      assert.deepEqual(await shop.target.tables(), []);
+    }
+  }
+  const fine = ["--exclude", "tmp_*", "--table", "staff", "--exclude", "customer"];
+  assert.equal((await copy(shop.path, ["shop.db", "bi.db", ...fine])).code, 0);
+  assert.deepEqual(await shop.target.tables(), ["staff"]);
+});
+
+Deno.test("a table that gains a column stops, and the others are synced", async () => {
+  await using shop = await openShop();
+  const sync = (clear: string) =>
+    copy(shop.path, ["shop.db", "bi.db", "--sync", "--mask=customer.email=stars", clear]);
+  assert.equal((await sync("--mask=customer.id,phone=clear")).code, 0);
+  await shop.source.run("alter table customer add ssn default '078-05'; delete from staff");
+  const { code, err } = await sync("--mask=customer.id,phone=clear");
+  assert.equal(code, 1);
+  assert.match(err, /neither masked nor listed as clear: ssn; add --mask customer\.ssn=stars/);
+  assert.deepEqual(await shop.target.run("select * from customer"), ["1,*********,5551234"]);
+  assert.deepEqual(await shop.target.run("select * from staff"), []);
+});
+
+Deno.test("a name in fields is refused when one of two tables loses it", async () => {
+  const sinks = [
+    `sqlite: { path: bi.db, table: "${TABLE}", create: true }`,
+    `file: { path: "lake/${TABLE}.csv", format: csv }`,
+    `file: { path: "lake/${TABLE}.parquet", format: parquet }`,
+  ];
+  for (const sink of sinks) {
+    await using shop = await openShop();
+    await writeManifest(shop.path, `${SOURCE}, steps: [{ mask: [email, ssn] }], sink: { ${sink} }`);
+    assert.equal((await once(shop.path)).code, 0);
+    await shop.source.run("alter table customer rename email to EMAIL");
+    assert.equal((await once(shop.path)).code, 0);
+    await shop.source.run("alter table customer rename EMAIL to contact");
+    const { code, err } = await once(shop.path);
+    assert.match(err, /table customer has lost email, which stage mask masks/, sink);
+    assert.equal(code, 1);
+    for (const file of ["bi.db", "lake/customer.csv", "lake/customer.parquet"]) {
+      assert.doesNotMatch(await read(shop.path, file), /@x\.org|contact/);
+    }
+  }
+});
+
+Deno.test("a name in fields that starts with a table is refused", async () => {
+  await using shop = await openShop();
+  const sink = `sink: { sqlite: { path: bi.db, table: "${TABLE}", create: true } }`;
+  await writeManifest(shop.path, `${SOURCE}, steps: [{ mask: [customer.email] }], ${sink}`);
+  const { code, err } = await once(shop.path);
+  assert.match(err, /customer\.email in `fields` is a path.*columns: \[customer\.email\]/);
+  assert.deepEqual([code, await shop.target.tables()], [1, []]);
+});
+
+Deno.test("a copy masks the columns of files and queries", async () => {
+  await using shop = await openShop();
+  await Deno.writeTextFile(join(shop.path, "people.csv"), "id;E-Mail\n1;ann@x.org\n");
+  const inputs = [
+    ["people.csv", "--mask", "people.e-mail=stars"],
+    ["shop.db", "--query", 'select id, email as "E-Mail" from customer', "--mask", "E-Mail=stars"],
+  ];
+  for (const [from = "", ...flags] of inputs) {
+    const { code, err } = await copy(shop.path, [from, "out.csv", "--replace", ...flags]);
+    assert.equal(code, 0, err);
+    assert.equal(await read(shop.path, "out.csv"), "id,E-Mail\n1,*********\n");
+  }
+  const { code, err } = await copy(shop.path, ["people.csv", "new.csv", "--mask", "ssn=stars"]);
+  assert.match(err, /--mask: the input has no column ssn/);
+  assert.deepEqual([code, await read(shop.path, "new.csv")], [1, ""]);
+});
+
+const FAILING = [
+  `{"id":1,"qty":"many","card":"${CARD}","name":"Ann"}`,
+  `{"id":2,"qty":"1","card":"${CARD}x","name":"Ann"}`,
+  `{"id":3,"qty":"1","card":"${CARD}","name":"Ann"`,
+  `{"id":4,"qty":"1","card":"1","full_name":"Ann","e_mail":"ann@x.org"}`,
+].join("\n") + "\n";
+const STEPS = `steps: [{ set: { qty: int(record.json.qty), last: int(record.json.card) % 10 } },
+  { rename: { name: owner } }, { mask: [card, owner, email] }]`;
+
+async function assertKeptWhole(folder: string): Promise<void> {
+  const letters = (await read(folder, "rejects.jsonl")).trim().split("\n").map((it) =>
+    JSON.parse(it)
+  );
+  assert.deepEqual(letters.slice(0, 2).map(({ payload }) => payload.card), [CARD, `${CARD}x`]);
+  assert.equal(atob(letters[2].payload_base64), FAILING.split("\n")[2]);
+}
+
+Deno.test("a warning about a masked column quotes none of its values", async () => {
+  await using folder = await jobFolder({ "in.csv": "id,born\n1,03/04/1980\n" });
+  const { code, err } = await copy(folder.path, ["in.csv", "out.db", "--mask", "born=stars"]);
+  assert.equal(code, 0);
+  assert.doesNotMatch(err, /1980/);
+});
+
+Deno.test("a record that fails before its mask is printed without the hidden values", async () => {
+  await using folder = await jobFolder({ "in.jsonl": FAILING });
+  const sink = "sink: { file: out.jsonl }";
+  await writeManifest(folder.path, `source: { file: in.jsonl }, ${STEPS}, ${sink}`);
+  const { code, out, err } = await once(folder.path);
+  assert.equal(code, 3);
+  assert.match(out, /4 dead/);
+  assert.doesNotMatch(out + err, /4111|Ann|ann@/);
+  assert.match(
+    err,
+    /in\.jsonl:1: .*\n {2}\{"id":1,"qty":"\*\*\*","card":"\*\*\*","name":"\*\*\*"\}/,
+  );
+
+  assert.equal((await once(folder.path, ["--rejects", "-"])).code, 2);
+  assert.equal((await once(folder.path, ["--rejects", "rejects.jsonl"])).code, 3);
+  await assertKeptWhole(folder.path);
+});
+
+Deno.test("the dead letters of standard input keep their hidden values in a private file", async () => {
+  await using folder = await jobFolder();
+  await writeManifest(folder.path, `source: { file: "-" }, ${STEPS}, sink: { file: out.jsonl }`);
+  const job = start(folder.path, []);
+  await job.write(FAILING);
+  await job.close();
+  const { code, err } = await job.ended;
+  assert.equal(code, 3);
+  assert.doesNotMatch(err, /4111|Ann|ann@/);
+  const [, path = ""] = /4 dead letters added to ([^;]+);/.exec(err) ?? [];
+  assert.equal((await Deno.stat(path)).mode! & 0o777, 0o600);
+  assert.match(await Deno.readTextFile(path), new RegExp(CARD));
+  await Deno.remove(path);
+});
+
+Deno.test("a dlq that posts gets no hidden value, and the job keeps the whole records", async () => {
+  const posts: string[] = [];
+  await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (it) => {
+    posts.push(`${[...it.headers]} ${await it.text()}`);
+    return new Response(null, { status: 204 });
+  });
+  await using folder = await jobFolder({ "in.jsonl": FAILING });
+  const dlq = `dlq: { sink: { http: { url: "http://127.0.0.1:${server.addr.port}/" } } }`;
+  const spec = `source: { file: in.jsonl }, ${STEPS}, sink: { file: out.jsonl }, ${dlq}`;
+  await writeManifest(folder.path, spec);
+  assert.equal((await once(folder.path, ["--rejects", "rejects.jsonl"])).code, 3);
+  assert.match(posts.join(), /"id":1.*"id":2/s);
+  assert.doesNotMatch(posts.join(), /4111|Ann|ann@/);
+  await assertKeptWhole(folder.path);
+});
