@@ -83,7 +83,7 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 | a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
 | another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
 | a step names a field that was in no record                | a warning                                                     |
-| a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                                       |
+| a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                    |
 
 \`describe pipeline\` and the web page show warnings; \`test\` prints those for its sample. A job warns of a missing
 field at its end or after 10 seconds, since a later record can have it.
