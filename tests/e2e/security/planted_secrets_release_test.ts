@@ -85,7 +85,7 @@ function echoTcp(socket: Socket): void {
   });
 }
 
-const JOB_ONLY = /only `once`|needs the end of a job|run the pipeline with once/;
+const JOB_ONLY = /only `once`|only a job can|needs the end of a job|run the pipeline with once/;
 
 type Places = { readonly dir: string; readonly http: string; readonly tcp: string };
 type Case = { readonly kind: StepKind; readonly options: unknown; readonly value: string };
@@ -124,7 +124,8 @@ function lookupCasesOf(kind: StepKind, { dir, http, tcp }: Places): Case[] {
     const system = option === HERE ? HERE : { ...systems[name], ...table, [inner]: value };
     const options = { ...name === "http" ? { into: "row" } : match, [name]: system };
     const special: Record<string, string | undefined> = { url: urls[name], path };
-    return { kind, options, value: special[inner] ?? SECRET };
+    const secured = inner === "tls" ? withHttps(options, http) : options;
+    return { kind, options: secured, value: special[inner] ?? SECRET };
   });
 }
 
@@ -173,9 +174,18 @@ function casesOf(kind: StepKind, places: Places): Case[] {
       const value = isFile(name) ? join(dir, "none", SECRET) : special[name] ?? SECRET;
       const { cursor: _, ...linked } = withLocal(status);
       const base = kind.name === "poll" ? linked : withLocal(status);
-      return { kind, options: withValueAt(base, [name], option), value };
+      const options = withValueAt(base, [name], option);
+      const hasTls = name === "tls" || Object(option).tls !== undefined;
+      return { kind, options: hasTls ? withHttps(options, http) : options, value };
     });
   });
+}
+
+/** `tls` beside `http:` is refused before its fields are read. */
+function withHttps(options: unknown, http: string): unknown {
+  const https = http.replace("http:", "https:");
+  const changed = JSON.parse(JSON.stringify(options).replaceAll(http, https));
+  return "bucket" in changed ? { ...changed, endpoint: https } : changed;
 }
 
 /** Without the options of the example that exclude the planted one, or with those that it needs. */
@@ -298,7 +308,9 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
           const { status, body } = await api.request("POST /api/manifests/apply", { manifest });
           if (status === 200 && body.pipelines.length > 0) {
             // A node stores no step that only a job can run.
-            if (JOB_ONLY.test(body.pipelines[0]?.error ?? "")) cases.delete(id);
+            const { error } = body.pipelines[0];
+            if (JOB_ONLY.test(error ?? "")) cases.delete(id);
+            else if (error) refused.push(`${JSON.stringify(options)}: ${error}`);
             errors.length = 0;
             break;
           }
