@@ -1,7 +1,7 @@
 import { bypassesProxy, explainTlsFailure } from "../base/credentials/mod.ts";
 import type { VerifyingAgent } from "../base/https/mod.ts";
 import { messageOf, throwFetchCause } from "../base/mod.ts";
-import { StepUnavailableError } from "./step.ts";
+import { PermanentError, StepUnavailableError } from "./step.ts";
 import {
   forOtherOrigins,
   httpsFieldsOf,
@@ -48,6 +48,12 @@ export class HttpClient {
 
   /** Throws StepUnavailableError if TLS fails, and else as `fetch` does. */
   async fetch(url: URL, init: RequestInit): Promise<Response> {
+    if (this.#options.tls && url.protocol === "http:") {
+      throw new PermanentError(
+        `${this.#origin} leads to ${url.origin}, but ${this.#path} requires TLS; ` +
+          `correct the server's links, or remove ${this.#path}`,
+      );
+    }
     const isOwn = url.origin === this.#origin;
     if (isOwn && this.#needsAgent && url.protocol === "https:") {
       return await this.#send(url, init, isOwn);

@@ -16,3 +16,19 @@ Deno.test("no request is sent in the clear beside settings for TLS", () => {
   assert.throws(() => new HttpClient({ tls, url: "http://shop" }), /tls has no effect/);
   assert.doesNotThrow(() => new HttpClient({ tls, url: "https://shop" }));
 });
+
+Deno.test("with tls, a redirect or next page with http: gets no request", async () => {
+  let requestCount = 0;
+  await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => {
+    requestCount++;
+    return new Response(null);
+  });
+  const next = new URL(`http://127.0.0.1:${server.addr.port}/`);
+  const url = "https://127.0.0.1";
+  for (const tls of [true, { serverName: "shop" }]) {
+    await assert.rejects(new HttpClient({ url, tls }).fetch(next, {}), /tls requires TLS/);
+  }
+  assert.equal(requestCount, 0);
+  await new HttpClient({ url }).fetch(next, {});
+  assert.equal(requestCount, 1);
+});
