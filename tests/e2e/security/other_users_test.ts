@@ -141,6 +141,12 @@ Deno.test("another user cannot change a pipeline with built-in steps, or adminis
     await refuse(admin.VerifyPipeline, orders);
     await refuse(checkpoint.CommitOffset, { source_id, offset: 9, reset: true });
     await refuse(checkpoint.DeleteOffsets, { source_id });
+    const push = otherGrpc.bidi(PROTOS.source.PushRecords);
+    push.stream.write({
+      batch: { batch_id: "1", records: [{ id: { source_id, sequence_number: 9 } }] },
+    });
+    push.stream.end();
+    assert.equal((await push.ended).code, Code.PERMISSION_DENIED);
     await refuse(admin.AddNode, { node_id: 2, raft_address: "127.0.0.1:1" });
     await refuse(admin.RemoveNode, { node_id: 1 });
     await refuse(backup.CreateSnapshot, {});
@@ -190,6 +196,36 @@ Deno.test("another user's pipeline gets no records of a pipeline with built-in s
       (await node.call(admin.GetPipeline, { pipeline_id })).status?.ledger?.accepted;
     await until("the record is counted", async () => await accepted("orders") === "1" || undefined);
     assert.deepEqual([await accepted("aliased"), received], ["0", []]);
+  }));
+
+Deno.test("another user who repeats an update does not replace a pipeline that gains built-in steps", () =>
+  withScene(async ({ node, owner, otherGrpc }) => {
+    for (let round = 0; round < 10; round++) {
+      const pipeline_id = `raced-${round}`;
+      assert.equal(await apply(owner, servicesOnly(pipeline_id, `shop-${round}`)), "created");
+      const { config } = await node.call(admin.GetPipeline, { pipeline_id });
+      const repeat = async (): Promise<void> => {
+        for (let attempt = 0; attempt < 1_000; attempt++) {
+          const request = { pipeline_id, config: { ...config, description: crypto.randomUUID() } };
+          const code = await otherGrpc.call(admin.UpdatePipeline, request).then(
+            () => Code.OK,
+            (error) => error.code,
+          );
+          const { config: stored } = await node.call(admin.GetPipeline, { pipeline_id });
+          if (code === Code.PERMISSION_DENIED || (isApplied && stored?.dead_letter === null)) {
+            return;
+          }
+        }
+      };
+      let isApplied = false;
+      const repeats = Promise.all(Array.from({ length: 8 }, repeat));
+      const dead_letter = { service_name: "stdout", builtin: "stdout" };
+      await node.call(admin.UpdatePipeline, { pipeline_id, config: { ...config, dead_letter } });
+      isApplied = true;
+      await repeats;
+      const { config: last } = await node.call(admin.GetPipeline, { pipeline_id });
+      assert.equal(last?.dead_letter?.builtin, "stdout");
+    }
   }));
 
 Deno.test("services, sidecars and pipelines of services stay open to another user", () =>

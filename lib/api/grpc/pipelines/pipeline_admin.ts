@@ -37,6 +37,7 @@ import { withoutPasswords } from "../../../engine/catalog/mod.ts";
 import { toPipelineConfig } from "./pipeline_config.ts";
 import { toPipelineStatus } from "./responses.ts";
 import { showProgress } from "../rpc/record_texts.ts";
+import { pinVersion } from "./pin_version.ts";
 
 /** The pipeline methods of RouterAdmin. */
 export function addPipelineAdmin(
@@ -48,8 +49,10 @@ export function addPipelineAdmin(
   addCreateAndUpdate(methods, definition, context);
   methods.unary(
     definition.DeletePipeline,
-    (request, call) =>
-      deletePipeline(context, offsets, requests.parseDeletePipeline(request), call),
+    async (request, call) => {
+      const command = await pinVersion(context, requests.parseDeletePipeline(request), call);
+      return await deletePipeline(context, offsets, command, call);
+    },
   );
   addEnableAndDisable(methods, definition, context);
   addPauseAndResume(methods, definition, context);
@@ -81,7 +84,7 @@ function addCreateAndUpdate(
       await checkInCluster(context, command.spec, call);
       const version = request.validate_only
         ? await validateOnly(context, command, call)
-        : await storePipeline(context, command, call);
+        : await storePipeline(context, await pinVersion(context, command, call), call);
       const obstacles = await listObstacles(context, request, command.spec, call);
       return { success: true, version, obstacles };
     },

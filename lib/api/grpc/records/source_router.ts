@@ -29,6 +29,7 @@ export function addSourceRouter(
     decodePush,
     (message, { access }) => {
       if (access.identity.only.length > 0) access.checkNames(sourceIdsOf(message));
+      if (access.identity.isOwner !== undefined) access.checkPushedSources(sourceIdsOf(message));
     },
     (stream, flow) => new PushSession(dependencies, stream, flow),
   );

@@ -132,6 +132,15 @@ export class CallAccess {
     requireOwner(this.#identity, action);
   }
 
+  /** Throws ConveyorError `permission_denied` if another user pushes records as a built-in source. */
+  checkPushedSources(sourceIds: ReadonlySet<string>): void {
+    for (const sourceId of sourceIds) {
+      if (!mayBeBuiltInSource(sourceId)) continue;
+      if (!isBuiltInObject(this.#context.plane.localState, { sourceId })) continue;
+      requireOwner(this.#identity, `push as the built-in source ${JSON.stringify(sourceId)}`);
+    }
+  }
+
   #mayUseInstance(serviceId: string): boolean {
     const registered = this.#context.plane.localState.services.get(serviceId);
     return mayUseInstance(this.#identity, serviceId, registered?.name);
