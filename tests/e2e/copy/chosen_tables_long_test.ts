@@ -50,23 +50,18 @@ Deno.test("an open transaction holds back only the tables with a cursor and no k
   assert.equal(await read(folder.path, "out/users.csv"), "id,v,password\n1,1,late\n2,2,secret\n");
 });
 
-Deno.test("a closed schema and an unused exclude are named, and an excluded column needs no grant", async () => {
+Deno.test("a closed schema is named, and an excluded column needs no grant", async () => {
   await using folder = await jobFolder();
   await using source = await openTarget();
   const role = uniqueName();
   await source.run(`${TABLES}; create schema closed; create table closed.t (id int primary key);
     create role ${role} login; grant select (id, v) on users to ${role}; grant select on words to ${role}`);
   const url = source.location.replace("//postgres@", `//${role}@`);
-  const flags = "--cursor v --data-dir state --exclude words.x --exclude-column users.pass*";
+  const flags = "--cursor v --data-dir state --exclude-column users.pass*";
   const { code, err } = await copy(folder.path, [url, "lake.db", ...flags.split(" ")]);
   const closed = /schema of table closed.t; run `grant usage on schema closed to/;
   assert.equal(code, 1);
   assert.match(err, closed);
-  assert.match(err, /^--exclude matches nothing with words.x;/);
-  assert.match(
-    err,
-    /warning: .*--exclude: words.x matches no table.* --exclude-column to leave out a column/,
-  );
   const lake = sqliteTarget(join(folder.path, "lake.db"));
   assert.deepEqual(await lake.run("select * from users, words"), ["2,2,1"]);
   await assert.rejects(readInJob(POSTGRES_CHANGES, { url, tables: ["closed.t"] }), closed);

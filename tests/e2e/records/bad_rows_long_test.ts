@@ -20,7 +20,7 @@ spec:
 `;
 
 const LINES = [
-  '{"Email":"a@example.com","items":[{"net":1},{"a":1},{"b":2}]}',
+  '{"mail":null,"items":[{"net":1},{"a":1},{"b":2}]}',
   '{"items":[{"net":',
   '{"items":[{"net":3}]}',
 ];
@@ -43,7 +43,7 @@ Deno.test("dead letters name file and line, have their own ids, and can be corre
       assert.deepEqual(letters.map(({ metadata }) => metadata.line), ["1", "1", "2"]);
       assert.match((await run("dead", "list", "orders")).stdout, /in\.jsonl:2 +source/);
       const { stdout } = await run("describe", "pipeline", "orders");
-      assert.match(stdout, /WARNING\nmask +the field email was in no record.*Email/);
+      assert.match(stdout, /WARNING\nmask +the field email was in no record.*mail\?/);
 
       const [part, other, torn] = letters.map(({ id }) => id) as [string, string, string];
       const refused = await run("dead", "discard", "orders", part.replace(/#.*/, ""));
