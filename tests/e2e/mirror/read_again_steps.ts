@@ -53,7 +53,7 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
         return isReached(ledger = { accepted, delivered, dead }) ? ledger : undefined;
       }, { state: () => JSON.stringify(ledger) });
     }));
-  await ledgersOnce("the first rows", ({ delivered }) => delivered >= 400);
+  await ledgersOnce("the first rows", ({ delivered, dead }) => delivered + dead >= 400);
 
   for (const m of pipelines) {
     const results = await m.from(`select pg_terminate_backend(pid, 60000) from pg_stat_activity
