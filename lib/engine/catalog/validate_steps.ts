@@ -47,14 +47,22 @@ const FINDINGS = new WeakMap<PipelineSpec, readonly Finding[]>();
 
 /** Returns the warnings of `checkSteps` for a stage of a stored pipeline. */
 export function stageWarnings(spec: PipelineSpec, stage: Stage): string[] {
-  return describeFindings(spec, `config.stages[${spec.stages.indexOf(stage)}].`, "warning");
+  const prefix = `config.stages[${spec.stages.indexOf(stage)}].`;
+  const errors = canBlock(stage) ? [] : describeFindings(spec, prefix, "error");
+  return [...errors, ...describeFindings(spec, prefix, "warning")];
 }
 
 /** Returns the errors that block a stage of a stored pipeline. Any other id is that of its `dlq`. */
 export function whyRefused(spec: PipelineSpec, stageId: string): string | undefined {
   const index = spec.stages.findIndex(({ id }) => id === stageId);
+  if (spec.stages.some((it) => it.id === stageId && !canBlock(it))) return undefined;
   const prefix = index < 0 ? "config.dead_letter." : `config.stages[${index}].`;
   return describeFindings(spec, prefix, "error").join("; ") || undefined;
+}
+
+/** A node does not run a source that pushes its records. */
+function canBlock({ stageType, builtin }: Stage): boolean {
+  return stageType !== "source" || builtin !== "";
 }
 
 function describeFindings(

@@ -8,6 +8,7 @@ import {
   type Service,
 } from "../../cluster/state/mod.ts";
 import type { StageNotices } from "../../steps/mod.ts";
+import { whyRefused } from "../catalog/mod.ts";
 import { ChangeDetector } from "../routing/watch_changes.ts";
 import type { ChannelPool } from "./channel_pool.ts";
 import { type CallOptions, GrpcStageService } from "./grpc_stage_service.ts";
@@ -129,6 +130,9 @@ export class ServicePool implements StageServices {
 
   /** Chooses a service for a call. `key` is used by `consistent_hash` only. */
   choose(now: Millis, key: Uint8Array): StageService | Deferral {
+    const spec = this.#step === undefined ? this.options.spec?.() : undefined;
+    const reason = spec && whyRefused(spec, this.#stage.id);
+    if (reason) return { kind: "unreachable", reason, failureKind: "setup", until: Infinity };
     if (this.#services.length === 0) return { kind: "no_service", until: Infinity };
     // Keys stay with their service while it backs off.
     const candidates = this.isKeyed

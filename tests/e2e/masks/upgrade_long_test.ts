@@ -30,6 +30,8 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
     await apply("remote", { postgres: { url: { env: "NOT_SET" }, table: "t" } }, {
       mask: ["email"],
     });
+    const service = { grpc: { endpoint: "127.0.0.1:1" }, config: { password: "hunter2-hunter2" } };
+    await apply("service", { postgres: { url, table: "t" } }, service);
     await apply("sound", { postgres: { url, table: "t" } }, { mask: ["email"] });
     await apply("syslog", udp, plainHash);
     await m.equal();
@@ -45,8 +47,9 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
       /mirror will block\n {2}stage source: `exclude`: secret matches no table; did you mean secrets/,
       /polled will block\n {2}stage source: t\.email in `fields` is a path/,
       /remote is not checked\n.*NOT_SET is not set/,
+      /service will block\n.*password: contains a secret/,
       /syslog will block\n.*\n {2}its source cannot wait: UDP/,
-      /^6 pipelines: 4 will block, 1 not checked$/m,
+      /^7 pipelines: 5 will block, 1 not checked$/m,
     ];
     for (const pattern of expected) assert.match(text, pattern);
     for (const id of ["remote", "syslog"]) {
@@ -60,6 +63,11 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
     await post(mirrors.node, 1, { note: "5551234" });
     await new TestMirror(mirrors, "hooks").says(/secret: is missing/);
     await m.says(/secret matches no table/);
+    await until("the service stage blocks", async () => {
+      const { stages } = await mirrors.api("pipelines/service");
+      return stages.find((it: { blocked_by: string }) => /contains a secret/.test(it.blocked_by));
+    });
+    await mirrors.api("pipelines/service?force=true", undefined, "DELETE");
     assert.equal((await mirrors.api("pipelines/hooks")).backlog, 1);
     assert.deepEqual(await m.to("select id from t union all select id from secrets"), ["1"]);
 
