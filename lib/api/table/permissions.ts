@@ -123,12 +123,12 @@ const ADMIN: Permissions<"admin"> = {
   GetPipelineHistory: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
   GetClusterStatus: allow(EVERYONE),
   GetMetrics: allow(READERS),
-  // Dead letters have payloads, and a search reveals them by its matches.
-  ListDeadRecords: allow(["operator"], ({ pipeline_id }) => [pipeline_id]),
+  ListDeadRecords: allow(READERS, ({ pipeline_id }) => [pipeline_id]),
   // Without a pipeline, a limited token sees those of its own.
   ListDeadLetterReasons: allow(READERS, ({ pipeline_id }) => pipeline_id ? [pipeline_id] : []),
   ReplayDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   DiscardDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
+  // A search reveals payloads by its matches.
   SearchDeadRecords: allow(["operator"], ({ pipeline_id }) => [pipeline_id]),
   ReplayMatchingDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),
   DiscardMatchingDeadRecords: operate(({ pipeline_id }) => [pipeline_id]),

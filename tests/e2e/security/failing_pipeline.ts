@@ -28,12 +28,14 @@ export const STATE_PATHS: readonly string[] = [
   "pipelines/orders/history",
   "problems",
   "cluster",
+  "dead-letters?pipeline_id=orders",
   "dead-letters/reasons",
 ].map((path) => `/api/${path}`);
 
 /** The routes that show its payloads, or reveal them by their matches. */
 export const PAYLOAD_PATHS: readonly string[] = [
-  "dead-letters?pipeline_id=orders",
+  "dead-letters?pipeline_id=orders&reason=x",
+  "dead-letters/orders/orders%2Fsource%2F0%2F1",
   "dead-letters/search?pipeline_id=orders&where=true",
   "pipelines/orders/waiting",
   "pipelines/orders/tap",
@@ -65,7 +67,9 @@ export async function makeDeadLetter(url: string, headers: Headers = {}): Promis
     "the source takes a record",
     async () => (await post("/push/orders", { card: CARD })).startsWith("200") || undefined,
   );
-  for (const path of ["/api/problems", "/api/pipelines/orders", PAYLOAD_PATHS[0]]) {
+  for (
+    const path of ["/api/problems", "/api/pipelines/orders", "/api/dead-letters?pipeline_id=orders"]
+  ) {
     await until(
       `${path} quotes the record`,
       async () => (await get(url + path, headers)).text.includes(CARD) || undefined,

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { join } from "@std/path";
-import { PROTOS, withNode, withTempDir } from "../../support/nodes.ts";
+import { PROTOS, runProgram, withNode, withTempDir } from "../../support/nodes.ts";
 import { bearer } from "../../support/secure_node.ts";
 import { assertSeesNoRecord, CARD, get, makeDeadLetter } from "./failing_pipeline.ts";
 
 const ADMIN_TOKEN = "an-administrator-token-of-this-test";
 
-Deno.test("a viewer counts dead letters, but sees no payload and no error that quotes one", () =>
+Deno.test("a viewer lists dead letters, but sees no payload and no error that quotes one", () =>
   withTempDir(async (dir) => {
     const file = join(dir, "token");
     await Deno.writeTextFile(file, ADMIN_TOKEN);
@@ -22,7 +22,17 @@ Deno.test("a viewer counts dead letters, but sees no payload and no error that q
         return { authorization: `Bearer ${token}` };
       };
       await makeDeadLetter(url, { authorization: `Bearer ${ADMIN_TOKEN}` });
-      await assertSeesNoRecord(url, await headersOf("ROLE_VIEWER"));
+      const viewer = await headersOf("ROLE_VIEWER");
+      await assertSeesNoRecord(url, viewer);
+      const env = { CONVEYOR_TOKEN: viewer.authorization.slice("Bearer ".length) };
+      const dead = (action: string) =>
+        runProgram(["dead", action, "orders", "--server", node.address], { env });
+      assert.match(
+        (await dead("list")).stdout,
+        /^orders\/source\S* +set .*hidden from this client/m,
+      );
+      const exported = await dead("export");
+      assert.deepEqual([exported.code, exported.stdout], [1, ""]);
       const { text } = await get(`${url}/api/problems`, await headersOf("ROLE_OPERATOR"));
       assert.ok(text.includes(CARD), text);
     }, { flags: ["--admin-token-file", file] });

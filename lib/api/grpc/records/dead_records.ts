@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { DELIVERY_LIMITS, equalBytes, RECORD_LIMITS } from "../../../base/mod.ts";
+import { ConveyorError, DELIVERY_LIMITS, equalBytes, RECORD_LIMITS } from "../../../base/mod.ts";
 import {
   type ClusterDeadLetters,
   encodeFullRecordId,
@@ -9,6 +9,7 @@ import type { Record__Output } from "../../../../proto/gen/conveyor_etl/common/R
 import type { RecordId__Output } from "../../../../proto/gen/conveyor_etl/common/RecordId.ts";
 import type { RouterAdminDefinition } from "../../../../proto/gen/conveyor_etl/router/RouterAdmin.ts";
 import { type MethodRegistrar, singleChunk } from "../rpc/method_registrar.ts";
+import { withoutPayload } from "../rpc/record_texts.ts";
 import { checkCount, checkId, checkName, checkPageSize, RequestErrors } from "../rpc/validation.ts";
 import { encodeRecord } from "./encode_record.ts";
 
@@ -60,6 +61,13 @@ export function addDeadRecords(
     checkPageSize(errors, limit, deadLetterPageSize);
     checkCount(errors, "ids", request.ids.length, DELIVERY_LIMITS.replayIds);
     errors.throwIfAny();
+    const { seesRecords } = call.access;
+    // A checksum or a reason would confirm a guess of the payload.
+    if (!seesRecords && (request.ids.length > 0 || request.reason !== "")) {
+      const message =
+        "this client may see no payload, so it can list dead letters but not select them";
+      throw new ConveyorError("permission_denied", message);
+    }
     const { consistency, ...options } = call.readOptions();
     const page = await deadRecords.listDeadLetters(
       { pipelineId, stageId, ...reasonIn(request) },
@@ -67,7 +75,10 @@ export function addDeadRecords(
       limit || deadLetterPageSize,
       { ...options, local: consistency === "stale", selected: selectedIds(request) },
     );
-    return singleChunk(page);
+    if (seesRecords) return singleChunk(page);
+    const { records, ...rest } = ListDeadRecords.responseDeserialize(Buffer.from(page));
+    const hidden = { ...rest, records: records.map(withoutPayload), payloads_hidden: true };
+    return singleChunk(ListDeadRecords.responseSerialize(hidden));
   });
 
   methods.unary(ReplayDeadRecords, async (request, call) => {

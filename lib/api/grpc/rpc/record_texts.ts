@@ -1,6 +1,10 @@
 /** Errors and warnings can quote a record. These functions hide them from a client that may see no payload. */
 import { type Problem, withoutRecordData } from "../../../base/mod.ts";
 import type { StageProgress } from "../../../engine/mod.ts";
+import type {
+  DeadRecord,
+  DeadRecord__Output,
+} from "../../../../proto/gen/conveyor_etl/router/DeadRecord.ts";
 import type { CallAccess } from "./call_access.ts";
 
 type Reader = Pick<CallAccess, "seesRecords">;
@@ -25,4 +29,14 @@ export function showProgress(progress: StageProgress, reader: Reader): StageProg
     blockedBy: blockedBy && showText(blockedBy, reader),
     warnings: warnings?.map((text) => showText(text, reader)),
   };
+}
+
+/** Keeps where and when a record has failed. Its key and other metadata can have values too. */
+export function withoutPayload({ record, ...letter }: DeadRecord__Output): DeadRecord {
+  const { source_id = "", partition = 0, sequence_number = "0" } = record?.id ?? {};
+  const metadata = Object.fromEntries(
+    Object.entries(record?.metadata ?? {}).filter(([name]) => name === "file" || name === "line"),
+  );
+  const id = { source_id, partition, sequence_number };
+  return { ...letter, error: HIDDEN_TEXT, record: { id, metadata } };
 }

@@ -247,7 +247,7 @@ export const ROUTES = {
   },
   "GET /api/dead-letters/{pipeline_id}/{id}": {
     summary: "Get a dead letter with its whole payload",
-    roles: admin.ListDeadRecords.roles,
+    roles: admin.SearchDeadRecords.roles,
     input: z.object({ pipeline_id: z.string(), id: z.string(), stage_id: z.string().optional() }),
     output: letters.deadLetter,
   },

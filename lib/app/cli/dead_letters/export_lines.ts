@@ -13,7 +13,7 @@ export async function* exportLines(
   selection: Selection,
 ): AsyncGenerator<string> {
   const unique = await findUniqueIds(client, selection);
-  for await (const letter of readDeadLetters(client, selection)) {
+  for await (const letter of readDeadLetters(client, selection, { needsPayloads: true })) {
     const payload = letter.record?.payload ?? "";
     const needsChecksum = !unique.has(idOf(letter)) || payload.length === 0;
     const checksum = needsChecksum ? crc32(payload) : undefined;

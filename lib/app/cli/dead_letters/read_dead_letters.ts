@@ -6,10 +6,11 @@ import { findPipeline, pipelineNotFound } from "../pipelines/pipelines.ts";
 import { formatRecordId, isNamedBy } from "../../../api/operations/mod.ts";
 import type { Selection } from "./selection.ts";
 
-/** Reads dead letters page by page. Throws CommandError at the end if some can be missing. */
+/** Reads dead letters page by page. Throws CommandError at the end if some can be missing, and at once if payloads are needed but hidden. */
 export async function* readDeadLetters(
   client: ClusterClient,
   selection: Selection,
+  { needsPayloads = false }: { readonly needsPayloads?: boolean } = {},
 ): AsyncGenerator<DeadRecord__Output> {
   const { ListDeadRecords } = loadProtos().admin;
   const { ids, search } = selection;
@@ -21,6 +22,11 @@ export async function* readDeadLetters(
     const page = search === undefined
       ? await client.call(ListDeadRecords, { ...request, after })
       : await search.call(client, "found", { ...request, after });
+    if (needsPayloads && "payloads_hidden" in page && page.payloads_hidden) {
+      throw new CommandError(
+        "payloads need the role operator; a node without tokens obeys only the user who runs it",
+      );
+    }
     const letters = page.records.filter((letter) =>
       ids.length === 0 || ids.some((id) => isNamedBy(id, letter))
     );

@@ -16,6 +16,10 @@ export interface ListDeadRecordsResponse {
    * Nodes that did not respond; their dead letters are missing.
    */
   "unreachable_nodes"?: (number | string | Long)[];
+  /**
+   * The client may see no payload, so each record has only its id, file and line.
+   */
+  "payloads_hidden"?: boolean;
 }
 
 export interface ListDeadRecordsResponse__Output {
@@ -28,4 +32,8 @@ export interface ListDeadRecordsResponse__Output {
    * Nodes that did not respond; their dead letters are missing.
    */
   "unreachable_nodes": (string)[];
+  /**
+   * The client may see no payload, so each record has only its id, file and line.
+   */
+  "payloads_hidden": boolean;
 }
