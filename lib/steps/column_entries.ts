@@ -1,4 +1,5 @@
 /** Entries of the form `TABLE.COLUMN` in the options of a step that hides data. Pure. */
+import type { HiddenNames } from "./capabilities/hides.ts";
 import { matchesPattern } from "./names.ts";
 
 type Metadata = ReadonlyMap<string, string>;
@@ -22,6 +23,11 @@ export function columnIn(entry: string, metadata: Metadata): string | undefined 
 
 export function columnsIn(entries: readonly string[], metadata: Metadata): string[] {
   return entries.flatMap((entry) => columnIn(entry, metadata) ?? []);
+}
+
+/** Returns the paths that a step hides in the records of a table. */
+export function pathsOf({ fields, columns }: HiddenNames, metadata: Metadata): string[] {
+  return [...fields, ...columnsIn(columns, metadata)];
 }
 
 /** Whether an entry applies to any table that has the column, as `*.email` does. */

@@ -44,6 +44,8 @@ export type SourceContext<Names = never> =
     readonly sinkKey?: () => readonly string[];
     /** A source that knows its columns calls it before its first row, and after each change of them. */
     readonly findExposures?: capabilities.FindExposures;
+    /** Whether a later step hides data, so that messages must not quote a row. */
+    readonly feedsMask?: () => boolean;
     /** Returns the position at which each partition continues. */
     readonly positions?: () => ReadonlyMap<number, Uint8Array>;
     /** Returns the number of the record before that position. */

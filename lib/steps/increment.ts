@@ -1,5 +1,6 @@
 /** What a job with a data directory exchanges with a source and a sink, to load only what the target lacks. */
 
+import type { TableColumns } from "./capabilities/hides.ts";
 import type { Millis, Problem, ProblemCode, Warning } from "../base/mod.ts";
 import type { RecordList, SourceRecords, StepRecord, StepResult } from "../model/record/mod.ts";
 import type { LoadChecks } from "./options/load_checks.ts";
@@ -128,6 +129,8 @@ export interface TableIncrement extends IncrementalLoad<TableLoad> {
   readonly kind: "tables";
   /** For how long a table may wait for a lock. */
   readonly timeoutMs: Millis;
+  /** The source calls it for each table whose entry has values of these columns, before it starts any. */
+  onCursor(table: TableColumns): void;
   /** Returns the ids of the entries whose targets differ from what the last run has left. */
   findChangedTargets(): Promise<ReadonlyMap<string, "empty" | "changed">>;
   /** Undefined unless the target has the columns of its source. */

@@ -25,6 +25,8 @@ export type {
 export { baseNumber } from "./numbering.ts";
 export { type Advice, adviceOf, STEP_ADVICE } from "./advice.ts";
 export * from "./column_entries.ts";
+export { lettersOf } from "./names.ts";
+export { STARS, withoutQuoted } from "./quoted_values.ts";
 export { isSimilarName } from "./similar_names.ts";
 export { type Hold, holdOf } from "./hold.ts";
 export { inSlices, Slices } from "./in_slices.ts";

@@ -18,6 +18,8 @@ export function isSimilarName(name: string, other: string): boolean {
   if (GENERIC.test(letters)) return false;
   if (!GENERIC.test(otherLetters) && hasFiller(otherLetters, letters)) return true;
   if (letters.length >= TYPO_CHARS && otherLetters.endsWith(letters)) return true;
+  const isOneWord = letters === toSnakeCase(name);
+  if (isOneWord && otherLetters.length >= TYPO_CHARS && letters.endsWith(otherLetters)) return true;
   const words = toSnakeCase(other).split("_");
   return words.some((_, i) => hasFiller(letters, words.slice(i).join("")));
 }
@@ -51,6 +53,7 @@ function isTypo(a: string, b: string): boolean {
   const edits = distance(a, b);
   if (edits === 1) return length >= TYPO_CHARS;
   if (edits !== 2) return false;
+  if (length >= TYPO_CHARS && a[0] === b[0] && consonantsOf(a) === consonantsOf(b)) return true;
   if (a.length === b.length) return hasSwappedLetters(a, b);
   // Two more letters at the end are another word: `address` and `address_id`.
   return length >= TWO_TYPOS_CHARS && !a.startsWith(b) && !b.startsWith(a);
@@ -59,4 +62,8 @@ function isTypo(a: string, b: string): boolean {
 function hasSwappedLetters(a: string, b: string): boolean {
   const at = a.split("").findIndex((unit, i) => unit !== b[i]);
   return a.length > 2 && b === a.slice(0, at) + a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2);
+}
+
+function consonantsOf(letters: string): string {
+  return letters.replaceAll(/[aeiouy]/g, "");
 }

@@ -9,6 +9,8 @@ export type PathRules = {
   readonly listed: readonly string[];
   /** Whether the path stands for its other letter cases. Of two such paths, only one may hash a value. */
   readonly foldsCase: boolean;
+  /** Whether the path names a column, which must then be one that a path can lead into. */
+  readonly isColumn: boolean;
   /** Returns what to do about a field that passes in clear. */
   readonly remedyFor: (field: string) => string;
 };
@@ -73,11 +75,14 @@ export class HiddenPath {
   /** A path does not lead into a string, such as a JSON column of SQLite. */
   #checkParent(row: Row, index: number, rest: string): void {
     const value = valueIn(row, index);
-    if (!value.startsWith('"') || !this.#lastName.test(value)) return;
+    if (/^[[{]/.test(value) || EMPTY_VALUE.test(value)) return;
+    const hasJson = this.#lastName.test(value);
     const parent = this.#above(rest) + row.layout.names[index];
-    if (this.#isListed(parent)) return;
+    if (!(hasJson || (this.rules.isColumn && rest === this.path)) || this.#isListed(parent)) return;
     throw new RecordError(
-      `${parent} is a string with JSON, so ${this.path} cannot be hidden; name ${parent} as a ` +
+      `${parent} is ${
+        hasJson ? "a string with JSON" : "no object"
+      }, so ${this.path} cannot be hidden; name ${parent} as a ` +
         "whole, or add a `parse` step for it",
     );
   }

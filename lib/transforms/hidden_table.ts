@@ -15,18 +15,13 @@ import {
   findStarts,
   findUnlisted,
   isForAnyTable,
+  pathsOf,
 } from "../steps/column_entries.ts";
 import { isMisspelling } from "../steps/similar_names.ts";
 import type { HiddenNames } from "../steps/step.ts";
 import { HiddenPath } from "./hidden_path.ts";
 
 type Metadata = ReadonlyMap<string, string>;
-
-export type Hiding = {
-  readonly names: HiddenNames;
-  /** Whether hidden values with different originals differ, so that they can be a key. */
-  readonly keepsKeys: boolean;
-};
 
 export class HiddenTable {
   readonly paths: readonly HiddenPath[];
@@ -41,14 +36,14 @@ export class HiddenTable {
   readonly #name: string | undefined;
 
   constructor(
-    hiding: Hiding,
+    names: HiddenNames,
     others: readonly HiddenNames[],
     metadata: Metadata,
     private readonly advice: Advice,
   ) {
-    const { columns, clearColumns } = hiding.names;
-    const all = [hiding.names, ...others];
-    const own = [...new Set(pathsOf(hiding.names, metadata))];
+    const { columns, clearColumns } = names;
+    const all = [names, ...others];
+    const own = [...new Set(pathsOf(names, metadata))];
     const name = this.#name = metadata.get("table");
     this.#hidden = all.flatMap((it) => pathsOf(it, metadata));
     this.#clear = columnsIn(clearColumns, metadata);
@@ -57,7 +52,8 @@ export class HiddenTable {
     const remedyFor = (field: string): string => advice.hideOrIgnore(field);
     this.paths = own.map((path) => {
       const foldsCase = own.find((it) => it.toLowerCase() === path.toLowerCase()) === path;
-      return new HiddenPath(path, { listed, foldsCase, remedyFor });
+      const isColumn = columnsIn(columns, metadata).includes(path);
+      return new HiddenPath(path, { listed, foldsCase, isColumn, remedyFor });
     });
     const named = columns.filter((it) => !isForAnyTable(it));
     this.#required = metadata.has("schema") ? columnsIn(named, metadata) : [];
@@ -67,7 +63,7 @@ export class HiddenTable {
         !listed.some((it) => it.toLowerCase() === column.toLowerCase()) &&
         (name === undefined || isMisspelling(table, name));
     });
-    this.shapeOf = cachedByShape((shape) => reshapeHidden(shape, hiding, metadata));
+    this.shapeOf = cachedByShape((shape) => reshapeHidden(shape, names, metadata));
   }
 
   /** Whether its records pass unread. */
@@ -115,7 +111,7 @@ export class HiddenTable {
 /** A column of `columns` keeps its place as a string. The type of any other hidden field is not known. */
 export function reshapeHidden(
   shape: Shape,
-  { names: { fields, columns }, keepsKeys }: Hiding,
+  { fields, columns, mergesValues }: HiddenNames,
   metadata: Metadata,
 ): Shape {
   const names = shape.fields.map(({ name }) => name);
@@ -124,15 +120,11 @@ export function reshapeHidden(
   const paths = columnsIn(columns, metadata).flatMap(spell);
   const masked = paths.filter((path) => names.includes(path));
   const typed = mapFields(shape, (it) => masked.includes(it.name) ? asString(it) : it);
-  const losesKey = !keepsKeys && shape.key.some((name) => masked.includes(name));
+  const losesKey = mergesValues && shape.key.some((name) => masked.includes(name));
   return withoutFields(losesKey ? { ...typed, key: [] } : typed, [
     ...fields.flatMap(spell),
     ...paths.filter((path) => !masked.includes(path)),
   ]);
-}
-
-function pathsOf({ fields, columns }: HiddenNames, metadata: Metadata): string[] {
-  return [...fields, ...columnsIn(columns, metadata)];
 }
 
 /** A delete can have only its key, and an update leaves out large values. */

@@ -4,12 +4,13 @@ import { BoundedMap } from "../base/mod.ts";
 import { type Edit, JsonObject, type StepRecord, withMetadata } from "../model/record/mod.ts";
 import { adviceOf } from "../steps/advice.ts";
 import type { MissingFields } from "../steps/missing_fields.ts";
-import type { OutputStream, PassStep, TransformContext } from "../steps/step.ts";
+import type { HiddenNames, OutputStream, PassStep, TransformContext } from "../steps/step.ts";
 import type { HiddenPath } from "./hidden_path.ts";
-import { HiddenTable, type Hiding } from "./hidden_table.ts";
+import { HiddenTable } from "./hidden_table.ts";
 import { transformEach, type Transformed } from "./transform_each.ts";
 
-export type HideOptions = Hiding & {
+export type HideOptions = {
+  readonly names: HiddenNames;
   readonly edit: Edit;
   /** Whether `edit` also applies to the key of a change. Without its fields, all keys would be equal. */
   readonly editsKeys: boolean;
@@ -35,7 +36,7 @@ export function hideFields(
 
 class Hider {
   readonly #tables = new BoundedMap<string, HiddenTable>(CACHED_TABLES);
-  #others: ReturnType<NonNullable<TransformContext<"hides">["hiddenByOthers"]>> | undefined;
+  #others: readonly HiddenNames[] | undefined;
   #readsTables = false;
   #last: { readonly metadata: unknown; readonly table: HiddenTable } | undefined;
 
@@ -131,7 +132,8 @@ class Hider {
     let table = this.#tables.get(id);
     if (table === undefined) {
       const own = new Map([...metadata].filter(([name]) => name === "schema" || name === "table"));
-      table = new HiddenTable(this.options, this.#others ?? [], own, adviceOf(this.context.mode));
+      const advice = adviceOf(this.context.mode);
+      table = new HiddenTable(this.options.names, this.#others ?? [], own, advice);
       this.#tables.set(id, table);
     }
     this.#last = { metadata, table };

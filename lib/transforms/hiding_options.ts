@@ -24,6 +24,7 @@ export function hiddenNamesOf(written: Written): HiddenNames {
     columns: namesOf("columns"),
     clearColumns: namesOf("clearColumns"),
     ignore: namesOf("ignore").map(fieldPath),
+    mergesValues: false,
     hasReference: NAME_OPTIONS.flatMap(listOf).some((it) => typeof it !== "string"),
   };
 }

@@ -64,6 +64,8 @@ Deno.test("a record with a similar field in place of a hidden one is a dead lett
     ["pasword", { password: "SECRET" }, "password"],
     ["email", { emial: "SECRET" }, "emial"],
     ["email", { mail: "SECRET" }, "mail"],
+    ["user.emale", { user: { email: "SECRET" } }, "user.email"],
+    ["telephone", { phone: "SECRET" }, "phone"],
     ["email", { "E-Mail": "SECRET" }, "E-Mail"],
     ["email", { "email ": "SECRET" }, "email "],
     ["email", { emails: ["SECRET"] }, "emails"],
@@ -109,6 +111,11 @@ Deno.test("a record that merely lacks a hidden field passes", async () => {
 Deno.test("a path into a string of JSON is a dead letter", async () => {
   const [error] = await transform(MASK, ["profile.phone"], { profile: '{"phone":"555"}' });
   assert.match(error ?? "", /^profile is a string with JSON, so profile\.phone cannot be hidden/);
+});
+
+Deno.test("a path into a column that is no object is a dead letter", async () => {
+  const [error] = await rows({ columns: ["customer.email.x"] }, CUSTOMER, { email: "a" });
+  assert.match(error ?? "", /^email is no object, so email\.x cannot be hidden/);
 });
 
 Deno.test("a hash needs a secret that is not empty", async () => {

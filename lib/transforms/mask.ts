@@ -4,8 +4,8 @@ import { stringOf } from "../model/record/mod.ts";
 import { columnsIn } from "../steps/column_entries.ts";
 import { fields, integer } from "../steps/options/schema.ts";
 import { checkFields } from "../steps/options/field_paths.ts";
-import { DecisionError, type Finding, type Written } from "../steps/step.ts";
-import { type Hiding, reshapeHidden } from "./hidden_table.ts";
+import { DecisionError, type Finding, type HiddenNames, type Written } from "../steps/step.ts";
+import { reshapeHidden } from "./hidden_table.ts";
 import { hideFields } from "./hide_fields.ts";
 import { hiddenNamesOf, HIDING_SINCE, IGNORE_OPTION } from "./hiding_options.ts";
 import { hmacSha256 } from "./hmac.ts";
@@ -16,7 +16,7 @@ const COLUMNS = z.array(z.string().regex(/.\../, "must be TABLE.COLUMN, such as 
   .min(1).optional();
 
 const PLAIN_HASH = "a hash without a secret can be reversed by trying all values";
-const KEEP_VALUES = "to keep such hashes, use `set: { FIELD: sha256(string(record.json.FIELD)) }`";
+const KEEP_VALUES = "to keep such hashes, use `sha256()` in a `set` step, as `help masking` shows";
 
 export const MASK = transform({
   name: "mask",
@@ -56,9 +56,10 @@ names are checked.`,
     ignore: IGNORE_OPTION,
   }),
   check: checkMask,
-  hides: { namesOf: hiddenNamesOf, needsFields: true },
+  hides: { namesOf, needsFields: true },
   rows: {
-    reshape: (shape, options, metadata) => reshapeHidden(shape, hidingOf(options), metadata),
+    reshape: (shape, options, metadata) => reshapeHidden(shape, namesOf(options), metadata),
+    listsAllFields: ({ fields }) => fields === undefined,
     skips: ({ fields, columns = [] }, metadata) =>
       fields === undefined && columnsIn(columns, metadata).length === 0,
   },
@@ -67,12 +68,12 @@ names are checked.`,
   create: (options, context) => {
     const mask = options.with === "stars" ? starsMask(options.keep) : hashMask(options.secret);
     const edit = (value: string): string => maskValue(value, mask);
-    return hideFields({ ...hidingOf(options), edit, editsKeys: true }, context);
+    return hideFields({ names: namesOf(options), edit, editsKeys: true }, context);
   },
 });
 
-function hidingOf(options: Written): Hiding {
-  return { names: hiddenNamesOf(options), keepsKeys: options.with === "hash" };
+function namesOf(written: Written): HiddenNames {
+  return { ...hiddenNamesOf(written), mergesValues: written.with !== "hash" };
 }
 
 function checkMask(written: Written): Finding[] {

@@ -22,14 +22,12 @@ letter if it has one with a [similar name](../masking.md#similar-names) in its p
   check: checkFields,
   hides: { namesOf: hiddenNamesOf, needsFields: false },
   rows: {
-    reshape: (shape, options, metadata) =>
-      reshapeHidden(shape, { names: hiddenNamesOf(options), keepsKeys: false }, metadata),
+    reshape: (shape, options, metadata) => reshapeHidden(shape, hiddenNamesOf(options), metadata),
   },
   create: (options, context) =>
     hideFields({
       names: hiddenNamesOf(options),
       edit: () => undefined,
-      keepsKeys: false,
       editsKeys: false,
     }, context),
 });

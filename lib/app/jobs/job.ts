@@ -9,11 +9,10 @@ import {
   type Problem,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import { findExposures, findStep, readsTables, sinksOf } from "../../engine/catalog/mod.ts";
+import { findStep, sinksOf } from "../../engine/catalog/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
 import {
-  DecisionError,
   type DeclaredTables,
   type JobContext,
   type KeptText,
@@ -24,6 +23,7 @@ import {
 } from "../../steps/mod.ts";
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
+import { checkDeclaredFiles } from "./declared_columns.ts";
 import type { JobKeys } from "./job_keys.ts";
 import type { Delivery, JobNode } from "./job_node.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
@@ -32,7 +32,6 @@ import { createStageProblem, isDue, toProblem, type Warn } from "./job_problems.
 import { type Blockage, findBlockages, type Ledger, ledgerSince, progressOf } from "./job_state.ts";
 import { JobLoads } from "./loads/job_loads.ts";
 import { openLoads, openSyncs } from "./loads/open_loads.ts";
-import { toTableColumns } from "./lost_columns.ts";
 import type { Origin } from "./origin.ts";
 import type { Replay } from "./replay.ts";
 import type { JobOptions, JobResult } from "./job_options.ts";
@@ -333,21 +332,12 @@ export class Job {
     };
   }
 
-  /** A source of a database checks its own tables. Throws DecisionError. */
-  #checkFiles(pipelineId: string, sourceId: string, input: DeclaredTables): void {
+  #checkFiles(pipelineId: string, sourceId: string, { tables }: DeclaredTables): void {
     const spec = this.node.specs.find(({ id }) => id === pipelineId);
-    if (spec === undefined || spec.stages.some((it) => it.id === sourceId && readsTables(it))) {
-      return;
-    }
     const loaded = this.#loads.of(pipelineId, sourceId)?.kept.list.ofKind("file") ?? [];
-    const [first] = findExposures({
-      spec,
-      sourceId,
-      tables: input.tables.map(toTableColumns).filter(({ columns }) => columns.length > 0),
-      isPartial: loaded.some(({ rows }) => rows > 0),
-      advice: this.parts.advice ?? STEP_ADVICE,
-    });
-    if (first !== undefined) throw new DecisionError(first.text);
+    const isPartial = loaded.some(({ rows }) => rows > 0);
+    const advice = this.parts.advice ?? STEP_ADVICE;
+    if (spec !== undefined) checkDeclaredFiles({ spec, sourceId, tables, isPartial, advice });
   }
 
   #onNotice(pipelineId: string, stageId: string, notice: Notice): void {

@@ -1,10 +1,17 @@
 /** A job keeps no columns of its last run. Its targets show which masked fields a table has lost. */
 import type { Message } from "../../base/mod.ts";
-import { describeLost, findStep, listNeededFields, readsTables } from "../../engine/catalog/mod.ts";
+import {
+  describeLost,
+  findStep,
+  listNeededFields,
+  nameInSink,
+  readsTables,
+} from "../../engine/catalog/mod.ts";
 import { readSample } from "../../engine/trial/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { StepRecord } from "../../model/record/mod.ts";
-import { findStarts, type InputTable, type TableColumns, type TablePlan } from "../../steps/mod.ts";
+import { findStarts, type InputTable, type TablePlan } from "../../steps/mod.ts";
+import { toTableColumns } from "./declared_columns.ts";
 
 export type PlannedSink = {
   readonly spec: PipelineSpec;
@@ -13,10 +20,6 @@ export type PlannedSink = {
   /** As the source has declared them. */
   readonly inputs: readonly InputTable[];
 };
-
-export function toTableColumns({ metadata, shape }: InputTable): TableColumns {
-  return { metadata, columns: shape.fields.map(({ name }) => name) };
-}
 
 export async function findLostColumns(
   planned: PlannedSink,
@@ -29,7 +32,9 @@ export async function findLostColumns(
     const tables = inputs.filter((it) => it.metadata === plan.input?.metadata).map(toTableColumns);
     const absent = listNeededFields({ spec, sourceId, tables }).filter((it) => !it.isPresent);
     const stored = absent.length === 0 ? [] : await readColumns(planned, plan);
-    for (const field of absent.filter(({ path }) => findStarts(stored, path).length > 0)) {
+    for (const field of absent) {
+      const name = nameInSink(spec, planned.sink.id, field);
+      if (name === undefined || findStarts(stored, name).length === 0) continue;
       // Files can lack an optional field. Only another one in its place is a sign of a rename.
       const hasNew = field.table.columns.some((it) => findStarts(stored, it).length === 0);
       if (readsFiles && !hasNew) continue;
@@ -41,7 +46,7 @@ export async function findLostColumns(
 
 async function readColumns(
   { spec, sink }: PlannedSink,
-  { name, existingColumns }: TablePlan,
+  { name, existingColumns, sheetOf }: TablePlan,
 ): Promise<readonly string[]> {
   if (existingColumns !== undefined) return existingColumns;
   const { replica, files } = findStep("sink", sink.builtin) ?? {};
@@ -51,9 +56,10 @@ async function readColumns(
     if (bytes !== undefined) names = new StepRecord(bytes).object.names;
     return Promise.reject(new Error("the first record is enough"));
   };
-  const reader = { ...sink, builtin: "" };
+  const config = new Map(sheetOf && [["sheet", sheetOf.sheet]]);
+  const path = sheetOf?.target ?? name;
   // A file that is missing, or has no objects, shows nothing.
-  await readSample(spec, reader, name, takeFirst).catch(() => {});
+  await readSample(spec, { ...sink, config }, path, takeFirst).catch(() => {});
   return names;
 }
 

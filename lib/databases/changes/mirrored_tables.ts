@@ -10,7 +10,7 @@ import type {
 } from "../../steps/capabilities/mirror_ports.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { endsWithInput, PermanentError } from "../../steps/step.ts";
-import { checkCatalog } from "./exposed_tables.ts";
+import { refuseExposedCatalog } from "./exposed_tables.ts";
 import { CatalogChanged, hasKey, type LoggedTable, type Run } from "./ports.ts";
 import type { RowFormat } from "./row_format.ts";
 import { listNames, type SkippedTable } from "./selection.ts";
@@ -80,7 +80,7 @@ export abstract class MirroredTables<
   async refresh(names?: ReadonlySet<string>, adopt?: (before: C) => void): Promise<C> {
     const before = this.catalog;
     const now = await this.#read(names);
-    checkCatalog(now.catalog, this.run.context);
+    await refuseExposedCatalog(now.catalog, this.run.context);
     this.#checkSkipped(now.catalog, now.sinks);
     this.#merged = await this.#findMerged(now.catalog);
     const hasSameSinks = JSON.stringify(now.sinks) === JSON.stringify(this.#sinks);

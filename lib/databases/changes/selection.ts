@@ -22,6 +22,12 @@ export type Selection = {
 
 export type TableName = { readonly schema: string; readonly name: string };
 
+/** A table of a database that has inheritance says which tables inherit from it. */
+export type Inherited = TableName & {
+  readonly oid?: number;
+  readonly childTables?: readonly { readonly oid: number }[];
+};
+
 /** A table that is selected, but cannot be read. */
 export type SkippedTable = {
   readonly sqlName: string;
@@ -148,6 +154,20 @@ export function parentsFirst<
   };
   for (const oid of rest.keys()) visit(oid);
   return sorted;
+}
+
+/** Returns a function that finds those of `tables` from which one inherits, directly or not. */
+export function findParents<T extends Inherited>(tables: readonly T[]): (table: Inherited) => T[] {
+  const parents = tables.filter(({ childTables = [] }) => childTables.length > 0);
+  const parentsOf = ({ oid }: Inherited): T[] =>
+    parents.filter(({ childTables }) => childTables?.some((it) => it.oid === oid))
+      .flatMap((parent) => [parent, ...parentsOf(parent)]);
+  return parentsOf;
+}
+
+/** Returns the metadata of the rows of a table. A query has none. */
+export function metadataOfTable(name: TableName | undefined): ReadonlyMap<string, string> {
+  return new Map(name && [["schema", name.schema], ["table", name.name]]);
 }
 
 /** As in `LogPosition.listed`. */

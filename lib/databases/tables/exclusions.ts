@@ -2,11 +2,16 @@
 import { adviceOf } from "../../steps/advice.ts";
 import { matchesPattern } from "../../steps/names.ts";
 import { PermanentError, type StepContext } from "../../steps/step.ts";
-import { refuseUnusedExcludes, type SkippedTable, type TableName } from "../changes/selection.ts";
+import {
+  findParents,
+  type Inherited,
+  refuseUnusedExcludes,
+  type SkippedTable,
+} from "../changes/selection.ts";
 import type { TableOptions } from "./options.ts";
 import { hasName } from "./table_rules.ts";
 
-type Table = TableName & {
+type Table = Inherited & {
   readonly columns: readonly { readonly name: string }[];
   readonly key: readonly string[];
   readonly deferredKey?: readonly string[];
@@ -36,8 +41,11 @@ export function applyExclusions<T extends Table>(
   const unused = new Set(
     excludeColumns.filter((it) => !skipped.some(({ sqlName }) => namesTable(it, sqlName))),
   );
+  const parentsOf = findParents(tables);
   const narrowed = tables.map((table) => {
-    const own = excludeColumns.filter((it) => namesTable(it, `${table.schema}.${table.name}`));
+    const own = excludeColumns.filter((it) =>
+      [table, ...parentsOf(table)].some(({ schema, name }) => namesTable(it, `${schema}.${name}`))
+    );
     const columns = table.columns.filter(({ name }) => {
       const entries = own.filter((it) => matchesPattern(partsOf(it).column, name.toLowerCase()));
       for (const entry of entries) {

@@ -27,7 +27,7 @@ import {
 import { type Change, findChange, type TableFacts } from "./table_change.ts";
 import { findStale } from "./stale_targets.ts";
 import { type SyncHost, TablesSync } from "./sync_tables.ts";
-import { TableRows } from "./table_rows.ts";
+import { metadataOf, TableRows } from "./table_rows.ts";
 import {
   checkSync,
   chooseMethod,
@@ -171,7 +171,7 @@ export class TablesLoad {
   async #open(): Promise<Surveyed[]> {
     const { list, rules, run: { context: { status } } } = this;
     const snapshot = await this.#connect();
-    const chosen = this.#chooseMethods(snapshot);
+    const chosen = await this.#withoutExposed(snapshot, this.#chooseMethods(snapshot));
     if (list.replay !== undefined) return chosen.map(withoutReplace);
     const ordered = chosen.flatMap(({ table, method }) =>
       method.kind === "cursor" ? { table, method } : []
@@ -213,7 +213,6 @@ export class TablesLoad {
 
   #chooseMethods({ tables, skipped }: Snapshot): Surveyed[] {
     const { rules } = this;
-    const stopped = findStopped(this.run.context, tables, skipped);
     if (rules.hasSeveralTables) this.#checkSelection({ tables, skipped });
     const byTarget = Map.groupBy(tables, (it) => this.#nameOf(it).toLowerCase());
     return tables.filter((table) => !this.#ended.has(this.#idOf(table))).flatMap((table) => {
@@ -221,7 +220,6 @@ export class TablesLoad {
       const twin = byTarget.get(this.#nameOf(table).toLowerCase())?.find((it) => it !== table)
         ?.name;
       try {
-        if (stopped.has(table)) throw new PermanentError(stopped.get(table));
         if (twin === undefined || earlier !== undefined) {
           return { table, method: chooseMethod(table, this.rules, earlier) };
         }
@@ -235,6 +233,21 @@ export class TablesLoad {
         return [];
       }
     });
+  }
+
+  /** Fails the tables that must stop for a mask. Throws DecisionError if all must. */
+  async #withoutExposed({ tables, skipped }: Snapshot, chosen: Surveyed[]): Promise<Surveyed[]> {
+    const methods = new Map(chosen.map(({ table, method }) => [table, method]));
+    const keyed = tables.map((it) => ({ ...it, key: methods.get(it)?.key ?? [] }));
+    const reasons = await findStopped(this.run.context, keyed, skipped);
+    for (const [table, method] of methods) {
+      const text = reasons[tables.indexOf(table)];
+      if (text !== undefined) this.#fail(table, [this.#describe(new PermanentError(text))]);
+      if (method.kind !== "cursor") continue;
+      const columns = method.cursor.map(({ name }) => name);
+      this.list.onCursor({ metadata: metadataOf(table), columns });
+    }
+    return chosen.filter(({ table }) => !this.#ended.has(this.#idOf(table)));
   }
 
   /** After a typo in `--cursor`, all tables would be replaced. Throws PermanentError. */

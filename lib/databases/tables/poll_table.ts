@@ -130,8 +130,8 @@ export class TablePoll {
       : undefined;
     context.status.report({ kind: "warning", code: "option_doubtful", key: "overlap", text });
     const snapshot = await this.database.open(rules, cleanUp);
-    refuseExposed(context, snapshot.tables, []);
     const table = snapshot.tables[0] as SnapshotTable;
+    await refuseExposed(context, [{ ...table, key }], []);
     const method = chooseMethod(table, rules, undefined) as Opened["method"];
     const names = method.cursor.map(({ name }) => name);
     if (this.#entry === undefined && from !== undefined) {

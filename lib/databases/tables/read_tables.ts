@@ -86,7 +86,7 @@ async function readOnce(
   await using cleanUp = new AsyncDisposableStack();
   const snapshot = await database.open(rules, cleanUp);
   refuseSkipped(snapshot.skipped);
-  refuseExposed(context, snapshot.tables, []);
+  await refuseExposed(context, snapshot.tables.map((it) => ({ ...it, key: [] })), []);
   const scans = new Map<TableRows, Scan>();
   for (const table of snapshot.tables) {
     const columns = requireColumns(

@@ -7,6 +7,7 @@ import type { TableLoad } from "../../steps/loads.ts";
 import type { AddPart, InputTable, LoadPart, Push } from "../../steps/step.ts";
 import { type LineOrigin, linesOf, RecentPages, toLineBatch } from "../changes/line_batch.ts";
 import type { ScannedRows, Tuple } from "../changes/ports.ts";
+import { metadataOfTable } from "../changes/selection.ts";
 import type { Cursor } from "./cursor.ts";
 import type { OrderedRows, PreparedTable, Scan, SnapshotTable } from "./snapshot.ts";
 
@@ -136,5 +137,5 @@ function* toRecords(rows: ScannedRows, origin: LineOrigin): Generator<SourceReco
 }
 
 export function metadataOf({ name }: SnapshotTable): ReadonlyMap<string, string> {
-  return new Map(name && [["schema", name.schema], ["table", name.name]]);
+  return metadataOfTable(name);
 }

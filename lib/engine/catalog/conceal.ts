@@ -8,7 +8,7 @@ import {
   type Shape,
   SOURCE_ERROR,
 } from "../../model/record/mod.ts";
-import { isSimilarName, type Notice } from "../../steps/mod.ts";
+import { isSimilarName, type Notice, STARS, withoutQuoted } from "../../steps/mod.ts";
 import { hidingFrom, type HidingStage, nextOf } from "./hiding_stages.ts";
 import { findStep } from "./steps.ts";
 import { reshapeOf } from "./trace_tables.ts";
@@ -25,13 +25,11 @@ export type Concealed = {
   readonly redact: (reason: string) => string;
 };
 
-const STARS = "***";
 /** A larger payload is hidden whole, which needs no parsing. */
 const PARSED_BYTES = 64 * 1024;
 const WORD = /[\p{L}\p{N}]+/gu;
 /** A shorter word outside quotes is more likely one of the sentence. */
 const LONG_WORD_CHARS = 4;
-const QUOTED = /"(?:[^"\\]|\\.)*"/g;
 const QUOTED_OR_WORD =
   /"(?:[^"\\]|\\.)*"|'[^']*'|[\p{L}\p{N}](?:[\p{L}\p{N}@._+-]*[\p{L}\p{N}])?/gu;
 /** The start of a source's error, such as `in.csv:3: `. */
@@ -56,26 +54,33 @@ export function conceal(
   const isShown = (i: number): boolean => shown.has(i) && !/^[[{]/.test(values[i] ?? "");
   const hidden = values.filter((_, i) => !isShown(i))
     .map((json) => `${json} ${json.startsWith('"') ? tryParseJson(json) : ""}`);
+  // A hiding step names only fields. The conditions behind it can quote any value.
+  const isOwnReason = hidingFrom(spec, stageId).some(({ stage }) => stage.id === stageId) &&
+    !hasConditions(spec, stageId);
   const starred = values.map((json, i) => isShown(i) ? json : `"${STARS}"`);
   return {
     payload: joinRow({ layout: row.layout, values: starred }),
-    redact: (reason) => redact(reason, hidden.join(" "), names),
+    redact: (reason) => isOwnReason ? reason : redact(reason, hidden.join(" "), names),
   };
 }
 
 /** A warning about a column that a later step hides can quote one of its values as an example. */
 export function concealNotice(spec: PipelineSpec, stageId: string, notice: Notice): Notice {
-  if (notice.text === undefined || notice.kind === "error" || notice.kind === "wait") return notice;
+  if (notice.text === undefined || (notice.kind !== "warning" && notice.kind !== "count")) {
+    return notice;
+  }
   const later = hidingFrom(spec, stageId).filter(({ stage }) => stage.id !== stageId);
   const names = lastNamesOf(later).map((name) => name.toLowerCase());
   const lowerCase = notice.text.toLowerCase();
   if (!names.some((name) => containsWord(lowerCase, name))) return notice;
-  const text = notice.text.replaceAll(
-    QUOTED,
-    (quoted) => names.includes(quoted.slice(1, -1).toLowerCase()) ? quoted : `"${STARS}"`,
-  );
+  const text = withoutQuoted(notice.text, names);
   // The options of a remedy can have the value too.
   return text === notice.text ? notice : { ...notice, text, options: [] };
+}
+
+function hasConditions({ stages, edges }: PipelineSpec, stageId: string): boolean {
+  return edges.some((it) => it.fromStage === stageId && it.condition !== undefined) ||
+    stages.some((it) => it.id === stageId && it.routingRules.length > 0);
 }
 
 function lastNamesOf(hiding: readonly HidingStage[]): string[] {

@@ -9,6 +9,7 @@ import {
   findStarts,
   findUnlisted,
   isForAnyTable,
+  pathsOf,
   type TableColumns,
 } from "../../steps/mod.ts";
 import { hidingFrom, type HidingStage, previousOf } from "./hiding_stages.ts";
@@ -25,14 +26,6 @@ export type SourceTables = {
   readonly advice: Advice;
 };
 
-/** A name in `fields` that a table must not lose. */
-export type NeededField = {
-  readonly table: TableColumns;
-  readonly stageId: string;
-  readonly path: string;
-  readonly isPresent: boolean;
-};
-
 export function findExposures(source: SourceTables): Exposure[] {
   const { spec, sourceId } = source;
   return hidingFrom(spec, sourceId).flatMap((hiding) => {
@@ -42,36 +35,32 @@ export function findExposures(source: SourceTables): Exposure[] {
       ...columns.flatMap((entry) => checkColumn(entry, source)),
       ...clearColumns.flatMap((entry) => checkTable(entry, source)),
       ...paths.flatMap((path) => checkPath(path, source)),
+      ...source.tables.flatMap((table) => checkKey(table, hiding)),
+      ...source.tables.flatMap((table) => checkParents(table, hiding, source)),
     ];
     return [...texts.map((text): Exposure => ({ text })), ...findNewColumns(hiding, source)];
   });
 }
 
-export function listNeededFields(
-  { spec, sourceId, tables }: Pick<SourceTables, "spec" | "sourceId" | "tables">,
-): NeededField[] {
-  return hidingFrom(spec, sourceId).filter(({ needsFields }) => needsFields)
-    .flatMap(({ stage: { id: stageId }, names: { fields } }) =>
-      tables.flatMap((table) =>
-        fields.map((path) => {
-          return { table, stageId, path, isPresent: findStarts(table.columns, path).length > 0 };
-        })
-      )
-    );
-}
-
-/** `witness` says what shows that the table had the column. */
-export function describeLost({ table, stageId, path }: NeededField, witness: string): string {
-  return `${subjectOf(table)} has lost ${path}, which stage ${stageId} masks and ${witness}; ` +
-    "after a rename it would pass in clear, so name each column with its table in `columns`, or " +
-    `remove ${path} from \`fields\``;
+/** Whether a step behind the source hides a part of one of these columns. */
+export function hidesAny(
+  spec: PipelineSpec,
+  sourceId: string,
+  { metadata, columns }: TableColumns,
+): boolean {
+  return hidingFrom(spec, sourceId).some(({ names }) =>
+    names.hasReference ||
+    pathsOf(names, metadata).some((path) => findStarts(columns, path).length > 0)
+  );
 }
 
 function checkColumn(entry: string, source: SourceTables): string[] {
   const { tables, isPartial, advice: { options } } = source;
   const named = tables.filter(({ metadata }) => columnIn(entry, metadata) !== undefined);
   const pathIn = ({ metadata }: TableColumns): string => columnIn(entry, metadata) ?? "";
-  const lacking = named.filter((it) => findStarts(it.columns, pathIn(it)).length === 0);
+  const lacking = named.filter((it) =>
+    findStarts(it.columns, pathIn(it)).length === 0 || it.lacksPath?.(pathIn(it))
+  );
   const [first] = lacking;
   if (first === undefined) return checkTable(entry, source);
   if (isForAnyTable(entry) && first.metadata.has("table")) {
@@ -118,6 +107,37 @@ function checkPath(path: string, { tables }: SourceTables): string[] {
   ];
 }
 
+/** Rows with equal stars in their key would overwrite and delete each other. */
+function checkKey(table: TableColumns, { names, stage }: HidingStage): string[] {
+  const paths = names.mergesValues ? pathsOf(names, table.metadata) : [];
+  return paths.flatMap((path) => findStarts(table.key ?? [], path)).map((column) =>
+    `${column} is in the key of ${
+      subjectOf(table)
+    }, so the stars of stage ${stage.id} would make ` +
+    "its rows overwrite each other; mask it with a hash"
+  );
+}
+
+/** A query of the parent returns the rows of its children, so users take them for its own. */
+function checkParents(
+  table: TableColumns,
+  { names, others }: HidingStage,
+  { advice }: SourceTables,
+): string[] {
+  const { metadata, parents = [] } = table;
+  const own = [names, ...others].flatMap((it) => {
+    return [...pathsOf(it, metadata), ...columnsIn(it.ignore, metadata)];
+  }).map((path) => path.toLowerCase());
+  return parents.flatMap((parent) =>
+    columnsIn(names.columns, parent).filter((path) => !own.includes(path.toLowerCase())).map((
+      path,
+    ) =>
+      `${subjectOf(table)} inherits ${path} from ${parent.get("table")}, but is not masked; ` +
+      advice.hideOrIgnore(`${metadata.get("table")}.${path}`)
+    )
+  );
+}
+
 function findNewColumns(
   { names, others }: HidingStage,
   { tables, advice }: SourceTables,
@@ -126,8 +146,7 @@ function findNewColumns(
     const { metadata, columns } = table;
     const clear = columnsIn(names.clearColumns, metadata);
     if (clear.length === 0) return [];
-    const hidden = [names, ...others]
-      .flatMap((it) => [...it.fields, ...columnsIn(it.columns, metadata)]);
+    const hidden = [names, ...others].flatMap((it) => pathsOf(it, metadata));
     const added = findUnlisted(columns, hidden, clear);
     if (added.length === 0) return [];
     const text = `${subjectOf(table)} has columns that are neither masked nor listed as clear: ` +
@@ -145,6 +164,6 @@ function getsOwnFields(spec: PipelineSpec, stage: Stage): boolean {
   });
 }
 
-function subjectOf({ metadata }: TableColumns): string {
+export function subjectOf({ metadata }: TableColumns): string {
   return metadata.has("table") ? `table ${metadata.get("table")}` : "the input";
 }

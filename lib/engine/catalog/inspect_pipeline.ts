@@ -15,7 +15,9 @@ import {
 } from "../../steps/mod.ts";
 import { findExposures } from "./exposures.ts";
 import { hidingFrom, readsTables } from "./hiding_stages.ts";
+import { findLostInTables } from "./lost_fields.ts";
 import { inspectStep, openSource } from "./open_step.ts";
+import { findSinkKey } from "./sinks.ts";
 import { findStep } from "./steps.ts";
 import { whyRefused } from "./validate_steps.ts";
 
@@ -72,14 +74,16 @@ async function inspectStage(
   if (refusal !== undefined) throw new DecisionError(refusal);
   const kind = findStep(stageType, builtin);
   if (kind?.inspect === undefined) return;
-  const find: FindExposures = (tables, unread) =>
-    findExposures({ spec, sourceId: stageId, tables, unread, advice: STEP_ADVICE });
   const status = new StageNotices(given.clock);
-  const http = { add: () => () => {} };
-  const context = { ...given, pipelineId: spec.id, stageId, status, http, findExposures: find };
+  const base = { ...given, pipelineId: spec.id, stageId, status, http: { add: () => () => {} } };
   const options = fromStageConfig(config);
   const limit = { waitsFor: "its server", signal: new AbortController().signal, limitMs: LIMIT_MS };
-  await withTimeLimit(context, limit, async (signal) => {
+  await withTimeLimit(base, limit, async (signal) => {
+    const find: FindExposures = async (tables, unread) => {
+      const source = { spec, sourceId: stageId, tables, unread, advice: STEP_ADVICE };
+      return [...findExposures(source), ...await findLostInTables(source, base, signal)];
+    };
+    const context = { ...base, findExposures: find };
     await inspectStep(kind, options, context, signal);
     if (kind.role !== "source") return;
     if (kind.changes) {
@@ -87,7 +91,7 @@ async function inspectStage(
         source.withMirrorSource(signal, (it) => checkMirrorSource(it, context))
       );
     } else if (readsTables({ builtin, config }) && hidingFrom(spec, stageId).length > 0) {
-      await readColumns(kind, options, context, signal);
+      await readColumns(kind, options, () => findSinkKey(spec.stages), context, signal);
     }
   });
 }
@@ -96,17 +100,18 @@ async function inspectStage(
 async function readColumns(
   kind: SourceKind,
   options: unknown,
+  sinkKey: () => readonly string[],
   context: HostContext,
   signal: AbortSignal,
 ): Promise<void> {
   const checked = new AbortController();
-  const findExposures: FindExposures = (...args) => {
-    const exposures = context.findExposures?.(...args) ?? [];
+  const findExposures: FindExposures = async (...args) => {
+    const exposures = await context.findExposures?.(...args) ?? [];
     if (exposures.length === 0) checked.abort();
     checked.signal.throwIfAborted();
     return exposures;
   };
-  await openSource(kind, options, { ...context, findExposures }).run({
+  await openSource(kind, options, { ...context, findExposures, sinkKey }).run({
     partition: 0,
     from: undefined,
     push: () => Promise.reject(new Error("the source has not checked its columns")),

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import type { Exposure } from "../../steps/mod.ts";
-import { describeLost, type NeededField } from "./exposures.ts";
+import { describeLost, type NeededField } from "./lost_fields.ts";
 
 const HASH_CHARS = 6;
 /** Each position has them all. */
@@ -10,6 +10,8 @@ const MAX_COLUMNS = 2_000;
 export class MaskedColumns {
   readonly #hashes = new Set<string>();
   #text = "";
+  /** Whether a position has had columns. */
+  isRestored = false;
 
   /** The form that a position stores. */
   get text(): string {
@@ -17,6 +19,7 @@ export class MaskedColumns {
   }
 
   restore(text: string): void {
+    this.isRestored ||= text !== "";
     for (let at = 0; at < text.length; at += HASH_CHARS) {
       this.#add(text.slice(at, at + HASH_CHARS));
     }

@@ -19,13 +19,14 @@ export { usesNodeRights } from "./node_rights.ts";
 export { referencesOf } from "./service_config.ts";
 export { skipsTable, traceTables } from "./trace_tables.ts";
 export { conceal, concealNotice } from "./conceal.ts";
-export { describeLost, findExposures, listNeededFields } from "./exposures.ts";
+export { findExposures, hidesAny } from "./exposures.ts";
+export { describeLost, findLostInTables, listNeededFields, nameInSink } from "./lost_fields.ts";
 export { hidingFrom, hidingStagesOf, readsTables, showsDeadLetters } from "./hiding_stages.ts";
 export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
 export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
-export { keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
+export { findSinkKey, keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";
 export {

@@ -27,3 +27,10 @@ export function keyOfSink({ builtin, config }: Stage): string[] {
   if (kind?.replica === undefined) return [];
   return [writtenOptions(kind, config).key ?? []].flat().map(String);
 }
+
+/** See `SourceContext.sinkKey`. A step that remembers keys would filter the rows that are read again. */
+export function findSinkKey(stages: readonly Stage[]): readonly string[] {
+  if (stages.some(({ builtin }) => findStep("transform", builtin)?.keys)) return [];
+  const keys = stages.filter(({ stageType }) => stageType === "sink").map(keyOfSink);
+  return keys.find(({ length }) => length === 0) ?? keys[0] ?? [];
+}

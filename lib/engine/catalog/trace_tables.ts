@@ -56,9 +56,12 @@ function transform(
 ): readonly InputTable[] {
   if (findStep("transform", stage.builtin)?.rows?.keepsTables?.(stage.config)) return tables;
   const reshape = reshapeOf(stage);
+  const kind = findStep("transform", stage.builtin);
+  const isComplete = kind?.rows?.listsAllFields?.(optionsOf(kind, stage)) === true;
   return tables.flatMap((table) => {
     if (skipsTable(stage, table.metadata)) return table;
     const shape = reshape?.(table.shape, table.metadata);
-    return shape === undefined ? [] : { metadata: table.metadata, shape, isTransformed: true };
+    const isTransformed = table.isTransformed === true || !isComplete;
+    return shape === undefined ? [] : { metadata: table.metadata, shape, isTransformed };
   });
 }

@@ -23,7 +23,7 @@ export function concealOutcome(
   );
   const { failure } = outcome;
   // A call that breaks is halved, down to the record that causes it.
-  const redact = failure && records.length === 1
+  const redact = failure?.kind !== "unreachable" && failure && records.length === 1
     ? conceal(spec, stageId, records.at(0))?.redact
     : undefined;
   if (failure === undefined || redact === undefined) return { ...outcome, verdicts };

@@ -11,6 +11,7 @@ import {
   type Rng,
 } from "../../base/mod.ts";
 import {
+  findSinkKey,
   findStep,
   openPosition,
   type OpenSource,
@@ -40,7 +41,7 @@ import type { PartitionRunOptions } from "./partition_run.ts";
 import { PartitionRuns } from "./partition_runs.ts";
 import { findSourceDuty, type SourceDuty } from "./plan_role.ts";
 import { SourceGuard } from "./source_guard.ts";
-import { findSinkKey, type SourceStage } from "./source_stages.ts";
+import { type SourceStage } from "./source_stages.ts";
 import { type NoticeOrigin, storeNotice } from "./store_notice.ts";
 
 export interface SourceListener {
@@ -141,18 +142,14 @@ export class RunningSource {
       store: (key, text) => storeNotice(origin, key, text),
     });
     options.records.sourceNotices.set(sourceId, status);
-    const guard = new SourceGuard(found, options.plane, stepAccess.mode);
+    const common = { ...stepAccess, pipelineId, stageId: stage.id, clock, timers, rng, logger };
+    const guard = new SourceGuard(found, options.plane, common, this.#abort.signal);
     const context = {
-      ...stepAccess,
+      ...common,
+      feedsMask: guard.feedsMask,
       whyRefused: guard.whyRefused,
       conceal: guard.conceal,
       findExposures: guard.findExposures,
-      pipelineId,
-      stageId: stage.id,
-      clock,
-      timers,
-      rng,
-      logger,
       status,
       featureVersion: () => options.plane.localState.featureVersion,
       hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,

@@ -1,6 +1,6 @@
 import type { Pipeline, ReplicatedState } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { findStep, hidingFrom, keyOfSink, localSteps, readsTables } from "../catalog/mod.ts";
+import { findStep, hidingFrom, localSteps, readsTables } from "../catalog/mod.ts";
 import { PipelineChanges } from "../routing/watch_changes.ts";
 
 /** A stage with a built-in source. */
@@ -64,11 +64,4 @@ export function isSameSource(a: SourceStage, b: SourceStage): boolean {
     a.createdRevision === b.createdRevision && builtin === b.stage.builtin &&
     config.size === b.stage.config.size &&
     [...config].every(([name, value]) => b.stage.config.get(name) === value);
-}
-
-/** See `SourceContext.sinkKey`. A step that remembers keys would filter the rows that are read again. */
-export function findSinkKey(stages: readonly Stage[]): readonly string[] {
-  if (stages.some(({ builtin }) => findStep("transform", builtin)?.keys)) return [];
-  const keys = stages.filter(({ stageType }) => stageType === "sink").map(keyOfSink);
-  return keys.find(({ length }) => length === 0) ?? keys[0] ?? [];
 }

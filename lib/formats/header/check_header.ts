@@ -1,4 +1,5 @@
 /** Turns what the search for the header has found into a refusal or a warning. */
+import { withoutQuoted } from "../../steps/quoted_values.ts";
 import type { Message } from "../../base/mod.ts";
 import { ContentError, quote } from "../file_text.ts";
 import type { FormatOptions } from "../read_options.ts";
@@ -21,28 +22,31 @@ export function checkHeader(
   subject: string,
   { detectTypes, refusesDoubt, notices, typing }: FormatOptions,
 ): void {
+  const show = (message: Message): Message =>
+    typing?.headerRules?.hidesRows ? { ...message, text: withoutQuoted(message.text) } : message;
+  const refuse = (message: Message): ContentError => new ContentError(show(message));
   const doubt = (message: Message, isStrong: boolean): void => {
     const isStrict = detectTypes && refusesDoubt && !typing?.headerRules?.acceptsDoubt;
-    if (isStrong && isStrict) throw new ContentError(message);
-    notices?.onWarning("format_doubtful", message);
+    if (isStrong && isStrict) throw refuse(message);
+    notices?.onWarning("format_doubtful", show(message));
   };
   switch (finding.kind) {
     case "first":
       if (detectTypes && refusesDoubt && hasOnlyText(rows)) {
-        typing?.noteOnce?.(
-          `${subject} is read as the header, but all columns are text; if it is data, set header: false`,
-        );
+        const text =
+          `${subject} is read as the header, but all columns are text; if it is data, set header: false`;
+        typing?.noteOnce?.(show({ text }).text);
       }
       return;
     case "title":
-      throw new ContentError(describeTitle(subject, rows.slice(0, finding.index + 1)));
+      throw refuse(describeTitle(subject, rows.slice(0, finding.index + 1)));
     case "short":
-      throw new ContentError(describeShort(subject, rows));
+      throw refuse(describeShort(subject, rows));
     case "sparse":
       return doubt(describeTitle(subject, rows.slice(0, 2)), true);
     case "groups":
-      if (!detectTypes) throw new ContentError(describeTitle(subject, rows.slice(0, 2)));
-      throw new ContentError(describeSeveral(subject, rows.slice(0, 2)));
+      if (!detectTypes) throw refuse(describeTitle(subject, rows.slice(0, 2)));
+      throw refuse(describeSeveral(subject, rows.slice(0, 2)));
     case "several":
       // Without types, such a row changes no other row.
       if (!detectTypes) return;

@@ -111,7 +111,8 @@ class WorkbookSink implements JobOutput {
     for (const [target, places] of Map.groupBy(this.#planned.values(), (it) => it.target)) {
       warnings.push(...await findLostSheets(store, target, places.map((it) => it.sheet), signal));
     }
-    return { ...plan, warnings };
+    const sheets = plan.tables.map((it) => ({ ...it, sheetOf: this.#planned.get(it.name) }));
+    return { ...plan, tables: sheets, warnings };
   }
 
   /** The sheets get the order of the tables, whichever has the first row. */

@@ -6,6 +6,8 @@ export type HeaderRules = {
   readonly acceptsDoubt: boolean;
   /** A node of 0.6.0 that continues a CSV file would take its title for the header. */
   readonly refusesCsvTitle: boolean;
+  /** A later step hides data, and a doubtful header can be a row. */
+  readonly hidesRows?: boolean;
 };
 
 const CSV_TITLES_SINCE = 7;

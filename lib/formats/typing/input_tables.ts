@@ -45,6 +45,8 @@ type Table = {
   /** The file, if the table is a sheet and the only one that is read of it. */
   readonly soleOf: string | undefined;
   readonly otherName: InputTable["otherName"];
+  /** By the JSON of their names. */
+  readonly headers: Map<string, readonly [file: string, names: readonly string[]]>;
   typed?: TypedTable | undefined;
   /** What was last said about it. */
   described?: string;
@@ -78,7 +80,11 @@ export class InputTables {
   ) {
     const { mode, pipelineId, stageId } = context;
     this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
-    this.#headerRules = { acceptsDoubt: false, refusesCsvTitle: hasOlderNodes(context) };
+    this.#headerRules = {
+      acceptsDoubt: false,
+      refusesCsvTitle: hasOlderNodes(context),
+      hidesRows: context.feedsMask?.() === true,
+    };
   }
 
   /**
@@ -279,7 +285,15 @@ export class InputTables {
     const key = this.#keyOf(file, header);
     const origin = sheet === undefined ? file : `sheet ${JSON.stringify(sheet)} of ${file}`;
     const table = this.#tables.get(key) ??
-      { survey: new TableSurvey(this.options), origin, soleOf, otherName: otherNameOf(header) };
+      {
+        survey: new TableSurvey(this.options),
+        origin,
+        soleOf,
+        otherName: otherNameOf(header),
+        headers: new Map(),
+      };
+    const names = JSON.stringify(header?.names);
+    if (header && !table.headers.has(names)) table.headers.set(names, [origin, header.names]);
     if (key !== ALL && table.origin !== origin && !isKept) {
       throw new PermanentError(
         `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
@@ -368,7 +382,8 @@ export class InputTables {
       const metadata = new Map(name === undefined ? [] : [["table", name]]);
       const surveys = options.detectTypes ? findings : undefined;
       const otherName = table.otherName?.name === name ? undefined : table.otherName;
-      declared.set({ metadata, shape, surveys, otherName }, table);
+      const headers = new Map(table.headers.values());
+      declared.set({ metadata, shape, surveys, otherName, headers }, table);
     }
     const tables = [...declared.keys()] as InputTable[];
     const input = { tables, emptyFiles: [...this.#emptyFiles] };

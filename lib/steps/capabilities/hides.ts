@@ -11,6 +11,8 @@ export type HiddenNames = {
   /** Names that resemble a hidden one, but pass in clear. */
   readonly ignore: readonly string[];
   readonly hasReference: boolean;
+  /** Whether different values become equal ones, as with stars. */
+  readonly mergesValues: boolean;
 };
 
 /** The transform keeps data from the stages behind it. The engine checks its names, and hides its dead letters. */
@@ -31,6 +33,12 @@ export type TableColumns = {
   /** `schema` and `table`, as its records have them. */
   readonly metadata: ReadonlyMap<string, string>;
   readonly columns: readonly string[];
+  /** The columns by which the sinks tell its rows apart. */
+  readonly key?: readonly string[] | undefined;
+  /** The metadata of the tables that it inherits from. */
+  readonly parents?: readonly ReadonlyMap<string, string>[];
+  /** Whether the types of its columns rule out a path. */
+  readonly lacksPath?: (path: string) => boolean;
 };
 
 /** A reason for which hidden data could pass in clear. */
@@ -45,4 +53,4 @@ export type Exposure = {
 export type FindExposures = (
   tables: readonly TableColumns[],
   unread: readonly string[],
-) => readonly Exposure[];
+) => Promise<readonly Exposure[]>;

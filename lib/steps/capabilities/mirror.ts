@@ -27,6 +27,8 @@ export type Rows<Options> = {
   traits: {
     /** Returns the fields whose values the transform leaves unchanged. Each record must give exactly one output. */
     reshape?(shape: Shape, options: Options, metadata: Metadata): Shape | undefined;
+    /** Whether the result of `reshape` has every field of the output, with its type. */
+    listsAllFields?(options: Options): boolean;
     /** Whether the rows of the table with this metadata pass unchanged. */
     skips?(options: Options, metadata: Metadata): boolean;
     /** Whether `reshape` applies with these options; by default it does. */

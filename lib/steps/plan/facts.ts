@@ -30,6 +30,8 @@ export type InputTable = {
    * out of a table that they do not fit.
    */
   readonly otherName?: { readonly name: string; readonly isLikely: boolean } | undefined;
+  /** The different headers of its files, each by the first file that has it. */
+  readonly headers?: ReadonlyMap<string, readonly string[]> | undefined;
   /** The highest id that the source has given out for its key, also to rows that are gone. */
   readonly lastId?: bigint | undefined;
   /** Whether the table has passed a transform, which can add fields that the shape lacks. */

@@ -19,6 +19,8 @@ export type TablePlan = {
   readonly name: string;
   readonly action: "create" | "append" | "update" | "replace";
   readonly columns: readonly ColumnPlan[];
+  /** Set if the target is a sheet of a workbook. */
+  readonly sheetOf?: { readonly target: string; readonly sheet: string } | undefined;
   /** The names of the columns that the target has. Only a database says. */
   readonly existingColumns?: readonly string[];
   /** Whether the target has data already. It is set with `DeclaredTables.asksForData`, if the sink can tell. */

@@ -35,6 +35,7 @@ export const STEP_HELPERS: readonly string[] = [
   "missing_fields.ts",
   "names.ts",
   "numbering.ts",
+  "quoted_values.ts",
   "ranges.ts",
   "read_again.ts",
   "similar_names.ts",

@@ -48,7 +48,7 @@ Deno.test("a sync masks columns by their table, and stops before it writes a ren
   assert.deepEqual(await target.run("select count(*) from staff"), ["2"]);
 
   await pair.sync(0, ...flags("contact"));
-  assert.deepEqual(await target.run("select contact from customer"), [hmac("ann@x.org")]);
+  assert.deepEqual(await target.run("select * from customer"), [`1,*****34,${hmac("ann@x.org")}`]);
 });
 
 Deno.test("a mask or an exclusion that matches nothing is refused before the first write", async () => {
@@ -96,6 +96,7 @@ Deno.test("a name in fields is refused when one of two tables loses it", async (
     `sqlite: { path: bi.db, table: "${TABLE}", create: true }`,
     `file: { path: "lake/${TABLE}.csv", format: csv }`,
     `file: { path: "lake/${TABLE}.parquet", format: parquet }`,
+    `file: { path: "lake/${TABLE}.xlsx", format: xlsx }`,
   ];
   for (const sink of sinks) {
     await using shop = await openShop();
@@ -111,6 +112,78 @@ Deno.test("a name in fields is refused when one of two tables loses it", async (
       assert.doesNotMatch(await read(shop.path, file), /@x\.org|contact/);
     }
   }
+});
+
+Deno.test("the target shows a lost field behind a rename, but not one that a step makes", async () => {
+  const sink = `sink: { sqlite: { path: bi.db, table: "${TABLE}", create: true } }`;
+  const steps =
+    `steps: [{ set: { login: "'x'" } }, { mask: [email, login] }, { rename: { email: masked } }]`;
+  await using shop = await openShop();
+  await writeManifest(shop.path, `${SOURCE}, ${steps}, ${sink}`);
+  for (const _ of [1, 2]) assert.equal((await once(shop.path)).code, 0);
+  await shop.source.run("alter table customer rename email to contact");
+  assert.match((await once(shop.path)).err, /table customer has lost email/);
+  assert.doesNotMatch(await read(shop.path, "bi.db"), /@x\.org/);
+});
+
+Deno.test("a masked key stays out of the list of loads, and is refused with stars", async () => {
+  await using folder = await jobFolder({ secret: "key" });
+  const source = sqliteTarget(join(folder.path, "shop.db"));
+  const target = sqliteTarget(join(folder.path, "bi.db"));
+  await source.run(`create table login (email text primary key, n integer not null);
+    insert into login values ('ann@x.org', 1), ('bob@x.org', 2)`);
+  const load = (...flags: string[]) =>
+    copy(folder.path, ["shop.db", "bi.db", "--cursor=n", "--data-dir=state", ...flags]);
+  assert.match((await load("--mask=login.email=stars")).err, /email is in the key of table login/);
+  const flags = ["--mask=login.email=hash", "--mask-secret=file:secret"];
+  assert.equal((await load(...flags)).code, 0);
+  await source.run("insert into login values ('eve@x.org', 3)");
+  assert.match((await load(...flags)).out, /1 accepted/);
+  assert.deepEqual(await target.run("select n from login order by 1"), ["1", "2", "3"]);
+  assert.doesNotMatch(await read(folder.path, "bi.db"), /@x\.org/);
+});
+
+Deno.test("a list of loads leaves its target when a mask hides its cursor", async () => {
+  await using folder = await jobFolder();
+  const source = sqliteTarget(join(folder.path, "shop.db"));
+  const target = sqliteTarget(join(folder.path, "bi.db"));
+  await source.run(`create table t (id integer primary key, born text not null);
+    insert into t values (1, '1980-01-01')`);
+  const load = (...flags: string[]) =>
+    copy(folder.path, ["shop.db", "bi.db", "--cursor=born", "--data-dir=state", ...flags]);
+  assert.equal((await load()).code, 0);
+  for (const id of [2, 3]) {
+    await source.run(`insert into t values (${id}, '199${id}-01-01')`);
+    assert.match((await load("--mask=t.born=stars")).out, /1 accepted/);
+    assert.deepEqual(await target.run("select * from conveyor_loads"), []);
+  }
+});
+
+Deno.test("a table that inherits a masked column is refused, and loses an excluded one", async () => {
+  await using pair = await openPair(openPostgres, openPostgres);
+  await pair.source.run(`create table users (id int primary key, email text);
+    create table users_2024 () inherits (users); insert into users_2024 values (1, 'kid@x.org')`);
+  const { err } = await pair.sync(1, "--mask=users.email=stars");
+  assert.match(err, /table users_2024 inherits email from users, but is not masked/);
+  await pair.sync(0, "--mask=users*.email=stars");
+  assert.deepEqual(await pair.target.run("select * from users_2024"), ["1,*********"]);
+  await pair.sync(0, "--exclude-column=users.email");
+  assert.deepEqual(await pair.target.run("select * from users_2024"), ["1"]);
+});
+
+Deno.test("one of several files that renames a masked column is refused", async () => {
+  await using folder = await jobFolder({
+    "in/1.csv": "id,email\n1,ann@x.org\n",
+    "in/2.csv": "id,contact\n2,bob@x.org\n",
+    "raw.csv": "1,ann@x.org\n2,bob@x.org\n",
+  });
+  const flags = ["out.db", "--into=t", "--mask=t.email=stars"];
+  const { code, err } = await copy(folder.path, ["in/*.csv", ...flags]);
+  assert.match(err, /2\.csv lacks the masked column email of in\/1\.csv, and has contact/);
+  assert.equal(code, 1);
+  const headless = await copy(folder.path, ["raw.csv", ...flags]);
+  assert.match(headless.err, /the first row, "\*\*\*", has values/);
+  assert.doesNotMatch(await read(folder.path, "out.db"), /@x\.org/);
 });
 
 Deno.test("a name in fields that starts with a table is refused", async () => {

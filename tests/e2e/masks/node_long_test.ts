@@ -64,6 +64,12 @@ const CASES: Cases = {
     await assertNoAddress(m);
   },
 
+  async "stars on a key block the mirror"(m) {
+    await m.from("create table t (email text primary key); insert into t values ('a@x'), ('b@x')");
+    await m.apply({}, {}, { steps: [{ mask: ["email"] }] });
+    await m.says(/email is in the key of table t/);
+  },
+
   async "a new column blocks a mirror that lists the clear ones"(m) {
     await m.from(TABLES);
     const mask = { columns: ["t.email"], clearColumns: ["t.id"] };

@@ -11,6 +11,10 @@ import { until } from "../../support/until.ts";
 const TABLES = `create table t (id int primary key, email text); insert into t values (1, 'a@x');
   create table secrets (id int primary key)`;
 
+/** The expression of the manual. */
+const PLAIN_HASH =
+  "record.json.?note.orValue(null) == null ? dyn(null) : sha256(string(record.json.note))";
+
 Deno.test("doctor lists the pipelines of the last release that block, and each remedy ends that", () =>
   withMirrors("installed", async (mirrors) => {
     const { folder } = mirrors;
@@ -35,6 +39,11 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
     await apply("sound", { postgres: { url, table: "t" } }, { mask: ["email"] });
     await apply("syslog", udp, plainHash);
     await m.equal();
+    const renamed = await mirrors.create("renamed");
+    await renamed.from(TABLES);
+    await renamed.apply({}, {}, { steps: [{ mask: ["email"] }] });
+    await renamed.equal("select id from t");
+    await renamed.from("alter table t rename email to contact");
 
     const doctor = async () => {
       const { code, stdout, stderr } = await mirrors.cli("doctor");
@@ -47,9 +56,10 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
       /mirror will block\n {2}stage source: `exclude`: secret matches no table; did you mean secrets/,
       /polled will block\n {2}stage source: t\.email in `fields` is a path/,
       /remote is not checked\n.*NOT_SET is not set/,
+      /renamed will block\n.*table t has lost email, .* its target t has/,
       /service will block\n.*password: contains a secret/,
       /syslog will block\n.*\n {2}its source cannot wait: UDP/,
-      /^7 pipelines: 5 will block, 1 not checked$/m,
+      /^8 pipelines: 6 will block, 1 not checked$/m,
     ];
     for (const pattern of expected) assert.match(text, pattern);
     for (const id of ["remote", "syslog"]) {
@@ -63,6 +73,8 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
     await post(mirrors.node, 1, { note: "5551234" });
     await new TestMirror(mirrors, "hooks").says(/secret: is missing/);
     await m.says(/secret matches no table/);
+    await renamed.says(/table t has lost email/);
+    await renamed[Symbol.asyncDispose]();
     await until("the service stage blocks", async () => {
       const { stages } = await mirrors.api("pipelines/service");
       return stages.find((it: { blocked_by: string }) => /contains a secret/.test(it.blocked_by));
@@ -71,7 +83,7 @@ Deno.test("doctor lists the pipelines of the last release that block, and each r
     assert.equal((await mirrors.api("pipelines/hooks")).backlog, 1);
     assert.deepEqual(await m.to("select id from t union all select id from secrets"), ["1"]);
 
-    await apply("hooks", { http: {} }, { set: { note: "sha256(string(record.json.note))" } });
+    await apply("hooks", { http: {} }, { set: { note: PLAIN_HASH } });
     await m.apply({ tables: ["*"], exclude: ["secrets"] });
     const line = await until(
       "the record arrives",

@@ -37,6 +37,8 @@ export class KeptList {
   list!: LoadList;
   /** Whether the target keeps the list. Otherwise the data directory does. */
   isInTarget = false;
+  /** Whether a position has the value of a column that a step hides from the target. */
+  hasHiddenValues = false;
   /** Whether a plan has passed. Before that, nothing is stored. */
   isStarted = false;
   /** See `FileIncrement.listLastFiles`. */
@@ -54,7 +56,7 @@ export class KeptList {
 
   get canBeInTarget(): boolean {
     const { source: { isDirect, sinks }, needsStore } = this.options;
-    return isDirect && sinks.every(isDatabase) && !needsStore;
+    return isDirect && sinks.every(isDatabase) && !needsStore && !this.hasHiddenValues;
   }
 
   warn(code: ProblemCode, text: string): void {
@@ -87,6 +89,9 @@ export class KeptList {
       });
     this.isInTarget = this.canBeInTarget && await this.withTable(create) === true;
     this.isStarted = true;
+    if (!wasInTarget || !this.hasHiddenValues) return;
+    await this.#saving.run(() => this.#saveState(undefined));
+    await this.withTable((table) => table.transaction((it) => it.clear(this.list.options.id)));
   }
 
   /** See `ListState.storedUpTo`. Throws FatalError, and the errors of the sink. */

@@ -9,6 +9,7 @@ import {
   type Millis,
   type Warning,
 } from "../../../base/mod.ts";
+import { hidesAny } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
 import {
@@ -18,6 +19,7 @@ import {
   type ListedTarget,
   type OpenSink,
   type SyncRound,
+  type TableColumns,
   type TableIncrement,
   type TableLoad,
   type TableOutcome,
@@ -97,6 +99,11 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       this.replay ??= { letters, remove: (...it) => this.#onReplayed(...it) };
     }
     return this.kept.list.ofKind("table");
+  }
+
+  onCursor(table: TableColumns): void {
+    const { spec, stage } = this.source;
+    this.kept.hasHiddenValues ||= hidesAny(spec, stage.id, table);
   }
 
   async findChangedTargets(): ReturnType<TableIncrement["findChangedTargets"]> {
