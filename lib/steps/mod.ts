@@ -53,7 +53,7 @@ export {
   writtenOptions,
 } from "./options/parse_options.ts";
 export type { LoadChecks } from "./options/load_checks.ts";
-export { isSecretField, literalPasswords } from "./options/literal_secrets.ts";
+export { literalPasswords } from "./options/literal_secrets.ts";
 export { findMisplacedLists } from "./options/misplaced_lists.ts";
 export { Redactor } from "./options/redactor.ts";
 export {

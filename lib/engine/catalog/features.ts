@@ -20,7 +20,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { aliasScopeOf, findNewSpellings, SPELLINGS_SINCE } from "../../model/aliases/mod.ts";
-import { referencesOf } from "./service_config.ts";
+import { referencesOf } from "./service_references.ts";
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config">;
 

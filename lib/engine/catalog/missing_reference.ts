@@ -9,7 +9,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
 import { stepsOf } from "./validate_steps.ts";
-import { referencesOf } from "./service_config.ts";
+import { referencesOf } from "./service_references.ts";
 
 export type ReferenceAccess = Pick<HostContext, "env" | "files" | "mode">;
 

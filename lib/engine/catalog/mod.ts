@@ -16,7 +16,7 @@ export { identitiesOf } from "./identify_stages.ts";
 export { type OpenSource, openSource, type OpenStep, openStep } from "./open_step.ts";
 export { findPathOwners, hasPushPath, listPushPaths, validatePushPaths } from "./push_paths.ts";
 export { usesNodeRights } from "./node_rights.ts";
-export { referencesOf } from "./service_config.ts";
+export { fillReferences, referencesOf } from "./service_references.ts";
 export { skipsTable, traceTables } from "./trace_tables.ts";
 export { conceal, concealNotice } from "./conceal.ts";
 export { findExposures, hidesAny } from "./exposures.ts";

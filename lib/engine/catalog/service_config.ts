@@ -1,65 +1,63 @@
-/** Secrets in the `config` of a service. The node resolves references for a transform; no other service receives its `config`. */
-import { type FieldError, hidePasswords, passwordsIn, tryParseJson } from "../../base/mod.ts";
+/** Refuses and hides secrets in the `config` of a service. */
+import { type FieldError, hidePasswords, tryParseJson } from "../../base/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
-import { asReference, isSecretField, type Reference, referenceError } from "../../steps/mod.ts";
+import { asReference, referenceError } from "../../steps/mod.ts";
+import { isMapOrList, referencesIn, type ServiceUse } from "./service_references.ts";
+import { isSecretSetting } from "./setting_secrets.ts";
 
-type ServiceUse = Pick<Stage, "stageType" | "builtin" | "config">;
+/** The name of a setting, then the fields and indexes within its value. */
+type Path = readonly (string | number)[];
 
 /** Replaces a secret for display. Applied again, it must not replace the secret itself, so it is refused. */
 const HIDDEN = "<hidden secret>";
 
-/** By the name of the setting. Empty for a built-in step. */
-export function referencesOf({ stageType, builtin, config }: ServiceUse): Map<string, Reference> {
-  const references = new Map<string, Reference>();
-  if (stageType !== "transform" || builtin !== "") return references;
-  for (const [name, text] of config) {
-    const reference = text.startsWith("{") ? asReference(tryParseJson(text)) : undefined;
-    if (reference !== undefined) references.set(name, reference);
-  }
-  return references;
-}
-
 /** Errors of a service's `config`, with paths below the stage. They contain no secret. */
-export function validateServiceConfig(stage: ServiceUse): FieldError[] {
-  const references = referencesOf(stage);
-  return [...stage.config].flatMap(([name, text]) => {
-    const reference = references.get(name);
-    const message = reference === undefined
-      ? hasSecret(name, text) ? explainSecret(stage, name) : undefined
-      : referenceError(reference);
-    return message === undefined ? [] : { path: `config.${name}`, message };
+export function validateServiceConfig({ stageType, config }: ServiceUse): FieldError[] {
+  return [...config].flatMap(([name, text]) => {
+    const references = stageType === "transform" ? [...referencesIn(text).values()] : [];
+    const messages = references.flatMap((reference) => referenceError(reference) ?? []);
+    const secret = findSecret(name, text);
+    if (secret !== undefined) messages.push(explainSecret(stageType, secret));
+    return messages.map((message) => ({ path: `config.${name}`, message }));
   });
 }
 
 /** Replaces each secret of a service's `config` for display. */
 export function hideServiceSecrets(config: Stage["config"]): Map<string, string> {
   return new Map(Array.from(config, ([name, text]) => {
-    if (!hasSecret(name, text)) return [name, text];
-    return [name, passwordsIn(text).length > 0 ? hidePasswords(text) : HIDDEN];
+    if (findSecret(name, text) === undefined) return [name, text];
+    // A URL stays readable if it has no other secret.
+    const url = hidePasswords(text);
+    const isClean = url !== text && findSecret(name, url.replaceAll("***", "")) === undefined;
+    return [name, isClean ? url : HIDDEN];
   }));
 }
 
-/** A map or list is stored as JSON. */
-function hasSecret(name: string, text: string): boolean {
-  const value = /^[[{]/.test(text) ? tryParseJson(text) ?? text : text;
-  if (text === HIDDEN) return true;
-  const pending: [name: string, value: unknown][] = [[name, value]];
-  for (const [field, item] of pending) {
+function findSecret(name: string, text: string): Path | undefined {
+  if (text === HIDDEN) return [name];
+  const value = isMapOrList(text) ? tryParseJson(text) : text;
+  const pending: [path: Path, value: unknown][] = [[[name], value]];
+  for (const [path, item] of pending) {
     if (typeof item === "string" || typeof item === "number") {
-      if (isSecretField(field, String(item)) || passwordsIn(String(item)).length > 0) return true;
+      const names = path.filter((key) => typeof key === "string");
+      if (isSecretSetting(names, String(item))) return path;
     } else if (typeof item === "object" && item !== null && asReference(item) === undefined) {
-      for (const [key, inner] of Object.entries(item)) {
-        pending.push([Array.isArray(item) ? field : key, inner]);
+      for (const [key, inner] of Array.isArray(item) ? item.entries() : Object.entries(item)) {
+        pending.push([[...path, key], inner]);
       }
     }
   }
-  return false;
+  return undefined;
 }
 
-function explainSecret({ stageType }: ServiceUse, name: string): string {
-  const variable = name.replaceAll(/\W+/g, "_").toUpperCase();
+function explainSecret(stageType: Stage["stageType"], path: Path): string {
+  const variable = path.join("_").replaceAll(/\W+/g, "_").toUpperCase();
+  const value = path.slice(1).reduceRight<string>(
+    (inner, key) => typeof key === "number" ? `[${inner}]` : `{ ${key}: ${inner} }`,
+    `{ env: ${variable} }`,
+  );
   const remedy = stageType === "transform"
-    ? `write \`${name}: { env: ${variable} }\` and set ${variable} where the node runs`
+    ? `write \`${path[0]}: ${value}\` and set ${variable} where the node runs`
     : `remove it, and give it to the service itself: a ${stageType} does not receive its config`;
   return `contains a secret, which would be stored and shown; ${remedy}`;
 }

@@ -6,13 +6,14 @@ import {
   resolveReference,
   StepUnavailableError,
 } from "../../steps/mod.ts";
-import { type ReferenceAccess, referencesOf } from "../catalog/mod.ts";
+import { fillReferences, type ReferenceAccess, referencesOf } from "../catalog/mod.ts";
 
 /** The `config` that a transform receives, with the values of its references. */
 export class ServiceSettings {
   readonly #references: ReadonlyMap<string, Reference>;
   readonly #values = new Map<string, string>();
   readonly #redactor = new Redactor();
+  #config: ReadonlyMap<string, string> = new Map();
   #readAt: Millis = -Infinity;
 
   constructor(
@@ -31,10 +32,13 @@ export class ServiceSettings {
   async resolve(): Promise<ReadonlyMap<string, string>> {
     const now = this.clock.monotonic();
     if (now - this.#readAt >= STEP_LIMITS.secretCheckMs) {
-      for (const [name, reference] of this.#references) await this.#read(name, reference);
+      for (const [written, reference] of this.#references) await this.#read(written, reference);
+      this.#config = new Map(
+        Array.from(this.stage.config, ([name, text]) => [name, fillReferences(text, this.#values)]),
+      );
       this.#readAt = now;
     }
-    return new Map([...this.stage.config, ...this.#values]);
+    return this.#config;
   }
 
   /** Removes the values of the references from an error of the service. */
@@ -43,12 +47,12 @@ export class ServiceSettings {
   }
 
   /** A file that is being replaced can be missing or empty. The previous value then stays. */
-  async #read(name: string, reference: Reference): Promise<void> {
-    const hasValue = this.#values.has(name);
+  async #read(written: string, reference: Reference): Promise<void> {
+    const hasValue = this.#values.has(written);
     try {
       const value = await resolveReference(reference, this.access);
       if (value === "" && hasValue) return;
-      this.#values.set(name, value);
+      this.#values.set(written, value);
       this.#redactor.add(value);
     } catch (error) {
       if (!hasValue || !(error instanceof StepUnavailableError)) throw error;

@@ -8,8 +8,6 @@ import { basicCredentials } from "./secret_forms.ts";
 /** Names of parameters, headers and fields that usually hold a credential. */
 const KEY_NAME =
   /^(key|auth|pass|pwd|code|jwt|appid|hapikey)$|(api|access|auth|app|client|consumer|developer|functions?|license|master|private|secret|service|subscription|user)[-_.]?key$|(^|[-_.])(auth|sig|signature|credentials?|passwd)$|(password|secret|token)$/i;
-const PASSWORD_NAME = /(password|passwd|passphrase)$|(^|[-_.])pwd$/i;
-const CREDENTIAL_NAME = /(secret|token|authorization|(api|access|private|secret)[-_.]?key)$/i;
 /** Names of cursors. */
 const PAGE_NAME = /(page|next|continuation|skip|sync|delta)[-_]?token$/i;
 /** Shorter values of such names are settings, such as `code=DE`. */
@@ -36,13 +34,6 @@ export function secretParts(text: string): string[] {
 
 export function isKeyName(name: string): boolean {
   return KEY_NAME.test(name) && !PAGE_NAME.test(name);
-}
-
-/** Whether a setting of a service is a credential. Names such as `key` and `code` more often select a field. */
-export function isSecretField(name: string, value: string): boolean {
-  if (/^(|true|false|null)$/.test(value)) return false;
-  if (PASSWORD_NAME.test(name)) return true;
-  return value.length >= MIN_KEY_CHARS && CREDENTIAL_NAME.test(name) && !PAGE_NAME.test(name);
 }
 
 function keysInQuery(url: string): string[] {

@@ -10,6 +10,7 @@ import { GrpcError, UserService } from "../../support/user_services.ts";
 import { get, manifestOf } from "./failing_pipeline.ts";
 
 const PASSWORD = "p@ss+of/the-service";
+const NESTED = "key-within-a-map";
 
 Deno.test("a service gets the values of references, and the node neither stores nor shows them", () =>
   withTempDir((folder) =>
@@ -17,7 +18,8 @@ Deno.test("a service gets the values of references, and the node neither stores 
       let received: Readonly<Record<string, string>> | undefined;
       await using service = await UserService.transform(({ transform_config }) => {
         received = transform_config;
-        throw new GrpcError(Code.UNAVAILABLE, `login with ${transform_config.password} failed`);
+        const { password, db } = transform_config;
+        throw new GrpcError(Code.UNAVAILABLE, `login with ${password} to ${db} failed`);
       });
       const api = await HttpApiClient.connect(
         `http://${(await node.process.event("serving")).http}`,
@@ -40,6 +42,7 @@ Deno.test("a service gets the values of references, and the node neither stores 
         password: { env: "SERVICE_PASSWORD" },
         token: { file },
         keep: 4,
+        db: { password: { env: "NESTED" } },
       });
       assert.equal(applied.pipelines[0]?.action, "created");
       await until("the source takes a record", async () => {
@@ -51,7 +54,8 @@ Deno.test("a service gets the values of references, and the node neither stores 
         const { text } = await get(`${api.url}/api/pipelines/orders`);
         return text.includes("login with") ? text : undefined;
       });
-      assert.deepEqual({ ...received }, { password: PASSWORD, token: "first-token", keep: "4" });
+      assert.deepEqual({ ...received }, {
+password: PASSWORD, token: "first-token", keep: "4", db: JSON.stringify({ password: NESTED }) });
       await Deno.writeTextFile(file, "second-token\n");
       await until(
         "the service gets the new token",
@@ -62,6 +66,6 @@ Deno.test("a service gets the values of references, and the node neither stores 
       for await (const { name, isFile } of Deno.readDir(dataDir)) {
         if (isFile) kept.push(await Deno.readTextFile(join(dataDir, name)));
       }
-      assert.ok(kept.every((text) => !text.includes(PASSWORD)));
-    }, { env: { SERVICE_PASSWORD: PASSWORD, CONVEYOR_STEPS__PATHS: folder } })
+      assert.ok(kept.every((text) => !text.includes(PASSWORD) && !text.includes(NESTED)));
+    }, { env: { SERVICE_PASSWORD: PASSWORD, NESTED, CONVEYOR_STEPS__PATHS: folder } })
   ));
