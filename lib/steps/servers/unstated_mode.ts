@@ -10,6 +10,8 @@ export type ModeParameters = {
   /** Encrypts, and accepts any certificate. */
   readonly unverified: string;
   readonly plain: string;
+  /** Whether `verified` checks the name of the server. Only then can the option `tls.ca` replace it. */
+  readonly verifiesName: boolean;
 };
 
 export function refuseWithoutTls({ plain }: ModeParameters): DecisionError {
@@ -21,14 +23,14 @@ export function refuseWithoutTls({ plain }: ModeParameters): DecisionError {
 
 export function refuseCertificate(
   { kind, text }: Distrust,
-  { verified, unverified }: ModeParameters,
+  { verified, unverified, verifiesName }: ModeParameters,
 ): DecisionError {
   const remedy = {
     unknown_issuer: `add ${verified} to the URL, with the certificate of its CA`,
     other_name: "connect by that name",
     invalid: "replace it on the server",
   }[kind];
-  const options: NamedOption[] = kind === "unknown_issuer" ? [["tls.ca", "FILE"]] : [];
+  const options: NamedOption[] = kind === "unknown_issuer" && verifiesName ? [["tls.ca", "FILE"]] : [];
   return new DecisionError({
     text: `the certificate of the server is not trusted: ${text}; ${remedy}, ` +
       `or add ${unverified} to the URL to accept any server`,

@@ -18,9 +18,13 @@ const TLS_NAMES: TlsSettingNames = {
 const PARAMETERS: ModeParameters = {
   verified: "ssl-ca=FILE",
   unverified: "ssl-mode=required",
-  plain: "ssl-mode=disabled",
+  // Without TLS, the default plugin of MySQL encrypts the password with that key.
+  plain: "ssl-mode=disabled&get-server-public-key=true",
+  verifiesName: false,
 };
 const NO_PUBLIC_KEY = /allowPublicKeyRetrieval/;
+const UNKNOWN_PLUGIN = /authentication using unknown plugin ([\w-]*)/;
+const USE_KNOWN_PLUGIN = "use an account with caching_sha2_password or mysql_native_password";
 
 export function lacksTls(error: unknown): boolean {
   return codeOf(error) === "HANDSHAKE_NO_SSL_SUPPORT";
@@ -56,7 +60,13 @@ export function explainLogin(error: unknown, { sslMode, tls }: Target): Error {
   if (codeOf(error) === "MYSQL_CLEAR_PASSWORD_NOT_ENABLED") {
     return new PermanentError(
       "the server asks for the password in clear text (mysql_clear_password), which is not " +
-        "supported; use an account with caching_sha2_password or mysql_native_password",
+        `supported; ${USE_KNOWN_PLUGIN}`,
+    );
+  }
+  const plugin = UNKNOWN_PLUGIN.exec(message)?.[1];
+  if (plugin !== undefined) {
+    return new PermanentError(
+      `the server asks for the authentication plugin ${plugin}, which is not supported; ${USE_KNOWN_PLUGIN}`,
     );
   }
   const isPermanent = isLasting(error) || lacksTls(error) || failure?.isLasting === true;

@@ -25,6 +25,7 @@ const PARAMETERS: ModeParameters = {
   verified: "sslmode=verify-full&sslrootcert=FILE",
   unverified: "sslmode=require",
   plain: "sslmode=disable",
+  verifiesName: true,
 };
 /** The server has no line in `pg_hba.conf` for this client, or one that rejects it. */
 const NO_RULE = /pg_hba\.conf/;

@@ -38,6 +38,11 @@ Deno.test("a stock MySQL works in a private network, and needs a decision at a p
       /not trusted.* add ssl-ca=FILE to the URL.* add ssl-mode=required/,
     );
   }
+  await Deno.writeTextFile(`${server.dir}/a.csv`, "id\n1\n");
+  const url = `mysql://loader:${PASSWORD}@public.test:${wire.port}/test`;
+  const { err } = await copy(server.dir, ["a.csv", url]);
+  assert.match(err, /add ssl-ca=FILE to the URL/);
+  assert.doesNotMatch(err, /tls\.ca/, "the stock certificate has no name that tls.ca accepts");
   await Deno.copyFile(`${server.dir}/data/ca.pem`, `${server.dir}/ca.pem`);
   await assertWorks(clientsAt(wire, "public.test", `ssl-ca=${server.dir}/ca.pem`)[0], context);
   await assertWorks(clientsAt(wire, "public.test", "ssl-mode=required")[0], context);
@@ -57,11 +62,23 @@ Deno.test("a MariaDB without TLS works in a private network, and gets nothing at
     await assertRefused(
       clientsAt(wire, host)[0],
       context,
-      /offers no TLS.* add ssl-mode=disabled to the URL/,
+      /offers no TLS.* add ssl-mode=disabled&get-server-public-key=true to the URL/,
     );
   }
   assert.equal(await wire.take(), "");
   await assertWorks(clientsAt(wire, "public.test", "ssl-mode=disabled")[0], context);
+});
+
+Deno.test("the remedy for a MySQL without TLS works at the first login", async () => {
+  await using server = await start("MySQL", ["--tls-version="]);
+  using wire = await tap(server.port);
+  await Deno.writeTextFile(`${server.dir}/a.csv`, "id\n1\n");
+  const url = `mysql://loader:${PASSWORD}@public.test:${wire.port}/test`;
+  const { err } = await copy(server.dir, ["a.csv", url]);
+  const remedy = /offers no TLS.* add (\S+) to the URL/.exec(err)?.[1];
+  const loaded = await copy(server.dir, ["a.csv", `${url}?${remedy}`]);
+  assert.equal(loaded.code, 0, loaded.err);
+  assert.ok(!(await wire.take()).includes(PASSWORD));
 });
 
 Deno.test("MariaDB with a CA of the system needs its name, and has TLS on a Unix socket", () =>
@@ -90,7 +107,7 @@ Deno.test("MariaDB with a CA of the system needs its name, and has TLS on a Unix
     assert.equal(overSocket.code, 0, overSocket.err);
   }));
 
-Deno.test("MySQL gets no password by mysql_clear_password", async () => {
+async function assertRefusesPlugin(plugin: string, message: RegExp): Promise<void> {
   const packet = (number: number, text: string): Buffer =>
     Buffer.concat([Buffer.from([text.length, 0, 0, number]), Buffer.from(text, "latin1")]);
   // The flags offer the plugins of protocol 4.1, and no TLS.
@@ -98,7 +115,7 @@ Deno.test("MySQL gets no password by mysql_clear_password", async () => {
     "ijklmnopqrst\0mysql_clear_password\0";
   using wire = await listen((client) => {
     client.write(packet(0, greeting));
-    client.once("data", () => client.write(packet(2, "\xfemysql_clear_password\0")));
+    client.once("data", () => client.write(packet(2, `\xfe${plugin}\0`)));
     return [];
   });
   const [[kind, options]] = clientsAt(wire, "private.test");
@@ -107,7 +124,13 @@ Deno.test("MySQL gets no password by mysql_clear_password", async () => {
     contextOf("."),
     new AbortController().signal,
   );
-  await assert.rejects(inspection, /in clear text .* use an account with caching_sha2_password/);
+  await assert.rejects(inspection, message);
   const sent = await wire.take();
   assert.ok(sent.includes("loader") && !sent.includes(PASSWORD));
-});
+}
+
+Deno.test("MySQL gets no password by mysql_clear_password", () =>
+  assertRefusesPlugin("mysql_clear_password", /in clear text .* use an account with caching_sha2_password/));
+
+Deno.test("MySQL gets no password by an unknown plugin", () =>
+  assertRefusesPlugin("dialog", /plugin dialog, which is not supported; use an account with/));
