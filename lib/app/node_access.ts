@@ -18,7 +18,7 @@ import { BrowserSessions, type HttpAccess } from "../api/http/mod.ts";
 import type { ControlPlane } from "../cluster/node/mod.ts";
 import { type Logger, rateLimited } from "../base/telemetry/mod.ts";
 import { plainSockets, secretSockets, type Sockets, tlsSockets } from "../cluster/transport/mod.ts";
-import { makePrivateFolder } from "../base/private_files/mod.ts";
+import { makePrivateFolder, restrictIfPublic } from "../base/private_files/mod.ts";
 import { FILE_NAMES } from "../cluster/storage/mod.ts";
 import type { OwnerCheck } from "./owner_check.ts";
 
@@ -57,6 +57,7 @@ export function openNodeAccess(
 ): NodeAccess {
   const files = { tls, adminToken: security.adminTokenFile, hasPeers: node.peers.length > 0 };
   const credentials = openNodeCredentials(files, { ...system, logger });
+  if (security.adminTokenFile !== undefined) restrictIfPublic(security.adminTokenFile);
   const audit = openAuditLog(node.dataDir, logger);
   const authenticator = new Authenticator({
     // The latest time of the cluster also counts, for nodes whose clock is behind.

@@ -39,7 +39,7 @@ export class CallError extends CommandError {
 }
 
 export function formatStatus(code: Code, details: string): string {
-  const hint = code === Code.UNAUTHENTICATED ? `; set --token or $${TOKEN_VARIABLE}` : "";
+  const hint = code === Code.UNAUTHENTICATED ? `; set --token-file or $${TOKEN_VARIABLE}` : "";
   return `${Code[code]}: ${details}${hint}`;
 }
 

@@ -11,6 +11,7 @@ export const PRIVATE_FILE_MODE = 0o600;
 export const PRIVATE_FOLDER_MODE = 0o700;
 
 const GROUP_AND_OTHERS = 0o077;
+const READ_BY_OTHERS = 0o004;
 const PERMISSION_BITS = 0o7777;
 /** It marks a folder that all users share, such as /tmp. */
 const STICKY_BIT = 0o1000;
@@ -32,6 +33,15 @@ export function restrictToOwner(path: string): void {
     Deno.chmodSync(path, mode & PERMISSION_BITS & ~GROUP_AND_OTHERS);
   } catch {
     // The file is gone, or its file system has fixed modes, as SMB and FAT do.
+  }
+}
+
+/** Restricts a file that everyone can read, as the usual umask leaves it. One that is shared with a group stays. */
+export function restrictIfPublic(path: string): void {
+  try {
+    if (((Deno.statSync(path).mode ?? 0) & READ_BY_OTHERS) !== 0) restrictToOwner(path);
+  } catch {
+    // The reader of the file reports that it is missing.
   }
 }
 

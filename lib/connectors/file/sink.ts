@@ -36,6 +36,7 @@ import {
 import type { SinkContext, Step } from "../../steps/step.ts";
 import { FileStore } from "./write/file_store.ts";
 import { LineSink } from "./write/line_sink.ts";
+import { restrictFiles } from "./write/restrict_files.ts";
 import { TargetPaths } from "./write/target_paths.ts";
 import { NameTwins } from "./write/name_twins.ts";
 import { samplePath } from "./sample_path.ts";
@@ -162,7 +163,7 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   create: createSink,
 });
 
-function createSink(given: Options, context: SinkContext): Step | Promise<Step> {
+async function createSink(given: Options, context: SinkContext): Promise<Step> {
   const {
     path,
     replace,
@@ -187,6 +188,9 @@ function createSink(given: Options, context: SinkContext): Step | Promise<Step> 
     context.files,
     context.keep("names", () => new NameTwins()),
   );
+  if (context.takesDeadLetters && layout.fixed !== undefined && !context.mode.job?.isDryRun) {
+    await restrictFiles(layout.fixed, context.files);
+  }
   const isOfJob = isWhole(given, context);
   if (!isOfJob && (format === "jsonl" || format === "csv") && !outerCompression(options)) {
     return new LineSink(options, layout, paths, context);

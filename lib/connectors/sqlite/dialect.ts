@@ -5,8 +5,9 @@ import type { Connection, Dialect, Replacement } from "../../databases/sql/diale
 import { HeldTransaction } from "../../databases/sql/job/held_transaction.ts";
 import type { SqlOptions } from "../../databases/sql/options.ts";
 import type { ReplaceProof } from "../../databases/sql/job/replace_proof.ts";
-import { type StepContext, StepUnavailableError } from "../../steps/step.ts";
+import { type SinkContext, StepUnavailableError } from "../../steps/step.ts";
 import { statementOf } from "./alterations.ts";
+import { makePrivateDatabase } from "./private_database.ts";
 import { DatabaseFile } from "./database_file.ts";
 import { isBusy, isConflict, lacksValue, toWriteError, unavailable } from "./errors.ts";
 import { readLinks, refuseReferrers, ReplacedTables } from "./replaced_tables.ts";
@@ -48,7 +49,7 @@ export class SqliteConnection implements Connection<SqliteColumn> {
 
   constructor(
     private readonly options: SqlOptions & { readonly path: string },
-    private readonly context: StepContext,
+    private readonly context: SinkContext,
   ) {}
 
   async transaction<T>(
@@ -132,6 +133,7 @@ export class SqliteConnection implements Connection<SqliteColumn> {
       this.#databaseId++;
     }
     const resolved = await this.context.files.resolve(path, "database");
+    if (this.context.takesDeadLetters) await makePrivateDatabase(resolved);
     return this.#file = await DatabaseFile.open(resolved, path).catch((error: unknown) => {
       throw unavailable(error);
     });

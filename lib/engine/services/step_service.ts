@@ -107,6 +107,10 @@ export class StepService implements StageService {
         plane && findRequestScope(plane.localState, pipelineId, stage.id, access.mode),
     };
     const step = this.#step = kind && openStep(kind, fromStageConfig(stage.config), context);
+    if (options.takesDeadLetters && kind?.files?.isLocal) {
+      // Opening the sink restricts the files that exist. The first dead letter reports an error.
+      step?.use(() => Promise.resolve()).catch(() => {});
+    }
     const { mode } = access;
     if (step === undefined || kind?.role !== "sink" || mode.job?.addSink === undefined) return;
     const sink = mode.job.addSink(pipelineId, stage.id, step, (written, addOutput) => {

@@ -29,7 +29,7 @@ Deno.test("a token works from its creation until it is revoked, and the audit lo
 
     assert.equal((await runOn(node, ADMIN_TOKEN, "token", "revoke", "ci")).code, 0);
     const refused = await runOn(node, token, "get", "cluster");
-    assert.match(refused.stderr, /UNAUTHENTICATED: unknown or revoked token; set --token/);
+    assert.match(refused.stderr, /UNAUTHENTICATED: unknown or revoked token; set --token-file or/);
     const { stdout } = await runOn(node, ADMIN_TOKEN, "get", "audit", "-o", "json");
     const events = JSON.parse(stdout).events as Record<string, string>[];
     assert.deepEqual(

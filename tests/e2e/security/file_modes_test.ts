@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import { join, relative } from "@std/path";
 import { assertMode } from "../../support/file_modes.ts";
 import { needs } from "../../support/needs/mod.ts";
-import { runCommand, TestNode, withTempDir } from "../../support/nodes.ts";
+import { runCommand, TestNode, withNode, withTempDir } from "../../support/nodes.ts";
 import { PROGRAM } from "../../../scripts/program.ts";
 import { OTHER_UID } from "../../support/other_user.ts";
+import { HttpApiClient } from "../../support/http_api.ts";
+import { until } from "../../support/until.ts";
 import { makeDeadLetter, manifestOf } from "./failing_pipeline.ts";
 
 const USUAL_UMASK: readonly string[] = ["sh", "-c", 'umask 022; exec "$@"', "sh"];
@@ -136,5 +138,50 @@ Deno.test("--rejects and the file of a dlq are private, new and old", async () =
     assert.equal((await listTree(kept)).length, 3);
     assert.deepEqual(await findOpen(kept), []);
     await assertMode(kept, 0o755);
+  });
+});
+
+Deno.test("the old files of a dlq become private without a new dead letter", async () => {
+  await needs("posix-files");
+  await withTempDir((dir) =>
+    withNode(async (node) => {
+      const names = ["dead.jsonl", "dead-20260101T000000000Z.jsonl", "dead-notes.jsonl", "dead.db"];
+      for (const name of names) await Deno.writeTextFile(join(dir, name), "");
+      await openUp(dir);
+      const api = await HttpApiClient.connect(`http://${(await node.process.event("serving")).http}`);
+      const sinks = {
+        lines: { file: { path: join(dir, "dead.jsonl") } },
+        rows: { sqlite: { path: join(dir, "dead.db"), table: "dead", create: true } },
+      };
+      for (const [name, sink] of Object.entries(sinks)) {
+        const spec = { source: { http: {} }, sink: { stdout: {} }, dlq: { sink } };
+        const { errors } = await api.call("POST /api/manifests/apply", { manifest: manifestOf(name, spec) });
+        assert.deepEqual(errors, []);
+      }
+      await until("only the other file is open", async () => (await findOpen(dir)).join() === "dead-notes.jsonl" || undefined);
+    }, { env: { CONVEYOR_STEPS__PATHS: dir } })
+  );
+});
+
+Deno.test("a new SQLite database of a dlq is private", async () => {
+  await needs("posix-files");
+  await withTempDir(async (dir) => {
+    const path = join(dir, "new", "dead.db");
+    const sink = { sqlite: { path, table: "dead", create: true } };
+    await once(dir, { ...await prepareJob(dir), dlq: { sink } }, []);
+    await assertMode(path, 0o600);
+  });
+});
+
+Deno.test("a node restricts an admin token that everyone can read, and keeps one for a group", async () => {
+  await needs("posix-files");
+  await withTempDir(async (dir) => {
+    const path = join(dir, "admin.token");
+    const token = crypto.randomUUID();
+    await Deno.writeTextFile(path, token);
+    for (const [before, after] of [[0o644, 0o600], [0o640, 0o640]] as const) {
+      await Deno.chmod(path, before);
+      await withNode(() => assertMode(path, after), { flags: ["--admin-token-file", path], token });
+    }
   });
 });
