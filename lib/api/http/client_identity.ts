@@ -27,7 +27,8 @@ export type HttpAccess = {
 /** A request that is refused: its HTTP status and the reason. */
 export type Refusal = { readonly status: 401 | 403; readonly reason: string };
 
-const NOT_THE_OWNER = "this node obeys only the user who runs it; on Linux, connect as that user; " +
+const NOT_THE_OWNER =
+  "this node obeys only the user who runs it; on Linux, connect as that user; " +
   "on macOS and Windows, open the link that it printed at its last start";
 
 /** Whether the URL has a parameter with a token, which would end up in logs and histories. */

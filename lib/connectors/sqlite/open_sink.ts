@@ -7,7 +7,10 @@ import type { SqliteColumn } from "./table.ts";
 
 type Options = SqlOptions & { readonly path: string };
 
-export async function openSink(options: Options, context: SinkContext): Promise<SqlSink<SqliteColumn>> {
+export async function openSink(
+  options: Options,
+  context: SinkContext,
+): Promise<SqlSink<SqliteColumn>> {
   if (context.takesDeadLetters && !context.mode.job?.isDryRun) {
     restrictDatabase(await context.files.resolve(options.path, "database"));
   }

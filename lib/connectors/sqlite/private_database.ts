@@ -12,7 +12,7 @@ export async function makePrivateDatabase(path: string): Promise<void> {
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
     // An existing file is not opened: closing it would release SQLite's locks in this process.
-    Deno.writeTextFileSync(path, "", { createNew: true, mode: PRIVATE_FILE_MODE });
+    await Deno.writeTextFile(path, "", { createNew: true, mode: PRIVATE_FILE_MODE });
   } catch {
     // If the file cannot be created, opening the database explains why.
     restrictDatabase(path);

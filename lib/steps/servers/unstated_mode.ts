@@ -30,7 +30,9 @@ export function refuseCertificate(
     other_name: "connect by that name",
     invalid: "replace it on the server",
   }[kind];
-  const options: NamedOption[] = kind === "unknown_issuer" && verifiesName ? [["tls.ca", "FILE"]] : [];
+  const options: NamedOption[] = kind === "unknown_issuer" && verifiesName
+    ? [["tls.ca", "FILE"]]
+    : [];
   return new DecisionError({
     text: `the certificate of the server is not trusted: ${text}; ${remedy}, ` +
       `or add ${unverified} to the URL to accept any server`,

@@ -148,17 +148,24 @@ Deno.test("the old files of a dlq become private without a new dead letter", asy
       const names = ["dead.jsonl", "dead-20260101T000000000Z.jsonl", "dead-notes.jsonl", "dead.db"];
       for (const name of names) await Deno.writeTextFile(join(dir, name), "");
       await openUp(dir);
-      const api = await HttpApiClient.connect(`http://${(await node.process.event("serving")).http}`);
+      const api = await HttpApiClient.connect(
+        `http://${(await node.process.event("serving")).http}`,
+      );
       const sinks = {
         lines: { file: { path: join(dir, "dead.jsonl") } },
         rows: { sqlite: { path: join(dir, "dead.db"), table: "dead", create: true } },
       };
       for (const [name, sink] of Object.entries(sinks)) {
         const spec = { source: { http: {} }, sink: { stdout: {} }, dlq: { sink } };
-        const { errors } = await api.call("POST /api/manifests/apply", { manifest: manifestOf(name, spec) });
+        const { errors } = await api.call("POST /api/manifests/apply", {
+          manifest: manifestOf(name, spec),
+        });
         assert.deepEqual(errors, []);
       }
-      await until("only the other file is open", async () => (await findOpen(dir)).join() === "dead-notes.jsonl" || undefined);
+      await until(
+        "only the other file is open",
+        async () => (await findOpen(dir)).join() === "dead-notes.jsonl" || undefined,
+      );
     }, { env: { CONVEYOR_STEPS__PATHS: dir } })
   );
 });

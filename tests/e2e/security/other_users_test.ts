@@ -97,7 +97,10 @@ Deno.test("another user cannot make the node read its files or variables", () =>
     }
     assert.deepEqual((await owner.call("GET /api/pipelines", {})).pipelines, []);
     assert.equal((await other.request("POST /api/session", { token: "any" })).status, 401);
-    await assert.rejects(other.call("POST /api/session", { token: "any" }), /on Linux, connect as that user/);
+    await assert.rejects(
+      other.call("POST /api/session", { token: "any" }),
+      /on Linux, connect as that user/,
+    );
     assert.equal(await apply(owner, copyManifest(folder)), "created");
     await until(
       "the owner's copy exists",

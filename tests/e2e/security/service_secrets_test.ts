@@ -55,7 +55,11 @@ Deno.test("a service gets the values of references, and the node neither stores 
         return text.includes("login with") ? text : undefined;
       });
       assert.deepEqual({ ...received }, {
-password: PASSWORD, token: "first-token", keep: "4", db: JSON.stringify({ password: NESTED }) });
+        password: PASSWORD,
+        token: "first-token",
+        keep: "4",
+        db: JSON.stringify({ password: NESTED }),
+      });
       await Deno.writeTextFile(file, "second-token\n");
       await until(
         "the service gets the new token",

@@ -120,8 +120,8 @@ function OtherUserNotice(): JSX.Element | null {
   if (!session.value?.is_other_user) return null;
   return (
     <Notice state="paused" title="This page is read-only, and shows no payloads">
-      The node has no tokens, so it obeys only the user who runs it. On Linux, run the browser as that
-      user. On macOS and Windows, open the link that the node printed at its last start.
+      The node has no tokens, so it obeys only the user who runs it. On Linux, run the browser as
+      that user. On macOS and Windows, open the link that the node printed at its last start.
     </Notice>
   );
 }

@@ -130,7 +130,10 @@ async function assertRefusesPlugin(plugin: string, message: RegExp): Promise<voi
 }
 
 Deno.test("MySQL gets no password by mysql_clear_password", () =>
-  assertRefusesPlugin("mysql_clear_password", /in clear text .* use an account with caching_sha2_password/));
+  assertRefusesPlugin(
+    "mysql_clear_password",
+    /in clear text .* use an account with caching_sha2_password/,
+  ));
 
 Deno.test("MySQL gets no password by an unknown plugin", () =>
   assertRefusesPlugin("dialog", /plugin dialog, which is not supported; use an account with/));
