@@ -96,11 +96,13 @@ Deno.test("a name in fields is refused when one of two tables loses it", async (
     `sqlite: { path: bi.db, table: "${TABLE}", create: true }`,
     `file: { path: "lake/${TABLE}.csv", format: csv }`,
     `file: { path: "lake/${TABLE}.parquet", format: parquet }`,
-    `file: { path: "lake/${TABLE}.xlsx", format: xlsx }`,
+    `file: { path: "lake/${TABLE}.xlsx", format: xlsx, replace: true }`,
   ];
   for (const sink of sinks) {
     await using shop = await openShop();
-    await writeManifest(shop.path, `${SOURCE}, steps: [{ mask: [email, ssn] }], sink: { ${sink} }`);
+    // A workbook is written whole, so it cannot be the target of a sync.
+    const source = sink.includes("replace") ? SOURCE.replace(", sync: true", "") : SOURCE;
+    await writeManifest(shop.path, `${source}, steps: [{ mask: [email, ssn] }], sink: { ${sink} }`);
     assert.equal((await once(shop.path)).code, 0);
     await shop.source.run("alter table customer rename email to EMAIL");
     assert.equal((await once(shop.path)).code, 0);
