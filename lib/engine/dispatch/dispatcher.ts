@@ -34,6 +34,7 @@ import {
   type PipelineRunnerOptions,
   type RunnerEvents,
 } from "./pipeline_runner.ts";
+import { hasLocalDlq } from "./plan.ts";
 import { getOwnedPartitions, type PausePipeline, publicSourceOf } from "../../cluster/state/mod.ts";
 
 export type DispatcherOptions = {
@@ -324,7 +325,16 @@ export class Dispatcher implements RunnerEvents {
       else if (waiting > 0) started.push(id);
     }
     this.#startRunners(started);
+    if (!this.isJob) this.#openLocalDlqs(ids);
     this.#scheduleAudit();
+  }
+
+  /** The sink of a `dlq` restricts its files when it opens, which must not wait for a record. */
+  #openLocalDlqs(ids: readonly string[] | undefined): void {
+    const { pipelines } = this.#options.records.state;
+    const changed = ids?.flatMap((id) => pipelines.get(id) ?? []) ?? [...pipelines.values()];
+    const withFiles = changed.filter(({ spec }) => hasLocalDlq(spec));
+    this.openPipelines([...new Set(withFiles.map(({ spec }) => spec.id))]);
   }
 
   #scheduleAudit(): void {

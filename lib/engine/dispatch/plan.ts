@@ -111,6 +111,11 @@ function isOrdered({ ordering }: Stage): boolean {
   return ordering === "partition";
 }
 
+/** Whether dead letters go to a file or a database on the node's disk. */
+export function hasLocalDlq({ deadLetter }: PipelineSpec): boolean {
+  return findStep("sink", deadLetter?.builtIn?.builtin ?? "")?.files?.isLocal === true;
+}
+
 /** Without a service the configuration only says how to retry. */
 function deadLetterSinkOf({ deadLetter }: PipelineSpec): Stage | undefined {
   if (deadLetter === undefined) return undefined;
