@@ -188,7 +188,7 @@ Deno.test("a node restricts an admin token that everyone can read, and keeps one
     await Deno.writeTextFile(path, token);
     for (const [before, after] of [[0o644, 0o600], [0o640, 0o640]] as const) {
       await Deno.chmod(path, before);
-      await withNode(() => assertMode(path, after), { flags: ["--admin-token-file", path], token });
+      await withNode(() => assertMode(path, after), { flags: ["--admin-token-file", path] });
     }
   });
 });

@@ -308,7 +308,7 @@ Deno.test("no part of a secret in any option of any step is shown or stored", ()
           const { status, body } = await api.request("POST /api/manifests/apply", { manifest });
           if (status === 200 && body.pipelines.length > 0) {
             // A node stores no step that only a job can run.
-            const { error } = body.pipelines[0];
+            const error = body.pipelines[0]?.error;
             if (JOB_ONLY.test(error ?? "")) cases.delete(id);
             else if (error) refused.push(`${JSON.stringify(options)}: ${error}`);
             errors.length = 0;

@@ -142,6 +142,7 @@ Deno.test("copy prints no password", async () => {
 
 const STEPS = {
   source: { name: "file", options: {} },
+  transforms: [],
   sink: { name: "postgres", options: { createKey: true } },
 };
 
