@@ -229,6 +229,8 @@ Deno.test("a step that gives two rows one key is reported, and one that keeps ke
   await writeManifest(job.path, tablesSpec(`{ set: { mail: "record.json.mail + '.org'" } }`));
   await job.run(0, "--fail-on", "loss");
   await writeManifest(job.path, tablesSpec("{ mask: [mail] }"));
+  assert.match((await job.run(1, "--from-start")).err, /mail is in the key of table a/);
+  await writeManifest(job.path, tablesSpec(`{ set: { mail: "record.json.mail.substring(1)" } }`));
   const { err } = await job.run(4, "--fail-on", "loss", "--from-start");
   assert.match(err, /the steps give several rows the same key.* 1 of them/);
 });
