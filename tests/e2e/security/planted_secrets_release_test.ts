@@ -161,6 +161,8 @@ function casesOf(kind: StepKind, places: Places): Case[] {
     if (name === "key" && kind.role === "transform" && option !== HERE) return [];
     // The zone of a syslog format takes no reference.
     if (/"syslog","zone"/.test(JSON.stringify(option))) return [];
+    // The columns of a mask are checked against the source, and take no reference.
+    if (kind.name === "mask" && ["columns", "clearColumns"].includes(name)) return [];
     // An item would be the name of a host.
     if (name === "brokers" && option !== HERE) return [];
     // The name of a column is data that this sink is asked to print.
