@@ -16,10 +16,12 @@ export function isSimilarName(name: string, other: string): boolean {
   const otherLetters = lettersOf(other);
   if (isTypo(letters, otherLetters) || hasFiller(letters, otherLetters)) return true;
   if (GENERIC.test(letters)) return false;
-  if (!GENERIC.test(otherLetters) && hasFiller(otherLetters, letters)) return true;
+  const isSpecific = !GENERIC.test(otherLetters);
+  if (isSpecific && hasFiller(otherLetters, letters)) return true;
   if (letters.length >= TYPO_CHARS && otherLetters.endsWith(letters)) return true;
   const isOneWord = letters === toSnakeCase(name);
-  if (isOneWord && otherLetters.length >= TYPO_CHARS && letters.endsWith(otherLetters)) return true;
+  const isEnding = otherLetters.length >= TYPO_CHARS && letters.endsWith(otherLetters);
+  if (isOneWord && isSpecific && isEnding) return true;
   const words = toSnakeCase(other).split("_");
   return words.some((_, i) => hasFiller(letters, words.slice(i).join("")));
 }

@@ -96,6 +96,7 @@ Deno.test("a record that merely lacks a hidden field passes", async () => {
     ["email", { id: 1 }],
     ["email", { email_verified: true, email_sent_at: "2026-03-01", mail: null }],
     ["address", { address_id: 5 }],
+    ["account", { count: 3 }],
     ["name", { game: "x", date: "x", product_name: "x", items: [{ name: "x" }] }],
     ["id", { order_id: 1, uid: 2 }],
     ["phone", { photo: "x" }],
