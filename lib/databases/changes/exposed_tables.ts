@@ -15,7 +15,7 @@ import {
 } from "./selection.ts";
 
 type Table = {
-  /** A query has none. */
+  /** A query has no name. */
   readonly name: Inherited | undefined;
   readonly columns: readonly { readonly name: string }[];
   /** See `TableColumns.key`. */
@@ -40,7 +40,7 @@ export async function refuseExposedCatalog(
   await refuseExposed(context, tables.map((it) => ({ ...it, name: it })), skipped);
 }
 
-/** As `refuseExposedCatalog`, for a source that does not run. */
+/** Reads the tables of a mirror that does not run. Throws DecisionError if one would pass its mask or exclusion. */
 export async function checkMirrorSource(source: MirrorSource, context: Context): Promise<void> {
   const tables = (await source.tables())
     .map((it) => ({ ...it, columns: it.shape.fields, key: it.shape.key }));

@@ -95,13 +95,13 @@ function isWrittenOut(value: string): boolean {
   return !FLAG.test(value) && !PLACEHOLDER.test(value);
 }
 
-/** One word with a letter and a digit, and no call of a function. */
+/** A value looks like a password if it is one word with a letter and a digit, and calls no function. */
 function looksLikePassword(value: string): boolean {
   return value.length >= MIN_PASSWORD_CHARS && /\d/.test(value) && /[a-z]/i.test(value) &&
     !/\s|^\w+\(/.test(value) && isWrittenOut(value);
 }
 
-/** A name of a field can have a digit too, as `password_sha256_hex` has. */
+/** A generated secret is long, and is not made of words, as the field name `password_sha256_hex` is. */
 function looksGenerated(value: string): boolean {
   return value.length >= MIN_GENERATED_CHARS && looksLikePassword(value) &&
     !/^[a-z]+\d*([-_.][a-z]+\d*)+$/.test(value);
