@@ -44,10 +44,11 @@ export class Webhooks {
   }
 
   /** Ends the outage, and checks records, idempotency keys, ledgers and dead letters. */
-  async expectAll(voter: ClusterNode): Promise<void> {
+  async expectAll(voter: ClusterNode, { hasFinishedKeys = true } = {}): Promise<void> {
     this.receiver.status = 400;
     for (const name of NAMES) await this.receiver.expect(name, this.#count);
-    for (const n of [this.#count - 5, this.#count, ++this.#count]) await this.#post([voter], n);
+    const oldest = this.#count - (hasFinishedKeys ? 5 : 4);
+    for (const n of [oldest, this.#count, ++this.#count]) await this.#post([voter], n);
     await this.#expectLedgers(voter);
     for (const name of NAMES) await this.receiver.expect(name, this.#count);
     await retry("each dead letter is listed once", async () => {

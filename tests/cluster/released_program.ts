@@ -7,11 +7,21 @@ import { run } from "../support/commands.ts";
 import { denoCommand } from "../support/deno_versions.ts";
 import { needs } from "../support/needs/mod.ts";
 
+export const RELEASE_0_1_0 = "95644da";
+export const RELEASE_0_2_0 = "75e3a02";
+export const RELEASE_0_3_0 = "ea53e51";
 export const RELEASE_0_4_0 = "112db96";
 export const RELEASE_0_5_0 = "74a8556";
 export const RELEASE_0_6_0 = "d1dce35c";
 export const RELEASE_0_7_0 = "079193b3";
 export const RELEASE_0_8_0 = "8810612c";
+
+/** Packages that only releases import. */
+const FORMER_IMPORTS = {
+  "cli-table3": "npm:cli-table3@0.6.5",
+  "d3-time-format": "npm:d3-time-format@4.1.0",
+  "string-width": "npm:string-width@8.1.0",
+};
 
 /** Returns the version of Deno that the README of a release names. */
 async function denoVersionOf(release: string): Promise<string> {
@@ -19,7 +29,7 @@ async function denoVersionOf(release: string): Promise<string> {
   return /deno@(\d+\.\d+\.\d+)/.exec(readme)![1]!;
 }
 
-/** The release runs on its own Deno, with today's packages and one more: its own would include a browser. */
+/** The release runs on its own Deno, with today's packages: its own would include a browser. */
 export async function checkOut(dir: string, release: string): Promise<Program> {
   await needs("git-history", "oldest-deno");
   await Deno.mkdir(dir);
@@ -39,7 +49,7 @@ export async function checkOut(dir: string, release: string): Promise<Program> {
   );
   await run("tar", "-xf", archive, "-C", dir);
   await run("cp", "-r", ...["deno.lock", "scripts"].map((it) => join(ROOT, it)), dir);
-  const imports = { ...manifest.imports, "d3-time-format": "npm:d3-time-format@4.1.0" };
+  const imports = { ...manifest.imports, ...FORMER_IMPORTS };
   const config = { ...manifest, imports, workspace: [], lock: { frozen: false } };
   await Deno.writeTextFile(join(dir, "deno.json"), JSON.stringify(config));
   const deno = await denoCommand(await denoVersionOf(release), dir);

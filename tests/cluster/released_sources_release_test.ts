@@ -1,10 +1,9 @@
-// Follows docs/upgrading.md, and the steps for older releases to which it links.
+// Follows docs/upgrading.md with every source, while one voter never returns.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
 import type { DeadLetter, Pipeline } from "../../lib/api/http/api/contract.ts";
-import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
 import { manifestOf, partitionOf, startInputs } from "./growing_inputs.ts";
@@ -15,7 +14,17 @@ import {
   RELEASE_0_6_0,
   RELEASE_0_7_0,
 } from "./released_program.ts";
-import { applyManifest, cli, pipelineWhen, range, Receiver, request } from "./webhooks.ts";
+import { expectUpgraded, stopWithUnequalLogs } from "./stopped_voters.ts";
+import {
+  applyManifest,
+  cli,
+  pipelineWhen,
+  range,
+  Receiver,
+  remove,
+  request,
+  retryCli,
+} from "./webhooks.ts";
 
 /** `canRepeat`: a source that moves reads its waiting records again. */
 type Release = {
@@ -24,17 +33,17 @@ type Release = {
   readonly canRepeat: boolean;
 };
 
-/** Records by which the inputs grow: twice before the upgrade, twice per node, and once after it. */
+/** Records by which the inputs grow: twice before the upgrade, and once after it. */
 const STEP = 10;
-const COUNT = 9 * STEP;
+const COUNT = 3 * STEP;
 /** The second is in a batch whose rest waits, so 0.4.0 may not have stored its dead letter. */
 const BAD = [3, 13];
 const LAST_BEFORE_OUTAGE = 15;
 
-/** What an operator waits for between two restarts. */
+/** What an operator waits for before the stop. */
 async function waitForCopies(via: ClusterNode): Promise<void> {
   let last = "";
-  await until("the status allows the next restart", async () => {
+  await until("the status allows a stop", async () => {
     const { code, stdout } = await cli(via, "status");
     last = stdout;
     const isHealthy = code === 0 && /^Health: +healthy$/m.test(stdout);
@@ -86,20 +95,18 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
       await pipelineWhen(first, name, (it) => it.backlog > 0);
     }
 
-    for (const node of cluster.nodes) {
-      assert.equal((await node.status())?.feature_version, release.featureVersion);
-      await node.stop();
-      await inputs.growTo(size += STEP, cluster.others(node)[0]!);
-      await node.restart();
-      await inputs.growTo(size += STEP, node);
-      await waitForCopies(node);
-    }
-    await until("the feature version is raised", async () => {
-      const { stdout } = await cli(first, "get", "cluster", "-o", "yaml");
-      return stdout.includes(`feature_version: ${FEATURE_VERSION}`) || undefined;
-    });
-    await inputs.growTo(COUNT, first);
     await waitForCopies(first);
+    assert.equal((await first.status())?.feature_version, release.featureVersion);
+
+    // The files are pinned to the nodes 1 and 2.
+    const [behind, last, leader] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    await retryCli(first, "cluster", "transfer-leader", `${leader.id}`);
+    await stopWithUnequalLogs({ behind, last, leader });
+    await Promise.all([behind.restart(), last.restart()]);
+    await cluster.leader([behind, last]);
+    await remove(first, leader);
+    await expectUpgraded([behind, last]);
+    await inputs.growTo(COUNT, first);
 
     receiver.limit = Infinity;
     const good = range(1, COUNT).filter((n) => !BAD.includes(n));
@@ -139,14 +146,14 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
   });
 }
 
-Deno.test("the backlog and dead letters of every source survive a rolling upgrade from 0.4.0", (t) =>
+Deno.test("the backlog and dead letters of every source survive the upgrade from 0.4.0", (t) =>
   testUpgrade(t, { commit: RELEASE_0_4_0, featureVersion: 4, canRepeat: true }));
 
-Deno.test("a rolling upgrade from 0.5.0 delivers the backlog and dead letters of every source once", (t) =>
+Deno.test("the upgrade from 0.5.0 delivers the backlog and dead letters of every source once", (t) =>
   testUpgrade(t, { commit: RELEASE_0_5_0, featureVersion: 5, canRepeat: false }));
 
-Deno.test("a rolling upgrade from 0.6.0 delivers the backlog and dead letters of every source once", (t) =>
+Deno.test("the upgrade from 0.6.0 delivers the backlog and dead letters of every source once", (t) =>
   testUpgrade(t, { commit: RELEASE_0_6_0, featureVersion: 6, canRepeat: false }));
 
-Deno.test("a rolling upgrade from 0.7.0 delivers the backlog and dead letters of every source once", (t) =>
+Deno.test("the upgrade from 0.7.0 delivers the backlog and dead letters of every source once", (t) =>
   testUpgrade(t, { commit: RELEASE_0_7_0, featureVersion: 7, canRepeat: false }));

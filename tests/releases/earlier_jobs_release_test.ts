@@ -5,6 +5,8 @@ import { join } from "@std/path";
 import { rowsOf, workbookOf } from "../../lib/formats/xlsx/fixtures_test.ts";
 import {
   checkOut,
+  RELEASE_0_3_0,
+  RELEASE_0_4_0,
   RELEASE_0_5_0,
   RELEASE_0_6_0,
   RELEASE_0_7_0,
@@ -36,6 +38,30 @@ function testCases(name: string, commit: string, cases: Cases): void {
           body(openFolder(programIn(dir, checkout)), openFolder(programIn(dir))));
       }
     }));
+}
+
+/** Jobs with a data directory came with 0.3.0. Later releases have saved theirs in `JOBS_ARCHIVE`. */
+for (const [release, commit] of [["0.3.0", RELEASE_0_3_0], ["0.4.0", RELEASE_0_4_0]] as const) {
+  testCases(`jobs of ${release} continue`, commit, {
+    async "a failed run is completed, and no row is repeated"(old, now) {
+      const add = (id: number) => Deno.writeTextFile(now.path(`in/${id}.jsonl`), `{"id":${id}}\n`);
+      await writeManifest(
+        now.path("."),
+        `source: { file: { path: "in/*.jsonl" } }, sink: { sqlite: { path: lake.db, table: t } }`,
+      );
+      await now.lake("create table t (id int)");
+      await add(1);
+      await old.expect(0, ONCE);
+      await now.lake("create trigger broken before insert on t begin delete from absent; end");
+      await add(2);
+      await old.expect(1, `${ONCE} --timeout 3s`);
+      await now.lake("drop trigger broken");
+      await add(3);
+      await now.expect(0, ONCE);
+      await now.expect(0, ONCE);
+      assert.deepEqual(await now.lake(IDS), ["1", "2", "3"]);
+    },
+  });
 }
 
 /** 0.5.0 finds the right header in each, and a new job refuses each. */

@@ -6,8 +6,8 @@ import { join } from "@std/path";
 import { decodeBackup } from "../../lib/cluster/backup/mod.ts";
 import { checkDataDir } from "../../lib/app/doctor/mod.ts";
 import { readBackupFile } from "../../lib/app/restore/mod.ts";
-import { TestNode, withTempDir } from "../support/nodes.ts";
-import { DIR, includes, programIn, RELEASES, unpack } from "./release.ts";
+import { PROTOS, TestNode, withTempDir } from "../support/nodes.ts";
+import { DIR, includes, programIn, RELEASES, runIn, unpack } from "./release.ts";
 import { checkJobs, JOBS_ARCHIVE } from "./released_jobs.ts";
 import { readNode } from "./released_node.ts";
 import { checkBuiltInSourceContinues, checkRecordsAreDelivered } from "./released_records.ts";
@@ -15,6 +15,21 @@ import { checkTypedRecords, TYPED_ARCHIVE } from "./released_types.ts";
 
 /** CI opens the oldest release and the two newest. The release tier opens the others. */
 export const RELEASES_IN_CI: readonly string[] = [...RELEASES.slice(0, 1), ...RELEASES.slice(-2)];
+
+/** A restore leaves out records, and ends what belongs to running processes: owners, groups and assignments. */
+function restoredPartOf(content: unknown): object {
+  const { services, offsets, watermarks, groupOffsets, checkpoint, pipelines, sidecars } =
+    content as Record<string, Record<string, unknown[]>>;
+  return {
+    services: services?.services?.length,
+    sidecars: sidecars?.sidecars?.length,
+    offsets: offsets?.offsets,
+    watermarks,
+    groupOffsets,
+    checkpoint,
+    pipelines,
+  };
+}
 
 export function testRelease(release: string): void {
   Deno.test(`a data directory of ${release} opens whole, and its records are delivered`, () =>
@@ -76,4 +91,22 @@ export function testRelease(release: string): void {
       9,
     ]);
   });
+
+  Deno.test(`a backup of ${release} restores its whole state, and accepts changes`, () =>
+    withTempDir(async (dir) => {
+      const content = JSON.parse(await Deno.readTextFile(join(DIR, release, "content.json")));
+      const program = programIn(dir);
+      const { code, stderr } = await runIn(program, "restore", backup, "--data-dir", "data");
+      assert.equal(code, 0, stderr);
+      const node = await TestNode.start({ dataDir: "data", program });
+      try {
+        const actual = restoredPartOf(await readNode(node));
+        const expected = restoredPartOf(content);
+        if (!includes(actual, expected)) assert.deepEqual(actual, expected);
+        const offset = { source_id: "clicks", partition: 3, offset: 5 };
+        await node.call(PROTOS.checkpoint.CommitOffset, offset);
+      } finally {
+        await node.crash();
+      }
+    }));
 }
