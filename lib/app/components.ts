@@ -36,7 +36,6 @@ export type Components = {
   port?: RaftPort;
   node?: Node;
   clocks?: ClockMonitor;
-  stopRaisingFormat?: () => Promise<void>;
   records?: RecordRouter;
   dispatcher?: Dispatcher;
   sources?: SourceManager;

@@ -1,6 +1,6 @@
 /** Composes a node: starts its components in order, and stops them. */
 import { dirname, isSamePath, join, resolve } from "../base/paths/mod.ts";
-import { type FatalError, MIB, type Problem, STOP_GRACE_MS, warnOfDeno } from "../base/mod.ts";
+import { type FatalError, MIB, type Problem, STOP_GRACE_MS } from "../base/mod.ts";
 import { readThreadTimes } from "../base/thread/mod.ts";
 import { systemClock, systemRng, systemTimers } from "../base/system.ts";
 import { commandLine, type VersionInfo } from "./cli/mod.ts";
@@ -33,7 +33,6 @@ import { History, HistoryFiles, HistoryRecorder } from "../engine/history/mod.ts
 import { NodeTrials } from "../engine/trial/mod.ts";
 import { collectStartupGarbage, Metrics, readNodeUsage } from "../api/metrics/mod.ts";
 import { startGrpcServer } from "../api/grpc/mod.ts";
-import { raiseFormatWithCluster } from "./migration/mod.ts";
 import {
   ClockMonitor,
   warnOfClocks,
@@ -168,6 +167,7 @@ export async function start(
   });
   metrics.attach({ clocks });
   const findOwnProblems = (): Problem[] => [
+    ...plane.versionGate.problems,
     ...access.problems(),
     ...components.notifier?.problems ?? [],
     ...components.pipelineFiles?.problems ?? [],
@@ -175,8 +175,6 @@ export async function start(
     ...warnOfFutureTokens(plane.localState, systemClock.wall()),
     ...warnOfStateSize(plane.localState, config.limits.maxStateBytes),
   ];
-  const featureVersion = () => plane.localState.featureVersion;
-  components.stopRaisingFormat = raiseFormatWithCluster({ ...system, dir, featureVersion, logger });
   components.records = await RecordRouter.start({
     ...system,
     settings: buffer,
@@ -365,8 +363,6 @@ export function logAddresses(
   logger: Logger,
   { dir, grpc, port, http, dns }: Components,
 ): void {
-  const runtimeWarning = warnOfDeno(Deno.version.deno);
-  if (runtimeWarning !== undefined) logger.warn(runtimeWarning);
   const { bytes, origin } = memoryLimit();
   logger.info(`the memory limit is ${Math.round(bytes / MIB)} MiB`, { bytes, origin });
   const data = Deno.realPathSync(node.dataDir);
@@ -435,7 +431,6 @@ export async function stop(components: Components, logger: Logger): Promise<void
     };
     await departWorker(options, () => stopDelivery(components));
   } else await stopDelivery(components);
-  await components.stopRaisingFormat?.();
   components.clocks?.stop();
   await components.node?.stop();
   await components.port?.close();

@@ -3,7 +3,7 @@ import { join } from "@std/path";
 import npmPackage from "../../package.json" with { type: "json" };
 import { filesBelow } from "../../scripts/files.ts";
 import { ROOT } from "../../scripts/program.ts";
-import { DENO_VERSION, warnOfDeno } from "./deno_version.ts";
+import { DENO_VERSION } from "./deno_version.ts";
 
 const FOLDERS = [".ci", ".github", "config", "docs", "lib", "scripts", "tests"];
 const TOP_FILES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "deno.json", "package.json"];
@@ -24,9 +24,4 @@ Deno.test("the package and all commands name the same version of Deno", () => {
   for (const file of ["README.md", ".ci/run", ".github/workflows/release.yml", "package.json"]) {
     assert.ok(mentions.includes(`${file}: deno@${DENO_VERSION}`), file);
   }
-});
-
-Deno.test("only the versions of Deno that leak get a warning", () => {
-  const versions = ["2.8.3", "2.8.10", "2.9.3+1a2b", "2.9.4", "2.9.10", "2.10.0", "3.0.0-rc.1"];
-  assert.deepEqual([...versions, DENO_VERSION].filter(warnOfDeno), versions.slice(0, 3));
 });

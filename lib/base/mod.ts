@@ -15,7 +15,7 @@ export * from "./ids.ts";
 export { assertInvariant } from "./invariant.ts";
 export { toLeaseTtl } from "./lease_ttl.ts";
 export * from "./limits/mod.ts";
-export { DENO_VERSION, warnOfDeno } from "./deno_version.ts";
+export { DENO_VERSION } from "./deno_version.ts";
 export { HTTP2_PREFACE } from "./http2.ts";
 export { BoundedMap } from "./bounded_map.ts";
 export { OldestKeys } from "./oldest_keys.ts";

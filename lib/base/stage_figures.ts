@@ -93,7 +93,7 @@ export const STAGE_FIGURES = {
 type Table = typeof STAGE_FIGURES;
 export type FigureName = keyof Table;
 
-/** Those that a stage can lack. Nodes of 0.2.0 omit `skipped`. */
+/** Those that a stage can lack. */
 type Optional = "skipped" | "retainedBytes" | "cacheHits" | "cacheMisses";
 
 export type StageFigures =

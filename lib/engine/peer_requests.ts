@@ -36,7 +36,6 @@ function withOrigin<T = unknown>(): c.RequestCodec<Readonly<T & { origin: NodeId
   return c.fields(c.encodeWithParts);
 }
 
-/** Only sent from `COPIES_VERSION` on. */
 const COPY_ROWS = {
   /** Returns the indexes of the copies whose epoch has ended. */
   records: row(copies.RECORDS, c.json<readonly number[]>()),
@@ -50,8 +49,6 @@ const COPY_ROWS = {
   "letters/digests": row(withOrigin<copies.StageCursor>(), c.json<LetterDigests>()),
   /** The holder has all, until `removalCount` rises; with null it no longer has. */
   "letters/complete": row(withOrigin<{ removalCount: number | null }>(), c.NULL),
-
-  // From `PRESENCE_VERSION` on.
   "letters/list": row(withOrigin<copies.StageCursor>(), copies.LISTED_LETTERS),
   inventory: row(
     withOrigin<{ partitions: readonly PartitionEpoch[] }>(),
@@ -67,7 +64,6 @@ const COPY_ROWS = {
   presence: row(c.fields(c.encodeWithParts), c.json<Revision | null>()),
 };
 
-/** Only sent from `BALANCE_VERSION` on. */
 const BALANCE_ROWS = {
   /** To the leader. Returns its term. */
   "balance/report": row(c.fields<balance.WorkloadReport>(), c.json<number>()),
@@ -93,17 +89,15 @@ const ROWS = {
   copied_sources: row(c.fields<{ owner: NodeId }>(), c.json<readonly string[]>()),
   /** Returns why no node takes its copies; "" if one does. */
   copy_problem: row(c.fields(), c.TEXT),
-  /** From `WORKERS_VERSION` on. Returns the removed nodes whose dead letters it has yet to adopt. */
+  /** Returns the removed nodes whose dead letters it has yet to adopt. */
   unadopted: row(c.fields(), c.json<readonly NodeId[]>()),
   reasons: row(c.fields<{ pipelineId: string }>(), c.json<ReasonCounts>()),
   in_flight: row(c.fields<{ serviceId: string }>(), c.json<number>()),
   list: row(c.fields<all.ListRequest>(), { encode: encodeNodePage, decode: decodeNodePage }),
   replay: row(c.fields<all.ChangeRequest>(), c.json<DeadLetterChange>()),
   discard: row(c.fields<all.ChangeRequest>(), c.json<DeadLetterChange>()),
-  /** Not a field of `replay` or `discard`: a node that ignores it would change all dead letters. */
   search: row(c.fields<{ query: SearchQuery; range: DeadLetterRange }>(), c.json<SearchResult>()),
   history: row(c.fields<{ pipelineId: string; from: number }>(), c.json<PipelineHistory>()),
-  /** From `LOAD_VERSION` on. */
   adopt_history: row(c.fields<{ pipelineId: string; history: PipelineHistory }>(), c.EMPTY),
   waiting: row(c.fields<{ pipelineId: string; limit: number }>(), c.json<all.WaitingRecord[]>()),
   search_waiting: row(
@@ -116,10 +110,10 @@ const ROWS = {
   }),
   release: row(c.fields<{ sourceId: string; partitions: readonly number[] }>(), c.EMPTY),
   retire: row(c.fields<{ successors: readonly NodeId[] }>(), c.json<RetireResponse>()),
-  /** The offset is a decimal. Returns the revision of the reset; 0 from version 0.2.0, which sends no bytes. */
+  /** The offset is a decimal. Returns the revision of the reset. */
   reset_offset: row(
     c.fields<PartitionId & { offset: string }>(),
-    c.converted(c.TEXT, (revision: Revision) => revision === 0 ? "" : `${revision}`, Number),
+    c.converted(c.TEXT, (revision: Revision) => `${revision}`, Number),
   ),
 };
 

@@ -9,12 +9,7 @@ import {
 } from "../base/mod.ts";
 import { type BufferSettings, type Partition, RecordBuffer, type Slice } from "./buffer/mod.ts";
 import type { ControlPlane } from "../cluster/node/api.ts";
-import {
-  ANNOTATIONS_VERSION,
-  mergeReplays,
-  type ReplicatedState,
-  WORKERS_VERSION,
-} from "../cluster/state/mod.ts";
+import { mergeReplays, type ReplicatedState } from "../cluster/state/mod.ts";
 import type { RecordStore } from "../cluster/storage/mod.ts";
 import type { Logger } from "../base/telemetry/mod.ts";
 import { Replicator } from "./replication/replicator.ts";
@@ -132,11 +127,8 @@ export class RecordRouter {
     const node: NodeParts = { nodeId, plane, buffer, store, clock, timers, logger };
     this.repeats = new RepeatReporter(node);
     this.ages = new WaitingAges(node, this.pipelines);
-    const mayAnnotate = (): boolean => plane.localState.featureVersion >= ANNOTATIONS_VERSION;
     const writer = this.writer = new RecordWriter({
       ...{ ...options, ...recovered, repair, unconfirmed },
-      mayAnnotate,
-      mayStoreSpans: () => plane.localState.featureVersion >= WORKERS_VERSION,
       secure: (run) => buffer.provisional.canStore(run) ? this.lateWrites?.secure(run) : undefined,
       whenStarted: () => this.nodeStart.whenRunning(),
       repairRecords: (positions) => this.copies.recordRepair.repair(positions),
@@ -222,9 +214,7 @@ export class RecordRouter {
     });
     const lateWrites = this.lateWrites = !hasLateWrites ? undefined : new LateWrites({
       ...common,
-      positions,
       unconfirmed,
-      mayAnnotate,
       copier: copies.driver,
       onAccepted: (count) => intake.addCount("accepted", count),
       onChange: (partition, pipelineIds) => {

@@ -1,5 +1,4 @@
 import { ConveyorError, RECORD_LIMITS } from "../base/mod.ts";
-import { RECEIPTS_VERSION } from "../cluster/state/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 import type { LateWrites } from "./sources/late_writes.ts";
 import { encodeReceipts } from "./store/receipt_notes.ts";
@@ -34,10 +33,9 @@ export async function storeProgress(options: StoreProgressOptions): Promise<stri
   }
 }
 
-async function write({ plane, buffer, lateWrites, writer }: StoreProgressOptions): Promise<void> {
+async function write({ buffer, lateWrites, writer }: StoreProgressOptions): Promise<void> {
   // A receipt names its records by their positions in the store.
   await lateWrites?.storeRest();
-  if (plane.localState.featureVersion < RECEIPTS_VERSION) return;
   const notes = encodeReceipts(buffer);
   if (notes.length > 0) await writer.writeOnce({ notes });
 }

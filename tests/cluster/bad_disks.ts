@@ -1,7 +1,7 @@
 // Shared by the tests of `bad_disks_*_test.ts`.
 
 import { join } from "@std/path";
-import { PRESENCE_VERSION } from "../../lib/cluster/state/mod.ts";
+import { WORKING_VERSION } from "../../lib/cluster/state/mod.ts";
 import { isRecordFile } from "../../lib/cluster/storage/mod.ts";
 import {
   type ClusterNode,
@@ -24,7 +24,7 @@ export function withHooks(
     await using receiver = new Receiver();
     await until("all nodes compare copies", async () => {
       const statuses = await Promise.all(cluster.running.map((node) => node.status()));
-      return statuses.every((it) => (it?.feature_version ?? 0) >= PRESENCE_VERSION) || undefined;
+      return statuses.every((it) => (it?.feature_version ?? 0) >= WORKING_VERSION) || undefined;
     });
     await applyPipelines(cluster, receiver, { hooks: "{ http: {} }" });
     await body([cluster.node(1), cluster.node(2), cluster.node(3)], receiver, cluster);

@@ -1,6 +1,6 @@
 // Shared by the tests of `copies_*_test.ts`.
 
-import { COPIES_VERSION } from "../../lib/cluster/state/mod.ts";
+import { WORKING_VERSION } from "../../lib/cluster/state/mod.ts";
 import { type ClusterNode, PROTOS, type TestCluster } from "../support/cluster.ts";
 import { until } from "../support/until.ts";
 
@@ -10,7 +10,7 @@ export const SHORT_TIMEOUT = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 export async function waitForCopies(cluster: TestCluster): Promise<void> {
   await until("all nodes know copies", async () => {
     const statuses = await Promise.all(cluster.running.map((node) => node.status()));
-    return statuses.every((it) => (it?.feature_version ?? 0) >= COPIES_VERSION) || undefined;
+    return statuses.every((it) => (it?.feature_version ?? 0) >= WORKING_VERSION) || undefined;
   });
 }
 

@@ -59,7 +59,6 @@ Deno.test("an upgrade corrects the time of 0.5.0, and shrinks its log", () =>
       clock.set(0);
       await saveCheckpoints(node, 60);
       await assert.rejects(assertRightTime(node, "before"));
-      assert.deepEqual(await listed(node, "groups", "group_offsets"), []);
       await node.stop();
       const mibBefore = logMib(node);
 

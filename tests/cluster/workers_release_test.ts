@@ -9,7 +9,6 @@ import { runProgram } from "../support/nodes.ts";
 import { ADMIN_TOKEN } from "../support/secure_node.ts";
 import { TestWorker } from "../support/test_worker.ts";
 import { withTimeout } from "../support/until.ts";
-import { checkOut, RELEASE_0_6_0 } from "./released_program.ts";
 import { applyManifest, applyPipelines, cli, post, range, Receiver, retryCli } from "./webhooks.ts";
 import { expectWorkers, loseWorkers, QUICK_REMOVAL } from "./workers.ts";
 
@@ -92,16 +91,6 @@ Deno.test("a worker needs the admin token, and a certificate for its address", (
     ]);
     await worker.start({ flags: [...tls, token] });
     await worker.stop();
-  }));
-
-Deno.test("a cluster with a node of 0.6.0 refuses workers, and says why", () =>
-  withNodes({ size: 2 }, async (cluster) => {
-    const program = await checkOut(join(cluster.dir, "released"), RELEASE_0_6_0);
-    await Promise.all([cluster.node(1).start(), cluster.node(2).start({ program })]);
-    const through = (id: number): TestWorker =>
-      new TestWorker(join(cluster.dir, "refused"), [cluster.node(id).addresses.raft], {});
-    await expectRefusal(through(1), /workers need feature version 7, but the cluster has 6/);
-    await expectRefusal(through(2), /runs a version without workers: upgrade all nodes first/);
   }));
 
 Deno.test("pipelines with files stay on the only voter", () =>

@@ -13,7 +13,6 @@ import { GrpcConnection } from "../../lib/engine/services/grpc_connection.ts";
 import { eventually } from "../support/eventually.ts";
 import { untilFreed } from "../support/garbage.ts";
 import { withGrpcServer } from "../support/grpc_server.ts";
-import { needs } from "../support/needs/mod.ts";
 import { UserService } from "../support/user_services.ts";
 
 const HOST = "127.0.0.1";
@@ -40,7 +39,6 @@ const VISITS: Record<string, (port: number) => Promise<unknown>> = {
 for (const [name, visit] of Object.entries(VISITS)) {
   Deno.test(`the socket and the session of ${name} are freed`, () =>
     withGrpcServer(async ({ server }) => {
-      await needs("current-deno");
       const sockets: WeakRef<Socket>[] = [];
       const sessions: WeakRef<object>[] = [];
       const observe = (message: unknown) => {
@@ -63,7 +61,6 @@ for (const [name, visit] of Object.entries(VISITS)) {
 }
 
 Deno.test("closed connections to a service are freed", async () => {
-  await needs("current-deno");
   using service = await UserService.raw("/test.Echo/Echo", (request) => request);
   const sessions: WeakRef<object>[] = [];
   const { connect } = http2;

@@ -5,7 +5,6 @@ import { connect, constants } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { status as Code } from "@grpc/grpc-js";
 import { eventually } from "../support/eventually.ts";
-import { needs } from "../support/needs/mod.ts";
 import { PROTOS, type TestNode, withNode } from "../support/nodes.ts";
 import { PausableCall } from "../support/pausable_call.ts";
 import { registerRequest } from "../support/requests.ts";
@@ -29,8 +28,7 @@ function idsOf(events: ReturnType<typeof WatchServices.responseDeserialize>[]): 
   return events.flatMap(({ service }) => service?.identity?.service_id ?? []);
 }
 
-async function openClient(node: TestNode, initialWindowSize = 65_535) {
-  await needs("current-deno");
+function openClient(node: TestNode, initialWindowSize = 65_535) {
   const url = new URL(`http://${node.address}`);
   const socket = connectTcp(Number(url.port), url.hostname);
   const session = connect(url, { createConnection: () => socket, settings: { initialWindowSize } });
@@ -48,7 +46,7 @@ async function openClient(node: TestNode, initialWindowSize = 65_535) {
 
 Deno.test("watches that pause get every change later, and do not hold up one that reads", () =>
   withNode(async (node) => {
-    using client = await openClient(node);
+    using client = openClient(node);
     const reading = await client.watch();
     const paused = await Promise.all(Array.from({ length: 32 }, client.watch));
     for (const { stream } of paused) stream.pause();
@@ -62,7 +60,7 @@ Deno.test("watches that pause get every change later, and do not hold up one tha
 
 Deno.test("a watch that falls too far behind ends with the revision to resume from", () =>
   withNode(async (node) => {
-    using client = await openClient(node);
+    using client = openClient(node);
     const reading = await client.watch();
     const paused = await client.watch();
     paused.stream.pause();
@@ -88,7 +86,7 @@ Deno.test("a watch that falls too far behind ends with the revision to resume fr
 
 Deno.test("a client with a large window that does not read its connection counts as behind", () =>
   withNode(async (node) => {
-    using client = await openClient(node, 2 ** 30);
+    using client = openClient(node, 2 ** 30);
     const calls = await Promise.all(Array.from({ length: 32 }, client.watch));
     client.socket.pause();
     await registerLarge(node, 60);
@@ -104,7 +102,7 @@ Deno.test("a client with a large window that does not read its connection counts
 
 Deno.test("a stop resets a paused watch with a code that clients retry", () =>
   withNode(async (node) => {
-    using client = await openClient(node);
+    using client = openClient(node);
     const { stream } = await client.watch();
     stream.pause();
     await registerLarge(node, 10);

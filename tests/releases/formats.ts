@@ -36,7 +36,6 @@ import {
   encodeSnapshot,
   FEATURE_VERSION,
   ReplicatedState,
-  WORKERS_VERSION,
 } from "../../lib/cluster/state/mod.ts";
 import type { DataDir, NoteChange } from "../../lib/cluster/storage/mod.ts";
 import { withTempDir } from "../support/nodes.ts";
@@ -71,7 +70,6 @@ export function writeStores(): Promise<Samples["stores"]> {
   return withTempDir(async (path) => {
     const dir = await openDir(path);
     try {
-      await dir.raiseFormat();
       await writeLog(dir);
       await writeRecords(dir);
     } finally {
@@ -261,7 +259,7 @@ const RETENTION_HISTORY: readonly Command[] = [
 
 /** Leads to every record of workers. */
 const WORKER_HISTORY: readonly Command[] = [
-  { type: "raise_feature_version", version: WORKERS_VERSION },
+  { type: "raise_feature_version", version: 7 },
   { type: "enroll_worker", incarnation: "a", members: [nodeId(1)] },
   {
     type: "claim_partitions",

@@ -1,7 +1,7 @@
 /**
  * Runs a scenario of `OwnerCore`: commands, a line `----`, and what the core does after each of them.
  *
- *   peers 2 3@7 4@9-away [old]   the other voters, with the revision of their last event
+ *   peers 2 3@7 4@9-away         the other voters, with the revision of their last event
  *   need 2                       the next `peers` asks for this many copies, as on a worker
  *   silent 2:10000               for how long nodes have not answered the leader
  *   own P EPOCH [LAST] [FACT…]   this node owns P, with records up to LAST; P is marked, and has no gap
@@ -87,12 +87,11 @@ class Run {
     const lane = this.#lane;
     switch (name) {
       case "peers": {
-        const peers = args.filter((it) => it !== "old").map(parsePeer);
+        const peers = args.map(parsePeer);
         return {
           type: "peers",
           peers,
           copyCount: this.#copyCount,
-          canCompare: !args.includes("old"),
         };
       }
       case "need":

@@ -11,7 +11,7 @@ import { ROOT } from "../../scripts/program.ts";
 import { Project } from "../cluster/generated_services/project.ts";
 import { eventually } from "../support/eventually.ts";
 import { GrpcClient } from "../support/grpc_client.ts";
-import { needs, UnmetNeed } from "../support/needs/mod.ts";
+import { UnmetNeed } from "../support/needs/mod.ts";
 import {
   PROTOS,
   runCommand,
@@ -28,7 +28,6 @@ const env = { MALLOC_PERTURB_: "165", GLIBC_TUNABLES: "glibc.malloc.tcache_count
 function test(name: string, body: () => Promise<void>): void {
   Deno.test(name, async () => {
     if (Deno.build.env !== "gnu") throw new UnmetNeed("glibc");
-    await needs("current-deno");
     await body();
   });
 }

@@ -2,7 +2,7 @@ import { mkdir, symlink } from "node:fs/promises";
 import { join } from "@std/path";
 import { run } from "./commands.ts";
 
-/** The Deno of the releases up to 0.7.0. The commands in their manuals must keep working. */
+/** The Deno of the releases up to 0.7.0. Tests run those releases on it, and compile with it. */
 export const OLDEST_DENO = "2.8.3";
 
 /** Returns the executable of a version of Deno, which npx downloads if necessary. */

@@ -74,6 +74,12 @@ export class MemoryPlane implements ControlPlane {
   now = 1_700_000_000_000;
   /** The time in which leases are measured. Leases never expire. */
   leaseTime = 0;
+  readonly versionGate: ControlPlane["versionGate"] = {
+    isOpen: true,
+    problems: [],
+    pass: () => Promise.resolve(),
+    createRefusal: () => new ConveyorError("unavailable", "the gate is closed"),
+  };
   readonly #events: ServiceEvent[] = [];
   readonly #lastHeartbeats = new Map<string, number>();
   readonly #uploads = new CheckpointUploader({
@@ -289,8 +295,6 @@ export class MemoryPlane implements ControlPlane {
   callMember(): Promise<Uint8Array> {
     return Promise.reject(new ConveyorError("unavailable", "the cluster has one member"));
   }
-
-  holdUpgradeUntil(): void {}
 
   handleMemberCalls(_answer: (request: Uint8Array) => Promise<Uint8Array>): void {}
 

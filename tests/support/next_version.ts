@@ -21,11 +21,6 @@ const FUTURE_COMMAND: readonly Change[] = [
     `export const FEATURE_VERSION = ${FEATURE_VERSION + 1};`,
   ],
   [
-    "lib/cluster/state/features/feature_version.ts",
-    "number>>> = {",
-    `number>>> = { future_register: ${FEATURE_VERSION + 1},`,
-  ],
-  [
     "lib/cluster/state/command.ts",
     "} as const satisfies",
     'future_register: "registrationId" } as const satisfies',
@@ -38,12 +33,12 @@ const FUTURE_COMMAND: readonly Change[] = [
   ],
   [
     "lib/cluster/node/control_plane.ts",
-    "    checkFeature(command,",
+    "    const encoded = encodeCommand(",
     `    const isFuture = command.type === "register" && this.localState.featureVersion >= ${
       FEATURE_VERSION + 1
     };
     if (isFuture) command = { ...command, type: "future_register" };
-    checkFeature(command,`,
+    const encoded = encodeCommand(`,
   ],
 ];
 
@@ -76,12 +71,12 @@ const FUTURE_MESSAGES: readonly Change[] = [
   ],
   [
     "lib/cluster/node/control_plane.ts",
-    '    return decodeRevision(await this.#requestFrom(member, { type: "feature_version" }));',
+    '    const request = { type: "feature_version" } as const;',
     `    await this.#requestFrom(member, { type: "future" }).then(
       () => { throw new Error("an unknown request was accepted"); },
       (error) => { if (error.code !== "unimplemented") throw error; },
     );
-    return decodeRevision(await this.#requestFrom(member, { type: "feature_version" }));`,
+    const request = { type: "feature_version" } as const;`,
   ],
 ];
 

@@ -9,7 +9,6 @@ import {
   withGrpcServer,
 } from "../../../tests/support/grpc_server.ts";
 import type { ClientMethod } from "../../../tests/support/grpc_client.ts";
-import { needs } from "../../../tests/support/needs/mod.ts";
 import { PausableCall } from "../../../tests/support/pausable_call.ts";
 import { GRPC_LIMITS } from "../../base/mod.ts";
 
@@ -22,7 +21,6 @@ async function withLowLimits(
   unreadMs: number,
   body: (grpc: TestGrpcServer, open: Open) => Promise<void>,
 ): Promise<void> {
-  await needs("current-deno");
   using stack = new DisposableStack();
   stack.adopt({ ...GRPC_LIMITS }, (limits) => Object.assign(GRPC_LIMITS, limits));
   Object.assign(GRPC_LIMITS, LOW_LIMITS, { unreadMs });

@@ -95,8 +95,6 @@ function createHttpServer(options: HttpServerOptions): Server {
   const settings = {
     maxHeaderSize: HTTP_LIMITS.headerBytes,
     headersTimeout: HTTP_LIMITS.requestMs,
-    // Deno 2.8.3 needs this: it would also limit the time until the response.
-    requestTimeout: 0,
     keepAliveTimeout: HTTP_LIMITS.idleMs,
     connectionsCheckingInterval: HTTP_LIMITS.timeoutCheckIntervalMs,
   };

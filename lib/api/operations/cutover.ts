@@ -22,7 +22,6 @@ export type Cutover = {
   readonly advice: string;
   readonly missing: Missing[];
   readonly difference_topics: string[];
-  /** Empty from a node of 0.5.0, which lists nothing as missing, and ignores `strict`. */
   readonly schema_origin: string;
   readonly notes: string[];
   readonly compared: string;

@@ -346,9 +346,7 @@ function noNodeAvailable(failures: readonly string[]): string {
   return [`no node available; ${hint}:`, ...failures.map((failure) => `  ${failure}`)].join("\n");
 }
 
-/** For a call that only adds to an output: an older node lacks it, and some roles may not make it. */
-export function ignoreMissingCall(error: unknown): undefined {
-  const isMissing = error instanceof CallError &&
-    (error.code === Code.UNIMPLEMENTED || error.code === Code.PERMISSION_DENIED);
-  if (!isMissing) throw error;
+/** For a call that only adds to an output, and that some roles may not make. */
+export function ignoreDeniedCall(error: unknown): undefined {
+  if (!(error instanceof CallError) || error.code !== Code.PERMISSION_DENIED) throw error;
 }

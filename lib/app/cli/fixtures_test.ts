@@ -12,6 +12,7 @@ import {
 } from "@grpc/grpc-js";
 import type { MethodDefinition } from "@grpc/proto-loader";
 import { systemClock, systemTimers } from "../../base/system.ts";
+import { isUnderName } from "../../api/table/mod.ts";
 import { loadProtos } from "../../api/grpc/rpc/protos.ts";
 import type { GetClusterStatusResponse } from "../../../proto/gen/conveyor_etl/router/GetClusterStatusResponse.ts";
 import type { GetPipelineResponse } from "../../../proto/gen/conveyor_etl/router/GetPipelineResponse.ts";
@@ -325,6 +326,9 @@ export class FakeServer {
       return { success: pending_partitions === 0, pending_partitions };
     });
     this.#unary(admin.TransferLeadership, ({ node_id }) => ({ success: true, leader_id: node_id }));
+    this.#unary(admin.ListProblems, () => {
+      throw new StatusError(Code.PERMISSION_DENIED, "this token cannot list problems");
+    });
     this.#unary(admin.GetClusterStatus, (): GetClusterStatusResponse => ({
       warnings: ["certificate a.crt expires on 2026-01-31T12:00:00Z; renew it"],
       node_id: 1,
@@ -379,9 +383,11 @@ export class FakeServer {
         next: left.length > 1 ? String(left[0]?.group_id) : "",
       };
     });
+    this.#unary(checkpoint.ListGroupOffsets, () => ({}));
     // One source per page.
-    this.#unary(checkpoint.ListSources, ({ after }) => {
-      const left = [...this.offsets.keys()].sort().filter((id) => id > after);
+    this.#unary(checkpoint.ListSources, ({ after, name }) => {
+      const left = [...this.offsets.keys()].sort()
+        .filter((id) => id > after && (name === "" || isUnderName(id, name)));
       return { source_ids: left.slice(0, 1), next: left.length > 1 ? left[0]! : "" };
     });
     this.#unary(checkpoint.GetSourceOffset, ({ source_id, partition }) => {

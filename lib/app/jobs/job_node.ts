@@ -12,7 +12,7 @@ import {
   MemoryGuard,
   memoryUse,
 } from "../../base/memory/mod.ts";
-import { openMigratedDataDir, raiseFormatWithCluster } from "../migration/mod.ts";
+import { openMigratedDataDir } from "../migration/mod.ts";
 import { type ControlPlane, startNode } from "../../cluster/node/mod.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import {
@@ -111,8 +111,6 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     signal: new AbortController().signal,
   });
   const plane = node.controlPlane;
-  const featureVersion = () => plane.localState.featureVersion;
-  const stopRaising = raiseFormatWithCluster({ ...system, dir, featureVersion, logger });
   const earlierSpecs = await applyPipelines(plane, pipelines);
   const common = { ...system, nodeId: ID, plane, logger };
   const records = await RecordRouter.start({
@@ -170,7 +168,6 @@ export async function openJobNode(options: JobNodeOptions): Promise<JobNode> {
     },
     async close() {
       await finish();
-      await stopRaising();
       await node.stop();
       await port.close();
       dir.close();

@@ -8,5 +8,4 @@
  */
 export { migrateJobReceipts } from "./job_receipts.ts";
 export { openMigratedDataDir } from "./open_data_dir.ts";
-export { raiseFormatWithCluster } from "./raise_format.ts";
 export { locateDataDir } from "./locate_data_dir.ts";

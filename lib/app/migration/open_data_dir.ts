@@ -28,7 +28,7 @@ import type { FindOffset } from "./plan_records.ts";
 const COPY = "migration.kv";
 const COPY_MARK = "migration.mark";
 
-/** Like `openDataDir`, but first converts the records of version 0.1.0. */
+/** Like `openDataDir`, but first converts the records of version 0.1.0, and raises the format of the directory. */
 export function openMigratedDataDir(
   path: string,
   nodeId: NodeId,
@@ -37,10 +37,13 @@ export function openMigratedDataDir(
 ): Promise<DataDir> {
   return openDataDir(path, nodeId, freshIncarnation, async (stores) => {
     const records = join(path, FILE_NAMES.records);
-    if (stores.identity.format > FORMAT || !await hasOldRecords(records)) return;
-    logger?.info("converting the records of version 0.1.0");
-    await migrateRecords(path, await readOffsets(stores));
-    logger?.info("converted the records of version 0.1.0");
+    if (stores.identity.format > FORMAT) return;
+    if (await hasOldRecords(records)) {
+      logger?.info("converting the records of version 0.1.0");
+      await migrateRecords(path, await readOffsets(stores));
+      logger?.info("converted the records of version 0.1.0");
+    }
+    stores.identity.raiseFormat();
   });
 }
 

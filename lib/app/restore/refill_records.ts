@@ -1,7 +1,7 @@
 import { join } from "../../base/paths/mod.ts";
 import { ConveyorError, FatalError, NODE_LIMITS, type NodeId } from "../../base/mod.ts";
 import { applyUncommitted, recoverNode } from "../../cluster/node/mod.ts";
-import { PRESENCE_VERSION } from "../../cluster/state/mod.ts";
+import { rulesOf } from "../../cluster/state/mod.ts";
 import {
   DAMAGED_RECORDS_PREFIX,
   FILE_NAMES,
@@ -60,7 +60,7 @@ async function whyNoCopies(stores: StateStores): Promise<string | undefined> {
   ) {
     return "is the only voter of its cluster, and workers have no copies to refill it from";
   }
-  if (applyUncommitted(recovered).featureVersion >= PRESENCE_VERSION) return undefined;
+  if (rulesOf(applyUncommitted(recovered).featureVersion).hasPresences) return undefined;
   return "cannot be refilled before all nodes are upgraded; leave it stopped, and replace it";
 }
 

@@ -64,7 +64,7 @@ export const CLUSTER_CODES = {
   records_on_one_disk: {
     effect: "stalled",
     meaning: "Waiting records or dead letters have no copy. They are lost if their disk fails.",
-    remedy: 'start the absent nodes, finish the upgrade, or set "node" in a pipeline with files',
+    remedy: 'start the absent nodes, or set "node" in a pipeline with files',
     quotesNoRecord: true,
   },
   no_majority: {
@@ -72,6 +72,12 @@ export const CLUSTER_CODES = {
     meaning: "A node knows no leader, since it cannot reach a majority of the voters.",
     remedy:
       'start the other voters or repair their network; if they are lost, see "help backup-guide"',
+    quotesNoRecord: true,
+  },
+  upgrade_incomplete: {
+    effect: "stalled",
+    meaning: "A node does no work, since its cluster still has a node older than 0.8.0.",
+    remedy: 'stop all nodes and start them with the new version; see "help upgrading"',
     quotesNoRecord: true,
   },
   node_absent: {

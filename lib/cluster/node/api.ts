@@ -18,6 +18,7 @@ import type {
   Sidecar,
   WatchedEvent,
 } from "../state/mod.ts";
+import type { VersionGate } from "./features/version_gate.ts";
 
 export type CallOptions = {
   /** Aborted when the client cancels the call or its deadline passes. */
@@ -327,8 +328,8 @@ export interface ControlPlane {
     options?: CallOptions & { readonly topic?: MemberTopic },
   ): Promise<Uint8Array>;
 
-  /** A worker keeps its cluster at feature version 7, in which its disk counts, until `isOnVoters` is true. */
-  holdUpgradeUntil(isOnVoters: () => boolean): void;
+  /** Closed until the feature version allows this node to work. */
+  readonly versionGate: Omit<VersionGate, "onOpened">;
 
   /** The default topic is `records`. */
   handleMemberCalls(

@@ -11,16 +11,11 @@ import { waitFor } from "../../base/wait.ts";
 import type { Member, MembershipChange, RaftCore } from "../raft/mod.ts";
 import {
   addsName,
-  checkFeature,
   type Command,
   encodeCommand,
-  FEATURE_VERSION,
   isOutcomeOf,
   type ReplicatedState,
   type SaveCheckpoint,
-  SIBLINGS_VERSION,
-  TWO_VOTERS_VERSION,
-  WORKERS_VERSION,
 } from "../state/mod.ts";
 import type { Identity } from "../storage/mod.ts";
 import type { Tracing } from "../../base/telemetry/mod.ts";
@@ -54,6 +49,7 @@ import type { Leadership } from "./consensus/leadership.ts";
 import type { PeerHealth } from "./consensus/peer_health.ts";
 import type { ProposalQueue } from "./consensus/proposal_queue.ts";
 import type { ReadBarrier } from "./consensus/read_barrier.ts";
+import type { VersionGate } from "./features/version_gate.ts";
 import * as messages from "./forwarding/messages.ts";
 import { LeaderClient } from "./forwarding/leader_client.ts";
 import { LeaderExecutor } from "./forwarding/leader_executor.ts";
@@ -84,6 +80,7 @@ export type ControlPlaneOptions = {
   readonly transport: Pick<Transport, "request">;
   readonly proposals: ProposalQueue;
   readonly readBarrier: ReadBarrier;
+  readonly gate: VersionGate;
   readonly watches: Watches;
   readonly leases: LeaseManager;
   readonly sidecars: SidecarManager;
@@ -113,7 +110,6 @@ export class NodeControlPlane implements ControlPlane {
   readonly #handler: RequestHandler;
   readonly #uploader: CheckpointUploader;
   #isClosed = false;
-  #isOnVoters = (): boolean => false;
 
   constructor(options: ControlPlaneOptions) {
     this.#options = options;
@@ -130,7 +126,6 @@ export class NodeControlPlane implements ControlPlane {
     this.#handler = new RequestHandler({
       ...options,
       status: () => this.#ownStatus(),
-      supportedVersion: () => this.#supportedVersion(),
     });
     const idPrefix = options.uploadIdPrefix;
     this.#uploader = new CheckpointUploader({ plane: this, clock, timers, entryBytes, idPrefix });
@@ -157,6 +152,10 @@ export class NodeControlPlane implements ControlPlane {
     return this.#options.applier.state;
   }
 
+  get versionGate(): VersionGate {
+    return this.#options.gate;
+  }
+
   get leadership(): ControlPlane["leadership"] {
     return this.#options.leadership.status;
   }
@@ -169,12 +168,10 @@ export class NodeControlPlane implements ControlPlane {
     command: C,
     options: ProposeOptions = {},
   ): Promise<Committed<C>> {
-    checkFeature(command, this.localState.featureVersion);
+    if (!this.versionGate.isOpen) await this.versionGate.pass(options.signal);
     const encoded = encodeCommand({ at: 0, command });
     this.#checkSize(command, encoded.length);
     const { siblingIds = [] } = options;
-    const sendsSiblings = siblingIds.length > 0 &&
-      this.localState.featureVersion >= SIBLINGS_VERSION;
     const { outcome, revision } = await traceProposal(
       options,
       command.type,
@@ -192,7 +189,7 @@ export class NodeControlPlane implements ControlPlane {
             type: "propose",
             command: encoded,
             traceparent: span?.traceparent,
-            siblingIds: sendsSiblings ? siblingIds : undefined,
+            siblingIds: siblingIds.length > 0 ? siblingIds : undefined,
           },
           decodeResponse: decodeProposalResult,
         }, options.signal),
@@ -340,8 +337,7 @@ export class NodeControlPlane implements ControlPlane {
     const revision = await this.#leader.execute({
       executeLocally: () => this.#handler.changeMembers(change),
       request: { type: "change_members", change },
-      // Version 0.2.0 responds without a revision.
-      decodeResponse: (bytes) => bytes.length === 0 ? 0 : decodeRevision(bytes),
+      decodeResponse: decodeRevision,
     }, options.signal);
     options.onCommitted?.(revision);
   }
@@ -390,7 +386,10 @@ export class NodeControlPlane implements ControlPlane {
 
   /** Returns the feature version that another member supports. */
   async askFeatureVersion(member: NodeId): Promise<number> {
-    return decodeRevision(await this.#requestFrom(member, { type: "feature_version" }));
+    const request = { type: "feature_version" } as const;
+    return decodeRevision(
+      await this.#requestFrom(member, request, undefined, WAIT_LIMITS.leaderMs),
+    );
   }
 
   /** Returns the wall clock of another member, which every version reports as its own last contact. */
@@ -403,28 +402,18 @@ export class NodeControlPlane implements ControlPlane {
     member: NodeId,
     request: ForwardedRequest,
     signal?: AbortSignal,
+    timeoutMs: Millis = WAIT_LIMITS.requestMs,
   ): Promise<Uint8Array> {
     const { timers, transport } = this.#options;
     const controller = new AbortController();
     const onTimeout = () => noResponse(member);
-    const options = { timers, timeoutMs: WAIT_LIMITS.requestMs, onTimeout, signal };
+    const options = { timers, timeoutMs, onTimeout, signal };
     return waitFor<Uint8Array>(options, (waiter) => {
       transport.request(member, encodeForwarded(request), controller.signal).then(
         waiter.resolve,
         waiter.reject,
       );
     }, () => controller.abort());
-  }
-
-  holdUpgradeUntil(isOnVoters: () => boolean): void {
-    this.#isOnVoters = isOnVoters;
-  }
-
-  #supportedVersion(): number {
-    const { nodeId } = this.#options.identity;
-    const mayUpgrade = this.localState.featureVersion >= TWO_VOTERS_VERSION ||
-      !this.localMembers.some(({ id, worker }) => id === nodeId && worker) || this.#isOnVoters();
-    return mayUpgrade ? FEATURE_VERSION : WORKERS_VERSION;
   }
 
   handleMemberCalls(

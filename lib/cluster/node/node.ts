@@ -7,13 +7,7 @@ import {
   type Rng,
 } from "../../base/mod.ts";
 import { type Member, RaftCore, startedMembers } from "../raft/mod.ts";
-import {
-  checkFeature,
-  type Command,
-  encodeCommand,
-  type EventHistory,
-  getStateBytes,
-} from "../state/mod.ts";
+import { type Command, encodeCommand, type EventHistory, getStateBytes } from "../state/mod.ts";
 import { dataLossAdvice } from "../storage/mod.ts";
 import type { ClusterTransport } from "../transport/mod.ts";
 import { Applier } from "./consensus/applier.ts";
@@ -25,6 +19,7 @@ import { ReadBarrier } from "./consensus/read_barrier.ts";
 import { NodeControlPlane } from "./control_plane.ts";
 import { decodeForwarded } from "./forwarding/request_codec.ts";
 import { FeatureManager } from "./features/feature_manager.ts";
+import { VersionGate } from "./features/version_gate.ts";
 import { GroupManager } from "./groups/group_manager.ts";
 import { RevokeDeadlines } from "./groups/revoke_deadlines.ts";
 import { LeaseManager } from "./leases/lease_manager.ts";
@@ -67,6 +62,7 @@ export class Node {
   readonly #groups: GroupManager;
   readonly #revokes: RevokeDeadlines;
   readonly #features: FeatureManager;
+  readonly #gate: VersionGate;
   readonly #retention: RetentionManager;
   readonly #sidecars: SidecarManager;
   readonly #owners: OwnerActivity;
@@ -153,12 +149,18 @@ export class Node {
       electionTimeout: settings.electionTimeout,
       confirm: () => this.#readBarrier.wait(),
     });
+    const gate = this.#gate = new VersionGate({
+      applier: this.#applier,
+      timers,
+      logger: options.logger,
+      catchUp: (signal) => this.#readBarrier.wait(signal),
+    });
     const managerOptions = {
       applier: this.#applier,
       clock,
       timers,
       propose: async (command: Command) => {
-        checkFeature(command, this.#applier.state.featureVersion);
+        if (!gate.isOpen && command.type !== "raise_feature_version") throw gate.createRefusal();
         return await this.#proposals.submit(encodeCommand({ at: 0, command }));
       },
       confirmLeadership: () => this.#readBarrier.wait(),
@@ -168,6 +170,7 @@ export class Node {
     this.#features = new FeatureManager({
       ...managerOptions,
       peers: () => core.peers().map(({ id }) => id),
+      voters: () => this.members().filter(({ voter }) => voter).map(({ id }) => id),
       askVersion: (peer) => this.controlPlane.askFeatureVersion(peer),
     });
     this.#retention = new RetentionManager({
@@ -202,10 +205,6 @@ export class Node {
       logger: options.logger,
       ownerTimeoutMs,
       isHealthy: (id) => peerHealth.isHealthy(id),
-      otherVoters: () =>
-        this.members().filter(({ id, voter }) => voter && id !== identity.nodeId).map(({ id }) =>
-          id
-        ),
       remove: (id) => this.#memberManager.change({ type: "remove", id, keepsRecords: true }),
     });
     const { maxStateBytes = Infinity } = options;
@@ -243,6 +242,7 @@ export class Node {
       transport: this.#transport,
       proposals: this.#proposals,
       readBarrier: this.#readBarrier,
+      gate,
       watches: new Watches({
         applier: this.#applier,
         readBarrier: this.#readBarrier,
@@ -272,6 +272,13 @@ export class Node {
   }
 
   #addListeners(): void {
+    let wasOpen = this.#gate.isOpen;
+    this.#stateListeners.add(() => {
+      if (wasOpen || !this.#gate.isOpen) return;
+      wasOpen = true;
+      this.#updateManagers();
+      this.#gate.onOpened();
+    });
     this.#applier.onApplied((entry, result) => {
       if (result?.backup !== undefined) this.#onBackupRestored(entry.index);
       const event = result?.event;
@@ -294,10 +301,7 @@ export class Node {
     });
     this.#leadership.onChange((status, previous) => {
       this.#proposals.onStatusChange(status);
-      for (const manager of this.#leaderManagers()) {
-        if (status.ready) manager.start();
-        else manager.stop();
-      }
+      this.#updateManagers();
       if (status.role !== "leader") {
         this.#snapshots.sender.stop();
         this.#stats.roundTrips.clear();
@@ -323,6 +327,16 @@ export class Node {
     for (const manager of [this.#leases, this.#revokes, this.#sidecars]) {
       manager.stop();
       manager.start();
+    }
+  }
+
+  /** Behind the gate, a leader only raises the feature version and admits members. Leases and timeouts start later. */
+  #updateManagers(): void {
+    const isLeading = this.#leadership.status.ready && !this.#isStopping;
+    for (const manager of this.#leaderManagers()) {
+      const isGated = manager !== this.#features && manager !== this.#memberManager;
+      if (isLeading && (this.#gate.isOpen || !isGated)) manager.start();
+      else manager.stop();
     }
   }
 

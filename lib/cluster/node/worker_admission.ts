@@ -1,5 +1,5 @@
 import { ConveyorError, WORKER_LIMITS } from "../../base/mod.ts";
-import { FIRST_FEATURE_VERSION, isRemovedWorker, WORKERS_VERSION } from "../state/mod.ts";
+import { isRemovedWorker } from "../state/mod.ts";
 import type { Introduction, WorkerIntroduction } from "../transport/mod.ts";
 import { isLoopback } from "./members/member_manager.ts";
 import type { Node } from "./node.ts";
@@ -18,7 +18,8 @@ export class WorkerAdmission {
     const plane = this.node.controlPlane;
     const { address, incarnation } = caller;
     this.#checkCaller(caller, proof);
-    this.#checkVersion();
+    if (!this.node.hasLeader) throw new ConveyorError("unavailable", "the cluster has no leader");
+    if (!plane.versionGate.isOpen) throw plane.versionGate.createRefusal();
     const { workers } = plane.localState.removedNodes;
     const known = workers.current.find((it) => it.incarnation === incarnation);
     if (known === undefined && id === 0) {
@@ -63,18 +64,6 @@ export class WorkerAdmission {
     }
     const voter = this.node.members().find((it) => !it.worker && it.address === address);
     if (voter) refuse(`node ${voter.id} has the address ${address}; set another --raft-addr`);
-  }
-
-  #checkVersion(): void {
-    const { featureVersion } = this.node.controlPlane.localState;
-    if (!this.node.hasLeader) throw new ConveyorError("unavailable", "the cluster has no leader");
-    if (featureVersion >= WORKERS_VERSION) return;
-    // A new cluster raises its version a moment after its first election.
-    throw new ConveyorError(
-      featureVersion === FIRST_FEATURE_VERSION ? "unavailable" : "failed_precondition",
-      `workers need feature version ${WORKERS_VERSION}, but the cluster has ${featureVersion}: ` +
-        "upgrade all nodes first",
-    );
   }
 }
 

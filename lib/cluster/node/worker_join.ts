@@ -120,13 +120,5 @@ async function ask(
     isRemoved: false,
   };
   const own = { ...caller, addresses: [], agreed: clusterId, cluster: undefined, worker };
-  const answer = await port.sendIntroduction(peer, own, signal).catch((error: unknown) => {
-    // With TLS, a node that knows no workers refuses before it answers.
-    if (!`${error}`.endsWith("the address of any member")) throw error;
-  });
-  if (answer?.worker !== undefined) return answer;
-  throw new ConveyorError(
-    "failed_precondition",
-    `${peer}: the node runs a version without workers: upgrade all nodes first`,
-  );
+  return await port.sendIntroduction(peer, own, signal);
 }

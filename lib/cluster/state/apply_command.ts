@@ -7,16 +7,7 @@ import { witnessIdOf } from "./checkpoints/witness.ts";
 import * as checkpoints from "./checkpoints/rules.ts";
 import type { ApplyContext, Command, CommandRefusal, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
-import {
-  CONTENT_KEYS_VERSION,
-  OWNED_COMMITS_VERSION,
-  PRESENCE_VERSION,
-  PROBLEMS_VERSION,
-  RESETS_VERSION,
-  RETENTION_VERSION,
-  STAMPS_VERSION,
-  TWO_VOTERS_VERSION,
-} from "./features/feature_version.ts";
+import { rulesOf } from "./features/version_rules.ts";
 import { checkGroupFence, checkPartitionOwner } from "./groups/fences.ts";
 import * as groups from "./groups/rules.ts";
 import * as problems from "./problems/rules.ts";
@@ -36,7 +27,7 @@ import { reportPresence } from "./sources/presence_rules.ts";
 import * as sources from "./sources/rules.ts";
 import type { CreateToken } from "./tokens/commands.ts";
 import * as tokens from "./tokens/rules.ts";
-import { endVersion7, workerRulesOf } from "./sources/version_7_workers.ts";
+import { endVersion7 } from "./sources/version_7_workers.ts";
 import { confirmWorker, enrollWorker } from "./sources/worker_rules.ts";
 
 /** The outcome of one command, and what it changed. */
@@ -107,18 +98,19 @@ function groupTables(parts: StateParts): groups.GroupTables {
 }
 
 function sourceTables(parts: StateParts): sources.SourceTables {
+  const rules = rulesOf(parts.featureVersion);
   return {
     offsets: parts.offsets,
     watermarks: parts.watermarks,
     removedNodes: parts.removedNodes,
     finishedCounts: parts.finishedCounts,
-    lastRecordTimes: parts.featureVersion >= PROBLEMS_VERSION ? parts.lastRecordTimes : undefined,
+    lastRecordTimes: rules.hasLastRecordTimes ? parts.lastRecordTimes : undefined,
     tombstones: parts.tombstones,
     presences: parts.presences,
     pipelines: parts.pipelines,
-    keepsResets: parts.featureVersion >= RESETS_VERSION,
-    reopensReleased: parts.featureVersion >= STAMPS_VERSION,
-    workerRules: workerRulesOf(parts.featureVersion),
+    keepsResets: rules.keepsResets,
+    reopensReleased: rules.reopensReleased,
+    workerRules: rules.workers,
   };
 }
 
@@ -166,7 +158,12 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
     case "drop_upload":
       return { outcome: checkpoints.dropUpload(parts.checkpoints, command) };
     case "create_pipeline":
-      return pipelines.createPipeline(parts.pipelines, command, context, parts.featureVersion);
+      return pipelines.createPipeline(
+        parts.pipelines,
+        command,
+        context,
+        rulesOf(parts.featureVersion),
+      );
     case "update_pipeline":
       return pipelines.updatePipeline(parts.pipelines, command, context);
     case "delete_pipeline": {
@@ -177,7 +174,7 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
         parts.losses.delete(command.pipelineId);
         parts.lastRecordTimes.delete(command.pipelineId);
       }
-      if (parts.featureVersion < PRESENCE_VERSION) return effect;
+      if (!rulesOf(parts.featureVersion).endsDeletedSources) return effect;
       const { stages = [] } = effect.pipelineChange?.previous?.spec ?? {};
       for (const { id } of stages.filter(isExactlyOnce)) {
         parts.checkpoints.remove(witnessIdOf(command.pipelineId, id));
@@ -280,11 +277,11 @@ function applyRule(parts: StateParts, command: Command, context: ApplyContext): 
       return { outcome: tokens.revokeToken(parts.tokens, command) };
     case "raise_feature_version": {
       const changed = command.version > parts.featureVersion;
-      const endsVersion7 = parts.featureVersion < TWO_VOTERS_VERSION &&
-        command.version >= TWO_VOTERS_VERSION;
-      const ownershipChanges = endsVersion7 ? endVersion7(parts) : NO_CHANGES;
+      const before = rulesOf(parts.featureVersion);
       if (changed) parts.featureVersion = command.version;
-      if (parts.featureVersion >= CONTENT_KEYS_VERSION) parts.contentKeysAt ??= context.time;
+      const after = rulesOf(parts.featureVersion);
+      const ownershipChanges = after.workers === before.workers ? NO_CHANGES : endVersion7(parts);
+      if (after.hasContentKeys) parts.contentKeysAt ??= context.time;
       return { outcome: { ok: true, result: { changed } }, ownershipChanges };
     }
     default: {
@@ -308,7 +305,7 @@ function commitGroupOffset(
 
 function createToken(parts: StateParts, command: CreateToken, context: ApplyContext): Outcome {
   const isNew = parts.tokens.get(command.name) === undefined;
-  if (isNew && parts.featureVersion >= RETENTION_VERSION) {
+  if (isNew && rulesOf(parts.featureVersion).evictsExpiredTokens) {
     tokens.evictExpiredToken(parts.tokens, context.time);
   }
   parts.retention.expiredTokens.delete(command.name);
@@ -322,6 +319,6 @@ function checkCommitter(
 ): CommandRefusal | undefined {
   if (serviceId === "" && generation === 0n) return undefined;
   const refusal = checkGroupFence(parts.groups, groupId, serviceId, generation);
-  if (refusal !== undefined || parts.featureVersion < OWNED_COMMITS_VERSION) return refusal;
+  if (refusal !== undefined || !rulesOf(parts.featureVersion).checksCommitOwner) return refusal;
   return checkPartitionOwner(parts.groups, groupId, serviceId, partition);
 }

@@ -27,31 +27,11 @@ export { decodeOutcome, encodeOutcome } from "./outcome_codec.ts";
 export * from "./event.ts";
 export type * from "./features/commands.ts";
 export {
-  ADOPTIONS_VERSION,
-  ANNOTATIONS_VERSION,
-  BALANCE_VERSION,
-  checkFeature,
-  COPIES_VERSION,
-  CREATION_REVISIONS_VERSION,
   FEATURE_VERSION,
-  FIRST_FEATURE_VERSION,
-  LOAD_VERSION,
-  NOTICES_VERSION,
-  PARTITION_PAUSES_VERSION,
-  PLACES_VERSION,
-  PRESENCE_VERSION,
-  PROBLEMS_VERSION,
-  RECEIPTS_VERSION,
   requireFeatureVersion,
-  RETENTION_VERSION,
-  REWINDS_VERSION,
-  SAFE_REMOVALS_VERSION,
-  SIBLINGS_VERSION,
-  STAMPS_VERSION,
-  TWO_VOTERS_VERSION,
-  UNSTARTED_VERSION,
-  WORKERS_VERSION,
+  WORKING_VERSION,
 } from "./features/feature_version.ts";
+export { rulesOf } from "./features/version_rules.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
 export * from "./groups/queries.ts";

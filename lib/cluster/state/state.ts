@@ -7,7 +7,7 @@ import type { Watermark } from "./checkpoints/commands.ts";
 import type { FrozenSource } from "./checkpoints/partition_table.ts";
 import type { ReadonlyWatermarkTable } from "./checkpoints/watermark_table.ts";
 import type { StampedCommand } from "./command.ts";
-import { CORRECTED_TIME_VERSION } from "./features/feature_version.ts";
+import { rulesOf } from "./features/version_rules.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";
@@ -70,7 +70,7 @@ export class ReplicatedState {
     return this.#parts.revision;
   }
 
-  /** The leader's clock at the last command. Before `CORRECTED_TIME_VERSION`, the latest time of all commands. */
+  /** The leader's clock at the last command. Before feature version 6, the latest time of all commands. */
   get time(): Millis {
     return this.#parts.time;
   }
@@ -160,7 +160,7 @@ export class ReplicatedState {
     return this.#parts.featureVersion;
   }
 
-  /** When the cluster reached `CONTENT_KEYS_VERSION`. */
+  /** When the cluster reached feature version 6. */
   get contentKeysAt(): Millis | undefined {
     return this.#parts.contentKeysAt;
   }
@@ -214,7 +214,7 @@ export class ReplicatedState {
 
 function setTime(parts: StateParts, { at, command }: StampedCommand): void {
   const raisedTo = command.type === "raise_feature_version" ? command.version : 0;
-  const followsClock = Math.max(parts.featureVersion, raisedTo) >= CORRECTED_TIME_VERSION;
+  const { followsClock } = rulesOf(Math.max(parts.featureVersion, raisedTo));
   if (followsClock || at > parts.time) parts.time = at;
   // Later pipelines must not look older than the upgrade.
   if (parts.contentKeysAt !== undefined && at < parts.contentKeysAt) parts.contentKeysAt = at;

@@ -32,8 +32,6 @@ export type DataDir = {
   readonly snapshots: SnapshotStore;
   readonly records: RecordStore;
   readonly backups: BackupFiles;
-  /** Converts the directory to the newest format, which older versions refuse. The stores stay usable. */
-  raiseFormat(): Promise<void>;
   /** Call it only after all operations on the stores have finished. */
   close(): void;
 };
@@ -95,16 +93,14 @@ export async function openDataDir(
     closeLater(lockDirectory(path));
     const identity = openIdentity(path, nodeId, freshIncarnation);
     const mark = closeLater(new LogMarkFile(join(path, FILE_NAMES.mark)));
-    const format = () => identity.format;
     await shrinkDatabase(join(path, FILE_NAMES.log));
-    const log = new KvLogStore(closeLater(await openKv(join(path, FILE_NAMES.log))), mark, format);
+    const log = new KvLogStore(closeLater(await openKv(join(path, FILE_NAMES.log))), mark);
     const snapshotFile = join(path, FILE_NAMES.snapshots);
     const snapshotKv = closeLater(await openKv(snapshotFile));
     const snapshotSpace = closeLater(new DiskSpace(path, snapshotFile));
     const snapshots = new KvSnapshotStore(
       snapshotKv,
       (bytes) => snapshotSpace.hasSpace("outputs", bytes),
-      format,
     );
     await beforeRecords?.({ identity, log, snapshots });
     await verifyKeys(join(path, FILE_NAMES.records));
@@ -122,12 +118,7 @@ export async function openDataDir(
       (bytes) => diskSpace.hasSpace("records", bytes),
     );
     syncDirectory(path);
-    const raiseFormat = async () => {
-      await identity.raiseFormat();
-      await log.convertValues();
-      await snapshots.convertValues();
-    };
-    return { path, identity, log, snapshots, records, backups, raiseFormat, close };
+    return { path, identity, log, snapshots, records, backups, close };
   } catch (error) {
     close();
     if (error instanceof FatalError) throw error;

@@ -21,7 +21,6 @@ export async function createMemoryDir(id: NodeId, incarnation: Incarnation): Pro
     log: new KvLogStore(kv),
     snapshots: new KvSnapshotStore(kv),
     records: new KvRecordStore(kv, { open: () => Promise.resolve(kv), hasDiskSpace: () => true }),
-    raiseFormat: () => Promise.resolve(),
     close: () => {},
   });
 }

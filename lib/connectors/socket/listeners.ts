@@ -1,7 +1,4 @@
-/**
- * Connections use `node:net` and `node:tls`. Deno does not close a `Deno.TlsConn` during its handshake.
- * Deno 2.8.3 also does not close a `Deno.TcpConn` while a read waits.
- */
+/** Connections use `node:net` and `node:tls`. Deno does not close a `Deno.TlsConn` during its handshake. */
 import type { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";

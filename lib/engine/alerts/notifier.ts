@@ -12,7 +12,6 @@ import {
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { PROBLEMS_VERSION } from "../../cluster/state/mod.ts";
 import { describeNoMajority } from "../problems/node_problems.ts";
 import { type AlertMessage, createAlertMessage, toAnnounced } from "./alert_message.ts";
 import { AlertSchedule } from "./alert_schedule.ts";
@@ -32,7 +31,10 @@ export type NotifierOptions = {
 
 /** What a node has once it is a member of a cluster. */
 export type Membership = {
-  readonly plane: Pick<ControlPlane, "localState" | "leadership" | "read" | "propose">;
+  readonly plane: Pick<
+    ControlPlane,
+    "localState" | "leadership" | "versionGate" | "read" | "propose"
+  >;
   readonly clusterId: string;
   /** Undefined while the node recovers its records. */
   readonly listProblems?: () => Promise<readonly Problem[]>;
@@ -105,7 +107,7 @@ export class Notifier {
     const lacksMajority = leader === undefined && !isStarting;
     await this.#announce(this.#own, lacksMajority ? [describeNoMajority(nodeId)] : []);
     if (plane === undefined || listProblems === undefined) return;
-    if (leader !== nodeId || plane.localState.featureVersion < PROBLEMS_VERSION) return;
+    if (leader !== nodeId || !plane.versionGate.isOpen) return;
     this.#cluster ??= { schedule: new AlertSchedule(afterMs), store: replicatedAlerts(plane) };
     if (url !== undefined) {
       await this.#announce(this.#cluster, (await listProblems()).filter(isAnnounced));

@@ -7,6 +7,7 @@ import { ClusterOffsets } from "./cluster_offsets.ts";
 import { LocalProblems } from "../problems/local_problems.ts";
 import { ClusterProblems } from "./cluster_problems.ts";
 import { ClusterProgress } from "./cluster_progress.ts";
+import { compileWhere } from "../search/record_search.ts";
 import { ClusterSearch } from "./cluster_search.ts";
 import { RestartReadiness } from "./restart_readiness.ts";
 import { isDispensable } from "./is_dispensable.ts";
@@ -76,7 +77,7 @@ export class ClusterRecords {
    * messages. It ends soon after `signal` is aborted. A node that can't be reached is named in an event.
    */
   async *tapPipeline(filter: TapFilter, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    if (filter.where !== undefined) await this.search.checkWhere(filter.where);
+    if (filter.where !== undefined) compileWhere(filter.where);
     const request = { id: `${this.options.nodeId}-${++this.#tapCount}`, filter };
     yield* tapNodes({
       signal,

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import { type Clock, ConveyorError, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
-import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
+import { type Clock, type NodeId, SEARCH_LIMITS } from "../../base/mod.ts";
+import type { CallOptions } from "../../cluster/node/api.ts";
 import { ProtobufWriter } from "../../base/protobuf/mod.ts";
 import { writeTimestamp } from "../../model/record/mod.ts";
 import { decodeDeadRecord } from "../dead_letters/dead_letter_reader.ts";
@@ -25,11 +25,9 @@ import type { WaitingMatches } from "./messages.ts";
 import { findUnadopted } from "./pending_adoptions.ts";
 import type { WaitingQuery } from "./waiting_records.ts";
 
-const SEARCH_FEATURE_VERSION = 4;
 const NOTHING: SearchResult = { records: [], matched: 0, counts: NO_COUNTS };
 
 export type ClusterSearchOptions = {
-  readonly plane: ControlPlane;
   readonly records: RecordRouter;
   readonly clock: Clock;
 };
@@ -41,18 +39,6 @@ export class ClusterSearch {
     private readonly options: ClusterSearchOptions,
   ) {}
 
-  /** Throws `invalid_argument`, or `failed_precondition` if a node may not know expressions here. */
-  async checkWhere(where: string): Promise<void> {
-    compileWhere(where);
-    const { plane } = this.options;
-    if (plane.localState.featureVersion >= SEARCH_FEATURE_VERSION) return;
-    const version = await plane.read((it) => it.featureVersion, { consistency: "linearizable" });
-    if (version >= SEARCH_FEATURE_VERSION) return;
-    const message = `where: requires feature version ${SEARCH_FEATURE_VERSION}, and the cluster ` +
-      `has ${version}; upgrade all nodes first`;
-    throw new ConveyorError("failed_precondition", message);
-  }
-
   /** Searches a part of one node's dead letters. Returns a `router.SearchDeadRecordsResponse`. */
   async searchDeadLetters(
     query: SearchQuery,
@@ -60,7 +46,7 @@ export class ClusterSearch {
     limit: number,
     options: CallOptions,
   ): Promise<Buffer> {
-    await this.checkWhere(query.where);
+    compileWhere(query.where);
     const [first, after, end = null] = cursor === "" ? [0, null] : decodeCursor(cursor);
     const [id, nextId] = (await this.calls.nodeIds(false)).filter((id) => id >= first);
     if (id === undefined) return encodeResult(NOTHING, "", []);
@@ -123,7 +109,6 @@ export class ClusterSearch {
     return writer.finish();
   }
 
-  /** Nodes of 0.4.0 answer only without `where`. */
   async #findWaiting(
     query: WaitingQuery,
   ): Promise<{ responses: readonly WaitingMatches[]; unreachable: readonly NodeId[] }> {

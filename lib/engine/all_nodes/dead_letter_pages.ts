@@ -29,7 +29,6 @@ export function decodeNodePage(bytes: Uint8Array): DeadLetterPage {
   const reader = new ProtobufReader(bytes);
   const records: Uint8Array[] = [];
   let next: DeadLetterKey | undefined;
-  // Nodes of 0.2.0 send none.
   let keys: DeadLetterKey[] = [];
   while (!reader.isAtEnd) {
     const tag = reader.tag();

@@ -1,6 +1,5 @@
 import type { Millis, Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { LOAD_VERSION } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import { prepareCall } from "../peer_requests.ts";
@@ -15,7 +14,7 @@ export async function handOverHistory(
   timers: Timers,
 ): Promise<void> {
   const { leader } = plane.leadership;
-  if (leader === undefined || plane.localState.featureVersion < LOAD_VERSION) return;
+  if (leader === undefined) return;
   const timeout = new AbortController();
   const cancel = timers.after(HAND_OVER_MS, () => timeout.abort());
   await recorder.handOver((pipelineId, history) =>

@@ -7,7 +7,6 @@ import {
 } from "../../base/mod.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { LOAD_VERSION } from "../../cluster/state/mod.ts";
 import type { Balancer } from "../balance/balancer.ts";
 import { readStage } from "../replication/letters/letter_store.ts";
 import type { Dispatcher } from "../dispatch/dispatcher.ts";
@@ -61,8 +60,8 @@ export class MemberRequestHandler {
         nodeId,
         deadLetters: this.#deadLetterCount(),
         partitions: this.options.balancer.countShare(),
-        ...plane.localState.featureVersion >= LOAD_VERSION &&
-          { load: this.options.balancer.load, placement: this.options.balancer.problems },
+        load: this.options.balancer.load,
+        placement: this.options.balancer.problems,
       }),
       reasons: ({ pipelineId }) => deadLetters.reasons(pipelineId),
       in_flight: ({ serviceId }) => dispatcher.recordsInFlight(serviceId),

@@ -16,13 +16,12 @@ export type NodeUsage = NodeReport & {
   /** Of the file system with the data directory. */
   readonly diskFreeBytes: number;
   readonly diskTotalBytes: number;
-  /** Undefined from nodes that don't know the field. */
-  readonly deadLetters?: number | undefined;
-  /** The node's share of the partitions that count for balance. Undefined from nodes that don't know the field. */
+  readonly deadLetters?: number;
+  /** The node's share of the partitions that count for balance. */
   readonly partitions?: number | undefined;
-  /** Undefined before `LOAD_VERSION`. A load of 1 is a whole core. */
+  /** A load of 1 is a whole core. */
   readonly load?: number | undefined;
-  /** Undefined if it has none that other hosts can use, and from nodes that don't know the field. */
+  /** Undefined if it has none that other hosts can use. */
   readonly httpUrl?: string | undefined;
 };
 
@@ -92,7 +91,7 @@ export function decodeSelection(records: readonly EncodedRecord[] | null): Recor
   );
 }
 
-/** Without an id, it asks for all pipelines. Nodes before `PROBLEMS_VERSION` ignore `omitsIdle`. */
+/** Without an id, it asks for all pipelines. */
 export type SummaryRequest = {
   readonly pipelineId?: string | undefined;
   /** Leaves out the pipelines that have no records and no problems on the node. */

@@ -1,17 +1,13 @@
 import { ConveyorError, type Millis, type NodeId, type Timers } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { CallOptions, ControlPlane } from "../../cluster/node/api.ts";
-import {
-  getOwnedPartitions,
-  getUnsettledPartitions,
-  SAFE_REMOVALS_VERSION,
-} from "../../cluster/state/mod.ts";
+import { getOwnedPartitions, getUnsettledPartitions } from "../../cluster/state/mod.ts";
 
 /** A node's answer to the request to hand over its partitions. */
 export type RetireResponse = {
   readonly deadLetters: number;
-  /** Replayed dead letters that are not finished. They are not handed over. Nodes of 0.2.0 omit it. */
-  readonly replays?: number;
+  /** Replayed dead letters that are not finished. They are not handed over. */
+  readonly replays: number;
 };
 
 export type NodeRemovalOptions = {
@@ -82,8 +78,8 @@ export class NodeRemoval {
       const pending = await this.#countPartitions(id, options);
       if (pending === 0) {
         // Without partitions, only replays can make new dead letters.
-        const { deadLetters, replays = 0 } = await this.#retire(id, successors, options) ??
-          { deadLetters: 0 };
+        const { deadLetters, replays } = await this.#retire(id, successors, options) ??
+          { deadLetters: 0, replays: 0 };
         if (replays === 0 && (deadLetters === 0 || await isDispensable?.(id, options))) return 0;
         const problem = deadLetters > 0
           ? `keeps ${deadLetters} dead letters, which would be lost: replay or discard them first`
@@ -132,7 +128,7 @@ export class NodeRemoval {
   async #remove(id: NodeId, force: boolean, options: CallOptions): Promise<number> {
     const { plane } = this.options;
     // A claim or a start can come between the hand-over and the removal.
-    const keepsRecords = !force && plane.localState.featureVersion >= SAFE_REMOVALS_VERSION;
+    const keepsRecords = !force;
     try {
       await plane.changeMembers(
         { type: "remove", id, ...keepsRecords && { keepsRecords } },

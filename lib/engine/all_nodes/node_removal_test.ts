@@ -72,7 +72,7 @@ Deno.test("a node hands over its partitions before it is removed", async () => {
   const cluster = await Cluster.start();
   assert.equal(await cluster.removal.remove(THREE, false, {}), 0);
   assert.deepEqual(cluster.retired, ["3: 1", "3: 1", "3: 1"], "to nodes that respond");
-  assert.deepEqual(cluster.changes, [{ type: "remove", id: 3 }]);
+  assert.deepEqual(cluster.changes, [{ type: "remove", id: 3, keepsRecords: true }]);
 });
 
 Deno.test("the caller learns how many partitions a busy node still has", async () => {

@@ -2,7 +2,7 @@
 import type { Millis, NodeId, Timers } from "../../base/mod.ts";
 import { pollUntil } from "../../base/wait.ts";
 import type { CallOptions } from "../../cluster/node/api.ts";
-import { isWorker, WORKERS_VERSION } from "../../cluster/state/mod.ts";
+import { isWorker } from "../../cluster/state/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { MemberCalls } from "./member_calls.ts";
 
@@ -24,7 +24,6 @@ export async function findUnadopted(
   holder: NodeId,
   options: CallOptions,
 ): Promise<readonly NodeId[]> {
-  if (state.featureVersion < WORKERS_VERSION) return [];
   if (isWorker(state.removedNodes.workers, holder)) return [];
   return await calls.call(holder, "unadopted", {}, options);
 }

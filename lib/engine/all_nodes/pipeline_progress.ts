@@ -7,7 +7,6 @@ import { addNumbers, addStages, type StageProgress } from "../dispatch/stage_pro
 
 export { addNumbers, type StageProgress };
 
-/** Nodes of 0.3.0 omit these fields. */
 export type NodeCopies = {
   /** What is on one disk too, unless its holders confirm that they run. */
   readonly reliances?: readonly Reliance[] | undefined;
@@ -22,7 +21,7 @@ export type PipelineProgress = NodeCopies & {
   /** As in `PipelineStats`; omitted if there are none. */
   readonly unacceptedCount?: number | undefined;
   readonly replays: ReplayCounts;
-  /** Waiting records without a copy. Nodes that make no copies yet omit it. */
+  /** Waiting records without a copy. Omitted by a node that makes no copies. */
   readonly onOneDisk?: number | undefined;
   /** Set if the node applies the pipeline from its directory of manifests. */
   readonly manifestFile?: string | undefined;
@@ -40,7 +39,7 @@ export type PipelineSummary = NodeCopies & {
   readonly ledger: LedgerCounts;
   /** Age of the oldest unfinished record; 0 without any. */
   readonly oldestWaiting: Millis;
-  /** Waiting records without a copy. Nodes that make no copies yet omit it. */
+  /** Waiting records without a copy. Omitted by a node that makes no copies. */
   readonly onOneDisk?: number | undefined;
   /** Dead letters in the store. */
   readonly dead: number;
@@ -50,7 +49,6 @@ export type PipelineSummary = NodeCopies & {
   readonly lastError?: StageProblem | undefined;
   /** Source stages that have read their input to the end. */
   readonly finishedSources?: readonly string[] | undefined;
-  /** Nodes before `PROBLEMS_VERSION` omit it. */
   readonly problems?: readonly Problem[] | undefined;
   /** The age that the oldest unfinished record has by the time of its source. */
   readonly sourceLag?: Millis | undefined;

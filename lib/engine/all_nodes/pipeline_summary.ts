@@ -1,4 +1,4 @@
-import { createProblem, type Millis, type NodeId, nodeId } from "../../base/mod.ts";
+import { type Millis, type NodeId, nodeId } from "../../base/mod.ts";
 import {
   findAwaitedNodes,
   findLostRecords,
@@ -8,7 +8,6 @@ import {
 } from "../../cluster/state/mod.ts";
 import { findStep } from "../catalog/mod.ts";
 import type { PipelineStats } from "../dispatch/pipeline_stats.ts";
-import { describeDeadLetters } from "../problems/local_problems.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { HeldPartition } from "./stranded_partitions.ts";
 import {
@@ -60,20 +59,9 @@ export function lagOf(summary: PipelineSummary | undefined): Millis {
   return Math.max(summary?.oldestWaiting ?? 0, summary?.sourceLag ?? 0);
 }
 
-/** Names the node that has sent the summary. An older node reports only a blocked stage and dead letters. */
+/** Names the node that has sent the summary. */
 export function withNode(summary: PipelineSummary, nodeId: NodeId): PipelineSummary {
-  const slowestNode = lagOf(summary) > 0 ? nodeId : undefined;
-  if (summary.problems !== undefined) return { ...summary, slowestNode };
-  const { blocked, dead } = summary;
-  const problems = dead > 0 ? [{ ...describeDeadLetters(undefined, dead), nodeId }] : [];
-  if (blocked !== undefined) {
-    const { stageId, message: text, at } = blocked;
-    problems.push({
-      ...createProblem("stage_blocked", { stageId, text, since: at || undefined }),
-      nodeId,
-    });
-  }
-  return { ...summary, problems, slowestNode };
+  return { ...summary, slowestNode: lagOf(summary) > 0 ? nodeId : undefined };
 }
 
 function earlier(a: StageProblem | undefined, b: StageProblem): StageProblem {

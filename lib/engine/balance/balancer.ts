@@ -8,7 +8,7 @@ import {
 import { Semaphore } from "../../base/concurrency.ts";
 import { startTimeLimit } from "../../base/wait.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { getOwnership, LOAD_VERSION } from "../../cluster/state/mod.ts";
+import { getOwnership } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
 import {
   type BalanceRequestType,
@@ -134,8 +134,7 @@ export class Balancer {
 
   /** Undefined unless this node leads, and knows the load of all nodes. O(partitions). */
   countNeededNodes(): number | undefined {
-    const { plane: { localMembers, localState }, records } = this.options;
-    if (localState.featureVersion < LOAD_VERSION) return undefined;
+    const { plane: { localMembers }, records } = this.options;
     const active = localMembers.length === 1 ? this.#findOwn() : this.#findPlanner()?.active;
     return active && countNeededNodes(findDemands(records, active, this.#findReserves()));
   }
@@ -160,8 +159,7 @@ export class Balancer {
   }
 
   get #reportsFitness(): boolean {
-    const { localMembers, localState } = this.options.plane;
-    return localMembers.length > 1 && localState.featureVersion >= LOAD_VERSION;
+    return this.options.plane.localMembers.length > 1;
   }
 
   get #isEnding(): boolean {
@@ -201,15 +199,14 @@ export class Balancer {
     const { plane, records } = this.options;
     await plane.read(() => records.refresh(), { consistency: "stale", minRevision });
     const sourceIds = new Set(partitions.map(({ sourceId }) => sourceId));
-    // An older leader would not learn of a refusal.
-    const runnable = this.#reportsFitness ? await this.#fitness.findRunnable(sourceIds) : sourceIds;
+    const runnable = await this.#fitness.findRunnable(sourceIds);
     const taken = new Set([...runnable, ...unrunnable]);
     if (!this.#takesWork) return;
     const current = partitions.filter((id) =>
       taken.has(id.sourceId) && getOwnership(plane.localState, id).epoch === id.epoch
     );
     const { leader } = plane.leadership;
-    if (this.#reportsFitness && records.copies.placement.isWorker && leader !== undefined) {
+    if (records.copies.placement.isWorker && leader !== undefined) {
       // The last owner is gone, so a partition that blocks here goes to a voter.
       this.#fitness.arrivals.expect(leader, current.filter(({ epoch }) => epoch > 0));
     }
@@ -265,9 +262,8 @@ export class Balancer {
 
   #readWorkload(): Workload {
     const { moving, staying } = this.#mover;
-    const { plane, sources } = this.options;
+    const { sources } = this.options;
     const workload = { takesWork: this.#takesWork, ended: sources.findEnded(), moving, staying };
-    if (plane.localState.featureVersion < LOAD_VERSION) return workload;
     const { standing, problems, arrivals: { returning } } = this.#fitness;
     const unfit = problems.unfit.map(([pipelineId]) => pipelineId);
     return { ...workload, load: this.#meter.reported, standing, unfit, returning };

@@ -1,11 +1,11 @@
-/** What the leader and the other nodes exchange about the plan. Only sent from `BALANCE_VERSION` on. */
+/** What the leader and the other nodes exchange about the plan. */
 import type { Millis, NodeId, Revision } from "../../base/mod.ts";
 import type { PartitionEpoch, PartitionId } from "../../cluster/state/mod.ts";
 import type { NodeLoad, Standing } from "./core/mod.ts";
 
 export type Move = PartitionEpoch & {
   readonly target: NodeId;
-  /** The owner cannot run the partition. From `LOAD_VERSION` on. */
+  /** The owner cannot run the partition. */
   readonly isRescue?: true;
 };
 
@@ -14,7 +14,7 @@ export type Return = PartitionId & { readonly target: NodeId };
 
 export type OfferRequest = {
   readonly sourceIds: readonly string[];
-  /** Set right before the transfer of partitions that flow. From `LOAD_VERSION` on. */
+  /** Set right before the transfer of partitions that flow. */
   readonly transfer?: { readonly from: NodeId; readonly partitions: readonly PartitionId[] };
 };
 
@@ -28,7 +28,7 @@ export type AssignRequest = {
   /** With the epochs that the leader has found without a running owner. */
   readonly partitions: readonly PartitionEpoch[];
   readonly minRevision: Revision;
-  /** Sources that no node can run. Their owner shows the reason. From `LOAD_VERSION` on. */
+  /** Sources that no node can run. Their owner shows the reason. */
   readonly unrunnable?: readonly string[];
 };
 
@@ -41,7 +41,6 @@ export type Workload = {
   readonly moving: readonly Move[];
   /** Partitions that could not move a moment ago. */
   readonly staying: readonly PartitionId[];
-  /** This field and the following ones are sent from `LOAD_VERSION` on. */
   readonly load?: NodeLoad;
   readonly standing?: Standing;
   /** The pipelines that the node cannot run. */

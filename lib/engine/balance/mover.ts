@@ -5,7 +5,6 @@ import {
   getOwnership,
   inPartitionBatches,
   isOnTwoDisks,
-  LOAD_VERSION,
   type PartitionId,
 } from "../../cluster/state/mod.ts";
 import { ignoreConveyorError } from "../replication/nodes/holders.ts";
@@ -86,15 +85,14 @@ export class Mover {
   }
 
   async #findAccepted(moves: readonly Move[], next: "drain" | "transfer"): Promise<Move[]> {
-    const { plane, records, offer } = this.options;
-    const isAnnounced = next === "transfer" && plane.localState.featureVersion >= LOAD_VERSION;
+    const { records, offer } = this.options;
     const byTarget = Map.groupBy(moves, ({ target }) => target);
     const accepted = await Promise.all(Array.from(byTarget, async ([target, some]) => {
       const sourceIds = new Set(some.map(({ sourceId }) => sourceId));
       const transfer = { from: records.nodeId, partitions: some.filter((it) => !it.isRescue) };
       const taken = await offer(target, {
         sourceIds: [...sourceIds],
-        ...isAnnounced && { transfer },
+        ...next === "transfer" && { transfer },
       });
       return some.filter(({ sourceId }) => taken.includes(sourceId));
     }));

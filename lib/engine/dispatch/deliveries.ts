@@ -13,7 +13,6 @@ import {
 } from "../../model/record/mod.ts";
 import type { LoadedRecords } from "../store/loaded_records.ts";
 import { findBuiltInSource, inputOf, splitVersionOf } from "../catalog/mod.ts";
-import { REWINDS_VERSION } from "../../cluster/state/mod.ts";
 
 /** Of one pipeline on one node. */
 export class Deliveries {
@@ -36,8 +35,7 @@ export class Deliveries {
     slice: Slice,
     records: LoadedRecords,
   ): Delivery {
-    const hasLabels = this.plane.localState.featureVersion >= REWINDS_VERSION;
-    const splitVersion = hasLabels ? splitVersionOf(spec) : undefined;
+    const splitVersion = splitVersionOf(spec);
     if (slice.log !== lane.numbered) {
       const ids = records.toArray().map((it) => idWithoutNumber(lane, it));
       return { idAt: (index) => ids[index] as DeliveryId, splitVersion, owner: undefined };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { MemoryPlane } from "../../../tests/support/memory_plane.ts";
 import { collectPayloads, UserService } from "../../../tests/support/user_services.ts";
-import { PARTITION_PAUSES_VERSION } from "../../cluster/state/mod.ts";
+import { WORKING_VERSION } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import type { TestNode } from "../fixtures_test.ts";
 import { type PipelineOptions, TestPipeline } from "./fixtures_test.ts";
@@ -29,9 +29,7 @@ function push(
 }
 
 async function run(
-  { version = PARTITION_PAUSES_VERSION, ...options }: Partial<PipelineOptions> & {
-    version?: number;
-  },
+  options: Partial<PipelineOptions>,
   test: (pipeline: TestPipeline, received: () => string) => Promise<void>,
 ): Promise<void> {
   let received = "";
@@ -39,7 +37,7 @@ async function run(
     collectPayloads((all) => received += all.map((it) => JSON.parse(it).name).join("")),
   );
   const plane = new MemoryPlane();
-  await plane.propose({ type: "raise_feature_version", version });
+  await plane.propose({ type: "raise_feature_version", version: WORKING_VERSION });
   const limits = { deadLettersInARow: 4, batchRecords: 2, ...options.limits };
   await TestPipeline.run(
     [["src", "head"], ["head", "tail"], ["tail", "sink"]],
@@ -90,16 +88,6 @@ Deno.test("failures of many small partitions pause the stage", () =>
       await eventually("they have failed", () => node.committedOffset(partition) === 2n);
     }
     await waitForPause(node, "stage");
-  }));
-
-Deno.test("the whole stage pauses while the cluster has older nodes", () =>
-  run({ version: PARTITION_PAUSES_VERSION - 1 }, async ({ node }, received) => {
-    await push(node, 0, "xxxxabcd");
-    await waitForPause(node, "stage");
-    await eventually("the failures are committed", () => node.committedOffset() === 4n);
-    assert.equal(received(), "");
-    await node.plane.propose(RESUME);
-    await eventually("the rest arrives", () => received() === "abcd");
   }));
 
 Deno.test("the overflow of a paused partition becomes dead letters", () => {

@@ -241,7 +241,7 @@ Deno.test("a stage that has paused itself without a leader can be resumed", asyn
     await node.push(sequences(1, 2));
     await eventually(
       "the pause is replicated",
-      () => plane.state.pipelines.get("p")?.pauses.size === 1,
+      () => plane.state.pipelines.get("p")?.partitionPauses?.length === 1,
     );
     await node.push(sequences(3, 3));
     await plane.propose({ type: "resume_pipeline", pipelineId: "p", stageId: "sink" });

@@ -3,7 +3,6 @@ import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import {
   type NamedPartition,
-  PARTITION_PAUSES_VERSION,
   type PartitionPause,
   type PausePipeline,
   type Pipeline,
@@ -51,12 +50,12 @@ export class PipelinePauses {
     return [...before].flatMap(([key, pause]) => this.#partitions.has(key) ? [] : pause);
   }
 
-  /** Resolves when the pause is replicated. While nodes of an older version remain, it is for the whole stage. */
+  /** Resolves when the pause is replicated. Without `lane`, it is for the whole stage. */
   async add(stageId: string, reason: string, lane: Partition | undefined): Promise<void> {
-    const { pipelineId, options: { plane, clock, logger, events } } = this;
+    const { pipelineId, options: { clock, logger, events } } = this;
     const command = { type: "pause_pipeline", pipelineId, stageId, reason } as const;
     const fields = { pipeline: pipelineId, stage: stageId, reason };
-    if (lane === undefined || plane.localState.featureVersion < PARTITION_PAUSES_VERSION) {
+    if (lane === undefined) {
       logger.error("stage paused itself", fields);
       this.#pendingStages.set(stageId, reason);
       await events.replicatePause(command);

@@ -1,7 +1,7 @@
 /** Takes a built-in source back, for a sink whose database has lost its rows. */
 import { ConveyorError, type Millis, type Timers } from "../../base/mod.ts";
 import { pollUntil, sleep } from "../../base/wait.ts";
-import { type PartitionId, REWINDS_VERSION, type SourcePosition } from "../../cluster/state/mod.ts";
+import type { PartitionId, SourcePosition } from "../../cluster/state/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import type { Numbering } from "../../model/record/mod.ts";
 import type { ResumePoint, SourcePartition } from "../../steps/mod.ts";
@@ -40,8 +40,7 @@ export function findSourcePartition(
     spec.stages.some(({ builtin }) => findStep("transform", builtin)?.keys);
   const kind = source && findStep("source", source.builtin);
   const canRewind = source !== undefined && kind?.exactlyOnce?.rewind !== undefined &&
-    !filtersRepeats && access.mode.job?.incrementOf?.(spec.id, source.id) === undefined &&
-    state.featureVersion >= REWINDS_VERSION;
+    !filtersRepeats && access.mode.job?.incrementOf?.(spec.id, source.id) === undefined;
   const own = buffer.findPartition(sourceId, partition);
   return {
     generation: entry.resetRevision ?? 0,

@@ -13,7 +13,7 @@ export type StageProgress = StageFigures & {
   readonly blockedSince?: Millis | undefined;
   /** Records sent on, by next stage. */
   readonly recordsSent?: Readonly<Record<string, number>> | undefined;
-  /** Of its built-in step. Nodes of 0.2.0 omit it. */
+  /** Of its built-in step. */
   readonly warnings?: readonly string[] | undefined;
   /** Its built-in source has read its input to the end. */
   readonly isFinished?: boolean | undefined;

@@ -10,7 +10,6 @@ import {
 import type { BatchResult, DeadLetter } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { RecordList, StepRecord, withDeliveryId } from "../../model/record/mod.ts";
-import { PLACES_VERSION } from "../../cluster/state/mod.ts";
 import type { Hold } from "../../steps/mod.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
@@ -168,17 +167,17 @@ export class StoredBatch implements TakenBatch {
   }
 
   #settleNow(result: BatchResult<StepRecord>, router: BatchRouter): Promise<void> | string {
-    const { lane, size: slice, options: { records, plane, clock, limits } } = this;
+    const { lane, size: slice, options: { records, clock, limits } } = this;
     const needsSpace = result.deadLetters.length > 0 && slice.log.isCurrent(slice);
     if (needsSpace && records.deadLetters.isFull && !this.isDeleted()) {
       return `dead letters on this node have reached the limit of ` +
         `${limits.storedDeadLetterBytes} bytes; replay or discard some`;
     }
     records.buffer.backlog(slice.pipelineId).throughput.add(clock.monotonic(), slice.count);
-    const hasPlaces = plane.localState.featureVersion >= PLACES_VERSION;
-    const deadLetters = result.deadLetters.map((letter) =>
-      hasPlaces ? { ...letter, place: router.placeOf(this, letter) } : letter
-    );
+    const deadLetters = result.deadLetters.map((letter) => ({
+      ...letter,
+      place: router.placeOf(this, letter),
+    }));
     return records.writer.settle(lane, slice, { ...result, deadLetters });
   }
 

@@ -1,7 +1,6 @@
 import { appendTo, type Millis, type NodeId } from "../../base/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
 import {
-  COPIES_VERSION,
   getOwnership,
   inPartitionBatches,
   type Ownership,
@@ -27,9 +26,9 @@ export type ClaimsOptions = NodeParts & {
   readonly pipelines: PipelineView;
   /** Until it runs, the node claims no partition. */
   readonly start: { readonly isRunning: boolean };
-  /** Whether the records of a source are to be copied; undefined if not all nodes know copies. */
+  /** Whether the records of a source are to be copied. */
   readonly placement: {
-    wantsCopies(sourceId: string): boolean | undefined;
+    wantsCopies(sourceId: string): boolean;
     voterFor(sourceId: string): NodeId | undefined;
   };
   readonly roles: Pick<Roles, "sync">;
@@ -117,10 +116,6 @@ export class Claims {
     await new Promise<void>((resolve) => void timers.after(0, resolve));
     const claims = this.#unclaimed.take();
     if (!this.#options.start.isRunning) return;
-    // After a start the state can have an older feature version, and the claim would turn copies off.
-    if (plane.localState.featureVersion < COPIES_VERSION) {
-      await plane.read(() => {}, { consistency: "linearizable" });
-    }
     const owners = this.#read(claims);
     const copied = claims.filter((_, i) => owners[i]?.copies && owners[i].owner !== nodeId);
     const roomy = copied.length === 0
@@ -143,12 +138,11 @@ export class Claims {
       return isAwaited || owner === nodeId ? [] : [{ ...id, epoch }];
     });
     for (const [nodeId, claims] of await this.#groupByOwner(entries, ownerOf)) {
-      for (
-        const [isWanted, some] of Map.groupBy(claims, (it) => sources.get(it.sourceId)?.isWanted)
-      ) {
-        const copies = isWanted === undefined ? {} : { copies: { isWanted, members: [] } };
+      const byCopies = Map.groupBy(claims, (it) => sources.get(it.sourceId)?.isWanted === true);
+      for (const [isWanted, some] of byCopies) {
+        const copies = { isWanted, members: [] };
         for (const partitions of inPartitionBatches(some)) {
-          await plane.propose({ type: "claim_partitions", nodeId, partitions, ...copies });
+          await plane.propose({ type: "claim_partitions", nodeId, partitions, copies });
         }
       }
     }

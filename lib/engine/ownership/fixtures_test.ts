@@ -51,10 +51,10 @@ export class TestCluster {
     return test;
   }
 
-  /** As if the last node had been upgraded. */
-  async allowCopies(version = FEATURE_VERSION): Promise<void> {
+  /** Makes the nodes known to each other, so that they make copies. */
+  async allowCopies(): Promise<void> {
     this.cluster.announceMembers();
-    await this.cluster.commit({ type: "raise_feature_version", version });
+    await this.cluster.commit({ type: "raise_feature_version", version: FEATURE_VERSION });
     await this.time.advance(1_000);
   }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { nodeId } from "../../base/mod.ts";
-import { FEATURE_VERSION, getNotices, getOwnedPartitions } from "../../cluster/state/mod.ts";
+import { getNotices, getOwnedPartitions } from "../../cluster/state/mod.ts";
 import { STATUS } from "../buffer/mod.ts";
 import { sequences } from "../fixtures_test.ts";
 import { TestCluster } from "./fixtures_test.ts";
@@ -86,9 +86,9 @@ for (const restarts of [false, true]) {
 }
 
 /** Node 1 has delivered two records behind one that waits. */
-async function startWithUncommitted(version = FEATURE_VERSION): Promise<TestCluster> {
+async function startWithUncommitted(): Promise<TestCluster> {
   const test = await TestCluster.start(3);
-  await test.allowCopies(version);
+  await test.allowCopies();
   await test.push(1, sequences(1, 3));
   test.node(1).take(1);
   await test.node(1).deliver();
@@ -108,14 +108,6 @@ Deno.test("the repeats of a move outlive the earlier owner", async () => {
   test.kill(1);
   await test.remove(1);
   assert.equal(replicatedRepeats(test), 2);
-});
-
-Deno.test("the earlier owner keeps the repeats while a node could not read them", async () => {
-  const test = await startWithUncommitted(6);
-  await move(test, 2);
-  await test.deliver(3_000);
-  assert.equal(replicatedRepeats(test), undefined);
-  assert.equal(test.node(1).router.buffer.backlog("p").unreportedRepeats, 2);
 });
 
 Deno.test("a stop counts repeats only for partitions that the node gives up", async () => {

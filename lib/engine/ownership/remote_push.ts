@@ -5,7 +5,6 @@ import type { HandedOver } from "../intake/intake.ts";
 import type { ResultRange } from "../intake/push.ts";
 import * as c from "../wire/peer_codecs.ts";
 
-/** Older versions ignore the fields of `HandedOver`. */
 export type RemotePush = HandedOver & {
   /** Encoded `common.RecordBatch`. */
   readonly batch: Uint8Array;
@@ -15,11 +14,11 @@ export type RemotePush = HandedOver & {
   readonly pipelineIds?: readonly string[] | undefined;
   /** In decimal notation, the internal numbers of records that are handed over. */
   readonly numbers?: readonly string[] | undefined;
-  /** The source whose credits an empty batch asks for. Version 0.2.0 ignores it. */
+  /** The source whose credits an empty batch asks for. */
   readonly creditsFor?: string | undefined;
-  /** The owner routes the records by this revision or a later one. Version 0.5.0 ignores it. */
+  /** The owner routes the records by this revision or a later one. */
   readonly minRevision?: Revision | undefined;
-  /** See `PushClient`. Only sources of feature version 7 set it. */
+  /** See `PushClient`. */
   readonly isDraining?: boolean | undefined;
 };
 

@@ -7,7 +7,7 @@ import {
   type Problem,
 } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { PROBLEMS_VERSION, withLosses } from "../../cluster/state/mod.ts";
+import { withLosses } from "../../cluster/state/mod.ts";
 import { hasDeadLetterSink } from "../../model/pipeline/mod.ts";
 import { OldestLetters } from "../dead_letters/oldest_letters.ts";
 import type { PipelineStats, StageStats } from "../dispatch/pipeline_stats.ts";
@@ -86,7 +86,7 @@ export class LocalProblems {
     for (const stats of pipelines) {
       const { pipelineId } = stats;
       const problems = this.find(stats).filter(({ effect }) => effect === "loss");
-      if (problems.length === 0 || plane.localState.featureVersion < PROBLEMS_VERSION) continue;
+      if (problems.length === 0) continue;
       const kept = plane.localState.losses.get(pipelineId)?.kept ?? [];
       const added = withLosses(kept, problems).filter((it) => !kept.includes(it));
       if (added.length === 0) continue;

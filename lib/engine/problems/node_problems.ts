@@ -3,7 +3,7 @@ import { createProblem, type NodeId, type Problem } from "../../base/mod.ts";
 import type { ClusterStatus } from "../../cluster/node/api.ts";
 import type { NodeProblems } from "../balance/messages.ts";
 
-/** What a node says about itself. Nodes before `PROBLEMS_VERSION` omit the optional fields. */
+/** What a node says about itself. */
 export type NodeReport = {
   readonly nodeId: NodeId;
   /** The problems of its settings, certificates and clock. */

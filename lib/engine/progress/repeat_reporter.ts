@@ -1,6 +1,5 @@
 import { type Cancel, ConveyorError, COPY_LIMITS, type Millis } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
-import { WORKERS_VERSION } from "../../cluster/state/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { logRepeats } from "../store/move_repeats.ts";
@@ -75,7 +74,6 @@ export class RepeatReporter {
   }
 
   async #reportAll(): Promise<void> {
-    if (this.node.plane.localState.featureVersion < WORKERS_VERSION) return;
     await Promise.all(Array.from(this.#pipelineIds, (id) => this.#report(id)));
   }
 

@@ -1,11 +1,7 @@
 import { type NodeId, PARTITION_BATCH_LIMITS, type Revision } from "../../base/mod.ts";
 import type { Partition, RecordBuffer } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import {
-  COPIES_VERSION,
-  CREATION_REVISIONS_VERSION,
-  type FinishedCounts,
-} from "../../cluster/state/mod.ts";
+import type { FinishedCounts } from "../../cluster/state/mod.ts";
 
 export type ReplicatedCountsOptions = {
   readonly nodeId: NodeId;
@@ -31,16 +27,15 @@ export class ReplicatedCounts {
   /** Returns the counts to commit with these offsets, as many as fit into one command. */
   findChanged(offsets: Iterable<readonly [Partition, bigint]>): ChangedCounts {
     const { nodeId, buffer, plane: { localState } } = this.options;
-    const { pipelines, finishedCounts, featureVersion, revision } = localState;
+    const { pipelines, finishedCounts, revision } = localState;
     const changed: FinishedCounts[] = [];
     for (const [pipelineId, totals] of buffer.totalsAfter(offsets)) {
       const pipeline = pipelines.get(pipelineId);
       const backlog = buffer.backlog(pipelineId);
       if (pipeline === undefined) continue;
       if ((pipeline.createdRevision ?? 0) > backlog.ledger.createdRevision) continue;
-      const { delivered, filtered } = totals;
-      // Negative after a replay of a removed node's dead letters, or before the offset has passed a record.
-      const dead = featureVersion < COPIES_VERSION ? Math.max(0, totals.dead) : totals.dead;
+      // `dead` is negative after a replay of a removed node's dead letters, or before the offset has passed a record.
+      const { delivered, filtered, dead } = totals;
       const known = backlog.committedCounts ??
         finishedCounts.get(pipelineId)?.get(nodeId) ?? NONE;
       if (known.delivered !== delivered || known.filtered !== filtered || known.dead !== dead) {
@@ -49,9 +44,8 @@ export class ReplicatedCounts {
     }
     const counts = changed.slice(0, PARTITION_BATCH_LIMITS.pipelines);
     const backlogs = counts.map(({ pipelineId }) => buffer.backlog(pipelineId));
-    const isFenced = counts.length > 0 && featureVersion >= CREATION_REVISIONS_VERSION;
     return {
-      fields: isFenced ? { counts, knownRevision: revision } : { counts },
+      fields: counts.length > 0 ? { counts, knownRevision: revision } : { counts },
       onCommitted: () => backlogs.forEach((backlog, i) => backlog.committedCounts = counts[i]),
     };
   }

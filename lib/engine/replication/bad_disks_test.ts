@@ -420,19 +420,3 @@ Deno.test("lost dead letters come back from an absent holder after new ones and 
   await test.time.advance(2 * TAKEOVER_MS);
   assert.equal(test.node(1).disk.deadLetters.size, 7);
 });
-
-Deno.test("a new cluster accepts records only with copies, or says that they have none", async () => {
-  for (const turnsCopiesOn of [true, false]) {
-    const test = await TestCluster.start(3);
-    test.cluster.announceMembers();
-    for (const node of test.nodes) await node.restart({ waits: false });
-    assert.deepEqual(await test.push(1, sequences(1, 1), { withinMs: 3_000 }), ["waits"]);
-    if (turnsCopiesOn) await test.allowCopies();
-    await test.push(1, sequences(1, 3));
-    const { router } = test.node(1);
-    void test.node(1).finish(test.node(1).take()!, STATUS.dead);
-    await test.time.advance(3_000);
-    assert.equal(router.deadLetters.counts()[0]?.count, 3);
-    assert.equal(router.copies.status.countUncopied().get("p") ?? 0, turnsCopiesOn ? 0 : 3);
-  }
-});

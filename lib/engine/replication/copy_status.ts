@@ -1,7 +1,7 @@
 import type { NodeId } from "../../base/mod.ts";
 import type { RecordBuffer, RunPart, SourceState } from "../buffer/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { isOnTwoDisks, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
+import { isOnTwoDisks, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { PipelineView } from "../routing/pipeline_view.ts";
 import type { Holders } from "./nodes/holders.ts";
 import type { Reliance } from "./nodes/messages.ts";
@@ -70,7 +70,6 @@ export class CopyStatus {
   reliances(): ReadonlyMap<string, readonly Reliance[]> {
     const { plane: { localState }, buffer, pipelines, holders, driver, replayed } = this.options;
     const found = new Map<string, Reliance[]>();
-    if (localState.featureVersion < PRESENCE_VERSION) return found;
     driver.updateNodes();
     const { peers } = holders;
     const add = (id: string, places: ReadonlySet<unknown>, count: number) => {

@@ -16,7 +16,6 @@ import {
   getUnsettledPartitions,
   type PartitionEpoch,
   type PartitionId,
-  PRESENCE_VERSION,
 } from "../../cluster/state/mod.ts";
 import type { DeadLetterKey, NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { Copier, CopyOrigin } from "../intake/intake.ts";
@@ -204,30 +203,23 @@ export class OwnerDriver implements Copier, Roles {
   /** Tells the core of changed members, and of starts and stops. It precedes every other input. */
   updateNodes(): void {
     const { plane: { localMembers, localState }, holders, start } = this.options;
-    const { presences, featureVersion, removedNodes } = localState;
+    const { presences, removedNodes } = localState;
     const known = this.#known;
     const { removalCount, workers } = removedNodes;
     const isUnchanged = localMembers === known.localMembers && workers === known.workers;
     const members = isUnchanged ? known.members : this.#describeMembers();
     const isSameCluster = members === known.members &&
-      featureVersion === known.featureVersion &&
       removedNodes === known.removedNodes && removalCount === known.removalCount;
     if (!start.isRunning || (isUnchanged && isSameCluster && presences === known.presences)) return;
     this.#known = {
       localMembers,
       workers,
       members,
-      featureVersion,
       removedNodes,
       removalCount,
       presences,
     };
-    this.#step({
-      type: "peers",
-      peers: holders.peers,
-      copyCount: holders.copyCount,
-      canCompare: featureVersion >= PRESENCE_VERSION,
-    });
+    this.#step({ type: "peers", peers: holders.peers, copyCount: holders.copyCount });
     this.#handlers.upkeep.schedule();
     const startsAdoption = workers !== known.workers && this.#handlers.letters.isAdopting;
     if (!isSameCluster || startsAdoption) this.onLettersChanged();

@@ -2,7 +2,7 @@ import type { Millis, NodeId } from "../../base/mod.ts";
 import { Semaphore } from "../../base/concurrency.ts";
 import { sleep } from "../../base/wait.ts";
 import type { Partition, RecordRun } from "../buffer/mod.ts";
-import { isInternalSource, PRESENCE_VERSION, publicSourceOf } from "../../cluster/state/mod.ts";
+import { isInternalSource, publicSourceOf } from "../../cluster/state/mod.ts";
 import type { ItemPosition } from "../../cluster/storage/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { encodeItemHead } from "../store/item_head.ts";
@@ -136,15 +136,14 @@ export class RecordRepair {
 
   /** The records of a copy with this number. Waits until every node has answered or is absent. */
   async #fetch(partition: Partition, number: bigint): Promise<ReadonlyMap<bigint, Uint8Array>> {
-    const { plane, holders, health, copyStore, timers, start } = this.options;
+    const { holders, health, copyStore, timers, start } = this.options;
     const id = { sourceId: partition.sourceId, partition: partition.number };
     const own = await copyStore.find(id, number);
     if (own.length > 0) return recordsOfCopy(own);
     const asked = new Set<NodeId>();
     while (!start.isStopped && partition.numbered.look(number, 1).isKnown) {
-      const { featureVersion } = plane.localState;
       const waiting = holders.all.filter((it) => !asked.has(it) && !health.isGone(it));
-      if (featureVersion < PRESENCE_VERSION || waiting.length === 0) break;
+      if (waiting.length === 0) break;
       for (const holder of waiting) {
         const request = { ...id, number: `${number}` };
         const content = await holders.call(holder, "fetch", request).catch(ignoreConveyorError);

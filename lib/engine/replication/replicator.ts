@@ -5,7 +5,7 @@ import {
   type NodeId,
   type Revision,
 } from "../../base/mod.ts";
-import { findPresence, getOwnership, PRESENCE_VERSION } from "../../cluster/state/mod.ts";
+import { findPresence, getOwnership } from "../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../cluster/storage/mod.ts";
 import type { Partition } from "../buffer/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
@@ -38,7 +38,6 @@ import { Tasks } from "./tasks.ts";
 import { Upkeep } from "./upkeep.ts";
 import { Verification } from "./verification.ts";
 import { WorkerKeys } from "./records/worker_keys.ts";
-import { WorkerUpgrade } from "./worker_upgrade.ts";
 
 /** What ownership and copies use of the record path, and the events that they report to it. */
 export type ReplicatorPorts =
@@ -227,11 +226,8 @@ export class Replicator {
     });
 
     const keys = new WorkerKeys({ ...node, holders, placement });
-    const upgrade = new WorkerUpgrade({ ...node, driver, keys });
-    plane.holdUpgradeUntil(() => upgrade.isOnVoters);
     const upkeep = this.#upkeep = new Upkeep({
       keys,
-      upgrade,
       plane,
       timers,
       ownerTimeoutMs,
@@ -328,7 +324,7 @@ export class Replicator {
 
   /** Whether the log records which dead letters are replayed or discarded. */
   get hasTombstones(): boolean {
-    return this.node.plane.localState.featureVersion >= PRESENCE_VERSION && this.placement.isOn;
+    return this.placement.isOn;
   }
 
   /** What the store keeps of a dead letter during its replay. */

@@ -23,7 +23,6 @@ import type { NodeStart } from "./nodes/node_start.ts";
 import type { OwnerDriver } from "./owner_driver.ts";
 import type { CopyPlacement } from "./nodes/placement.ts";
 import type { ReplayedLetters } from "./letters/replayed_letters.ts";
-import type { WorkerUpgrade } from "./worker_upgrade.ts";
 
 export type UpkeepOptions = {
   readonly plane: ControlPlane;
@@ -39,7 +38,6 @@ export type UpkeepOptions = {
   readonly replayed: ReplayedLetters;
   readonly adoption: LetterAdoption;
   readonly keys: WorkerKeys;
-  readonly upgrade: WorkerUpgrade;
 };
 
 /** Per log entry. */
@@ -54,11 +52,11 @@ export class Upkeep {
   readonly #needs: UpkeepNeeds;
 
   constructor(private readonly options: UpkeepOptions) {
-    const { start, health, driver, copyStore, adoption, replayed, placement, upgrade } = options;
+    const { start, health, driver, copyStore, adoption, replayed, placement } = options;
     this.#needs = {
       hasChores: () =>
         !copyStore.isEmpty || adoption.isPending || !replayed.isEmpty || start.mustReturn ||
-        options.keys.isPending || upgrade.mustConfirmLetters,
+        options.keys.isPending,
       dependsOnOthers: () =>
         !start.isRunning || driver.core.hasGaps || health.hasUnconfirmedAbsence ||
         driver.hasRecords(),
@@ -93,12 +91,11 @@ export class Upkeep {
   }
 
   async #run(): Promise<void> {
-    const { plane, start, health, driver, adoption, letters, replayed, upgrade, ownerTimeoutMs } =
+    const { plane, start, health, driver, adoption, letters, replayed, ownerTimeoutMs } =
       this.options;
     if (!start.isRunning) return void await health.check();
     driver.updateNodes();
     if (start.mustReturn) await start.reportReturn();
-    if (upgrade.mustConfirmLetters) await upgrade.confirmLetters();
     // Until its gaps are closed, it can know keys of records that it does not have.
     if (!driver.core.hasGaps) void this.options.keys.send();
     // Both wait while the disk cannot be written.

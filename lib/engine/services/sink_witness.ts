@@ -1,6 +1,6 @@
 import { concatBytes, type Millis, type Timers } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { REWINDS_VERSION, witnessIdOf } from "../../cluster/state/mod.ts";
+import { witnessIdOf } from "../../cluster/state/mod.ts";
 import type { ClusterMemory, SourcePartition } from "../../steps/mod.ts";
 import { isExactlyOnce, type StageIdentity } from "../../model/pipeline/mod.ts";
 import { identitiesOf } from "../catalog/mod.ts";
@@ -49,7 +49,7 @@ export class SinkWitness implements ClusterMemory {
   }
 
   sinkKey(): string | undefined {
-    return this.options.plane.localState.featureVersion >= REWINDS_VERSION ? this.#key : undefined;
+    return this.#key;
   }
 
   findOtherSink(key: string): string | undefined {

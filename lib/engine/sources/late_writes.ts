@@ -1,10 +1,9 @@
 import { type Cancel, type Millis, RECORD_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import type { NoteChange, PackedItems } from "../../cluster/storage/mod.ts";
+import type { PackedItems } from "../../cluster/storage/mod.ts";
 import type { Partition, Provisional, RecordRun, StateChange } from "../buffer/mod.ts";
 import type { Copier } from "../intake/intake.ts";
 import type { NodeParts } from "../node_parts.ts";
-import type { SourcePositions } from "../progress/source_positions.ts";
 import type { Audiences } from "../store/audiences.ts";
 import type { RecordWriter } from "../store/record_writer.ts";
 import type { StoreRepair } from "../store/store_repair.ts";
@@ -17,10 +16,7 @@ export type LateWritesOptions = NodeParts & {
   readonly repair: StoreRepair;
   readonly audiences: Audiences;
   readonly unconfirmed: Unconfirmed;
-  readonly positions: SourcePositions;
   readonly copier: Copier;
-  /** Whether all nodes know annotations. */
-  readonly mayAnnotate: () => boolean;
   readonly onAccepted: (count: number) => void;
   /** More of its records can be delivered or committed. */
   readonly onChange: (partition: Partition, pipelineIds: readonly string[]) => void;
@@ -60,10 +56,9 @@ export class LateWrites {
     return awaited.promise;
   }
 
-  /** As `secure`, for the selected runs that can be stored without a loss of types. */
+  /** As `secure`, for the selected runs. */
   async secureAll(isSelected: (entry: Entry) => boolean): Promise<void> {
-    const entries = this.#storable().filter(isSelected)
-      .filter(({ run }) => !this.#losesTypes(run));
+    const entries = this.#storable().filter(isSelected);
     await Promise.all(entries.toArray().map(({ run }) => this.secure(run)));
   }
 
@@ -102,12 +97,12 @@ export class LateWrites {
    * majority, finished runs are among them. Throws ConveyorError if the disk cannot be written.
    */
   async storeRest(): Promise<void> {
-    const { buffer, writer, audiences, unconfirmed, mayAnnotate } = this.options;
+    const { buffer, writer, audiences, unconfirmed } = this.options;
     await this.#writing;
     const rest = this.#storable().filter(({ partition, run }) =>
       !run.isStored && run.provisional?.epoch === partition.epoch
     ).toArray();
-    if (rest.length === 0 || !mayAnnotate()) return;
+    if (rest.length === 0) return;
     const packed = rest.map(({ run }) => {
       buffer.keep(run, run.count);
       return toItems(run, run.freezePosition());
@@ -154,8 +149,7 @@ export class LateWrites {
         buffer.provisional.totalBytesOf(partition.sourceId) > RECORD_LIMITS.unstoredSourceBytes;
       const isLate = (run: RecordRun): boolean =>
         run.storedAt <= readBefore || (isUrgent && run.provisional?.isLasting?.() === true);
-      const isDue = ({ run }: Entry): boolean =>
-        this.#awaited.has(run) || (isLate(run) && !this.#losesTypes(run));
+      const isDue = ({ run }: Entry): boolean => this.#awaited.has(run) || isLate(run);
       const due = entries.slice(0, entries.findLastIndex(isDue) + 1);
       for (const entry of canStore(partition, due) ? due : []) {
         found.push(entry);
@@ -167,22 +161,17 @@ export class LateWrites {
   }
 
   async #write(due: readonly Entry[]): Promise<void> {
-    const { buffer, writer, audiences, positions, repair, mayAnnotate, onChange } = this.options;
+    const { buffer, writer, audiences, repair, onChange } = this.options;
     const definitions = audiences.unstoredDefinitions();
-    const isAnnotated = mayAnnotate();
-    const notes = new Map<Partition, NoteChange>();
-    const packed = due.map(({ partition, run }) => {
+    const packed = due.map(({ run }) => {
       const bytes = run.freezePosition();
-      if (!isAnnotated) {
-        notes.set(partition, positions.toNote(partition, { sequence: run.last, bytes }));
-      }
       setPhase(run, "writing");
       buffer.keep(run, run.count);
-      return toItems(run, isAnnotated ? bytes : undefined);
+      return toItems(run, bytes);
     });
     let stored: readonly number[];
     try {
-      stored = await writer.writeOnce({ packed, notes: [...definitions.notes, ...notes.values()] });
+      stored = await writer.writeOnce({ packed, notes: definitions.notes });
     } catch (error) {
       for (const { partition, run } of due) {
         setPhase(run, "memory");
@@ -195,7 +184,7 @@ export class LateWrites {
     due.forEach(({ run }, i) => {
       run.markStored(stored.slice(at, at += run.count), run.storedAt);
       adoptSizes(run, packed[i] as PackedItems);
-      if (isAnnotated || !hasTypes(run)) run.memory = undefined;
+      run.memory = undefined;
     });
     const stateChanges = due.flatMap((entry) => this.#onStored(entry));
     // No commit passes a run before its outcomes are on disk: after a crash, no ledger would count them.
@@ -234,11 +223,6 @@ export class LateWrites {
     }
     onChange(partition, last.audience.pipelineIds);
   }
-
-  /** During an upgrade such a run stays in memory, unless it has a dead letter. */
-  #losesTypes(run: RecordRun): boolean {
-    return hasTypes(run) && !this.options.mayAnnotate();
-  }
 }
 
 /** A run is not written and committed at the same time: each would count it. */
@@ -255,10 +239,6 @@ function outcomesOf(run: RecordRun): StateChange[] {
 
 function setPhase({ provisional }: RecordRun, phase: Provisional["phase"]): void {
   if (provisional !== undefined) provisional.phase = phase;
-}
-
-function hasTypes({ memory }: RecordRun): boolean {
-  return memory?.batch.records.parts.shapeAt !== undefined;
 }
 
 /** Until now they were estimates, but they limit the requests between nodes. */

@@ -15,9 +15,9 @@ const SHAPE: Shape = {
 const { signal } = new AbortController();
 
 /** Node 1 has read three records. */
-async function start(size: number, version?: number, before = (_: TestCluster) => {}) {
+async function start(size: number, before = (_: TestCluster) => {}) {
   const test = await TestCluster.start(size);
-  await test.allowCopies(version);
+  await test.allowCopies();
   const node = test.node(1);
   void node.router.copies.claims.findOwners([{ sourceId: "src", partition: 0 }], () => false);
   await test.time.advance(200);
@@ -130,7 +130,6 @@ Deno.test("records that wait outlive their node, with their types and their posi
 Deno.test("a batch that fits only in part is stored with the position of that part", async () => {
   const { test, node } = await start(
     1,
-    undefined,
     (test) => test.node(1).router.buffer.updatePipeline("p", 0, 2),
   );
   await test.time.advance(2 * RECORD_LIMITS.unstoredMs);
@@ -151,14 +150,6 @@ Deno.test("records without a copy are not counted, and are dropped when their pa
   await test.return(1);
   await test.time.advance(5_000);
   assert.deepEqual([test.owner?.id, test.ledger.accepted], [2, 0]);
-});
-
-Deno.test("until all nodes know annotations, records with types stay in memory", async () => {
-  const { test, node } = await start(1, 4);
-  await test.time.advance(5 * RECORD_LIMITS.unstoredMs);
-  assert.equal(acceptedOn(node), 0);
-  await test.allowCopies();
-  assert.equal(acceptedOn(node), 3);
 });
 
 Deno.test("a client cannot push an annotation", async () => {

@@ -8,7 +8,6 @@ import {
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import {
   inPartitionBatches,
-  RETENTION_VERSION,
   type RetirementChange,
   type SourceOffset,
 } from "../../cluster/state/mod.ts";
@@ -57,10 +56,9 @@ export class PartitionRetirement {
 
   /** Does nothing if the last sweep is recent. */
   async sweep(running: Pick<ReadonlySet<number>, "has">): Promise<void> {
-    const { plane, findGone, clock, retentionMs } = this.options;
+    const { findGone, clock, retentionMs } = this.options;
     const intervalMs = Math.min(RETENTION_LIMITS.maxIntervalMs, retentionMs / 10 || Infinity);
     if (clock.monotonic() - this.#sweptAt < intervalMs) return;
-    if (plane.localState.featureVersion < RETENTION_VERSION) return;
     this.#sweptAt = clock.monotonic();
     if (retentionMs === 0) return;
     const idle = this.#findIdle(running);

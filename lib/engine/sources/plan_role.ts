@@ -1,6 +1,5 @@
 import type { NodeId } from "../../base/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { BALANCE_VERSION } from "../../cluster/state/mod.ts";
 
 export type PlanRole =
   /** The node is alone, or a member is too old for the plan. It claims each partition without a running owner. */
@@ -10,8 +9,8 @@ export type PlanRole =
   | "member";
 
 export function findPlanRole(plane: ControlPlane, nodeId: NodeId): PlanRole {
-  const { localMembers, localState, leadership } = plane;
-  if (localMembers.length <= 1 || localState.featureVersion < BALANCE_VERSION) return "unplanned";
+  const { localMembers, leadership } = plane;
+  if (localMembers.length <= 1) return "unplanned";
   return leadership.leader === nodeId ? "planner" : "member";
 }
 

@@ -2,7 +2,6 @@ import { hash } from "node:crypto";
 import { NOTICE_LIMITS } from "../../base/mod.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
-import { NOTICES_VERSION } from "../../cluster/state/mod.ts";
 
 export type NoticeOrigin = {
   readonly plane: ControlPlane;
@@ -13,14 +12,12 @@ export type NoticeOrigin = {
   readonly signal: AbortSignal;
 };
 
-/** Commits a notice of vanished input. Returns false if some nodes could not read it. */
+/** Commits a notice of vanished input. */
 export async function storeNotice(
-  { plane, logger, pipelineId, stageId, isJob, signal }: NoticeOrigin,
+  { plane, logger, pipelineId, stageId, signal }: NoticeOrigin,
   key: string,
   message: string,
 ): Promise<boolean> {
-  // A job raises its version at its start. Until then the proposal fails, and the source retries.
-  if (!isJob && plane.localState.featureVersion < NOTICES_VERSION) return false;
   const { result } = await plane.propose({
     type: "add_notice",
     pipelineId,

@@ -6,7 +6,7 @@ import { decodeJson, encodeJson } from "./notes.ts";
 export const HEAD_PREFIX_BYTES = 5;
 const KIND = 2;
 const COPY_KIND = 3;
-/** A record whose transaction continues. It is annotated, so it is not written before `ANNOTATIONS_VERSION`. */
+/** A record whose transaction continues. */
 const TRANSACTION_KIND = 4;
 
 /** What the store returns of an item when it is recovered, besides its size. */

@@ -12,8 +12,6 @@ export type LedgerWritesOptions = {
   readonly buffer: RecordBuffer;
   readonly store: RecordStore;
   readonly repair: StoreRepair;
-  /** See `encodeLedger`. */
-  readonly mayStoreSpans?: () => boolean;
   readonly onDeadLettersRemoved?: (keys: readonly DeadLetterKey[]) => void;
   /** Records, copies or dead letters were added, or dead letters removed. */
   readonly onDataWritten?: () => void;
@@ -78,7 +76,7 @@ export class LedgerWrites {
     ledgerChanges: readonly LedgerChange[],
   ): Promise<readonly ItemPosition[]> {
     const ledgers = ledgerChanges.map(({ pipelineId, apply }) => {
-      const value = encodeLedger(apply(), this.#options.mayStoreSpans?.());
+      const value = encodeLedger(apply());
       return { key: NOTE_KEYS.ledger(pipelineId), value };
     });
     try {

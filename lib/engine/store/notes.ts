@@ -25,7 +25,7 @@ export const NOTE_KEYS = {
   unconfirmed: (sourceId: string, partition: number) => {
     return ["unconfirmed", sourceId, partition].join(SEPARATOR);
   },
-  /** See `encodeReceipts`. From feature version 6 on. */
+  /** See `encodeReceipts`. */
   receipts: (number: number) => ["receipts", number].join(SEPARATOR),
   ledger: (pipelineId: string) => ["ledger", pipelineId].join(SEPARATOR),
   idempotencyKeys: (sourceId: string, number: number) => {
@@ -33,7 +33,7 @@ export const NOTE_KEYS = {
   },
   /** This node has copies of all dead letters of another. */
   completeLetters: (nodeId: number) => ["letters", nodeId].join(SEPARATOR),
-  /** The dead letters of a removed node that this one has adopted. From feature version 6 on. */
+  /** The dead letters of a removed node that this one has adopted. */
   adoptedLetters: (nodeId: number) => ["adopted", nodeId].join(SEPARATOR),
   watermarks: (sourceId: string, partition: number) => {
     return ["watermarks", sourceId, partition].join(SEPARATOR);
@@ -96,11 +96,11 @@ type LedgerNote = readonly [
   inheritedDead?: StoredLedger["inheritedDead"],
 ];
 
-/** Only a pipeline from feature version 6 on has a `createdRevision` and `inheritedDead`. Its spans need version 7. */
-export function encodeLedger(ledger: StoredLedger, hasSpans = false): Uint8Array {
+/** A pipeline that was created before feature version 6 has no `createdRevision`. */
+export function encodeLedger(ledger: StoredLedger): Uint8Array {
   const { accepted, delivered, filtered, dead, createdRevision, inheritedDead = [] } = ledger;
   const totals = [accepted, delivered, filtered, dead];
-  if (hasSpans && inheritedDead.length > 0) {
+  if (inheritedDead.length > 0) {
     const value = encodeJson([...totals, createdRevision, inheritedDead]);
     if (value.length <= RECORD_LIMITS.noteBytes) return value;
   }

@@ -49,10 +49,6 @@ export type RecordWriterOptions = {
   readonly whenStarted?: () => Promise<boolean> | true;
   /** See `LateWrites.secure`. Returns undefined on a node without late writes. */
   readonly secure: (run: RecordRun) => Promise<boolean> | undefined;
-  /** Whether all nodes know annotations. */
-  readonly mayAnnotate: () => boolean;
-  /** See `encodeLedger`. */
-  readonly mayStoreSpans?: () => boolean;
   /** See `RecordRepair.repair`. */
   readonly repairRecords?: (
     positions: readonly ItemPosition[],
@@ -407,7 +403,7 @@ export class RecordWriter {
     const { nodeId, buffer, store, clock, deadLetterIndex } = this.#options;
     const { run, at } = locate(parts, record.index);
     const sequence = run.first === 0n ? 0n : run.numberAt(at);
-    const replayed = this.#options.mayAnnotate() ? run.letters?.[at] : undefined;
+    const replayed = run.letters?.[at];
     const info = encodeDeadLetterInfo({
       error,
       attempts,
@@ -428,8 +424,7 @@ export class RecordWriter {
 
   /** The record as a dead letter stores it. */
   payloadOf({ bytes, shape }: FailedRecord["record"]): Uint8Array {
-    const kept = shape && this.#options.mayAnnotate() ? withoutTable(shape) : undefined;
-    return withShape(bytes, kept);
+    return withShape(bytes, shape && withoutTable(shape));
   }
 }
 

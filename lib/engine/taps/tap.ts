@@ -9,7 +9,7 @@ export type TapFilter = {
   readonly pipelineId: string;
   readonly stageId: string;
   readonly recordsPerSecond: number;
-  /** An expression on the record in the first stage that the tap sees. From feature version 4 on. */
+  /** An expression on the record in the first stage that the tap sees. */
   readonly where?: string | undefined;
 };
 

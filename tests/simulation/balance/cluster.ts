@@ -1,6 +1,6 @@
 import { type Millis, NODE_LIMITS } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
-import { type Command, FIRST_FEATURE_VERSION } from "../../../lib/cluster/state/mod.ts";
+import { type Command, WORKING_VERSION } from "../../../lib/cluster/state/mod.ts";
 import { STEPS } from "../../../lib/engine/catalog/mod.ts";
 import type { StepKind } from "../../../lib/steps/mod.ts";
 import { EventLoop } from "../event_loop.ts";
@@ -89,7 +89,7 @@ export class BalanceCluster {
   async #form(): Promise<void> {
     const { world } = this;
     for (const machine of world.machines) startProcess(world, machine);
-    const isFormed = () => world.ledger.reference.featureVersion > FIRST_FEATURE_VERSION;
+    const isFormed = () => world.ledger.reference.featureVersion >= WORKING_VERSION;
     await this.waitOut(BALANCE_CHECKS.even, () => isFormed() ? undefined : "no cluster");
   }
 }

@@ -131,7 +131,7 @@ export const STORE_MUTANTS: readonly RecordPathMutant[] = [
         patch(MemberRequestHandler.prototype, "retire", (original) =>
           async function (successors) {
             const { deadLetters } = await original.call(this, successors);
-            return { deadLetters };
+            return { deadLetters, replays: 0 };
           }),
       ),
   },

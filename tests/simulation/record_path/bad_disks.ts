@@ -1,6 +1,5 @@
 import type { Millis } from "../../../lib/base/mod.ts";
 import { sleep } from "../../../lib/base/wait.ts";
-import { STAMPS_VERSION } from "../../../lib/cluster/state/mod.ts";
 import { crashProcess, startProcess, stopProcess } from "../lifecycle.ts";
 import type { Machine } from "../machine.ts";
 import { destroyWorker } from "../workers.ts";
@@ -55,8 +54,7 @@ export class BadDisks extends ClusterClient {
       random.pick(owners.length > 0 && random.chance(0.6) ? owners : all);
     const damage = random.pick(DAMAGES);
     const copy = this.#copies.get(machine)!;
-    const hasStamps = world.ledger.reference.featureVersion >= STAMPS_VERSION;
-    const absent = hasStamps && damage !== "flipped" && (worker || random.chance(0.4))
+    const absent = damage !== "flipped" && (worker || random.chance(0.4))
       ? worker ?? random.pick(all.filter((it) => it !== machine))
       : undefined;
     if (absent !== undefined && damage === "older") await this.#waitUntilOutdated(machine, copy);

@@ -373,10 +373,6 @@ dpkg -x prometheus_*.deb .`,
     description: `Deno ${OLDEST_DENO}, which npx downloads`,
     isMet: () => succeeds("npx", "-y", `deno@${OLDEST_DENO}`, "--version"),
   },
-  "current-deno": {
-    description: `a Deno newer than ${OLDEST_DENO} that runs the tests`,
-    isMet: () => Promise.resolve(Deno.version.deno !== OLDEST_DENO),
-  },
   "git-history": {
     description: "the commits of the releases; `git fetch --unshallow` gets them",
     isMet: () => succeeds("git", "-C", ROOT, "cat-file", "-e", "75e3a02"),

@@ -6,7 +6,6 @@ import {
   internalSourceOf,
   type PartitionLoss,
   type Pipeline,
-  PROBLEMS_VERSION,
   type ReplicatedState,
   withLosses,
 } from "../../../cluster/state/mod.ts";
@@ -58,7 +57,6 @@ async function dismissLosses(
   pipelineId: string,
   options: CallOptions,
 ): Promise<number> {
-  if (plane.localState.featureVersion < PROBLEMS_VERSION) return 0;
   const summary = (await progress.summaries?.({ pipelineId }))?.summaries.get(pipelineId);
   const problems = summary?.problems?.filter(({ effect }) => effect === "loss") ?? [];
   const kept = withLosses(plane.localState.losses.get(pipelineId)?.kept ?? [], problems);

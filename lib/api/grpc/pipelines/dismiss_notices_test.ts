@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { status as Code } from "@grpc/grpc-js";
 import { withGrpcServer } from "../../../../tests/support/grpc_server.ts";
 import { nodeId } from "../../../base/mod.ts";
-import { findLostRecords, NOTICES_VERSION } from "../../../cluster/state/mod.ts";
+import { findLostRecords, WORKING_VERSION } from "../../../cluster/state/mod.ts";
 import { pipeline, stage } from "../../../model/pipeline/fixtures_test.ts";
 
 Deno.test("a dismissal clears the notices that were seen, and the losses of built-in sources", () =>
@@ -16,7 +16,7 @@ Deno.test("a dismissal clears the notices that were seen, and the losses of buil
       partition: 0,
       epoch: 0,
     }));
-    await plane.propose({ type: "raise_feature_version", version: NOTICES_VERSION });
+    await plane.propose({ type: "raise_feature_version", version: WORKING_VERSION });
     await plane.propose({ type: "create_pipeline", spec: pipeline({ stages, edges: [] }) });
     await plane.propose({ type: "claim_partitions", nodeId: nodeId(2), partitions });
     await plane.propose({ type: "forget_node", nodeId: nodeId(2) });

@@ -1,16 +1,13 @@
-import { status as Code } from "@grpc/grpc-js";
 import type { SearchDeadRecordsRequest } from "../../../../proto/gen/conveyor_etl/router/SearchDeadRecordsRequest.ts";
 import type { SearchDeadRecordsResponse__Output } from "../../../../proto/gen/conveyor_etl/router/SearchDeadRecordsResponse.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
-import { CallError, type ClusterClient } from "../client.ts";
-import { CommandError } from "../errors.ts";
+import type { ClusterClient } from "../client.ts";
 import { formatCount } from "../output/format.ts";
 import type { Io } from "../io.ts";
 import { findPipeline } from "../pipelines/pipelines.ts";
 import { ProgressLine } from "../output/progress.ts";
 import { SearchReport } from "../records/search_report.ts";
 
-/** Methods of their own: an older node would ignore a new field, and change all dead letters. */
 const METHODS = {
   found: "SearchDeadRecords",
   requeued: "ReplayMatchingDeadRecords",
@@ -50,9 +47,6 @@ export class Search {
       this.#report.add(part.counts);
       this.#matched += Number(part.matched);
       return part;
-    } catch (error) {
-      const isOlder = error instanceof CallError && error.code === Code.UNIMPLEMENTED;
-      throw isOlder ? new CommandError(OLDER_NODE) : error;
     } finally {
       this.#progress.clear();
     }
@@ -68,8 +62,6 @@ export class Search {
     if (warnings !== "") this.io.err(warnings);
   }
 }
-
-export const OLDER_NODE = "--where: the node is too old for it; upgrade all nodes first";
 
 async function countDeadLetters(
   client: ClusterClient,

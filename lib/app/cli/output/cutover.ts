@@ -77,7 +77,7 @@ export function formatRefusal({ problems, missing, notes }: Cutover): string {
 }
 
 function findingsOf(result: Cutover): string[][] {
-  const { missing, differences, difference_topics: topics, notes, schema_origin } = result;
+  const { missing, differences, difference_topics: topics, notes } = result;
   const harmless = harmlessOf(result);
   const lines = differences.map((text, i) => ({ topic: topics[i] ?? "differences", text }));
   const [open = [], accepted = []] = [false, true].map((is) =>
@@ -86,13 +86,7 @@ function findingsOf(result: Cutover): string[][] {
   return [
     section("Missing:", [open, accepted].flatMap((some) => collapse(some.map(toLine)))),
     section("Differences:", collapse(lines)),
-    // An older node lists nothing as missing, so any of its lines can matter.
-    section(
-      "Left out:",
-      schema_origin === ""
-        ? harmless
-        : collapse(harmless.map((text) => ({ topic: "left out", text }))),
-    ),
+    section("Left out:", collapse(harmless.map((text) => ({ topic: "left out", text })))),
     section("Notes:", notes),
   ];
 }

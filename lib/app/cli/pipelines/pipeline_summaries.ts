@@ -3,7 +3,7 @@ import type { PipelineSummary__Output } from "../../../../proto/gen/conveyor_etl
 import { fromWireProblem } from "../../../api/grpc/rpc/encoding/problem.ts";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { formatAge, formatProblem, type ProblemJson, toProblemJson } from "../../../base/mod.ts";
-import { type ClusterClient, ignoreMissingCall } from "../client.ts";
+import { type ClusterClient, ignoreDeniedCall } from "../client.ts";
 import { formatTime } from "../output/format.ts";
 
 export type Summary = PipelineSummary__Output;
@@ -23,7 +23,7 @@ export async function listSummaries(
   pipeline_id = "",
 ): Promise<ReadonlyMap<string, Summary>> {
   const response = await client.call(loadProtos().admin.ListPipelineSummaries, { pipeline_id })
-    .catch(ignoreMissingCall);
+    .catch(ignoreDeniedCall);
   return new Map(response?.pipelines.map((it) => [it.id, it]));
 }
 

@@ -1,25 +1,19 @@
-import { status as Code } from "@grpc/grpc-js";
 import { loadProtos } from "../../../api/grpc/rpc/protos.ts";
 import { type GroupOffset, toGroupOffsets } from "../../../api/table/mod.ts";
-import { CallError, type ClusterClient } from "../client.ts";
+import type { ClusterClient } from "../client.ts";
 import { readAllPages } from "../read_all_pages.ts";
 import { formatTable } from "../output/table.ts";
 
-/** `name` selects groups; "" selects all. Nodes up to 0.5.0 list none. */
+/** `name` selects groups; "" selects all. */
 export async function readGroupOffsets(
   client: ClusterClient,
   name: string,
 ): Promise<GroupOffset[]> {
   const { ListGroupOffsets } = loadProtos().checkpoint;
-  try {
-    return await readAllPages(
-      (after) => client.call(ListGroupOffsets, { name, after }),
-      (page) => page.groups.flatMap(toGroupOffsets),
-    );
-  } catch (error) {
-    if (error instanceof CallError && error.code === Code.UNIMPLEMENTED) return [];
-    throw error;
-  }
+  return await readAllPages(
+    (after) => client.call(ListGroupOffsets, { name, after }),
+    (page) => page.groups.flatMap(toGroupOffsets),
+  );
 }
 
 /** Adds a second table to `text`, unless there are no offsets. */

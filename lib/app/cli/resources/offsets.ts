@@ -58,8 +58,7 @@ async function findSources(client: ClusterClient, name: string): Promise<string[
   const { ListSources } = loadProtos().checkpoint;
   return await readAllPages(
     (after) => client.call(ListSources, { name, after }),
-    // Nodes up to 0.4.0 ignore the name.
-    (page) => page.source_ids.filter((id) => page.name === name || isUnderName(id, name)),
+    (page) => page.source_ids,
   );
 }
 

@@ -9,6 +9,7 @@ import {
   type ClaimPartitions,
   type Command,
   decodeProposal,
+  FEATURE_VERSION,
   type RegisterService,
 } from "../../state/mod.ts";
 import type { MembershipChange, RaftCore } from "../../raft/mod.ts";
@@ -24,6 +25,7 @@ import type {
 } from "../api.ts";
 import type { Leadership } from "../consensus/leadership.ts";
 import type { ProposalQueue, ProposalResult } from "../consensus/proposal_queue.ts";
+import type { VersionGate } from "../features/version_gate.ts";
 import type { LeaseManager } from "../leases/lease_manager.ts";
 import type { MemberManager } from "../members/member_manager.ts";
 import type { SidecarManager } from "../leases/sidecar_manager.ts";
@@ -46,7 +48,7 @@ export type RequestHandlerOptions = {
   readonly owners: OwnerActivity;
   readonly memberManager: MemberManager;
   readonly status: () => ClusterStatus;
-  readonly supportedVersion: () => number;
+  readonly gate: VersionGate;
   readonly tracing: Tracing | undefined;
 };
 
@@ -64,10 +66,12 @@ export class RequestHandler {
 
   /** Returns the encoded response. */
   async handle(request: ForwardedRequest, from: NodeId): Promise<Uint8Array> {
-    const { leadership, tracing, status } = this.#options;
+    const { leadership, tracing, status, gate } = this.#options;
     switch (request.type) {
       case "propose": {
         if (leadership.status.role !== "leader") throw notLeader();
+        // Only a node of an older release proposes while the gate is closed.
+        if (!gate.isOpen) throw gate.createRefusal();
         // Throws for commands of a newer version, which must not get into the log.
         const { command } = decodeProposal(request.command);
         const submit = (span?: Span) =>
@@ -94,7 +98,7 @@ export class RequestHandler {
       case "status":
         return encodeStatus(status());
       case "feature_version":
-        return encodeRevision(this.#options.supportedVersion());
+        return encodeRevision(FEATURE_VERSION);
       case "member":
         return await this.#callMemberHandler(request.topic, request.request);
       default: {
@@ -162,7 +166,7 @@ export class RequestHandler {
 
   async #callMemberHandler(topic: MemberTopic, request: Uint8Array): Promise<Uint8Array> {
     const handler = this.memberHandlers.get(topic);
-    if (handler !== undefined) return await handler(request);
+    if (handler !== undefined && this.#options.gate.isOpen) return await handler(request);
     throw new ConveyorError("unavailable", "this node is starting; try again");
   }
 

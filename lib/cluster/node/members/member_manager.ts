@@ -17,13 +17,7 @@ import {
   type MembershipChange,
   startedMembers,
 } from "../../raft/mod.ts";
-import {
-  COPIES_VERSION,
-  findWorker,
-  isReservedId,
-  isWorker,
-  UNSTARTED_VERSION,
-} from "../../state/mod.ts";
+import { findWorker, isReservedId, isWorker } from "../../state/mod.ts";
 import type { Command, ForgetNode } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { RaftDriver } from "../consensus/raft_driver.ts";
@@ -152,13 +146,12 @@ export class MemberManager {
   async #forget(change: Removal, membership: Membership): Promise<void> {
     const nodeId = change.id;
     const keepsRecords = change.type === "leave" || change.keepsRecords;
-    const { featureVersion } = this.#options.applier.state;
     const members = startedMembers(membership);
-    const isUnstarted = featureVersion >= UNSTARTED_VERSION && !members.includes(nodeId);
+    const isUnstarted = !members.includes(nodeId);
     const command: ForgetNode = {
       type: "forget_node",
       nodeId,
-      ...(featureVersion >= COPIES_VERSION && { members }),
+      members,
       ...((isUnstarted || keepsRecords) && { isUnstarted }),
       ...(keepsRecords && { keepsRecords }),
     };

@@ -5,7 +5,6 @@ import {
   type Timers,
   WORKER_LIMITS,
 } from "../../../base/mod.ts";
-import { countsDiskOf } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 
@@ -15,7 +14,6 @@ export type VanishedWorkersOptions = {
   readonly logger: NodeLogger;
   readonly ownerTimeoutMs: Millis;
   readonly isHealthy: (id: NodeId) => boolean;
-  readonly otherVoters: () => readonly NodeId[];
   readonly remove: (id: NodeId) => Promise<unknown>;
 };
 
@@ -69,11 +67,10 @@ export class VanishedWorkers {
   }
 
   async #removeOverdue(): Promise<void> {
-    const { applier, logger, isHealthy, otherVoters, remove } = this.options;
+    const { applier, logger, isHealthy, remove } = this.options;
     this.#isRemoving = true;
     for (const [id, checks] of this.#silentChecks) {
       if (checks < WORKER_LIMITS.silentTimeouts * CHECKS_PER_TIMEOUT || isHealthy(id)) continue;
-      if (countsDiskOf(applier.state, id) && !otherVoters().every(isHealthy)) continue;
       // The next check repeats a failed removal.
       await remove(id).catch(() => {});
       if (applier.state.removedNodes.has(id)) {

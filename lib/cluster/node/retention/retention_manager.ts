@@ -5,13 +5,7 @@ import {
   RETENTION_LIMITS,
   type Timers,
 } from "../../../base/mod.ts";
-import {
-  type AgeState,
-  type Command,
-  findExpiredTokens,
-  findIdleGroups,
-  RETENTION_VERSION,
-} from "../../state/mod.ts";
+import { type AgeState, type Command, findExpiredTokens, findIdleGroups } from "../../state/mod.ts";
 import type { Applier } from "../consensus/applier.ts";
 import type { NodeLogger } from "../logger.ts";
 
@@ -64,7 +58,6 @@ export class RetentionManager {
 
   async #check(settings: RetentionSettings): Promise<void> {
     const { applier: { state }, clock, logger } = this.options;
-    if (state.featureVersion < RETENTION_VERSION) return;
     const aheadMs = state.time - clock.wall();
     const isAhead = aheadMs > RETENTION_LIMITS.clockToleranceMs;
     const elapsedMs = Math.floor(clock.monotonic() - this.#agedAt);

@@ -6,7 +6,7 @@ export type CommittedOffset = {
   readonly offset: bigint;
   /** As given with the commit. */
   readonly timestamp: Timestamp | undefined;
-  /** When the offset was last set back, if ever. From `RESETS_VERSION` on, also the first claim of a partition. */
+  /** When the offset was last set back, if ever. From feature version 4 on, also the first claim of a partition. */
   readonly resetRevision?: Revision;
 };
 

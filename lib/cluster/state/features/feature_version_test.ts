@@ -4,7 +4,7 @@ import { decodeCommand, encodeCommand } from "../command_codec.ts";
 import { Replica, restore } from "../fixtures_test.ts";
 import { SnapshotDecoder } from "../snapshot/decoder.ts";
 import { encodeSnapshot } from "../snapshot/encoder.ts";
-import { checkFeature, CONTENT_KEYS_VERSION, FEATURE_VERSION } from "./feature_version.ts";
+import { FEATURE_VERSION } from "./feature_version.ts";
 
 Deno.test("the feature version never goes back, and is part of snapshots", () => {
   const replica = new Replica();
@@ -31,29 +31,10 @@ Deno.test("a log and a snapshot with newer features are refused with the version
 
 Deno.test("the time of the change to keys by content is set once, and is part of snapshots", () => {
   const replica = new Replica();
-  replica.apply({ type: "raise_feature_version", version: CONTENT_KEYS_VERSION - 1 });
+  replica.apply({ type: "raise_feature_version", version: 5 });
   assert.equal(restore(replica.state).contentKeysAt, undefined);
-  replica.apply({ type: "raise_feature_version", version: CONTENT_KEYS_VERSION });
+  replica.apply({ type: "raise_feature_version", version: 6 });
   const { time } = replica.state.freeze();
   replica.apply({ type: "raise_feature_version", version: FEATURE_VERSION });
   assert.equal(restore(replica.state).contentKeysAt, time);
-});
-
-Deno.test("a command with a fence needs nodes that know fences", () => {
-  const deletion = { type: "delete_checkpoint", serviceId: "a" } as const;
-  const content = { kind: "inline", data: new Uint8Array() } as const;
-  const checkpoint = { serviceId: "a", checkpointId: "", sourceOffsets: new Map(), content };
-  const save = { type: "save_checkpoint", ...checkpoint } as const;
-  const member = { groupId: "g", serviceId: "a", stageId: "", partitionCount: 0, preferences: [] };
-  const join = { type: "join_group", ...member } as const;
-  for (const command of [deletion, save, join]) checkFeature(command, 5);
-  const fenced = [
-    { ...deletion, registrationId: "reg-1" },
-    { ...save, registrationId: "reg-1" },
-    { ...join, fencing: { registrationId: "", revokeTimeoutMs: 1_000 } },
-  ];
-  for (const command of fenced) {
-    assert.throws(() => checkFeature(command, 5), /needs feature version 6/);
-    checkFeature(command, 6);
-  }
 });

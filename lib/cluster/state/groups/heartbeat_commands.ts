@@ -1,5 +1,4 @@
 import type { Millis, Revision } from "../../../base/mod.ts";
-import { FENCING_VERSION } from "../features/feature_version.ts";
 import { getMember } from "./group.ts";
 import { partitionsToKeep, partitionsToRevoke } from "./rebalance.ts";
 import type { ReplicatedState } from "../state.ts";
@@ -38,7 +37,7 @@ export type HeartbeatCommands = {
 
 /** Returns undefined in O(1) if there is nothing to send, the usual case. */
 export function getHeartbeatCommands(
-  { groups, featureVersion }: ReplicatedState,
+  { groups }: ReplicatedState,
   service: Service,
 ): HeartbeatCommands | undefined {
   const { serviceId, drain, resumed } = service;
@@ -57,9 +56,8 @@ export function getHeartbeatCommands(
     const partitions = partitionsToRevoke(member);
     if (partitions.length > 0) commands.push({ type: "revoke", groupId, partitions, generation });
     const all = partitionsToKeep(member);
-    const assign = { type: "assign", groupId, partitions: all, generation, all } as const;
     const { joinedRevision } = member;
-    commands.push(featureVersion < FENCING_VERSION ? assign : { ...assign, joinedRevision });
+    commands.push({ type: "assign", groupId, partitions: all, generation, all, joinedRevision });
   }
   return { commands, generations };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nodeId, PIPELINE_LIMITS } from "../../../base/mod.ts";
 import type { Command } from "../command.ts";
-import { checkFeature, PARTITION_PAUSES_VERSION } from "../features/feature_version.ts";
+import { WORKING_VERSION } from "../features/feature_version.ts";
 import { FULL_PIPELINE, Replica, restore } from "../fixtures_test.ts";
 
 const STAGE = { pipelineId: "orders", stageId: "out" };
@@ -15,7 +15,7 @@ function pause(partition: number): Command {
 function withPaused(count: number): Replica {
   const replica = new Replica();
   replica.apply({ type: "create_pipeline", spec: FULL_PIPELINE });
-  replica.apply({ type: "raise_feature_version", version: PARTITION_PAUSES_VERSION });
+  replica.apply({ type: "raise_feature_version", version: WORKING_VERSION });
   for (let i = 0; i < count; i++) replica.apply(pause(i));
   return replica;
 }
@@ -61,8 +61,4 @@ Deno.test("a retired partition leaves no pause", () => {
     replica.apply({ type: "retire_partitions", nodeId: nodeId(1), change, partitions });
   }
   assert.deepEqual(countPauses(replica), [0, 1]);
-});
-
-Deno.test("older nodes get no pause of a partition", () => {
-  assert.throws(() => checkFeature(pause(0), PARTITION_PAUSES_VERSION - 1), /upgrade all nodes/);
 });

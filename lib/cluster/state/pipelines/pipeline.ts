@@ -12,7 +12,7 @@ export type Pipeline = {
   /** The revision of the last change of this record. */
   readonly modifiedRevision: Revision;
   readonly pauses: Pauses;
-  /** Distinguishes pipelines that have had the same id. Undefined before `CREATION_REVISIONS_VERSION`. */
+  /** Distinguishes pipelines that have had the same id. Undefined before feature version 6. */
   readonly createdRevision?: Revision | undefined;
   /** The oldest comes first. Undefined if there are none. */
   readonly partitionPauses?: readonly PartitionPause[] | undefined;

@@ -8,7 +8,7 @@ import {
   type Outcome,
   refuse,
 } from "../command.ts";
-import { CREATION_REVISIONS_VERSION } from "../features/feature_version.ts";
+import type { VersionRules } from "../features/version_rules.ts";
 import type {
   CreatePipeline,
   DeletePipeline,
@@ -101,7 +101,7 @@ export function createPipeline(
   table: PipelineTable,
   command: CreatePipeline,
   { revision, time }: ApplyContext,
-  featureVersion: number,
+  { hasCreationRevisions }: VersionRules,
 ): StoreEffect {
   const refusal = checkPipelineCommand(table, command);
   if (refusal !== undefined) return refused(refusal);
@@ -109,7 +109,7 @@ export function createPipeline(
   const existing = table.get(spec.id);
   if (existing !== undefined) return keep(existing);
   const times = { createdAt: time, updatedAt: time, modifiedRevision: revision };
-  const creation = featureVersion >= CREATION_REVISIONS_VERSION && { createdRevision: revision };
+  const creation = hasCreationRevisions && { createdRevision: revision };
   return store(table, { spec, version: 1, ...times, pauses: NO_PAUSES, ...creation }, undefined);
 }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { rulesOf } from "../features/version_rules.ts";
 import fc from "fast-check";
 import { PIPELINE_LIMITS } from "../../../base/mod.ts";
 import { assertProperty, commandHistory } from "../arbitraries_test.ts";
@@ -149,7 +150,7 @@ Deno.test("the number of pipelines is limited", () => {
   const context = { revision: 1, time: 1 };
   const create = (id: string) => {
     const spec = { ...ORDERS, id };
-    return createPipeline(table, { type: "create_pipeline", spec }, context, 1).outcome;
+    return createPipeline(table, { type: "create_pipeline", spec }, context, rulesOf(1)).outcome;
   };
   for (let i = 0; i < PIPELINE_LIMITS.pipelines; i++) assert.ok(create(`p${i}`).ok);
   assert.equal(
@@ -165,7 +166,7 @@ Deno.test("the parallelism of a stage is found with or without the pipeline id",
   assert.ok(source !== undefined);
   const add = (id: string, stageId: string, parallelism: number) => {
     const spec = { ...ORDERS, id, stages: [{ ...source, id: stageId, parallelism }] };
-    createPipeline(table, { type: "create_pipeline", spec }, { revision: 1, time: 1 }, 1);
+    createPipeline(table, { type: "create_pipeline", spec }, { revision: 1, time: 1 }, rulesOf(1));
   };
   add("b", "in", 8);
   add("a", "in", 0);

@@ -1,4 +1,4 @@
-/** Commands that remove state which is no longer used. All need `RETENTION_VERSION`. */
+/** Commands that remove state which is no longer used. */
 import type { Millis, NodeId } from "../../../base/mod.ts";
 import type { PartitionEpoch } from "../sources/commands.ts";
 

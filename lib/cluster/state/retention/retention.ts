@@ -19,7 +19,7 @@ export type FrozenRetention = {
   readonly forgotten: readonly (readonly [sourceId: string, forgotten: Forgotten])[];
 };
 
-/** The age of unused state, and what remains of removed partitions. Empty before `RETENTION_VERSION`. */
+/** The age of unused state, and what remains of removed partitions. Empty before feature version 6. */
 export class Retention implements ReadonlyRetention {
   readonly idleGroups = new Map<string, Millis>();
   readonly expiredTokens = new Map<string, Millis>();

@@ -1,6 +1,5 @@
 import { type NodeId, nodeId, type Revision } from "../../../base/mod.ts";
 import { isInternalSource } from "../checkpoints/unnumbered.ts";
-import { RESETS_VERSION } from "../features/feature_version.ts";
 import type { FrozenSource } from "../checkpoints/partition_table.ts";
 import type { Pipeline } from "../pipelines/pipeline.ts";
 import type { Service } from "../services/service.ts";
@@ -10,7 +9,7 @@ import { FinishedCountTable, type PipelineCounts } from "../sources/finished_cou
 import { isVacant, type Ownership } from "../sources/ownership.ts";
 import { findPresence } from "../sources/presence.ts";
 import type { FrozenRemovedNodes, LostRecords } from "../sources/removed_nodes.ts";
-import { workerRulesOf } from "../sources/version_7_workers.ts";
+import { rulesOf } from "../features/version_rules.ts";
 import { isWorker } from "../sources/workers.ts";
 import type { FrozenState } from "../state.ts";
 
@@ -38,7 +37,7 @@ export function restoredState(
   };
   // Numbers that an internal source has given since the backup are given to other records.
   const resetOf = (sourceId: string) =>
-    isInternalSource(sourceId) && state.featureVersion >= RESETS_VERSION &&
+    isInternalSource(sourceId) && rulesOf(state.featureVersion).keepsResets &&
     { resetRevision: revision };
   return {
     ...state,
@@ -125,7 +124,11 @@ function withLosses(state: FrozenState, recordsOf: NodeId | undefined): FrozenRe
       const { owner, earlier } = ownership;
       const hasCopies = (id: NodeId): boolean =>
         isOnlyVoter && isWorker(workers, id) &&
-        workerRulesOf(state.featureVersion).survivesLoss({ workers, removalCount }, ownership, id);
+        rulesOf(state.featureVersion).workers.survivesLoss(
+          { workers, removalCount },
+          ownership,
+          id,
+        );
       const lost: LostRecords[] = [...earlier, ...(owner === undefined ? [] : [owner])]
         .filter((nodeId) => nodeId !== recordsOf && !hasCopies(nodeId))
         .map((nodeId) => ({ nodeId, afterOffset }));

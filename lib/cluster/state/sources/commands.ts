@@ -24,7 +24,7 @@ export type ClaimPartitions = {
   readonly nodeId: NodeId;
   /** `epoch` is the one that the claim replaces, 0 for a partition that never had an owner. */
   readonly partitions: readonly PartitionEpoch[];
-  /** From `COPIES_VERSION` on. The leader sets `members`. A worker's claim without `isWanted` clears the mark. */
+  /** From feature version 3 on. The leader sets `members`. A worker's claim without `isWanted` clears the mark. */
   readonly copies?: { readonly isWanted: boolean; readonly members: readonly NodeId[] };
 };
 
@@ -40,7 +40,7 @@ export type SetCopies = {
   readonly change: CopiesChange;
   readonly removalCount: number;
   readonly partitions: readonly PartitionEpoch[];
-  /** From `PRESENCE_VERSION` on. Refused if a node has come or gone after this revision. */
+  /** From feature version 4 on. Refused if a node has come or gone after this revision. */
   readonly knownRevision?: Revision;
 };
 
@@ -136,12 +136,12 @@ export type ResetPartitionOffset = PartitionEpoch & {
 export type ForgetNode = {
   readonly type: "forget_node";
   readonly nodeId: NodeId;
-  /** Those that have started; from `COPIES_VERSION` on. */
+  /** Those that have started; from feature version 3 on. */
   readonly members?: readonly NodeId[];
-  /** The node never started, so it holds no copies. From `UNSTARTED_VERSION` on, and only with `members`. */
+  /** The node never started, so it holds no copies. From feature version 5 on, and only with `members`. */
   readonly isUnstarted?: boolean;
   /**
-   * Changes nothing if a partition with copies would be listed as lost. From `SAFE_REMOVALS_VERSION` on, and only
+   * Changes nothing if a partition with copies would be listed as lost. From feature version 6 on, and only
    * with `isUnstarted`.
    */
   readonly keepsRecords?: boolean;

@@ -1,9 +1,8 @@
 /** Queries of the owners of source partitions. Results are copies. */
 import { HELD_PARTITIONS_PER_SOURCE, type NodeId, type Revision } from "../../../base/mod.ts";
 import { selectPartitions } from "../checkpoints/partition_table.ts";
-import { PRESENCE_VERSION, TWO_VOTERS_VERSION } from "../features/feature_version.ts";
+import { rulesOf } from "../features/version_rules.ts";
 import type { ReplicatedState } from "../state.ts";
-import { workerRulesOf } from "./version_7_workers.ts";
 import { isWorker } from "./workers.ts";
 import type { PartitionEpoch, PartitionId } from "./commands.ts";
 import { isMarked, isVacant, type Ownership } from "./ownership.ts";
@@ -25,12 +24,9 @@ export function isOnTwoDisks({ removedNodes }: ReplicatedState, ownership: Owner
   return isMarked(ownership, removedNodes.removalCount);
 }
 
-/** Whether the node's disk can be one of the two of a record. A worker's can only in feature version 7. */
-export function countsDiskOf(
-  { featureVersion, removedNodes }: ReplicatedState,
-  id: NodeId,
-): boolean {
-  return featureVersion < TWO_VOTERS_VERSION || !isWorker(removedNodes.workers, id);
+/** Whether the node's disk can be one of the two of a record. */
+export function countsDiskOf({ removedNodes }: ReplicatedState, id: NodeId): boolean {
+  return !isWorker(removedNodes.workers, id);
 }
 
 /** Whether the owner has to wait for nodes in `earlier`. */
@@ -42,14 +38,14 @@ export function isGapOpen(state: ReplicatedState, ownership: Ownership): boolean
 export function findAwaitedNodes(state: ReplicatedState, ownership: Ownership): readonly NodeId[] {
   const { removedNodes, presences, featureVersion } = state;
   if (ownership.earlier.length === 0) return ownership.earlier;
-  const isAway = (id: NodeId): boolean =>
-    featureVersion < PRESENCE_VERSION || isAbsent(presences, id);
-  return workerRulesOf(featureVersion).findAwaited(removedNodes, ownership, isAway);
+  const { hasPresences, workers } = rulesOf(featureVersion);
+  const isAway = (id: NodeId): boolean => !hasPresences || isAbsent(presences, id);
+  return workers.findAwaited(removedNodes, ownership, isAway);
 }
 
 /** Whether the partition loses no acknowledged record with the disk of the node. */
 export function canSpare(state: ReplicatedState, ownership: Ownership, id: NodeId): boolean {
-  return workerRulesOf(state.featureVersion).survivesLoss(state.removedNodes, ownership, id);
+  return rulesOf(state.featureVersion).workers.survivesLoss(state.removedNodes, ownership, id);
 }
 
 /** Copies of `epoch` are needed above this offset. Undefined if they are void. */

@@ -12,7 +12,7 @@ import {
   refuse,
 } from "../command.ts";
 import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
-import { workerRulesOf } from "./version_7_workers.ts";
+import { rulesOf } from "../features/version_rules.ts";
 import { possibleHolders, type WorkerRules } from "./worker_ownership.ts";
 import { compactRemovedWorkers } from "./worker_rules.ts";
 import { findWorker, isRemovedWorker, isWorker } from "./workers.ts";
@@ -62,7 +62,7 @@ export type SourceTables = {
   readonly watermarks: WatermarkTable;
   readonly removedNodes: RemovedNodes;
   readonly finishedCounts: FinishedCountTable;
-  /** Undefined before `PROBLEMS_VERSION`. */
+  /** Undefined before feature version 8. */
   readonly lastRecordTimes: Map<string, Millis> | undefined;
   readonly tombstones: Tombstones;
   readonly presences: Presences;
@@ -250,7 +250,7 @@ export function wouldLoseRecords(
   return findPartitions(offsets, (ownership) => {
     const { owner, earlier, copies } = ownership;
     return copies !== undefined && (owner === nodeId || earlier.includes(nodeId)) &&
-      !workerRulesOf(featureVersion).survivesLoss(removedNodes, ownership, nodeId);
+      !rulesOf(featureVersion).workers.survivesLoss(removedNodes, ownership, nodeId);
   }).length > 0;
 }
 

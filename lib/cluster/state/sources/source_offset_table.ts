@@ -19,7 +19,7 @@ export type SourceOffset = CommittedOffset & {
   readonly epochEnds?: readonly EpochEnd[];
   /** Only of built-in sources. It can be behind the offset. */
   readonly position?: SourcePosition;
-  /** Since when the input of a built-in source is gone. From `RETENTION_VERSION` on. */
+  /** Since when the input of a built-in source is gone. From feature version 6 on. */
   readonly goneAt?: Millis;
 };
 

@@ -3,7 +3,6 @@
  * version, which every program must apply as 0.7.0 does, and must never change.
  */
 import type { NodeId } from "../../../base/mod.ts";
-import { TWO_VOTERS_VERSION } from "../features/feature_version.ts";
 import type { StateParts } from "../state_parts.ts";
 import {
   type ClaimContext,
@@ -16,10 +15,10 @@ import {
   share,
 } from "./ownership.ts";
 import { findPartitions, type SourcePartition } from "./source_offset_table.ts";
-import { type Nodes, WORKER_RULES, type WorkerRules } from "./worker_ownership.ts";
+import type { Nodes, WorkerRules } from "./worker_ownership.ts";
 import { hasHadWorkers, isWorker } from "./workers.ts";
 
-const VERSION_7_RULES: WorkerRules = {
+export const VERSION_7_RULES: WorkerRules = {
   claim: claimAmongWorkers,
   findAwaited: (nodes, ownership, isAbsent) =>
     hasGap(ownership, nodes.removalCount, isAbsent) && !lacksOnlyWorkers(nodes, ownership, isAbsent)
@@ -35,10 +34,6 @@ const VERSION_7_RULES: WorkerRules = {
     current: workers.current.map((it) => ({ ...it, uncopiedSince })),
   }),
 };
-
-export function workerRulesOf(featureVersion: number): WorkerRules {
-  return featureVersion >= TWO_VOTERS_VERSION ? WORKER_RULES : VERSION_7_RULES;
-}
 
 /** Clears what these rules have stored. A mark may have counted a worker's disk, so the owners set it again. */
 export function endVersion7(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type NodeId, nodeId, WORKER_LIMITS } from "../../../base/mod.ts";
-import { FEATURE_VERSION, WORKERS_VERSION } from "../features/feature_version.ts";
+import { FEATURE_VERSION } from "../features/feature_version.ts";
 import { FULL_PIPELINE, Replica } from "../fixtures_test.ts";
 import { SnapshotDecoder } from "../snapshot/decoder.ts";
 import { encodeSnapshot } from "../snapshot/encoder.ts";
@@ -135,7 +135,7 @@ Deno.test("the records of a worker are listed as lost with the disks of all thei
 });
 
 Deno.test("the upgrade from version 7 clears all that has counted a worker's disk", () => {
-  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
+  const cluster = new Cluster([ONE, TWO], 7);
   const worker = cluster.enroll();
   cluster.report(TWO, "empty_start");
   cluster.claim(worker);
@@ -148,7 +148,7 @@ Deno.test("the upgrade from version 7 clears all that has counted a worker's dis
 });
 
 Deno.test("version 7: a gap waits for all voters, and for the former owners that are present", () => {
-  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
+  const cluster = new Cluster([ONE, TWO], 7);
   const first = cluster.enroll();
   const second = cluster.enroll();
   cluster.enroll();
@@ -163,7 +163,7 @@ Deno.test("version 7: a gap waits for all voters, and for the former owners that
 });
 
 Deno.test("version 7: after a voter has lost its copies, a worker is needed until it has copied again", () => {
-  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
+  const cluster = new Cluster([ONE, TWO], 7);
   const owner = cluster.enroll();
   const idle = cluster.enroll();
   cluster.claim(owner);
@@ -183,7 +183,7 @@ Deno.test("version 7: after a voter has lost its copies, a worker is needed unti
 });
 
 Deno.test("version 7: the removal of a worker clears only the marks of its own partitions", () => {
-  const cluster = new Cluster([ONE, TWO], WORKERS_VERSION);
+  const cluster = new Cluster([ONE, TWO], 7);
   const owner = cluster.enroll();
   cluster.claim(owner);
   cluster.forget(cluster.enroll());

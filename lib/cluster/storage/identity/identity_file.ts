@@ -1,11 +1,6 @@
 import { FatalError, tryParseJson } from "../../../base/mod.ts";
 import type { Incarnation, NodeId, Term } from "../../../base/mod.ts";
-import {
-  decodeVersioned,
-  DIRECTORY_FORMAT,
-  encodeChecksummed,
-  FORMAT,
-} from "../files/checksummed_json.ts";
+import { decodeVersioned, DIRECTORY_FORMAT, encodeChecksummed } from "../files/checksummed_json.ts";
 import { replaceFile, replaceFileInBackground } from "../files/replace_file.ts";
 import type { Identity, IdentityStore } from "./identity_store.ts";
 
@@ -20,7 +15,7 @@ export class IdentityFile implements IdentityStore {
   /** The term being saved, with those that have come meanwhile. */
   #saving: Promise<void> | undefined;
 
-  private constructor(path: string, identity: Identity, format = FORMAT) {
+  private constructor(path: string, identity: Identity, format = DIRECTORY_FORMAT) {
     this.#path = path;
     this.#format = format;
     this.#identity = identity;
@@ -67,15 +62,13 @@ export class IdentityFile implements IdentityStore {
     return this.#identity;
   }
 
-  /** The format of the data directory. A new one has the first, since it may join an older cluster. */
+  /** The format of the data directory. */
   get format(): number {
     return this.#format;
   }
 
-  /** From then on, older versions refuse the directory. */
-  async raiseFormat(): Promise<void> {
-    if (this.#format === DIRECTORY_FORMAT) return;
-    while (this.#saving !== undefined) await this.#saving;
+  /** Call before the node starts. From then on, releases up to 0.2.0 refuse the directory. */
+  raiseFormat(): void {
     replaceFile(this.#path, encode(this.#identity, DIRECTORY_FORMAT));
     this.#format = DIRECTORY_FORMAT;
   }

@@ -3,12 +3,7 @@ import type { LogIndex } from "../../../base/mod.ts";
 import { type Entry, type HardState, type LogPosition, ORIGIN } from "../../raft/mod.ts";
 import { checkFormat, FORMAT } from "../files/checksummed_json.ts";
 import { KvBatch } from "../files/kv_batch.ts";
-import {
-  convertKvValue,
-  decodeKvValue,
-  type DirectoryFormat,
-  encodeKvValue,
-} from "../files/kv_values.ts";
+import { decodeKvValue, encodeKvValue } from "../files/kv_values.ts";
 import { decodeEntries, encodedBytes, encodeEntries } from "./entry_codec.ts";
 import { EntryTable, type LogBase } from "./entry_table.ts";
 import type { LogMarkFile } from "./log_mark_file.ts";
@@ -32,13 +27,11 @@ const MAX_PARTS = 255;
 export class KvLogStore implements LogStore {
   readonly #kv: Deno.Kv;
   readonly #markFile: LogMarkFile | undefined;
-  readonly #format: DirectoryFormat;
   #table = new EntryTable(EMPTY_LOG);
   #hardState: HardState = { term: 0, votedFor: undefined };
 
   /** `markFile` records every write outside the database, to detect data loss on a disk. */
-  constructor(kv: Deno.Kv, markFile?: LogMarkFile, format: DirectoryFormat = () => FORMAT) {
-    this.#format = format;
+  constructor(kv: Deno.Kv, markFile?: LogMarkFile) {
     this.#kv = kv;
     this.#markFile = markFile;
   }
@@ -63,12 +56,6 @@ export class KvLogStore implements LogStore {
   async #checkFormat(): Promise<void> {
     const { value } = await this.#kv.get(FORMAT_KEY).catch(throwUnreadable);
     checkFormat("the log", value ?? FORMAT);
-  }
-
-  /** Call it after the format of the directory was raised. Other calls can run meanwhile. */
-  async convertValues(): Promise<void> {
-    for (const key of [HARD_STATE_KEY, BASE_KEY]) await convertKvValue(this.#kv, key);
-    if ((await this.#kv.get(FORMAT_KEY)).value !== null) await this.#kv.delete(FORMAT_KEY);
   }
 
   async #read<T>(key: Deno.KvKey, kind: string): Promise<T | undefined> {
@@ -146,7 +133,7 @@ export class KvLogStore implements LogStore {
   async append({ hardState, entries, commitIndex }: LogBatch): Promise<void> {
     const batch = new KvBatch(this.#kv);
     if (hardState !== undefined) {
-      batch.set(HARD_STATE_KEY, encodeKvValue("hard state", hardState, this.#format()), 128);
+      batch.set(HARD_STATE_KEY, encodeKvValue("hard state", hardState), 128);
     }
     const first = entries[0];
     if (first !== undefined) {
@@ -259,7 +246,7 @@ export class KvLogStore implements LogStore {
       }
       const { term, checksum } = this.#table.at(index);
       const base: LogBase = { index, term, checksum };
-      await atomic.set(BASE_KEY, encodeKvValue("base", base, this.#format())).commit();
+      await atomic.set(BASE_KEY, encodeKvValue("base", base)).commit();
       this.#table.compactTo(index);
     }
   }
@@ -270,8 +257,8 @@ export class KvLogStore implements LogStore {
     const { term } = this.#hardState;
     const hardState = term < base.term ? { term: base.term, votedFor: undefined } : this.#hardState;
     await this.#kv.atomic()
-      .set(BASE_KEY, encodeKvValue("base", next, this.#format()))
-      .set(HARD_STATE_KEY, encodeKvValue("hard state", hardState, this.#format()))
+      .set(BASE_KEY, encodeKvValue("base", next))
+      .set(HARD_STATE_KEY, encodeKvValue("hard state", hardState))
       .commit();
     this.#hardState = hardState;
     this.#table = new EntryTable(next);

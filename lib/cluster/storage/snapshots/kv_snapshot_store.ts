@@ -2,14 +2,8 @@ import { crc32 } from "node:zlib";
 import { ConveyorError, FatalError, STORAGE_LIMITS } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import type { SnapshotMeta } from "../../raft/mod.ts";
-import { FORMAT } from "../files/checksummed_json.ts";
 import { KvBatch } from "../files/kv_batch.ts";
-import {
-  convertKvValue,
-  decodeKvValue,
-  type DirectoryFormat,
-  encodeKvValue,
-} from "../files/kv_values.ts";
+import { decodeKvValue, encodeKvValue } from "../files/kv_values.ts";
 import type { SnapshotStore, SnapshotWriter, StoredSnapshot } from "./snapshot_store.ts";
 
 const CURRENT_KEY = ["current"];
@@ -34,15 +28,12 @@ export class KvSnapshotStore implements SnapshotStore {
   readonly #publishing = new Semaphore(1);
 
   readonly #hasDiskSpace: (bytes: number) => boolean;
-  readonly #format: DirectoryFormat;
 
   /** `hasDiskSpace` keeps a reserve, because a node whose log cannot be written stops. */
   constructor(
     kv: Deno.Kv,
     hasDiskSpace: (bytes: number) => boolean = () => true,
-    format: DirectoryFormat = () => FORMAT,
   ) {
-    this.#format = format;
     this.#kv = kv;
     this.#hasDiskSpace = hasDiskSpace;
   }
@@ -50,11 +41,6 @@ export class KvSnapshotStore implements SnapshotStore {
   async latest(): Promise<StoredSnapshot | undefined> {
     await this.#load();
     return this.#current?.snapshot;
-  }
-
-  /** Call it after the format of the directory was raised. Other calls can run meanwhile. */
-  convertValues(): Promise<void> {
-    return convertKvValue(this.#kv, CURRENT_KEY);
   }
 
   #load(): Promise<void> {
@@ -113,7 +99,7 @@ export class KvSnapshotStore implements SnapshotStore {
       const before = this.#current;
       const index = pointer.snapshot.position.index;
       if (before !== undefined && before.snapshot.position.index > index) return before.snapshot;
-      await this.#kv.set(CURRENT_KEY, encodeKvValue("snapshot", pointer, this.#format()));
+      await this.#kv.set(CURRENT_KEY, encodeKvValue("snapshot", pointer));
       this.#current = pointer;
       if (before !== undefined) {
         this.#obsolete.push({ id: before.id, chunks: before.snapshot.chunks });

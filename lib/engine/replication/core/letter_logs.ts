@@ -102,7 +102,7 @@ export class LetterLogs {
       }
       default:
         if (input.type === "sent" && input.holders.length > 0) this.#lastHolders = input.holders;
-        this.replication.step(now, input.type === "peers" ? { ...input, canCompare: true } : input);
+        this.replication.step(now, input);
     }
     this.#gather();
     if (input.type === "tick") this.#startTidying(now);

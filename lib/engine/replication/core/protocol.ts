@@ -64,8 +64,6 @@ export type ReplicationInput =
     readonly peers: readonly Peer[];
     /** How many of them must have a copy of each entry. */
     readonly copyCount: number;
-    /** Nodes of older versions cannot list their copies of records. */
-    readonly canCompare: boolean;
   }
   /** How long each node has not answered the leader; without those that do. */
   | { readonly type: "silences"; readonly silences: ReadonlyMap<NodeId, Millis> }

@@ -59,7 +59,6 @@ export class Replication {
   /** Those in the phase `copying`, in the order of their turns. */
   readonly #copying = new Set<LogId>();
   readonly #peers = new Map<NodeId, PeerState>();
-  #canCompare = false;
   #copyCount = 1;
   #send: Send | undefined;
   #retryAt = -Infinity;
@@ -159,8 +158,7 @@ export class Replication {
     }
   }
 
-  #onPeers({ peers, copyCount, canCompare }: Input<"peers">): void {
-    this.#canCompare = canCompare;
+  #onPeers({ peers, copyCount }: Input<"peers">): void {
     for (const id of [...this.#peers.keys()]) {
       if (peers.some(({ nodeId }) => nodeId === id)) continue;
       this.#peers.delete(id);
@@ -348,7 +346,7 @@ export class Replication {
   }
 
   #canAsk({ peer, isGone }: PeerState): boolean {
-    return this.#canCompare && !peer.isAway && !isGone;
+    return !peer.isAway && !isGone;
   }
 }
 

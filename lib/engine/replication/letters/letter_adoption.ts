@@ -5,12 +5,7 @@ import {
   type NodeId,
   type Revision,
 } from "../../../base/mod.ts";
-import {
-  ADOPTIONS_VERSION,
-  findPresence,
-  isInSpans,
-  isWorker,
-} from "../../../cluster/state/mod.ts";
+import { findPresence, isInSpans, isWorker } from "../../../cluster/state/mod.ts";
 import type { NewDeadLetter } from "../../../cluster/storage/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { RequestOf, ResponseOf } from "../../peer_requests.ts";
@@ -80,8 +75,7 @@ export class LetterAdoption {
         let count = 0;
         for (const stage of letterStore.viewOf(origin).deadLetterCounts()) {
           const obsolete = await this.#findObsolete(origin, stage, replaced);
-          const remembers = plane.localState.featureVersion >= ADOPTIONS_VERSION;
-          await letterStore.adopt(origin, stage, obsolete, remembers);
+          await letterStore.adopt(origin, stage, obsolete);
           count += stage.count - obsolete.size;
         }
         if (count > 0) {

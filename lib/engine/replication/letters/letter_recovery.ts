@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { ConveyorError, type NodeId } from "../../../base/mod.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
-import { type FinishedReplays, STAMPS_VERSION } from "../../../cluster/state/mod.ts";
+import type { FinishedReplays } from "../../../cluster/state/mod.ts";
 import {
   type DeadLetterKey,
   type NewDeadLetter,
@@ -106,9 +106,9 @@ export class LetterRecovery {
 
   /** After the next start, new dead letters would hide the positions that only an absent node has. */
   async #noteAbsent(): Promise<void> {
-    const { featureVersion, removedNodes } = this.options.plane.localState;
+    const { removedNodes } = this.options.plane.localState;
     const absent = [...this.#absent].filter(([id]) => !removedNodes.has(id));
-    if (featureVersion < STAMPS_VERSION || (absent.length === 0 && !this.#hasNote)) return;
+    if (absent.length === 0 && !this.#hasNote) return;
     const value = absent.length === 0 ? undefined : encodeJson(absent);
     await this.#write({ notes: [{ key: NOTE_KEYS.unaskedHolders, value }] });
     this.#hasNote = absent.length > 0;

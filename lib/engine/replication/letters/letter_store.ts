@@ -131,14 +131,12 @@ export class LetterStore {
   }
 
   /**
-   * Makes copies dead letters of this node, except for those at the positions `obsolete`. `remembers`: whether all
-   * nodes know the note of an adoption.
+   * Makes copies dead letters of this node, except for those at the positions `obsolete`.
    */
   async adopt(
     origin: NodeId,
     stage: StageKey,
     obsolete: ReadonlySet<number>,
-    remembers: boolean,
   ): Promise<void> {
     const { store } = this.options;
     // Not exclusively: requests of other nodes would time out, and none changes the copies of that node.
@@ -154,7 +152,7 @@ export class LetterStore {
       ]);
       const note = { key: NOTE_KEYS.adoptedLetters(origin), value: encodeSpans(adopted) };
       await this.#write({
-        notes: remembers ? [note] : [],
+        notes: [note],
         deadLetters: taken.map((letter) => ({
           ...letter,
           payload: letter.payload ?? new Uint8Array(),
@@ -162,7 +160,7 @@ export class LetterStore {
         })),
         removedDeadLetters: letters.map((letter) => asCopy(origin, letter)),
       });
-      if (remembers) this.#adopted.set(origin, adopted);
+      this.#adopted.set(origin, adopted);
     }
   }
 

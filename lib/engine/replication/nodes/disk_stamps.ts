@@ -1,6 +1,5 @@
 import type { Cancel, Millis } from "../../../base/mod.ts";
 import type { CallOptions } from "../../../cluster/node/api.ts";
-import { STAMPS_VERSION } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import { encodeJson, NOTE_KEYS } from "../../store/notes.ts";
 import type { RecordWriter } from "../../store/record_writer.ts";
@@ -52,7 +51,7 @@ export class DiskStamps {
     this.schedule();
   }
 
-  /** Does nothing without new writes, on a single node, or during an upgrade. */
+  /** Does nothing without new writes, or on a single node. */
   schedule(): void {
     if (this.#cancelTimer !== undefined || !this.#isRunning || !this.#isDue()) return;
     this.#cancelTimer = this.options.timers.after(STAMP_MS, async () => {
@@ -78,7 +77,7 @@ export class DiskStamps {
   #isDue(): boolean {
     const { nodeId, plane: { localState, localMembers } } = this.options;
     return this.#hasUnstampedWrites && localMembers.length > 1 &&
-      localState.featureVersion >= STAMPS_VERSION && !localState.removedNodes.has(nodeId);
+      !localState.removedNodes.has(nodeId);
   }
 
   async #renew(options: CallOptions): Promise<void> {

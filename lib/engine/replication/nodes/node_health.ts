@@ -1,6 +1,6 @@
 import { COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
 import { Silences } from "../core/mod.ts";
-import { findPresence, isAbsent, PRESENCE_VERSION } from "../../../cluster/state/mod.ts";
+import { findPresence, isAbsent } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { NodeStart } from "./node_start.ts";
 
@@ -42,12 +42,12 @@ export class NodeHealth {
     silences.delete(nodeId);
     this.#last = silences;
     for (const [id, silentMs] of silences) {
-      const { featureVersion, presences, removedNodes } = plane.localState;
+      const { presences, removedNodes } = plane.localState;
       const isKnown = isAbsent(presences, id) || removedNodes.has(id);
       // One that has left before the last start only gets the time to start too.
       const hasLeft = findPresence(presences, id)?.isAway === true;
       const limitMs = Math.min(ownerTimeoutMs, hasLeft ? COPY_LIMITS.absenceMs : Infinity);
-      if (featureVersion < PRESENCE_VERSION || silentMs < limitMs || isKnown) continue;
+      if (silentMs < limitMs || isKnown) continue;
       await start.reportAbsent(id, revision);
     }
     return silences;

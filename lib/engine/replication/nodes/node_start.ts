@@ -8,12 +8,7 @@ import {
 import { sleep } from "../../../base/wait.ts";
 import type { CallOptions } from "../../../cluster/node/api.ts";
 import { isAwaited } from "../../../cluster/node/mod.ts";
-import {
-  findPresence,
-  FIRST_FEATURE_VERSION,
-  PRESENCE_VERSION,
-  type PresenceEvent,
-} from "../../../cluster/state/mod.ts";
+import { findPresence, type PresenceEvent } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import { encodeJson, NOTE_KEYS } from "../../store/notes.ts";
 import type { RecordWriter } from "../../store/record_writer.ts";
@@ -47,8 +42,6 @@ export type StartSteps = {
 };
 
 const RETRY_MS: Millis = 100;
-/** After this time, a new cluster accepts records without copies, and its status says so. */
-const NEW_CLUSTER_MS: Millis = 10_000;
 const LOGGED_ATTEMPT = 30;
 
 /**
@@ -58,7 +51,6 @@ const LOGGED_ATTEMPT = 30;
 export class NodeStart {
   #phase: StartPhase = { name: "reporting" };
   #hasJoined: boolean;
-  #awaitsCopiesSince: Millis | undefined;
   readonly #ended = Promise.withResolvers<void>();
 
   constructor(private readonly options: NodeStartOptions) {
@@ -92,9 +84,11 @@ export class NodeStart {
     return mustReportReturn(this.#phase, this.#facts());
   }
 
-  /** A single node has no other node to ask, and runs at once. */
+  /** A single node has no other node to ask, and runs as soon as its gate is open. */
   async run(steps: StartSteps): Promise<void> {
-    const isAlone = this.options.plane.localMembers.length <= 1;
+    const { plane } = this.options;
+    if (!plane.versionGate.isOpen) await this.retry(() => plane.versionGate.pass());
+    const isAlone = plane.localMembers.length <= 1;
     const revision = isAlone ? 0 : await this.retry(() => this.#reportStart(steps)) ?? 0;
     if (revision > 0 && !this.isStopped) {
       this.#phase = { name: "recovering", revision };
@@ -143,10 +137,6 @@ export class NodeStart {
   async #reportStart(steps: StartSteps): Promise<Revision> {
     const { nodeId, plane, logger } = this.options;
     await plane.read(() => {}, { consistency: "linearizable" });
-    if (this.#awaitsCopies) {
-      throw new ConveyorError("unavailable", "the cluster is new, and makes no copies yet");
-    }
-    if (plane.localState.featureVersion < PRESENCE_VERSION) return 0;
     const condition = conditionOf(this.#facts());
     if (condition === "first") await this.#writeJoined();
     if (condition === "older") await steps.onOlderCopy();
@@ -165,18 +155,10 @@ export class NodeStart {
     return revision;
   }
 
-  /** The leader of a new cluster turns copies on once all members have answered, unless one is too old. */
-  get #awaitsCopies(): boolean {
-    const { clock, plane: { localState: { featureVersion, offsets } } } = this.options;
-    if (featureVersion > FIRST_FEATURE_VERSION || offsets.size > 0) return false;
-    this.#awaitsCopiesSince ??= clock.monotonic();
-    return clock.monotonic() - this.#awaitsCopiesSince < NEW_CLUSTER_MS;
-  }
-
   #facts(): NodeFacts {
     const { nodeId, stamps, plane: { localState, localMembers } } = this.options;
     return {
-      isReporting: localState.featureVersion >= PRESENCE_VERSION && localMembers.length > 1,
+      isReporting: localMembers.length > 1,
       presence: findPresence(localState.presences, nodeId),
       isLearner: localMembers.some(({ id, voter }) => id === nodeId && !voter),
       isRemoved: localState.removedNodes.has(nodeId),

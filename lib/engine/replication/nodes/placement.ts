@@ -1,8 +1,6 @@
 import { COPY_LIMITS, type Millis, type NodeId, type Revision } from "../../../base/mod.ts";
 import type { Partition } from "../../buffer/mod.ts";
 import {
-  ANNOTATIONS_VERSION,
-  COPIES_VERSION,
   internalSourceOf,
   isInternalSource,
   isWorker,
@@ -41,10 +39,9 @@ export class CopyPlacement implements Placement {
     return isWorker(this.options.plane.localState.removedNodes.workers, this.options.nodeId);
   }
 
-  /** Whether there is another voter, and all nodes know copies. */
+  /** Whether there is another voter. */
   get hasHolder(): boolean {
-    const { plane, holders } = this.options;
-    return plane.localState.featureVersion >= COPIES_VERSION && holders.all.length > 0;
+    return this.options.holders.all.length > 0;
   }
 
   /** False for `records.copies: 1`. */
@@ -56,9 +53,7 @@ export class CopyPlacement implements Placement {
     return this.isWanted && this.hasHolder;
   }
 
-  /** Undefined if not all nodes know copies. */
-  wantsCopies(sourceId: string): boolean | undefined {
-    if (this.options.plane.localState.featureVersion < COPIES_VERSION) return undefined;
+  wantsCopies(sourceId: string): boolean {
     if (this.isWorker) return true;
     // Copies cost a built-in source nothing while its records flow, and without them it could not move.
     return this.isPushed(sourceId) ? this.isOn : this.hasHolder && this.needsCopies(sourceId);
@@ -67,9 +62,8 @@ export class CopyPlacement implements Placement {
   /** False for a built-in source that the next owner reads again from its committed position. */
   needsCopies(sourceId: string): boolean {
     if (this.isPushed(sourceId)) return true;
-    const { featureVersion } = this.options.plane.localState;
     const specs = this.#specsOf(sourceId);
-    return featureVersion >= ANNOTATIONS_VERSION && specs.length > 0 && !specs.some(staysWithOwner);
+    return specs.length > 0 && !specs.some(staysWithOwner);
   }
 
   /** Whether it is a built-in source whose accepted records can get no copy. */

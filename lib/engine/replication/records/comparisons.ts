@@ -1,12 +1,7 @@
 import { ConveyorError, COPY_LIMITS, type Millis, type NodeId } from "../../../base/mod.ts";
 import type { Partition, RunPart } from "../../buffer/mod.ts";
 import { isCopied, type Range } from "../core/mod.ts";
-import {
-  getOwnership,
-  type PartitionEpoch,
-  type PartitionId,
-  PRESENCE_VERSION,
-} from "../../../cluster/state/mod.ts";
+import { getOwnership, type PartitionEpoch, type PartitionId } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import type { StoredCopy } from "../../store/recovery.ts";
 import type { CopyStore } from "./copy_store.ts";
@@ -27,7 +22,7 @@ export class Comparisons {
 
   constructor(private readonly options: ComparisonsOptions) {}
 
-  /** What the owner has of each span. Owners of older versions cannot say, and get all. */
+  /** What the owner has of each span. */
   async offer(
     owner: NodeId,
     { sourceId, partition, epoch }: PartitionEpoch,
@@ -35,7 +30,6 @@ export class Comparisons {
     allOf?: NodeId,
   ): Promise<readonly Holding[]> {
     const { nodeId, holders } = this.options;
-    if (!this.#isPossible) return spans.map(() => "missing");
     const offer = { sourceId, partition, epoch, spans: spans.map(packSpan) };
     if (owner === nodeId) return this.holdingsOf(offer);
     return await holders.call(owner, "offer", { allOf, ...offer });
@@ -64,7 +58,6 @@ export class Comparisons {
    */
   async findRoom(partitions: readonly PartitionId[]): Promise<NodeId | undefined> {
     const { plane, clock } = this.options;
-    if (!this.#isPossible) return undefined;
     const owners = new Set(partitions.map((id) => getOwnership(plane.localState, id).owner ?? 0));
     const sourceIds = [...new Set(partitions.map(({ sourceId }) => sourceId))];
     const key = JSON.stringify([sourceIds, [...owners]]);
@@ -97,10 +90,6 @@ export class Comparisons {
     if (this.#hasRoom(totalBytes - (first[0]?.bytes ?? 0))) return undefined;
     const rooms = (await askAll(totalBytes)).sort((a, b) => b.bytes - a.bytes);
     return (rooms.find(({ hasRoom }) => hasRoom) ?? rooms[0])?.id;
-  }
-
-  get #isPossible(): boolean {
-    return this.options.plane.localState.featureVersion >= PRESENCE_VERSION;
   }
 
   holdingsOf({ sourceId, partition: number, epoch, spans }: PartitionSpans): Holding[] {

@@ -5,7 +5,7 @@ import { encodeBatch, internalNumbersOf } from "../../ownership/hand_over_sender
 import { findLog, idOf } from "../../ownership/partition_queue.ts";
 import { positionsOf, type RecordWriter } from "../../store/record_writer.ts";
 import { encodeWithIndex } from "./copy_index.ts";
-import { encodeContent, type RecordCopy } from "../nodes/messages.ts";
+import type { RecordCopy } from "../nodes/messages.ts";
 
 /** Records that a holder stores as one copy. */
 type Piece = { readonly portion: Portion; readonly parts: RunPart[] };
@@ -26,7 +26,6 @@ export async function readCopies(
   writer: Pick<RecordWriter, "read">,
   buffer: RecordBuffer,
   portions: readonly Portion[],
-  hasIndex: boolean,
 ): Promise<ReadCopies> {
   const request = { pieces: [] as Piece[], bytes: 0 };
   const done = portions.map((portion) => {
@@ -41,7 +40,7 @@ export async function readCopies(
   const { pieces } = request;
   const records = await writer.read(positionsOf(pieces.flatMap(({ parts }) => parts)));
   let at = 0;
-  const copies = pieces.map((it) => toCopy(it, records.slice(at, at += countOf(it)), hasIndex));
+  const copies = pieces.map((it) => toCopy(it, records.slice(at, at += countOf(it))));
   return { copies, logs: pieces.map(({ portion }) => portion.log), done };
 }
 
@@ -98,7 +97,6 @@ function countOf({ parts }: Piece): number {
 function toCopy(
   { portion, parts }: Piece,
   records: readonly (Uint8Array | undefined)[],
-  hasIndex: boolean,
 ): RecordCopy {
   const [{ sourceId, partition }, { epoch }] = [idOf(portion.log), portion];
   const [start, end] = [parts[0] as RunPart, parts.at(-1) as RunPart];
@@ -109,6 +107,6 @@ function toCopy(
   const content = { batch: encodeBatch(records), pipelineIds, numbers: internalNumbersOf(parts) };
   return {
     head: { sourceId, partition, epoch, first, last, count },
-    content: hasIndex ? encodeWithIndex(content, records.length) : encodeContent(content),
+    content: encodeWithIndex(content, records.length),
   };
 }

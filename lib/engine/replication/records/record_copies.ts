@@ -1,6 +1,5 @@
 import { ConveyorError, type NodeId } from "../../../base/mod.ts";
 import type { Demand, LogEpoch, Portion, ReplicationInput } from "../core/mod.ts";
-import { PRESENCE_VERSION } from "../../../cluster/state/mod.ts";
 import type { NodeParts } from "../../node_parts.ts";
 import { findLog, idOf } from "../../ownership/partition_queue.ts";
 import type { RecordWriter } from "../../store/record_writer.ts";
@@ -28,10 +27,9 @@ export class RecordCopies {
   constructor(private readonly options: RecordCopiesOptions) {}
 
   async send(portions: readonly Portion[], demand: Demand): Promise<Sent> {
-    const { plane, buffer, writer, holders, start, logger } = this.options;
-    const hasIndex = plane.localState.featureVersion >= PRESENCE_VERSION;
+    const { buffer, writer, holders, start, logger } = this.options;
     try {
-      const { copies, logs, done } = await readCopies(writer, buffer, portions, hasIndex);
+      const { copies, logs, done } = await readCopies(writer, buffer, portions);
       if (copies.length === 0) return { holders: [], done, hasFailed: false };
       const answers = await holders.send("records", copies, demand);
       if (answers.length === demand.count) this.#hasFailed = false;

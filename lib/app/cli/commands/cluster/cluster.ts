@@ -2,7 +2,7 @@ import type { NodeStatus__Output } from "../../../../../proto/gen/conveyor_etl/r
 import { CLI_LIMITS } from "../../../../base/mod.ts";
 import { sleep } from "../../../../base/wait.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type ClusterClient, ignoreMissingCall, withClient } from "../../client.ts";
+import { type ClusterClient, ignoreDeniedCall, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { commandLine } from "../../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
@@ -60,7 +60,7 @@ async function remove(
   await waitUntilRemoved(client, node_id, invocation.force, io);
   const { nodes } = await client.call(loadProtos().admin.GetClusterStatus, {});
   const voters = nodes.filter(({ role }) => !NO_VOTERS.has(role)).length;
-  const problems = await listProblems(client).catch(ignoreMissingCall) ?? [];
+  const problems = await listProblems(client).catch(ignoreDeniedCall) ?? [];
   for (const { code, nodeId, pipelineId, text } of problems) {
     if (code !== "pipeline_without_node" || nodeId !== node_id) continue;
     io.err(`warning: pipeline ${pipelineId}: ${text}\n`);

@@ -8,7 +8,7 @@ import {
 } from "../../../../base/mod.ts";
 import { sleep } from "../../../../base/wait.ts";
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
-import { type ClusterClient, ignoreMissingCall, NoNodeError, withClient } from "../../client.ts";
+import { type ClusterClient, ignoreDeniedCall, NoNodeError, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import { escapeControlCharacters, formatEnum } from "../../output/format.ts";
@@ -77,7 +77,7 @@ async function printStatus(
     },
   );
   const listing = listProblems(client);
-  const problems = await (flagValues.has("check") ? listing : listing.catch(ignoreMissingCall));
+  const problems = await (flagValues.has("check") ? listing : listing.catch(ignoreDeniedCall));
   if (watch && output === "table" && io.isTerminal) io.out(CLEAR_SCREEN);
   const print = watch ? printItem : printResult;
   print(io, invocation, statusData(status, problems), () => formatStatus(status, problems));

@@ -1,6 +1,5 @@
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { formatPlan, onOneLine, readCutover } from "../../../../api/operations/mod.ts";
-import { ConveyorError } from "../../../../base/mod.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { EXIT, UsageError } from "../../errors.ts";
@@ -22,23 +21,16 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     keep_schema: flagValues.has("keep-schema"),
     accept: [...flagValues.get("accept") ?? []],
   };
-  const result = await withClient(servers, io, async (client) => {
+  const result = await withClient(servers, io, (client) => {
     client.enablePings();
-    const call = (called: typeof method) =>
-      readCutover(
-        (onEvent) =>
-          client.readStream(called, request, (event) => {
-            onEvent(event);
-            return true;
-          }),
-        (progress) => io.err(`${onOneLine(progress)}\n`),
-      );
-    if (!request.strict && !request.keep_schema) return await call(method);
-    // An older node ignores these fields, and a plan shows that without changing anything.
-    const plan = await call(PlanCutover);
-    if (request.strict && plan.schema_origin === "") throw unknownFlag("--strict");
-    if (request.keep_schema && !plan.keeps_schema) throw unknownFlag("--keep-schema");
-    return isPlan ? plan : await call(method);
+    return readCutover(
+      (onEvent) =>
+        client.readStream(method, request, (event) => {
+          onEvent(event);
+          return true;
+        }),
+      (progress) => io.err(`${onOneLine(progress)}\n`),
+    );
   });
   printResult(io, invocation, { pipeline_id, ...result }, () => {
     if (isPlan) return formatPlan(result);
@@ -47,8 +39,4 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     return formatPrepared(pipeline_id, request, result);
   });
   return result.ok ? EXIT.ok : EXIT.failure;
-}
-
-function unknownFlag(flag: string): ConveyorError {
-  return new ConveyorError("failed_precondition", `the node does not know ${flag}; upgrade it`);
 }

@@ -36,22 +36,6 @@ async function cutover(
   }
 }
 
-Deno.test("a node that ignores --strict is not asked to cut over, and gets no promise", async () => {
-  const { code, err, calls } = await cutover({}, "--strict");
-  assert.deepEqual([code, calls], [1, ["plan"]]);
-  assert.match(err, /does not know --strict/);
-  const { out } = await cutover({ left_out: ["view v"] });
-  assert.match(out, /^Left out:\n {2}view v\n[^]*test the application/);
-});
-
-Deno.test("a node that ignores --keep-schema is not asked to prepare", async () => {
-  const flags = ["--prepare", "--keep-schema"];
-  const { code, err, calls } = await cutover({ schema_origin: "own" }, ...flags);
-  assert.deepEqual([code, calls], [1, ["plan"]]);
-  assert.match(err, /does not know --keep-schema/);
-  assert.deepEqual((await cutover({ keeps_schema: true }, ...flags)).calls, ["plan", "prepare"]);
-});
-
 Deno.test("the result of a cut-over is short, and starts with what is missing", async () => {
   const names = ["a", "b", "c", "d"];
   const { code, out } = await cutover({

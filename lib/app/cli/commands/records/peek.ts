@@ -28,9 +28,6 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
     io,
     (client) => client.call(loadProtos().admin.ListWaitingRecords, request),
   );
-  if (where !== "" && counts === null) {
-    throw new CommandError("--where: the node is too old to search waiting records; upgrade it");
-  }
   const empty = where === "" ? "no waiting records" : "no waiting record matches";
   const rows = records.map(({ record, node_id, since }) => [
     formatRecordId(record?.id),

@@ -2,8 +2,7 @@ import type { TapEvent__Output } from "../../../../../proto/gen/conveyor_etl/rou
 import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
 import { withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
-import { OLDER_NODE } from "../../dead_letters/search.ts";
-import { CommandError, EXIT } from "../../errors.ts";
+import { EXIT } from "../../errors.ts";
 import { formatCount, formatTime } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printItem } from "../../output/output.ts";
@@ -26,13 +25,13 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const { args: [pipeline_id = "", stage_id = ""], servers, limit } = invocation;
   const { TapPipeline } = loadProtos().admin;
   const where = whereOf(invocation) ?? "";
-  let [count, isIgnored] = [0, false];
   let [report, warnedAt] = [new SearchReport(), -Infinity];
   const warn = () => {
     if (report.warnings === "") return;
     io.err(report.warnings);
     [report, warnedAt] = [new SearchReport(), io.clock.monotonic()];
   };
+  let count = 0;
   const onEvent = (event: TapEvent__Output): boolean => {
     report.add(event.search);
     if (io.clock.monotonic() - warnedAt >= WARNING_INTERVAL_MS) warn();
@@ -41,19 +40,17 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
       io.err(`records of node ${event.node_id} are missing: ${event.error}\n`);
       return true;
     }
-    isIgnored ||= where !== "" && event.search === null;
-    if (isIgnored || count >= limit) return false;
+    if (count >= limit) return false;
     printEvent(event, invocation, io);
     return ++count < limit;
   };
   if (io.isTerminal) io.err("Waiting for records. Press Ctrl-C to stop.\n");
   await withClient(servers, io, async (client) => {
     // The server ends a stream after some time.
-    while (count < limit && !isIgnored) {
+    while (count < limit) {
       await client.readStream(TapPipeline, { pipeline_id, stage_id, where }, onEvent);
     }
   });
-  if (isIgnored) throw new CommandError(OLDER_NODE);
   warn();
   return EXIT.ok;
 }

@@ -64,17 +64,3 @@ Deno.test("tap prints a line of JSON for each result", () =>
       '--limit: must be a positive integer, got "0"',
     ]);
   }));
-
-Deno.test("--where never acts through a node that does not know it", () =>
-  withServer(async (server, runOnServer) => {
-    server.tapEvents.push(EVENTS);
-    for (const command of [["tap"], ["dead", "list"], ["dead", "discard"]]) {
-      assert.deepEqual(await runOnServer(...command, "clean", "--where", "true"), {
-        code: 1,
-        out: "",
-        err: "--where: the node is too old for it; upgrade all nodes first\n",
-      });
-      const empty = await runOnServer(...command, "clean", "--where", " ");
-      assert.deepEqual([empty.code, empty.err.split("\n")[0]], [2, "--where: is empty"]);
-    }
-  }));
