@@ -119,3 +119,12 @@ export function parseStamp(text = ""): Stamp | undefined {
   const [, id, start, end] = /^(\w+) (\d+)-(\d+)$/.exec(text) ?? [];
   return id === undefined ? undefined : { id, range: [Number(start), Number(end)] };
 }
+
+export function newTarget(name: string, sink?: string): TargetLoad {
+  const id = loadIdOf("target", sink === undefined ? name : `${sink}\0${name}`);
+  return { id, name, rows: 0, kind: "target", isFilled: false };
+}
+
+export function typesLoadOf(text: string): Extract<Load, { kind: "types" }> {
+  return { id: "types", name: "", rows: 0, kind: "types", text };
+}

@@ -100,7 +100,7 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
 
     // The files are pinned to the nodes 1 and 2.
     const [behind, last, leader] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    await retryCli(first, "cluster", "transfer-leader", `${leader.id}`);
+    await retryCli(first, "cluster", "transfer", `${leader.id}`);
     await stopWithUnequalLogs({ behind, last, leader });
     await Promise.all([behind.restart(), last.restart()]);
     await cluster.leader([behind, last]);

@@ -15,6 +15,7 @@ Deno.test("servers are tried in order until one is available", () =>
       assert.equal((await run(["status", "-o", "json", "-s", servers])).code, 0);
       assert.deepEqual([unavailable.calls, server.calls], [["GetClusterStatus"], [
         "GetClusterStatus",
+        "ListProblems",
       ]]);
       const { code, err } = await run(["status"], {
         env: { CONVEYOR_SERVER: `${unreachable},${unavailable.address}` },

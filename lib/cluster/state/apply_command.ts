@@ -7,7 +7,7 @@ import { witnessIdOf } from "./checkpoints/witness.ts";
 import * as checkpoints from "./checkpoints/rules.ts";
 import type { ApplyContext, Command, CommandRefusal, Outcome } from "./command.ts";
 import type { ServiceEvent } from "./event.ts";
-import { rulesOf } from "./features/version_rules.ts";
+import { rulesOf } from "./version_rules.ts";
 import { checkGroupFence, checkPartitionOwner } from "./groups/fences.ts";
 import * as groups from "./groups/rules.ts";
 import * as problems from "./problems/rules.ts";

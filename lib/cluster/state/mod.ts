@@ -31,7 +31,7 @@ export {
   requireFeatureVersion,
   WORKING_VERSION,
 } from "./features/feature_version.ts";
-export { rulesOf } from "./features/version_rules.ts";
+export { rulesOf } from "./version_rules.ts";
 export type * from "./groups/commands.ts";
 export type { ConsumerGroup, ConsumerGroupMember } from "./groups/group.ts";
 export * from "./groups/queries.ts";

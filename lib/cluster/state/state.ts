@@ -7,7 +7,7 @@ import type { Watermark } from "./checkpoints/commands.ts";
 import type { FrozenSource } from "./checkpoints/partition_table.ts";
 import type { ReadonlyWatermarkTable } from "./checkpoints/watermark_table.ts";
 import type { StampedCommand } from "./command.ts";
-import { rulesOf } from "./features/version_rules.ts";
+import { rulesOf } from "./version_rules.ts";
 import type { ConsumerGroup } from "./groups/group.ts";
 import type { FrozenGroupOffsets, ReadonlyGroupOffsetTable } from "./groups/group_offset_table.ts";
 import type { ReadonlyGroupTable } from "./groups/group_table.ts";

@@ -15,8 +15,9 @@ export const APP: Layers = {
       "engine",
       "engine/buffer",
       "engine/catalog",
+      "steps",
     ],
-    packages: ["node:buffer", "node:crypto", "node:fs"],
+    packages: ["node:buffer", "node:crypto", "node:fs", "zod"],
   }),
   "app/doctor": impure({
     purpose: "Checks a data directory on a copy",

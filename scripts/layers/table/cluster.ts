@@ -65,7 +65,14 @@ export const CLUSTER: Layers = {
         ],
       },
     },
-    shared: ["apply_command.ts", "command.ts", "event.ts", "state.ts", "state_parts.ts"],
+    shared: [
+      "apply_command.ts",
+      "command.ts",
+      "event.ts",
+      "state.ts",
+      "state_parts.ts",
+      "version_rules.ts",
+    ],
   }),
   "cluster/storage": impure({
     purpose: "Log, snapshots, records and identity on disk",
@@ -115,7 +122,7 @@ export const CLUSTER: Layers = {
       snapshots: { purpose: "Taking and transferring snapshots", folders: ["consensus"] },
       forwarding: {
         purpose: "Requests between members, mostly to the leader",
-        folders: ["consensus", "leases", "members", "ownership"],
+        folders: ["consensus", "features", "leases", "members", "ownership"],
       },
     },
     shared: ["api.ts", "logger.ts", "stats.ts", "tracing.ts"],

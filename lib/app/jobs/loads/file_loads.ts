@@ -8,8 +8,8 @@ import {
   parseStamp,
   type Ranges,
   type Stamp,
+  typesLoadOf,
 } from "../../../steps/mod.ts";
-import { typesLoadOf } from "./earlier_runs.ts";
 import type { Convert } from "./open_list.ts";
 import { SourceLoads } from "./source_loads.ts";
 

@@ -6,7 +6,7 @@ import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type Advice, loadIdOf, type LoadTable, PermanentError } from "../../../steps/mod.ts";
 import type { JobPlans } from "../job_plans.ts";
 import type { JobOptions } from "../job_options.ts";
-import type { EarlierRuns } from "./stored_positions.ts";
+import type { EarlierRuns } from "../../migration/mod.ts";
 import { isDatabase, type ListedSource } from "./listed_source.ts";
 import type { LoadList } from "./load_list.ts";
 import { type ListState, type Route, writeState } from "./state_file.ts";

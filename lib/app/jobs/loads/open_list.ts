@@ -8,7 +8,7 @@ import {
   type LoadTable,
   PermanentError,
 } from "../../../steps/mod.ts";
-import { convertEarlierRuns } from "./earlier_runs.ts";
+import { convertEarlierRuns } from "../../migration/mod.ts";
 import type { KeptList, KeptListOptions } from "./kept_list.ts";
 import { isDatabase } from "./listed_source.ts";
 import { LoadList } from "./load_list.ts";

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { FatalError, messageOf } from "../../../base/mod.ts";
 import { saveFile } from "../../../cluster/storage/mod.ts";
 import { LOAD, type Load, loadIdOf, type ResumePoint } from "../../../steps/mod.ts";
+import { EARLIER_STATE } from "../../migration/mod.ts";
 import { readIfPresent } from "../kept_types.ts";
 
 const ROUTE = z.object({
@@ -19,19 +20,7 @@ const ROUTE = z.object({
   isRestarting: z.literal(true).optional(),
 });
 
-/** 0.6.0 keeps its positions in the stores of a node, beside this file. */
-const VERSION_1 = ROUTE.extend({
-  v: z.literal(1),
-  targets: z.array(z.object({
-    name: z.string(),
-    isFilled: z.boolean(),
-    size: z.number().optional(),
-    /** The count of runs in `conveyor_progress`: the last one, and that after the last run with rows. */
-    runs: z.object({ id: z.string(), count: z.number(), written: z.number() }).optional(),
-    isRunning: z.literal(true).optional(),
-  })),
-  contents: z.array(z.object({ name: z.string(), version: z.number().optional() })).optional(),
-});
+const VERSION_1 = ROUTE.extend(EARLIER_STATE.shape);
 
 const WITH_LIST = ROUTE.extend({
   v: z.literal([2, 3]),

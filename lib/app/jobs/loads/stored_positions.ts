@@ -1,23 +1,13 @@
 /** Reads the positions that the data directory has of a source. */
 
 import { findStep, openPosition } from "../../../engine/catalog/mod.ts";
-import type { ResumePoint } from "../../../steps/mod.ts";
+import type { EarlierRuns } from "../../migration/mod.ts";
 import type { JobNode } from "../job_node.ts";
 import { openKeptTypes } from "../kept_types.ts";
 import type { ListedSource } from "./listed_source.ts";
 import { decodePosition, type EarlierState } from "./state_file.ts";
 
-/** The point after the waiting records of each partition. `generation` is that of its numbering. */
-type Points = Map<number, ResumePoint & { readonly generation: number }>;
-
-export type EarlierRuns = {
-  readonly clusterId: string;
-  readonly points: Points;
-  readonly paths: readonly string[];
-  readonly types: string | undefined;
-  /** Only a copy has it. */
-  readonly state: EarlierState | undefined;
-};
+type Points = EarlierRuns["points"];
 
 export async function readPoints({ plane, records }: JobNode, sourceId: string): Promise<Points> {
   const points: Points = new Map();

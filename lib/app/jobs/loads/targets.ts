@@ -4,7 +4,7 @@ import { identitiesOf } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import {
   type JobOutput,
-  loadIdOf,
+  newTarget,
   NO_PLAN,
   type TableLoad,
   type TablePlan,
@@ -211,9 +211,4 @@ export class Targets {
 
 function planOf(name: string, action: TablePlan["action"]): TablePlan {
   return { input: undefined, name, requestedName: name, action, columns: [] };
-}
-
-export function newTarget(name: string, sink?: string): TargetLoad {
-  const id = loadIdOf("target", sink === undefined ? name : `${sink}\0${name}`);
-  return { id, name, rows: 0, kind: "target", isFilled: false };
 }

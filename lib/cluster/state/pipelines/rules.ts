@@ -8,7 +8,7 @@ import {
   type Outcome,
   refuse,
 } from "../command.ts";
-import type { VersionRules } from "../features/version_rules.ts";
+import type { VersionRules } from "../version_rules.ts";
 import type {
   CreatePipeline,
   DeletePipeline,

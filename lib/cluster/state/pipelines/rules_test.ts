@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { rulesOf } from "../features/version_rules.ts";
+import { rulesOf } from "../version_rules.ts";
 import fc from "fast-check";
 import { PIPELINE_LIMITS } from "../../../base/mod.ts";
 import { assertProperty, commandHistory } from "../arbitraries_test.ts";

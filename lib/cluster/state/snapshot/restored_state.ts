@@ -9,7 +9,7 @@ import { FinishedCountTable, type PipelineCounts } from "../sources/finished_cou
 import { isVacant, type Ownership } from "../sources/ownership.ts";
 import { findPresence } from "../sources/presence.ts";
 import type { FrozenRemovedNodes, LostRecords } from "../sources/removed_nodes.ts";
-import { rulesOf } from "../features/version_rules.ts";
+import { rulesOf } from "../version_rules.ts";
 import { isWorker } from "../sources/workers.ts";
 import type { FrozenState } from "../state.ts";
 

@@ -1,7 +1,7 @@
 /** Queries of the owners of source partitions. Results are copies. */
 import { HELD_PARTITIONS_PER_SOURCE, type NodeId, type Revision } from "../../../base/mod.ts";
 import { selectPartitions } from "../checkpoints/partition_table.ts";
-import { rulesOf } from "../features/version_rules.ts";
+import { rulesOf } from "../version_rules.ts";
 import type { ReplicatedState } from "../state.ts";
 import { isWorker } from "./workers.ts";
 import type { PartitionEpoch, PartitionId } from "./commands.ts";

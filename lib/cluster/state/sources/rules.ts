@@ -12,7 +12,7 @@ import {
   refuse,
 } from "../command.ts";
 import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
-import { rulesOf } from "../features/version_rules.ts";
+import { rulesOf } from "../version_rules.ts";
 import { possibleHolders, type WorkerRules } from "./worker_ownership.ts";
 import { compactRemovedWorkers } from "./worker_rules.ts";
 import { findWorker, isRemovedWorker, isWorker } from "./workers.ts";

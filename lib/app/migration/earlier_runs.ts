@@ -1,12 +1,67 @@
 /** Makes a list of loads of the positions that `copy` has kept in 0.6.0, and `once` up to 0.7.0. */
 
 import { hash } from "node:crypto";
-import { isExactlyOnce } from "../../../model/pipeline/mod.ts";
-import { type EarlierProgress, type Load, PermanentError } from "../../../steps/mod.ts";
-import type { KeptList } from "./kept_list.ts";
-import type { EarlierState } from "./state_file.ts";
-import type { EarlierRuns } from "./stored_positions.ts";
-import { newTarget } from "./targets.ts";
+import { z } from "zod";
+import type { ProblemCode } from "../../base/mod.ts";
+import { isExactlyOnce, type PipelineSpec, type Stage } from "../../model/pipeline/mod.ts";
+import {
+  type Advice,
+  type EarlierProgress,
+  type Load,
+  type LoadRules,
+  type LoadTable,
+  newTarget,
+  PermanentError,
+  type ResumePoint,
+  typesLoadOf,
+} from "../../steps/mod.ts";
+
+/** The state file of 0.6.0, without its route. The positions are in the stores of a node, beside that file. */
+export const EARLIER_STATE = z.object({
+  v: z.literal(1),
+  targets: z.array(z.object({
+    name: z.string(),
+    isFilled: z.boolean(),
+    size: z.number().optional(),
+    /** The count of runs in `conveyor_progress`: the last one, and that after the last run with rows. */
+    runs: z.object({ id: z.string(), count: z.number(), written: z.number() }).optional(),
+    isRunning: z.literal(true).optional(),
+  })),
+  contents: z.array(z.object({ name: z.string(), version: z.number().optional() })).optional(),
+});
+
+type EarlierState =
+  & Readonly<z.output<typeof EARLIER_STATE>>
+  & Readonly<Record<"from" | "to", string>>;
+
+export type EarlierRuns = {
+  readonly clusterId: string;
+  /** The point after the waiting records of each partition. `generation` is that of its numbering. */
+  readonly points: Map<number, ResumePoint & { readonly generation: number }>;
+  readonly paths: readonly string[];
+  readonly types: string | undefined;
+  /** Only a copy has it. */
+  readonly state: EarlierState | undefined;
+};
+
+/** What the conversion needs of the list that it fills. */
+type KeptList = {
+  readonly options: {
+    readonly dataDir: string;
+    readonly advice: Advice;
+    readonly needsStore: boolean;
+    readonly sink: Stage | undefined;
+    readonly source: {
+      readonly spec: PipelineSpec;
+      readonly sinks: readonly Stage[];
+      readonly isDirect: boolean;
+      readonly reads: "files" | "table" | "tables";
+      readonly rules: LoadRules;
+    };
+  };
+  withTable<T>(task: (table: LoadTable) => Promise<T>, stage: Stage): Promise<T | undefined>;
+  warn(code: ProblemCode, text: string): void;
+};
 
 /** Throws PermanentError. */
 export async function convertEarlierRuns(
@@ -53,10 +108,6 @@ export async function convertEarlierRuns(
     ...types === undefined ? [] : [typesLoadOf(types)],
     ...loads.map((it) => it.kind === "table" ? { ...it, target: known[0]?.name } : it),
   ];
-}
-
-export function typesLoadOf(text: string): Extract<Load, { kind: "types" }> {
-  return { id: "types", name: "", rows: 0, kind: "types", text };
 }
 
 /** Whether the positions hold, only the heads in a restored target do, or neither. */

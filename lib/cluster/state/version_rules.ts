@@ -2,8 +2,8 @@
  * The rules in which the feature versions differ. A log can have entries of any version, and every node must apply
  * them as their release did. So the rules of a released version never change.
  */
-import { VERSION_7_RULES } from "../sources/version_7_workers.ts";
-import { WORKER_RULES, type WorkerRules } from "../sources/worker_ownership.ts";
+import { VERSION_7_RULES } from "./sources/version_7_workers.ts";
+import { WORKER_RULES, type WorkerRules } from "./sources/worker_ownership.ts";
 
 export type VersionRules = {
   /** A partition keeps the revision of its first claim or last reset. */
