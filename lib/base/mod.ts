@@ -23,6 +23,7 @@ export { NOTICES_FILE, PACKAGE_DIR, PROTO_DIR } from "./package_dir.ts";
 export * from "./problems/mod.ts";
 export { Queue } from "./queue.ts";
 export * from "./rng.ts";
+export * from "./text.ts";
 export * from "./time.ts";
 export * from "./stage_figures.ts";
 export { TransientMap } from "./transient_map.ts";

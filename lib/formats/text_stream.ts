@@ -1,6 +1,6 @@
 /** The text of a file: unpacked if it is compressed, and as UTF-8 if it is UTF-16. */
 import { Buffer } from "node:buffer";
-import type { NamedOption } from "../base/mod.ts";
+import { decoderFor, EncodingError, encodingOfMark, type NamedOption } from "../base/mod.ts";
 import { compressionOfBytes, type Read, unpack } from "./compression.ts";
 import { FileError } from "./file_text.ts";
 import type { ReadableFile } from "./input.ts";
@@ -62,29 +62,29 @@ export async function openText(
   const hex = head.subarray(0, 16).toHex();
   const binary = BINARY_FORMATS.find(([magic]) => magic.test(hex));
   if (binary !== undefined) throw new FileError({ text: `is ${binary[1]}`, options: binary[2] });
-  const name = encodingOf(hex, head, encoding);
+  const decoder = chooseDecoder(head, encoding);
+  const name = decoder.encoding;
   const read = prepend(head, bytes);
   const isUtf16 = name.startsWith("utf-16");
   return {
     read: isUtf16 ? transcode(read, name === "utf-16be") : read,
     isCompressed,
-    decoder: name.startsWith("utf-") ? undefined : new TextDecoder(name, { fatal: true }),
-    markBytes: /^(efbbbf|fffe|feff)/.test(hex) ? 3 : 0,
+    decoder: name.startsWith("utf-") ? undefined : decoder,
+    markBytes: encodingOfMark(head) === undefined ? 0 : 3,
     isPlain: !isCompressed && !isUtf16,
   };
 }
 
-function encodingOf(hex: string, head: Buffer, given: string | undefined): string {
-  if (hex.startsWith("efbbbf")) return "utf-8";
-  if (hex.startsWith("fffe")) return "utf-16le";
-  if (hex.startsWith("feff")) return "utf-16be";
-  if (given !== undefined) return new TextDecoder(given).encoding;
-  // Every other byte of ASCII characters in UTF-16 is zero.
-  const zeros = [0, 0];
-  head.subarray(0, KIB).forEach((byte, i) => zeros[i % 2]! += byte === 0 ? 1 : 0);
-  const [even = 0, odd = 0] = zeros;
-  if (Math.abs(odd - even) <= Math.min(head.length, KIB) / 8) return "utf-8";
-  return odd > even ? "utf-16le" : "utf-16be";
+function chooseDecoder(head: Buffer, encoding: string | undefined): TextDecoder {
+  try {
+    return decoderFor(head, { encoding });
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    throw new FileError({
+      text: `${error.message}; set encoding to that of the file`,
+      options: [["encoding", error.likely]],
+    });
+  }
 }
 
 /** Reads the file as it is. Throws FileChangedError. */

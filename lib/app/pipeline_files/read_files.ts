@@ -1,5 +1,5 @@
 import { join, matchKey } from "../../base/paths/mod.ts";
-import { ConveyorError, MANIFEST_LIMITS } from "../../base/mod.ts";
+import { ConveyorError, decodeText, MANIFEST_LIMITS, messageOf } from "../../base/mod.ts";
 import type { ManifestFile } from "../../model/manifest/mod.ts";
 
 export type FoundFile = {
@@ -38,5 +38,11 @@ export async function readFile(path: string): Promise<ManifestFile> {
     const message = `${path}: is ${size} bytes, the limit is ${MANIFEST_LIMITS.fileBytes}`;
     throw new ConveyorError("invalid_argument", message);
   }
-  return { name: path, content: await Deno.readTextFile(path) };
+  const bytes = await Deno.readFile(path);
+  try {
+    return { name: path, content: decodeText(bytes) };
+  } catch (error) {
+    const message = `${path}: ${messageOf(error)}; save it in the encoding UTF-8`;
+    throw new ConveyorError("invalid_argument", message);
+  }
 }

@@ -107,7 +107,7 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
 - **Without \`columns\`**, a new field becomes the last column. The sink then rewrites the file, with an empty value in
   earlier rows. A file of more than 64 MiB is rotated instead, with a warning.
 - **An existing file** keeps its delimiter, line ends and decimal comma, and a field goes to its column in any letter case.
-  The sink refuses UTF-16, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
+  The sink refuses UTF-16, a header that is not UTF-8, lines that end with CR alone, a \`delimiter\` that the file does not have, and characters outside
   ASCII for a file that is not UTF-8. A job without a data directory also refuses a file that has none of its fields.
 
 \`byteOrderMark\` starts each new file with the mark, also after a rotation. The option does not add a mark to an existing file, or remove one.

@@ -40,7 +40,7 @@ Deno.test("rows are appended in the dialect of the file", async () => {
     ["sep=;\r\nid;net\r\n1;3", "\r\n2;2.5\r\n"],
     ["id;net", "\n2;2.5\n"],
     ["id;net\n1", "\n2;2.5\n"],
-    ["id;net;stra\xdfe\n1;3;\xe9\n", "2;2.5;\n"],
+    ["id;net;street\n1;3,25;\xe9\n", "2;2,5;\n"],
   ];
   for (const [old, added] of cases) {
     assert.deepEqual(await append(old, ROW), { text: old + added, error: "", notes: [] });
@@ -62,6 +62,7 @@ Deno.test("a file whose dialect cannot be followed stays as it is", async () => 
     ["id,net\r1,3\r", /end with CR alone/],
     ["id;net\n1;3", /has ";" between its columns/, ROW, { delimiter: "," }],
     ["id;net, tax\n1;2,50\n", /both "," and ";" can separate/],
+    ["id;net;stra\xdfe\n1;3;a\n", /has a header that is not UTF-8/],
     ["id,name\n1,Zo\xeb\n", /is not UTF-8/, { id: 2, name: "é" }],
     ["1,3\n4,5\n", /has the columns "1", "3", but the input has only others: "id", "net"/],
     ['[\n  {"id": 1}\n]', /has JSON/],

@@ -49,7 +49,7 @@ Deno.test("CSV as people save it gives the same rows", async () => {
     "mark.CSV": [`\ufeff${CSV}`],
     "no_end.csv": [CSV.trimEnd()],
     "utf16.csv": [utf16(`\ufeff${CSV}`)],
-    "utf16_no_mark.csv": [utf16(CSV)],
+    "utf16_no_mark.csv": [utf16(CSV), { encoding: "utf-16le" }],
     "utf16be.csv": [utf16(`\ufeff${CSV}`).swap16()],
     "latin.csv": [Buffer.from(CSV, "latin1"), { encoding: "windows-1252" }],
     "a.csv.gz": [gzipSync(CSV)],
@@ -73,6 +73,14 @@ Deno.test("CSV as people save it gives the same rows", async () => {
   };
   for (const [name, [content, options]] of Object.entries(variants)) {
     assert.deepEqual(await read(name, content, options), ROWS, name);
+  }
+});
+
+Deno.test("UTF-16 without a mark is refused in every format", async () => {
+  for (const format of ["csv", "jsonl", "text"]) {
+    assert.deepEqual(await read("a", utf16('{"id":1}\n'), { format }), [
+      "a looks like UTF-16LE without a byte order mark; set encoding to that of the file",
+    ]);
   }
 });
 

@@ -2,10 +2,19 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import type { Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createInflate } from "node:zlib";
-import { mapYielding, RECORD_LIMITS, type Work } from "../../base/mod.ts";
+import {
+  decoderFor,
+  decodeText,
+  type EncodingChoice,
+  EncodingError,
+  mapYielding,
+  RECORD_LIMITS,
+  type Work,
+} from "../../base/mod.ts";
 import { readBodyRecords } from "../../formats/body.ts";
 import { unpackBytes } from "../../formats/compression.ts";
 import { FileError } from "../../formats/file_text.ts";
+import { JSON_FORMATS } from "../../formats/formats.ts";
 import type { FileRecord } from "../../formats/input.ts";
 import type { ReadOptions } from "../../formats/record_reader.ts";
 import {
@@ -14,6 +23,8 @@ import {
   itemsYielding,
 } from "../../model/record/mod.ts";
 import type { Slices } from "../../steps/in_slices.ts";
+import { isEncoding } from "../../steps/options/schema.ts";
+import { charsetOf } from "./charset.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { linesOf } from "./text_lines.ts";
 
@@ -40,6 +51,10 @@ const JSON_LINES_TYPE = /[/+](x-)?(ndjson|jsonl|json-?lines)$/;
 const JSON_TYPE = /^$|[/+]json$|^application\/x-www-form-urlencoded$/;
 /** What is JSON under any type, unlike `[10:00] started`: `fetch` sends it as text/plain. */
 const JSON_START = /^[\s[]*(\{\s*)?"/;
+const ENCODING_REMEDY = "send UTF-8, or set encoding in the http source";
+const TEXT_TYPE = /^text\/|json/;
+/** `[` or `{` after the mark of UTF-16, as Windows PowerShell writes it. The mark alone can start binary data. */
+const MARKED_JSON = /^(fffe[57]b00|feff00[57]b)$/;
 
 /** The parts of the unpacked body. Throws RequestError. */
 export async function* decompress(body: Uint8Array, header: string): AsyncGenerator<Uint8Array> {
@@ -73,6 +88,7 @@ export function isCompressed(header: string): boolean {
 /** Reads the body as a file. Throws RequestError, also for one bad row: the client keeps its records. */
 export async function readAsFile(
   { buffer, byteOffset, length }: Uint8Array,
+  contentType: string,
   options: Omit<ReadOptions, "name">,
   slices: Slices,
 ): Promise<Uint8Array[]> {
@@ -82,7 +98,10 @@ export async function readAsFile(
     if (error !== undefined) throw new RequestError(400, `line ${line} of the body: ${error}`);
     checkCount(payloads.push(payload));
   };
-  await readBodyRecords(bytes, options, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
+  const isJson = JSON_FORMATS.includes(options.format);
+  const { encoding, charset } = chooseEncoding(bytes, isJson ? "" : contentType, options.encoding);
+  const read = { ...options, encoding: encoding ?? charset };
+  await readBodyRecords(bytes, read, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
     .catch((error: unknown) => {
       if (!(error instanceof FileError)) throw error;
       const { cause, text } = error.about("the body");
@@ -93,9 +112,16 @@ export async function readAsFile(
 }
 
 /** Throws RequestError. */
-export function* splitBody(bytes: Uint8Array, contentType: string): Work<Uint8Array[]> {
+export function* splitBody(
+  bytes: Uint8Array,
+  contentType: string,
+  encoding?: string,
+): Work<Uint8Array[]> {
   const type = contentType.replace(/;.*/s, "").trim().toLowerCase();
-  const body = toUtf8(bytes, /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1]);
+  const choice = chooseEncoding(bytes, contentType, encoding);
+  const isText = (choice.encoding ?? choice.charset) !== undefined || TEXT_TYPE.test(type) ||
+    MARKED_JSON.test(bytes.subarray(0, 4).toHex());
+  const body = isText ? toUtf8(bytes, choice) : bytes;
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString()
     .replace(/^\ufeff/, "");
   const trimmed = text.trim();
@@ -110,8 +136,8 @@ export function* splitBody(bytes: Uint8Array, contentType: string): Work<Uint8Ar
     throw error;
   }
   checkCount(payloads.length);
-  if (isUtf8(body)) return yield* mapYielding(payloads, (payload) => Buffer.from(payload));
-  throw notIn("UTF-8");
+  if (!isText && !isUtf8(body)) throw toRequestError(new EncodingError("is not valid UTF-8"));
+  return yield* mapYielding(payloads, (payload) => Buffer.from(payload));
 }
 
 /** Throws RequestError. */
@@ -121,34 +147,33 @@ export function checkCount(recordCount: number): void {
   throw new RequestError(413, `the request has more than ${batchRecords} records`);
 }
 
-function toUtf8(body: Uint8Array, declared: string | undefined): Uint8Array {
-  if (declared === undefined || declared.toLowerCase() === "binary") {
-    // Windows PowerShell writes UTF-16. Other bodies with these bytes may be binary.
-    const start = Buffer.from(body.subarray(0, 4)).toString("hex");
-    if (/^(fffe[57]b00|feff00[57]b)$/.test(start)) return toUtf8(body, "utf-16");
-    return body;
-  }
-  const isBigEndian = declared.toLowerCase() === "utf-16" && (body[0] === 0xfe || body[0] === 0);
-  let decoder: TextDecoder;
+/** Throws RequestError if the stated charset counts, and is unknown. */
+export function chooseEncoding(
+  body: Uint8Array,
+  contentType: string,
+  encoding: string | undefined,
+): EncodingChoice {
+  if (encoding !== undefined) return { encoding };
+  const charset = charsetOf(contentType, body);
+  if (charset === undefined || isEncoding(charset)) return { charset };
+  throw new RequestError(415, `the charset ${charset} is not supported; ${ENCODING_REMEDY}`);
+}
+
+/** Returns `body` itself if it is UTF-8. Throws RequestError. */
+export function toUtf8(body: Uint8Array, choice: EncodingChoice): Uint8Array {
   try {
-    decoder = new TextDecoder(isBigEndian ? "utf-16be" : declared, { fatal: true });
-  } catch {
-    throw new RequestError(415, `the charset ${declared} is not supported; send UTF-8`);
-  }
-  if (decoder.encoding === "utf-8" && isUtf8(body)) return body;
-  try {
-    return Buffer.from(decoder.decode(body));
-  } catch {
-    throw notIn(declared);
+    const decoder = decoderFor(body, choice);
+    if (decoder.encoding === "utf-8" && isUtf8(body)) return body;
+    return Buffer.from(decodeText(body, decoder));
+  } catch (error) {
+    throw toRequestError(error);
   }
 }
 
-function notIn(charset: string): RequestError {
-  return new RequestError(
-    400,
-    `the body is not ${charset}; name its encoding, as in Content-Type: application/json; ` +
-      "charset=iso-8859-1",
-  );
+/** Returns other errors than EncodingError as they are. */
+export function toRequestError(error: unknown): unknown {
+  if (!(error instanceof EncodingError)) return error;
+  return new RequestError(400, `the body ${error.message}; ${ENCODING_REMEDY}`);
 }
 
 /** Returns at most one payload more than a request may have. */

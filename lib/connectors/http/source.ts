@@ -101,7 +101,7 @@ starts with neither \`{\` nor \`[\` is one record as it is.
 | ------------------------------------ | ----------------------------------------------------------------------- |
 | \`Content-Type: application/x-ndjson\` | every line is a record, also one that is a list                         |
 | \`Content-Type: text/plain\`           | text such as \`[10:00] started\` is one record                            |
-| \`charset\` in \`Content-Type\`          | the body is converted to UTF-8; without it, JSON must be UTF-8          |
+| \`charset\` in \`Content-Type\`          | text [other than JSON](../formats.md#encodings) is converted to UTF-8   |
 | \`Content-Encoding\`                   | \`gzip\`, \`deflate\`, \`br\` and \`zstd\` are unpacked; others get status 415  |
 | \`Idempotency-Key\`                    | a repeated request changes nothing, and \`duplicates\` counts its records |
 
@@ -137,7 +137,12 @@ A request waits until there is room for all its records. Only one that could nev
   whyCannotWait: () => "a sender that does not retry loses the requests that are refused",
   exactlyOnce: { since: () => 4 },
   options: OPTIONS,
-  newerValues: (written) => newerFormat(written, 4),
+  newerValues: (written) => [
+    ...newerFormat(written, 4),
+    ..."encoding" in written && !("format" in written)
+      ? [{ name: "encoding without format", since: 9 }]
+      : [],
+  ],
   push: {
     path(config, pipelineId) {
       const { path = pipelineId } = fromStageConfig(config);
@@ -174,7 +179,7 @@ A request waits until there is room for all its records. Only one that could nev
 
 function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
   if ("format" in written) return checkCsvOptions(written);
-  return Object.keys(FORMAT).filter((path) => path in written)
+  return Object.keys(FORMAT).filter((path) => path !== "encoding" && path in written)
     .map((path) => ({ severity: "error", path, message: "needs format, such as csv" }));
 }
 
@@ -279,13 +284,15 @@ class Receiver {
       const objectBytes = await slices.run(memoryForObjects(unpacked));
       if (objectBytes > 0) request.reserve?.(objectBytes);
       const { "content-type": type = "" } = headers;
-      const fields = form ? await readForm(unpacked, type, slices) : undefined;
+      const fields = form
+        ? await readForm(unpacked, type, this.options.encoding, slices)
+        : undefined;
       const payloads = checkSizes(
         fields !== undefined
           ? [fields]
           : this.options.format === undefined
-          ? await slices.run(splitBody(unpacked, type))
-          : await readAsFile(unpacked, this.options, slices),
+          ? await slices.run(splitBody(unpacked, type, this.options.encoding))
+          : await readAsFile(unpacked, type, this.options, slices),
       );
       request.reserve?.(payloads.length * memoryPerRecord);
       const records = await slices.run(toRecords(payloads, key, metadata));

@@ -175,19 +175,25 @@ Deno.test("a compressed body is unpacked, up to the limit", () =>
 
 Deno.test("the type and charset of a body are honoured", () =>
   withSource({}, async (run, post) => {
-    const send = async (text: string, type: string, encoding: "latin1" | "utf16le" = "latin1") => {
+    const send = async (text: string, type: string, encoding: NodeJS.BufferEncoding = "latin1") => {
       const before = run.records.length;
       const body = new Uint8Array(Buffer.from(text, encoding));
       const [status] = await post(body, { "content-type": type });
       return status === 200 ? run.payloads.slice(before) : status;
     };
     const [name, log] = ['{"n":"Müller"}', "[2026-01-01 10:00] INFO started"];
-    assert.deepEqual(await send(name, "application/json; charset=iso-8859-1"), [name]);
+    for (const type of ["application/json", "text/plain"]) {
+      assert.equal(await send(name, `${type}; charset=iso-8859-1`), 400);
+      assert.deepEqual(await send(name, `${type}; charset=iso-8859-1`, "utf8"), [name]);
+      assert.equal(await send(name, type, "utf16le"), 400);
+    }
     assert.deepEqual(await send("Zoë", 'text/plain; Charset="windows-1252"'), ["Zoë"]);
     assert.deepEqual(await send(`\ufeff${name}`, "application/json", "utf16le"), [name]);
     assert.equal(await send(name, "application/json"), 400);
     assert.equal(await send("Zoë", "text/plain; charset=utf-8"), 400);
-    assert.equal(await send(name, "application/json; charset=klingon"), 415);
+    assert.equal(await send("Zoë", "text/plain"), 400);
+    assert.deepEqual(await send("\ufeffZoë", "text/plain", "utf16le"), ["Zoë"]);
+    assert.equal(await send("Zoë", "text/plain; charset=klingon"), 415);
     assert.deepEqual(await send(log, "text/plain"), [log]);
     assert.equal(await send(log, "application/json"), 400);
     assert.deepEqual(await send("[1,2]\n", "application/x-ndjson"), ["[1,2]"]);
@@ -358,3 +364,27 @@ Deno.test("with signature, only a body with its HMAC is taken", () =>
     const literal = { signature: { header: "X-Sig", secret: "abc" } };
     assert.match(validateOptions(HTTP_SOURCE, literal)[0]?.message ?? "", /contains a secret/);
   }));
+
+Deno.test("the option encoding applies to every kind of body, before a stated charset", async () => {
+  const part = '--b\r\ncontent-disposition: form-data; name="n"\r\n\r\n\xa3\r\n--b--\r\n';
+  const cases: [options: object, type: string, text: string][] = [
+    [{}, "application/json", '{"n":"\xa3"}'],
+    [{ format: "csv" }, "text/csv", "n\n\xa3\n"],
+    [{ form: true }, "application/x-www-form-urlencoded", "n=%A3"],
+    [{ form: true }, "multipart/form-data; boundary=b", part],
+  ];
+  for (const [options, type, text] of cases) {
+    const body = new Uint8Array(Buffer.from(text, "latin1"));
+    const stated = { "content-type": `${type}; charset=iso-8859-1` };
+    await withSource(options, async (run, post) => {
+      const refusal = await post(body, { "content-type": type });
+      assert.match(JSON.stringify(refusal), /^\[400,.*is not valid UTF-8; .*set encoding/);
+      await post(body, stated);
+      assert.deepEqual(run.payloads, type === "application/json" ? [] : ['{"n":"£"}']);
+    });
+    await withSource({ ...options, encoding: "windows-1250" }, async (run, post) => {
+      await post(body, stated);
+      assert.deepEqual(run.payloads, ['{"n":"Ł"}']);
+    });
+  }
+});

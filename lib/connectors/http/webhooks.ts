@@ -1,9 +1,16 @@
 /** What the `http` source reads of a request besides JSON: forms, headers and parameters. */
 import { Buffer } from "node:buffer";
-import { STEP_LIMITS, type Work } from "../../base/mod.ts";
+import {
+  decoderFor,
+  decodeText,
+  type EncodingChoice,
+  NO_BYTES,
+  STEP_LIMITS,
+  type Work,
+} from "../../base/mod.ts";
 import type { Slices } from "../../steps/in_slices.ts";
 import type { HttpRequest } from "../../steps/step.ts";
-import { RequestError } from "./body.ts";
+import { chooseEncoding, RequestError, toRequestError, toUtf8 } from "./body.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 /** The named headers and parameters that the request has. Throws RequestError. */
@@ -34,6 +41,7 @@ export function metadataOf(
 export async function readForm(
   body: Uint8Array,
   contentType: string,
+  encoding: string | undefined,
   slices: Slices,
 ): Promise<Uint8Array | undefined> {
   const isEncoded = /^\s*application\/x-www-form-urlencoded/i.test(contentType);
@@ -41,11 +49,12 @@ export async function readForm(
   const text = Buffer.from(body).toString("latin1");
   // `curl -d` sends JSON as a form.
   if (/^\s*([[{]|$)/.test(text)) return undefined;
+  const choice = chooseEncoding(body, contentType, encoding);
   const values = new Map<string, string[]>();
   for (
     const [name, value] of isEncoded
-      ? await slices.run(decodePairs(text, contentType))
-      : await readParts(body, contentType)
+      ? await slices.run(decodePairs(text, choice))
+      : await decodeParts(body, contentType, choice)
   ) {
     values.set(name, values.get(name) ?? []).get(name)?.push(value);
   }
@@ -57,27 +66,23 @@ export async function readForm(
 }
 
 /** `URLSearchParams` would replace what is not UTF-8. */
-function* decodePairs(text: string, contentType: string): Work<[string, string][]> {
-  const charset = /;\s*charset="?([^\s";]+)/i.exec(contentType)?.[1] ?? "utf-8";
+function* decodePairs(text: string, choice: EncodingChoice): Work<[string, string][]> {
   const pairs = text.trim().split("&", HTTP_STEP_LIMITS.formFields + 1);
   if (pairs.length > HTTP_STEP_LIMITS.formFields) throw tooManyFields();
   try {
-    const decoder = new TextDecoder(charset, { fatal: true });
+    const decoder = decoderFor(NO_BYTES, choice);
     const decoded: [string, string][] = [];
     for (const pair of pairs.filter((it) => it !== "")) {
       const end = `${pair}=`.indexOf("=");
       decoded.push([
-        decoder.decode(yield* unescapeBytes(pair.slice(0, end))),
-        decoder.decode(yield* unescapeBytes(pair.slice(end + 1))),
+        decodeText(yield* unescapeBytes(pair.slice(0, end)), decoder),
+        decodeText(yield* unescapeBytes(pair.slice(end + 1)), decoder),
       ]);
       yield;
     }
     return decoded;
-  } catch {
-    throw new RequestError(
-      400,
-      `the form is not ${charset}; send UTF-8, or name its charset in Content-Type`,
-    );
+  } catch (error) {
+    throw toRequestError(error);
   }
 }
 
@@ -97,6 +102,18 @@ function* unescapeBytes(text: string): Work<Uint8Array> {
     yield;
   }
   return Buffer.concat(parts);
+}
+
+/** `formData` would replace what is not UTF-8. */
+async function decodeParts(
+  body: Uint8Array,
+  contentType: string,
+  choice: EncodingChoice,
+): Promise<[string, string][]> {
+  // A file is refused as a file, before its bytes are refused as text.
+  const parts = await readParts(body, contentType);
+  const converted = toUtf8(body, choice);
+  return converted === body ? parts : await readParts(converted, contentType);
 }
 
 async function readParts(body: Uint8Array, contentType: string): Promise<[string, string][]> {

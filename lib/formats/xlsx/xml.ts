@@ -2,7 +2,7 @@
 /// <reference path="./packages.d.ts" />
 import type { Buffer } from "node:buffer";
 import { Parser } from "saxen";
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { encodingOfMark, STEP_LIMITS } from "../../base/mod.ts";
 import { damaged } from "./archive.ts";
 
 /** Their values still need `decodeXml`. */
@@ -47,8 +47,7 @@ export async function* parseXml(
   parser.on("error", ({ message }) => fail(message));
   let decoder: TextDecoder | undefined;
   for await (const bytes of pieces) {
-    const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-    decoder ??= new TextDecoder(encoding, { fatal: true });
+    decoder ??= new TextDecoder(encodingOfMark(bytes), { fatal: true });
     pendingBytes += bytes.length;
     if (pendingBytes > STEP_LIMITS.sourceRecordBytes) fail("a value is too long");
     parser.write(decode(decoder, bytes) ?? fail(`it is not valid ${decoder.encoding}`));

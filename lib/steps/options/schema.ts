@@ -119,7 +119,9 @@ export function nonEmptyMap<Value>(
 export function encoding(): z.ZodOptional<z.ZodString> {
   return z.string().refine(isEncoding, {
     error: "must be the name of an encoding, such as windows-1252, iso-8859-2 or shift_jis",
-  }).optional().meta({ description: "Such as `windows-1252`; UTF-8 and UTF-16 are detected" });
+  }).optional().meta({
+    description: "Such as `windows-1252`, for text that is not UTF-8 and has no byte order mark",
+  });
 }
 
 export function isEncoding(name: string): boolean {

@@ -1,5 +1,5 @@
 import { join } from "../../../base/paths/mod.ts";
-import { concatBytes, messageOf } from "../../../base/mod.ts";
+import { concatBytes, encodingOfMark, messageOf } from "../../../base/mod.ts";
 import { TEMPORARY_VARIABLE } from "../../../base/system.ts";
 import { CommandError } from "../errors.ts";
 import { readStdinChunks, STDIN_NAME } from "../standard_streams.ts";
@@ -9,7 +9,8 @@ const HEAD_BYTES = 1_024;
 /** Calls `use` with a temporary file that has standard input, and whose name tells JSON from CSV. */
 export async function withPipedSample<T>(use: (path: string) => Promise<T>): Promise<T> {
   const bytes = concatBytes([...readStdinChunks()]);
-  const [first] = new TextDecoder().decode(bytes.subarray(0, HEAD_BYTES)).trimStart();
+  const [first] = new TextDecoder(encodingOfMark(bytes)).decode(bytes.subarray(0, HEAD_BYTES))
+    .trimStart();
   const extension = first === "{" ? "jsonl" : first === "[" ? "json" : "csv";
   const folder = await Deno.makeTempDir().catch(cannotKeep);
   try {

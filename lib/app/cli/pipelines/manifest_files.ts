@@ -1,5 +1,5 @@
 import { join, matchKey } from "../../../base/paths/mod.ts";
-import { MANIFEST_LIMITS } from "../../../base/mod.ts";
+import { decodeText, MANIFEST_LIMITS, messageOf } from "../../../base/mod.ts";
 import type { ManifestError, ManifestFile } from "../../../model/manifest/mod.ts";
 import { CommandError } from "../errors.ts";
 import { isStdin, STDIN_NAME } from "../standard_streams.ts";
@@ -104,13 +104,9 @@ function readContent(path: string, file: Pick<Deno.FsFile, "readSync">): Content
     throw new CommandError(`${path}: exceeds the limit of ${fileBytes} bytes`);
   }
   try {
-    // PowerShell writes redirected output as UTF-16.
-    const mark = buffer.subarray(0, 2).toHex();
-    const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
-    const decoder = new TextDecoder(encoding, { fatal: true });
-    return { content: decoder.decode(buffer.subarray(0, byteCount)), byteCount };
-  } catch {
-    throw new CommandError(`${path}: is not valid UTF-8`);
+    return { content: decodeText(buffer.subarray(0, byteCount)), byteCount };
+  } catch (error) {
+    throw new CommandError(`${path}: ${messageOf(error)}; save it in the encoding UTF-8`);
   }
 }
 

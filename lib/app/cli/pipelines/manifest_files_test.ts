@@ -44,7 +44,7 @@ Deno.test("unreadable files are reported together", () =>
     const { files, errors } = readManifestFiles([dir]);
     assert.deepEqual(files, [{ name: `${dir}/valid.yaml`, content: "" }]);
     assert.deepEqual(errors.map(formatManifestError), [
-      `${dir}/bad.yaml: is not valid UTF-8`,
+      `${dir}/bad.yaml: is not valid UTF-8; save it in the encoding UTF-8`,
       `${dir}/huge.yaml: exceeds the limit of 1048576 bytes`,
     ]);
   }));

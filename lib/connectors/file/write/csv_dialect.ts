@@ -1,5 +1,5 @@
 /** How an existing CSV file is written, so that a sink can append to it in the same way. Pure. */
-import { type Buffer, isUtf8 } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { formatValue } from "../../../base/config/mod.ts";
 import { parseCsvRow } from "../../../formats/csv/csv.ts";
 import type { CsvOutput, FileStyle } from "../../../formats/csv/csv_output.ts";
@@ -21,8 +21,6 @@ const DECIMAL_COMMA = /^-?(\d+|\d{1,3}(\.\d{3})+),\d+$/;
 /** Numbers whose point or comma can also separate thousands. */
 const AMBIGUOUS = /^-?[1-9]\d{0,2}[.,]\d{3}$/;
 const DECIMAL_POINT = /^-?\d*\.\d+$/;
-/** Decodes a header that is not UTF-8. This encoding has a character for every byte, so it never fails. */
-const FALLBACK = new TextDecoder("windows-1252");
 
 /** Throws TargetError for the first bytes of a file to which no UTF-8 can be appended. */
 export function checkNotUtf16(head: Uint8Array): void {
@@ -39,13 +37,16 @@ export function detectDialect(
   checkNotUtf16(head);
   const markBytes = head.toString("hex", 0, MARK_BYTES) === "efbbbf" ? MARK_BYTES : 0;
   const bytes = head.subarray(markBytes);
-  const isText = isUtf8(isWhole ? bytes : bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1));
-  const text = new FileText(bytes, isWhole ? "final" : "more", isText ? undefined : FALLBACK);
+  // The rows show only the delimiter and the decimal mark, so their invalid bytes can be replaced.
+  const text = new FileText(Buffer.from(bytes.toString()), isWhole ? "final" : "more");
   if (/^\s*(\[\s*)?\{\s*"/.test(text.chars)) throw new TargetError(`has JSON, not CSV; ${REMEDY}`);
   if (text.lineEnd(text.skipEmptyLines(0)) < 0) return undefined;
   const sample = findDelimiter(text, csv);
   const [first] = sample?.rows ?? [];
   if (sample === undefined || first?.values === undefined) return undefined;
+  if (!isUtf8(bytes.subarray(0, first.end))) {
+    throw new TargetError(`has a header that is not UTF-8; convert the file to UTF-8, ${REMEDY}`);
+  }
   const lineEnd = text.chars.slice(first.end, text.nextLine(first.end));
   if (lineEnd === "\r") {
     throw new TargetError(

@@ -7,7 +7,7 @@ import { append, type LastLine, readFrom, syncFolder } from "../../../formats/fi
 
 const [QUOTE, NEWLINE, RETURN] = [0x22, 0x0a, 0x0d];
 const SCAN_BYTES = 256 * 1024;
-/** The encoding of a file is detected from at most this many bytes. */
+/** The encoding of a file is checked in at most this many bytes. */
 const ENCODING_BYTES = 64 * SCAN_BYTES;
 
 /** `headerStart`: in bytes. What comes before it is no row. */
@@ -83,7 +83,7 @@ export async function findLastRow(
   return { start, state: isIncomplete ? "cut" : "unknown", isInQuotes };
 }
 
-/** Whether the first characters outside ASCII are not UTF-8. One damaged line among others does not count. */
+/** Whether the first characters outside ASCII are not UTF-8. A later line can be one that a crash has cut. */
 export async function hasOlderEncoding(file: Deno.FsFile): Promise<boolean> {
   for (let at = 0; at < ENCODING_BYTES; at += SCAN_BYTES) {
     const bytes = await readFrom(file, at, SCAN_BYTES);
@@ -91,9 +91,8 @@ export async function hasOlderEncoding(file: Deno.FsFile): Promise<boolean> {
     if (isAscii(bytes)) continue;
     // The part can end within a character.
     const more = await readFrom(file, at + bytes.length, 3);
-    const runs = Buffer.concat([bytes, more]).toString("latin1").match(/[\x80-\xff]+/g) ?? [];
-    const invalid = runs.filter((run) => !isUtf8(Buffer.from(run, "latin1")));
-    return invalid.length > runs.length / 2;
+    const [first = ""] = /[\x80-\xff]+/.exec(Buffer.concat([bytes, more]).toString("latin1")) ?? [];
+    return !isUtf8(Buffer.from(first, "latin1"));
   }
   return false;
 }

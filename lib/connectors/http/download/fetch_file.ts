@@ -11,10 +11,6 @@ import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
 import { linkOf } from "../poll/pages.ts";
 import { fileNameOf, isWebPage } from "./file_name.ts";
 import { type Answered, type DownloadOptions, requestFile } from "./request_file.ts";
-import { findStatedEncoding } from "./stated_encoding.ts";
-
-/** `encoding` is that of the option, or else the one that the server states. */
-export type Download = WholeFile & { readonly encoding: string | undefined };
 
 const READ_BYTES = 256 * 1_024;
 const SHORT_BODY_BYTES = 1_024;
@@ -25,7 +21,7 @@ export async function fetchFile(
   spool: SpooledFiles,
   context: StepContext,
   signal: AbortSignal,
-): Promise<Download> {
+): Promise<WholeFile> {
   const limit = { signal, limitMs: options.timeout };
   const answered = await requestFile(options, context, limit);
   const { response: { headers }, url } = answered;
@@ -54,8 +50,7 @@ export async function fetchFile(
       text,
     });
   }
-  const encoding = options.encoding ?? await findStatedEncoding(content, answered, context.status);
-  return { name, content, encoding };
+  return { name, content };
 }
 
 /** An API can send its error with the status 200, which would pass for the header of a CSV file. */

@@ -47,7 +47,7 @@ export const DOWNLOAD = source({
 have any [format](file.md#formats), and a zip archive is detected. To read an API page by page, use [\`poll\`](poll.md).
 
 The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
-Text that is not UTF-8 is read in the charset of the response. If the server accepts no connection, or answers 408, 425, 429 or
+The charset of the response [does not count](../formats.md#encodings). If the server accepts no connection, or answers 408, 425, 429 or
 502 to 504, the job waits for up to \`--timeout\`.
 
 Redirections are followed. Only the origin of \`url\`, its scheme, host and port, gets the headers and the login.
@@ -73,7 +73,7 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
       using spool = new SpooledFiles(context.spoolDir);
       const file = await fetchFile(options, spool, context, read.signal);
       const files = await unzip(file, options, spool, context, read.signal);
-      await readWholeFiles(files, { ...options, encoding: file.encoding }, context, read);
+      await readWholeFiles(files, options, context, read);
     },
   }),
 });

@@ -10,7 +10,13 @@ import { StageNotices } from "../../../steps/stage_notices.ts";
 import { DOWNLOAD } from "./source.ts";
 
 type Server = AsyncDisposable & { readonly host: string; readonly requests: string[] };
-type Result = { rows: string[]; files: unknown[]; warnings: string; error: string };
+type Result = {
+  rows: string[];
+  files: unknown[];
+  warnings: string;
+  rejected: string;
+  error: string;
+};
 
 /** Sends the response of a path as it is, and closes the connection. It stays silent for any other path. */
 async function serve(responses: Readonly<Record<string, string | Buffer>>): Promise<Server> {
@@ -49,6 +55,7 @@ async function download(url: string, options: object = {}): Promise<Result> {
   return {
     rows: run.payloads,
     files: run.records.map(({ metadata }) => metadata?.get("file")),
+    rejected: run.records.flatMap(({ error }) => error ?? []).join(),
     warnings: [...status.warnings].join(),
     error: (run.error as Error | undefined)?.message ?? "",
   };
@@ -134,18 +141,21 @@ Deno.test("an error with the status 200 does not pass for CSV", async () => {
   }
 });
 
-Deno.test("a stated charset applies to text that is not UTF-8", async () => {
+Deno.test("a stated charset does not count, but the option does", async () => {
   const type = "content-type: text/csv; charset=windows-1250\r\n";
   await using server = await serve({
     "/old.csv": answer(Buffer.from("id,city\n1,\xa3\xf3d\x9f\n", "latin1"), type),
     "/new.csv": answer("id,city\n1,Łódź\n", type),
     "/new.csv.gz": answer(gzipSync("id,city\n1,Łódź\n"), type),
   });
-  for (const name of ["old.csv", "new.csv", "new.csv.gz"]) {
-    const { rows, warnings } = await download(`http://${server.host}/${name}`);
-    assert.deepEqual(rows, ['{"id":1,"city":"Łódź"}']);
-    assert.match(warnings, name.endsWith(".gz") ? /states the charset windows-1250/ : /^$/);
+  const rows = ['{"id":1,"city":"Łódź"}'];
+  for (const name of ["new.csv", "new.csv.gz"]) {
+    const result = await download(`http://${server.host}/${name}`);
+    assert.deepEqual([result.rows, result.warnings], [rows, ""]);
   }
+  const old = `http://${server.host}/old.csv`;
+  assert.match((await download(old)).rejected, /is not valid UTF-8; set encoding/);
+  assert.deepEqual((await download(old, { encoding: "windows-1250" })).rows, rows);
 });
 
 Deno.test("a download waits for its server, follows a location in UTF-8, and warns of a next page", async () => {

@@ -1,4 +1,5 @@
 /** Gets the answer for one URL of a lookup, through its redirects. */
+import { decoderFor, decodeText, EncodingError } from "../../../base/mod.ts";
 import { describeJsonError, isJson } from "../../../model/record/mod.ts";
 import { RATE_LIMITED } from "../../../steps/http_request.ts";
 import { type Answer, ANSWER_BYTES, MISSING } from "../../../transforms/lookup_systems/system.ts";
@@ -7,7 +8,6 @@ import { TargetError, WriteError } from "../../../steps/write_records.ts";
 import { isForm, textOf, toForm } from "../form_body.ts";
 import { mergeHeaders } from "../headers.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
-import { findEncoding } from "../response_encoding.ts";
 import { isSuccess, StatusErrors } from "../send/statuses.ts";
 import {
   PacedHttpClient,
@@ -18,7 +18,10 @@ import {
 import { findGraphqlErrors } from "./graphql_errors.ts";
 import type { Question } from "./question.ts";
 
-export type ApiOptions = ServiceOptions & { readonly method?: string | undefined };
+export type ApiOptions = ServiceOptions & {
+  readonly method?: string | undefined;
+  readonly encoding?: string | undefined;
+};
 
 /** The URL may be at fault, or the whole service. */
 export type Doubt = {
@@ -32,7 +35,7 @@ const WITH_BODY = { ...ACCEPT, "content-type": "application/json" };
 const SEE_OTHER = 303;
 const MISSES: readonly number[] = [204, 404, 410];
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
-/** Replaces a body that cannot be decoded. It is not JSON either. */
+/** Starts the reason that replaces a body which cannot be decoded. No JSON starts with it. */
 const NOT_TEXT = "\ufffd";
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
@@ -41,7 +44,8 @@ export class JsonApi {
   readonly #errors: StatusErrors;
 
   constructor(private readonly options: ApiOptions, private readonly context: StepContext) {
-    this.#service = new PacedHttpClient({ ...options, waitsForReset: true }, context, readAnswer);
+    const read = (response: Response) => readAnswer(response, options.encoding);
+    this.#service = new PacedHttpClient({ ...options, waitsForReset: true }, context, read);
     // A status such as 503 blocks the stage, and never makes a dead letter.
     this.#errors = new StatusErrors(context.clock, false);
   }
@@ -135,14 +139,17 @@ function encodeBody(json: string, headers: Headers): string {
 }
 
 /** Undefined if the body is too large. */
-async function readAnswer(response: Response): Promise<string | undefined> {
+async function readAnswer(
+  response: Response,
+  encoding: string | undefined,
+): Promise<string | undefined> {
   const bytes = await readBytes(response, ANSWER_BYTES);
   if (bytes === undefined) return undefined;
-  const encoding = findEncoding(bytes, response.headers.get("content-type") ?? "");
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes).trim();
-  } catch {
-    return NOT_TEXT;
+    return decodeText(bytes, decoderFor(bytes, { encoding })).trim();
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    return NOT_TEXT + error.message;
   }
 }
 
@@ -154,11 +161,11 @@ function toAnswer(url: string, message: string, text: string | undefined): Answe
   }
   if (text === "null") return MISSING;
   if (isJson(text)) return { kind: "found", json: compact(text) };
-  const problem = text === NOT_TEXT ? "it is not UTF-8" : describeJsonError(text);
   // A page of maintenance or for a login has the status 200 too.
-  const error = new StepUnavailableError(
-    `${message}, but not with JSON: ${problem}; set url to an address that answers with JSON`,
-  );
+  const problem = text.startsWith(NOT_TEXT)
+    ? `its body ${text.slice(NOT_TEXT.length)}; if it is JSON, set http.encoding`
+    : `not with JSON: ${describeJsonError(text)}; set url to an address that answers with JSON`;
+  const error = new StepUnavailableError(`${message}, but ${problem}`);
   return { kind: "doubt", error, isRetryable: false };
 }
 

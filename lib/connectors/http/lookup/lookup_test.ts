@@ -252,13 +252,16 @@ Deno.test("a 403 that names a rate limit blocks the stage, although another URL 
   }
 });
 
-Deno.test("an answer that is not UTF-8 is read in the charset that it names", async () => {
+Deno.test("an answer that is not UTF-8 needs the option encoding, whatever charset it names", async () => {
   const headers = { "content-type": "application/json; charset=ISO-8859-1" };
   await using api = serve((path) =>
     new Response(path === "1" ? Uint8Array.of(0x22, 0xe9, 0x22) : '"é"', { headers })
   );
   await using lookup = open(api);
-  assert.deepEqual(await lookup.ask("1", "2"), ['"é"', '"é"']);
+  await assert.rejects(lookup.ask("1"), /is not valid UTF-8; if it is JSON, set http.encoding/);
+  assert.deepEqual(await lookup.ask("2"), ['"é"']);
+  await using latin = open(api, { http: { encoding: "iso-8859-1" } });
+  assert.deepEqual(await latin.ask("1"), ['"é"']);
 });
 
 Deno.test("the answer null is a miss", async () => {

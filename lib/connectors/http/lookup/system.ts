@@ -3,7 +3,7 @@ import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
 import { checkExpression, checkLiteral } from "../../../steps/options/check_expression.ts";
 import { readText } from "../../../steps/options/read_text.ts";
-import { integer, jsonExpression } from "../../../steps/options/schema.ts";
+import { encoding, integer, jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import {
   checkHeaders,
@@ -28,6 +28,10 @@ const OPTIONS = z.strictObject({
   body: jsonExpression(readText).optional().meta({
     since: 7,
     description: "Expression for the JSON that is sent",
+  }),
+  encoding: encoding().meta({
+    since: 9,
+    description: "[Encoding](../formats.md#encodings) of answers that are not UTF-8",
   }),
   ...REQUEST_OPTIONS,
   concurrency: integer(1, STEP_LIMITS.lookupRequestsMax).default(STEP_LIMITS.lookupRequests).meta({

@@ -1,9 +1,23 @@
 /** The records in the body of a response. */
 import { Buffer, isAscii } from "node:buffer";
 import { createBrotliDecompress, createInflate } from "node:zlib";
-import { finish, mapYielding, messageOf, STEP_LIMITS, type Work } from "../../../base/mod.ts";
+import {
+  decoderFor,
+  decodeText,
+  EncodingError,
+  finish,
+  mapYielding,
+  messageOf,
+  STEP_LIMITS,
+  type Work,
+} from "../../../base/mod.ts";
 import { readBodyRecords, unpackBody } from "../../../formats/body.ts";
-import { blockFormatOf, formatOfContentType, FORMATS } from "../../../formats/formats.ts";
+import {
+  blockFormatOf,
+  formatOfContentType,
+  FORMATS,
+  JSON_FORMATS,
+} from "../../../formats/formats.ts";
 import { csvRows } from "../../../formats/csv/csv_format.ts";
 import { ContentError, FileError, FileText } from "../../../formats/file_text.ts";
 import type { CsvOptions, FormatOptions } from "../../../formats/read_options.ts";
@@ -29,7 +43,7 @@ import { outlineOf } from "./page_outline.ts";
 import { linesOf } from "../text_lines.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
-import { findEncoding } from "../response_encoding.ts";
+import { charsetOf } from "../charset.ts";
 
 export type Item = {
   /** As it is written. */
@@ -91,13 +105,21 @@ export async function unpackPage(
     const isGeneric = FORMATS[format].kind === "blocks" || format === "text";
     if (!isGeneric || bytes.length === 0) return { ...response, bytes };
     const records: Item[] = [];
-    await readBodyRecords(bytes, options, pollPageBytes, slices, ({ payload, error, line }) => {
-      records.push({
-        text: Buffer.from(payload).toString(),
-        ...error && { error: `row ${line} from ${response.url.host}: ${error}` },
-      });
-      checkCount(records.length, options.maxItems);
-    });
+    const encoding = options.encoding ??
+      charsetOf(response.headers.get("content-type") ?? "", bytes);
+    await readBodyRecords(
+      bytes,
+      { ...options, encoding },
+      pollPageBytes,
+      slices,
+      ({ payload, error, line }) => {
+        records.push({
+          text: Buffer.from(payload).toString(),
+          ...error && { error: `row ${line} from ${response.url.host}: ${error}` },
+        });
+        checkCount(records.length, options.maxItems);
+      },
+    );
     return { ...response, records };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
@@ -139,7 +161,7 @@ export function* readContent(
     return { rows: items.map(({ text }) => text), items, leaves: [] };
   }
   const type = headers.get("content-type") ?? "";
-  const whole = decode(response, type, options.encoding);
+  const whole = decode(response, type, options);
   freeIfLarge(response.bytes);
   yield;
   const text = whole.trim();
@@ -177,14 +199,17 @@ function freeIfLarge({ buffer, length }: Buffer): void {
   if (isOwn) (buffer as ArrayBuffer).transfer(0);
 }
 
-function decode({ bytes, url }: PageResponse, type: string, given: string | undefined): string {
-  const encoding = findEncoding(bytes, type, given);
-  // A decoder makes a copy in between.
-  if (/^utf-?8$/i.test(encoding) && isAscii(bytes)) return bytes.toString("latin1");
+function decode({ bytes, url }: PageResponse, type: string, { encoding, format }: Options): string {
+  const isJson = JSON_FORMATS.includes(format ?? formatOfContentType(type) ?? "json");
+  const charset = isJson ? undefined : charsetOf(type, bytes);
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new PageError(`the response of ${url.host} is not ${encoding}; set encoding`, "none");
+    const decoder = decoderFor(bytes, { encoding, charset });
+    // A decoder makes a copy in between.
+    if (decoder.encoding === "utf-8" && isAscii(bytes)) return bytes.toString("latin1");
+    return decodeText(bytes, decoder);
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    throw new PageError(`the response of ${url.host} ${error.message}; set encoding`, "none");
   }
 }
 

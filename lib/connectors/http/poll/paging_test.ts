@@ -82,6 +82,14 @@ Deno.test("CSV and JSON lines are items, and a bad row is a dead letter", async 
   const latin = Uint8Array.from("id\tb\n\xe4\t", (it) => it.charCodeAt(0));
   const tsv = await runWith(as("text/plain; charset=iso-8859-1", latin), { format: "tsv" });
   assert.deepEqual(tsv.payloads, ['{"id":"ä","b":""}']);
+  const text = await runWith(as("text/plain; charset=iso-8859-1", latin), { format: "text" });
+  assert.match(text.payloads.join(), /ä/);
+  const json = Uint8Array.from('[{"id":"\xe4"}]', (it) => it.charCodeAt(0));
+  for (const type of ["application/json; charset=latin1", "text/html; charset=latin1"]) {
+    assert.deepEqual((await runWith(as(type, '[{"id":"ä"}]'))).ids, ["ä"]);
+    assert.match((await runWith(as(type, json))).failure, /is not valid UTF-8; set encoding/);
+    assert.deepEqual((await runWith(as(type, json), { encoding: "latin1" })).ids, ["ä"]);
+  }
   const lines = await runWith(as("application/x-ndjson", '{"id":1.50}\n\n{"id":\n[2]\n'));
   assert.deepEqual([lines.payloads, lines.dead.length], [['{"id":1.50}', "[2]"], 1]);
   for (const format of ["csv", "jsonl"]) {

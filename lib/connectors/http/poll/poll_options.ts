@@ -67,7 +67,8 @@ export const POLL_OPTIONS = z.strictObject({
   ...{ delimiter: CSV.delimiter, columns: CSV.columns, header: CSV.header },
   sheet: CSV.sheet,
   encoding: encoding().meta({
-    description: "Encoding of a response that is not UTF-8 and names no `charset`",
+    description:
+      "[Encoding](../formats.md#encodings) of the responses, in place of their `charset` or UTF-8",
     since: 4,
   }),
   items: path().prefault(PAYLOAD).meta({

@@ -1,0 +1,81 @@
+/** The one rule by which the bytes of a file, a request or a response become text. */
+
+/** The message follows the name of the input: "is not valid UTF-8". The caller adds the remedy. */
+export class EncodingError extends Error {
+  override readonly name = "EncodingError";
+
+  /** `likely`: an encoding that the message can propose. */
+  constructor(message: string, readonly likely?: string) {
+    super(message);
+  }
+}
+
+export type EncodingChoice = {
+  /** The option of the step. */
+  readonly encoding?: string | undefined;
+  /** The charset that a request or the response of an API states. */
+  readonly charset?: string | undefined;
+};
+
+const HEAD_BYTES = 1_024;
+const MARKS: readonly (readonly [hex: string, encoding: string])[] = [
+  ["efbbbf", "utf-8"],
+  ["fffe", "utf-16le"],
+  ["feff", "utf-16be"],
+];
+/** Two Latin characters in UTF-16. */
+const UTF16_START = /^(?:(?<little>(?:[^\0]\0){2})|(?:\0[^\0]){2})/;
+/** In other scripts, only the line break has a NUL. A crash leaves longer runs of NULs in a log. */
+const UTF16_FIRST_LINE = /^[^\n]*(?:\n\0(?!\0)|[^\0]\0\n)/;
+
+/** Returns the encoding that a byte order mark at the start of `head` names. */
+export function encodingOfMark(head: Uint8Array): string | undefined {
+  const hex = head.subarray(0, 3).toHex();
+  return MARKS.find(([mark]) => hex.startsWith(mark))?.[1];
+}
+
+/**
+ * Returns a decoder that refuses invalid bytes: for the byte order mark of `head`, else for the option, else for the
+ * stated charset, else for UTF-8. Throws EncodingError.
+ */
+export function decoderFor(head: Uint8Array, choice: EncodingChoice = {}): TextDecoder {
+  const marked = encodingOfMark(head);
+  const decoder = createDecoder(marked ?? choice.encoding ?? choice.charset ?? "utf-8");
+  if (marked === undefined) refuseUnmarkedUtf16(head, decoder.encoding, choice);
+  return decoder;
+}
+
+/** Returns the text without a byte order mark. Throws EncodingError. */
+export function decodeText(bytes: Uint8Array, decoder: TextDecoder = decoderFor(bytes)): string {
+  try {
+    return decoder.decode(bytes);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    throw new EncodingError(`is not valid ${decoder.encoding.replace("utf", "UTF")}`);
+  }
+}
+
+function createDecoder(label: string): TextDecoder {
+  try {
+    return new TextDecoder(label, { fatal: true });
+  } catch {
+    throw new EncodingError(`has the charset ${label}, which is not supported`);
+  }
+}
+
+/** No decoder would fail: UTF-16 can be valid UTF-8 with NULs, and is valid in the other byte order. */
+function refuseUnmarkedUtf16(head: Uint8Array, chosen: string, { encoding }: EncodingChoice): void {
+  const isUtf16 = chosen.startsWith("utf-16");
+  // The option is the way to read other text that starts with NULs.
+  if (encoding !== undefined && !isUtf16) return;
+  const chars = String.fromCharCode(...head.subarray(0, HEAD_BYTES));
+  const start = UTF16_START.exec(chars);
+  const line = start !== null || isUtf16 ? null : UTF16_FIRST_LINE.exec(chars);
+  if (start === null && line === null) return;
+  const isLittle = start === null
+    ? chars.indexOf("\n") % 2 === 0
+    : start.groups?.little !== undefined;
+  const likely = isLittle ? "utf-16le" : "utf-16be";
+  if (likely === chosen) return;
+  throw new EncodingError(`looks like ${likely.toUpperCase()} without a byte order mark`, likely);
+}
