@@ -76,7 +76,13 @@ Deno.test("a download has the name of its URL, and the format of its response", 
   };
   for (const [path, name] of Object.entries(names)) {
     const result = await download(`http://${server.host}${path}`);
-    assert.deepEqual(result, { rows: ['{"id":1}'], files: [name], warnings: "", error: "" });
+    assert.deepEqual(result, {
+      rows: ['{"id":1}'],
+      files: [name],
+      rejected: "",
+      warnings: "",
+      error: "",
+    });
   }
 });
 
