@@ -22,55 +22,47 @@ export type HttpClientOptions = {
   readonly keepsDefaults?: boolean;
 };
 
-/** `fetch` has sent nothing before this error. */
-const REFUSED_BY_FETCH = /client error \(Connect\): invalid peer certificate/;
-
 /** Loaded when it is needed: a node without such a request saves the memory. */
 let https: typeof import("../base/https/mod.ts") | undefined;
 
-/** Sends the requests of a step with its option `tls`. It follows no redirect. */
+/** Sends the requests of a step: with its option `tls` by an agent, else by `fetch`, which is faster. It follows no redirect. */
 export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #origin: string;
   readonly #path: string;
   readonly #tls: TlsOptions | undefined;
   readonly #agents: { own?: VerifyingAgent; other?: VerifyingAgent } = {};
-  /** Whether `fetch`, which is faster and has HTTP/2, cannot serve the own origin. */
-  #needsAgent: boolean;
 
   constructor(options: HttpClientOptions) {
     this.#options = options;
     this.#origin = new URL(options.url).origin;
     this.#path = options.tlsPath ?? "tls";
     this.#tls = httpsFieldsOf(options.tls, this.#path, options.url);
-    this.#needsAgent = this.#tls !== undefined;
   }
 
   /** Throws StepUnavailableError if TLS fails, and else as `fetch` does. */
   async fetch(url: URL, init: RequestInit): Promise<Response> {
-    if (this.#options.tls && url.protocol === "http:") {
+    if (!this.#options.tls) return await this.#sendByFetch(url, init);
+    if (url.protocol === "http:") {
       throw new PermanentError(
         `${this.#origin} leads to ${url.origin}, but ${this.#path} requires TLS; ` +
           `correct the server's links, or remove ${this.#path}`,
       );
     }
-    const isOwn = url.origin === this.#origin;
-    if (isOwn && this.#needsAgent && url.protocol === "https:") {
-      return await this.#send(url, init, isOwn);
-    }
+    return await this.#sendByAgent(url, init);
+  }
+
+  async #sendByFetch(url: URL, init: RequestInit): Promise<Response> {
     try {
       return await fetch(url.href, { ...init, redirect: "manual" }).catch(throwFetchCause);
     } catch (error) {
       if (url.protocol !== "https:") throw error;
-      if (!REFUSED_BY_FETCH.test(messageOf(error))) throw this.#explain(error, url) ?? error;
+      throw this.#explain(error, url) ?? error;
     }
-    // `fetch` knows fewer authorities and kinds of certificates.
-    const response = await this.#send(url, init, isOwn);
-    this.#needsAgent ||= isOwn;
-    return response;
   }
 
-  async #send(url: URL, init: RequestInit, isOwn: boolean): Promise<Response> {
+  async #sendByAgent(url: URL, init: RequestInit): Promise<Response> {
+    const isOwn = url.origin === this.#origin;
     const { ConnectError, sendRequest, VerifyingAgent } = https ??= await import(
       "../base/https/mod.ts"
     );
@@ -100,7 +92,11 @@ export class HttpClient {
     const note = origin === this.#origin
       ? ""
       : `; only ${this.#path}.ca applies to another origin than ${this.#origin}`;
-    return toTlsError(failure, failure.message + note);
+    // `fetch` knows fewer authorities than the agent.
+    const hint = this.#options.tls || failure.distrust?.kind !== "unknown_issuer"
+      ? ""
+      : `, or set ${this.#path} to true if that CA is in the store of the system`;
+    return toTlsError(failure, failure.message + hint + note);
   }
 }
 

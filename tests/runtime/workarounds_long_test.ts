@@ -5,9 +5,6 @@ import { assertDefect } from "./defect.ts";
 Deno.test("verify_chain: a client accepts a forged certificate of version 1", () =>
   assertDefect("forged_server.ts", { plain: /^accepted$/, patched: /^refused: .*version 3/ }));
 
-Deno.test("key_proof: a server needs no key for a certificate of version 1", () =>
-  assertDefect("key_proof.ts", { plain: /^accepted$/, patched: /^refused$/ }));
-
 // `forged_certificates_test.ts` tests the workaround on a node.
 Deno.test("verified_clients: a resumed session authorizes an untrusted client", () =>
   assertDefect("resumed_session.ts", { plain: /^new: false, resumed: true$/ }));

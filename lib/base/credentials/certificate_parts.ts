@@ -1,4 +1,9 @@
-/** The parts of a certificate (RFC 5280, 4.1) that Deno's `X509Certificate` does not expose. */
+/**
+ * The parts of a certificate (RFC 5280, 4.1) that Deno's `X509Certificate` does not expose.
+ *
+ * `@peculiar/asn1-x509` accepts trailing bytes and padded lengths, which must be refused. It also takes 0.5 ms for a
+ * certificate in place of 0.015 ms, and the first connection reads the names of about 300 authorities.
+ */
 import { Buffer } from "node:buffer";
 
 export type CertificateParts = {
@@ -44,7 +49,7 @@ export function hasVersion3(der: Buffer): boolean {
   return childrenOf(signed)[0]?.bytes.equals(VERSION_3) === true;
 }
 
-/** Deno does not verify that the other side has the key of a certificate of version 1. The caller must. */
+/** For a root, which can have version 1. Deno does not verify that the other side has the key of such a certificate. */
 export function readPartsOfAnyVersion(der: Buffer): CertificateParts {
   const [certificate, trailing] = readElements(der);
   const [signed, algorithm, signature, extra] = childrenOf(certificate);

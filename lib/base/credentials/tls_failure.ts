@@ -27,10 +27,15 @@ export type TlsFailure = {
 };
 
 const UNKNOWN_ISSUER =
-  /self.signed cert|unable to (verify the|get .*issuer)|UnknownIssuer|the CA has not signed it(?!, or)/;
-const OTHER_NAME = /does not match certificate's altnames: (.*)/;
+  /self.signed cert|unable to (verify the|get .*issuer)|UnknownIssuer|CaUsedAsEndEntity|the CA has not signed it(?!, or)/;
+const OTHER_NAME = /(?:does not match certificate's altnames:|certificate is only valid for) (.*)/;
 const INVALID =
   /invalid (?:server|peer) certificate: (.*)|(certificate (?:has expired|is not yet valid))/;
+/** `fetch` has only codes for these. */
+const FETCH_PROBLEMS: readonly (readonly [code: RegExp, text: string])[] = [
+  [/UnsupportedCertVersion/, "it must have X.509 version 3"],
+  [/^Expired/, "it has expired"],
+];
 const CLIENT_REFUSED =
   /alert:? (certificate ?[a-z]+|(bad|unsupported) ?certificate|unknown ?ca|access ?denied)/i;
 const NO_AGREEMENT =
@@ -78,7 +83,8 @@ function findDistrust(reason: string): Distrust | undefined {
   }
   const [, problem, validity] = INVALID.exec(reason) ?? [];
   const text = problem ?? validity;
-  return text === undefined ? undefined : { kind: "invalid", text };
+  if (text === undefined) return undefined;
+  return { kind: "invalid", text: FETCH_PROBLEMS.find(([code]) => code.test(text))?.[1] ?? text };
 }
 
 function adviseOn(

@@ -4,6 +4,7 @@
  * - A server resumes every session of the process, also of clients that it did not authorize.
  * - A server takes a CA certificate of version 1 as that of a client, without proof of its key.
  * - A client with a `ca` checks only the name of the issuer if a certificate has version 1 or is malformed.
+ * - A client takes a certificate of version 1 without proof that the server has its key.
  * - Both sides accept a root that has expired, and a CA without the key usage `keyCertSign`.
  */
 import "../runtime/patch_peer_certificate.ts";
@@ -118,20 +119,18 @@ export function verifyChain(
   [leaf, ...intermediates]: readonly X509Certificate[],
   authorities: readonly X509Certificate[],
   side: keyof typeof USAGES,
-  read: typeof readParts = readParts,
 ): readonly X509Certificate[] {
   if (leaf === undefined) throw new Error("it is missing");
-  if (read(leaf.raw).usages?.includes(USAGES[side]) === false) {
+  if (readParts(leaf.raw).usages?.includes(USAGES[side]) === false) {
     throw new Error(`it is not for a ${side}: its extended key usage lacks ${side}Auth`);
   }
   if (!isCurrent(leaf)) throw new Error(`it is valid from ${leaf.validFrom} to ${leaf.validTo}`);
-  return verifySignatures([leaf, ...intermediates], authorities, read);
+  return verifySignatures([leaf, ...intermediates], authorities);
 }
 
 function verifySignatures(
   [leaf, ...intermediates]: readonly [X509Certificate, ...X509Certificate[]],
   authorities: readonly X509Certificate[],
-  read: typeof readParts = readParts,
 ): readonly X509Certificate[] {
   if (authorities.some(({ raw }) => raw.equals(leaf.raw))) return [];
   // From the top, so that no key is used before it is trusted: parsing a hostile one can take minutes.
@@ -139,7 +138,7 @@ function verifySignatures(
   let refusal: IssuerError | undefined;
   for (const [issuer, path] of trusted) {
     const signed = [leaf, ...intermediates].filter((next) =>
-      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next, read)
+      (next === leaf || !trusted.has(next)) && hasSigned(issuer, next)
     );
     const problem = signed.length === 0 ? undefined : findIssuerProblem(issuer);
     if (problem !== undefined) refusal = new IssuerError(`its CA ${nameOf(issuer)} ${problem}`);
@@ -210,12 +209,11 @@ function namesOf(certificate: X509Certificate): Names {
 export function hasSigned(
   issuer: X509Certificate,
   certificate: X509Certificate,
-  read: typeof readParts = readParts,
 ): boolean {
   try {
     if (!namesOf(certificate).issuer?.equals(namesOf(issuer).subject)) return false;
     const { publicKey: key } = issuer;
-    const { signedBytes, signature } = read(certificate.raw);
+    const { signedBytes, signature } = readParts(certificate.raw);
     if (key.asymmetricKeyType === "ed25519") return certificate.verify(key);
     // `X509Certificate.verify` knows only one hash for each curve and for PSS, and accepts SHA-1.
     return HASH_BITS.some((bits) => {

@@ -6,24 +6,21 @@ import { messageOf, TLS_LIMITS } from "../mod.ts";
 import { hasVersion3, readPartsOfAnyVersion } from "./certificate_parts.ts";
 import { listCertificates, nameOf, USAGES, verifyChain } from "./verify_chain.ts";
 
-/**
- * Returns the server's certificate, or throws. `socket.authorized` must be Deno's verdict on the chain, without
- * the name. For a certificate of version 1, the caller must still verify that the server has its key.
- */
+/** Throws if the server is not trusted. `socket.authorized` must be Deno's verdict on the chain, without the name. */
 export function verifyServer(
   socket: TLSSocket,
   name: string,
   authorities: readonly X509Certificate[],
-): X509Certificate {
+): void {
   const peer = socket.getPeerCertificate(true);
   try {
     const chain = listCertificates(peer);
-    const issuers = verifyChain(chain, authorities, "server", readPartsOfAnyVersion);
+    const issuers = verifyChain(chain, authorities, "server");
     const leaf = chain[0] as X509Certificate;
     const noAuthority = issuers.find(({ ca, raw }) => !ca && hasVersion3(raw));
     if (noAuthority) throw new Error(`its issuer ${nameOf(noAuthority)} is not a CA`);
     // Deno does not follow the chain of these certificates.
-    const isUnusual = issuers.length === 0 || leaf.ca || !hasVersion3(leaf.raw);
+    const isUnusual = issuers.length === 0 || leaf.ca;
     if (isUnusual || !hasAlternativeNames(peer)) verifyConstraints(leaf, issuers);
     if (!isUnusual && !socket.authorized) {
       throw new Error(
@@ -31,7 +28,6 @@ export function verifyServer(
       );
     }
     verifyName(peer, name);
-    return leaf;
   } catch (error) {
     throw new Error(`invalid server certificate: ${messageOf(error)}`);
   }
@@ -44,7 +40,7 @@ function verifyConstraints(leaf: X509Certificate, issuers: readonly X509Certific
     const name = nameOf(certificate);
     if (hasOtherConstraints) {
       throw new Error(
-        `${name} has constraints, so it needs version 3, CA:FALSE and a subjectAltName`,
+        `${name} has constraints, so it needs CA:FALSE and a subjectAltName`,
       );
     }
     const bits = certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity;

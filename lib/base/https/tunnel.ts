@@ -21,7 +21,7 @@ export function findProxy(
   const url = URL.parse(value.includes("://") ? value : `http://${value}`);
   if (url !== null && /^https?:$/.test(url.protocol)) return url;
   throw new Error(
-    `${variable} must be an http or https proxy for a private CA or the option tls; ` +
+    `${variable} must be an http or https proxy for the option tls; ` +
       "change it, or add the host to NO_PROXY",
   );
 }

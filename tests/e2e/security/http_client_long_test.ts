@@ -10,12 +10,12 @@ import { serveHttps } from "../../support/https_server.ts";
 import { needs } from "../../support/needs/mod.ts";
 import { writeCertificates } from "../../support/openssl_certificates.ts";
 import { HttpClient } from "../../../lib/steps/http_client.ts";
-import type { TlsOptions } from "../../../lib/steps/tls_option.ts";
+import type { TlsOption } from "../../../lib/steps/tls_option.ts";
 
 const showClient: RequestListener = ({ socket }, response) =>
   response.end((socket as TLSSocket).getPeerCertificate()?.subject?.CN ?? "anonymous");
 
-function get(url: string, tls?: TlsOptions, ownUrl = url): Promise<string> {
+function get(url: string, tls?: TlsOption, ownUrl = url): Promise<string> {
   return new HttpClient({ url: ownUrl, tls }).fetch(new URL(url), {}).then((it) => it.text()).catch(
     String,
   );
@@ -44,13 +44,19 @@ Deno.test("the client of steps", async (t) => {
 
   await t.step("refuses a server without the key of its certificate of version 1", async () => {
     using server = await serveHttps(`${dir}/v1`, showClient, { key: read("twin.key") });
-    assert.match(await get(server.url, { ca }), /has not proved that it has the key/);
+    assert.match(await get(server.url, { ca }), /it must have X.509 version 3/);
+  });
+
+  await t.step("says without tls what is wrong with a certificate", async () => {
+    using server = await serveHttps(`${dir}/v1`, showClient);
+    assert.match(await get(server.url), /is not trusted: it must have X.509 version 3/);
   });
 
   await t.step("refuses a name that it cannot compare with the constraints of a CA", async () => {
-    for (const name of ["cn-outside", "v1-outside"]) {
+    const cases = [["cn-outside", /has constraints/], ["v1-outside", /version 3/]] as const;
+    for (const [name, reason] of cases) {
       using server = await serveHttps(`${dir}/${name}`, showClient);
-      assert.match(await get(server.url, { ca: read("limited.crt") }), /has constraints/);
+      assert.match(await get(server.url, { ca: read("limited.crt") }), reason);
     }
   });
 
@@ -93,61 +99,60 @@ Deno.test("the client of steps", async (t) => {
     using server = await serveHttps(`${dir}/self`, showClient);
     for (const name of ["SSL_CERT_FILE", "DENO_CERT"]) {
       using _ = setVariable(name, `${dir}/${name}`);
-      assert.match(await get(server.url), /no known CA has signed it.*set tls.ca/);
+      assert.match(await get(server.url, true), /no known CA has signed it.*set tls.ca/);
       await Deno.writeTextFile(`${dir}/${name}`, read("self.crt"));
-      assert.equal(await get(server.url), "anonymous");
+      assert.equal(await get(server.url, true), "anonymous");
+      assert.match(await get(server.url), /no known CA has signed it.*set tls.ca.*set tls to true/);
       assert.match(await get(server.url, { ca }), /not trusted/);
     }
   });
 
-  for (const name of ["usual", "v1"]) {
-    await t.step(`sends large bodies over one connection to ${name}`, async () => {
-      const sockets = new Set<unknown>();
-      using server = await serveHttps(`${dir}/${name}`, async (request, response) => {
-        sockets.add(request.socket);
-        const echo = `${request.headers.authorization} ${await text(request)}`;
-        response.setHeader("content-encoding", "gzip").end(gzipSync(echo, { level: 0 }));
-      });
-      const url = server.url.replace("//", "//a%40b:c@");
-      const client = new HttpClient({ url, tls: { ca } });
-      for (const body of ["é".repeat(2_000_000), "", "x"]) {
-        const response = await client.fetch(new URL(url), { method: "POST", body });
-        assert.ok(await response.text() === `Basic ${btoa("a@b:c")} ${body}`);
+  await t.step("sends large bodies over one connection", async () => {
+    const sockets = new Set<unknown>();
+    using server = await serveHttps(`${dir}/usual`, async (request, response) => {
+      sockets.add(request.socket);
+      const echo = `${request.headers.authorization} ${await text(request)}`;
+      response.setHeader("content-encoding", "gzip").end(gzipSync(echo, { level: 0 }));
+    });
+    const url = server.url.replace("//", "//a%40b:c@");
+    const client = new HttpClient({ url, tls: { ca } });
+    for (const body of ["é".repeat(2_000_000), "", "x"]) {
+      const response = await client.fetch(new URL(url), { method: "POST", body });
+      assert.ok(await response.text() === `Basic ${btoa("a@b:c")} ${body}`);
+    }
+    assert.equal(sockets.size, 1);
+  });
+
+  await t.step("fails if a body breaks off", async () => {
+    using server = await serveHttps(`${dir}/usual`, (_, response) => {
+      response.write(Buffer.alloc(10), () => response.destroy());
+    });
+    assert.match(await get(server.url, { ca }), /^Error: (aborted|socket hang up)/);
+  });
+
+  await t.step("reaches a server through a proxy", async () => {
+    using server = await serveHttps(`${dir}/usual`, showClient);
+    await using proxy = createServer().listen(0, "127.0.0.1");
+    using tunnels = new DisposableStack();
+    proxy.on("connect", ({ headers }, socket) => {
+      tunnels.defer(() => socket.destroy());
+      socket.on("error", () => socket.destroy());
+      if (headers["proxy-authorization"] === undefined) {
+        return void socket.end("HTTP/1.1 407 No\r\n\r\n");
       }
-      assert.equal(sockets.size, 1);
+      socket.write("HTTP/1.1 200 OK\r\n\r\n");
+      socket.pipe(connect(server.port, "127.0.0.1").on("error", () => socket.destroy())).pipe(
+        socket,
+      );
     });
-
-    await t.step(`fails if a body of ${name} breaks off`, async () => {
-      using server = await serveHttps(`${dir}/${name}`, (_, response) => {
-        response.write(Buffer.alloc(10), () => response.destroy());
-      });
-      assert.match(await get(server.url, { ca }), /^Error: (aborted|socket hang up)/);
-    });
-
-    await t.step(`reaches ${name} through a proxy`, async () => {
-      using server = await serveHttps(`${dir}/${name}`, showClient);
-      await using proxy = createServer().listen(0, "127.0.0.1");
-      using tunnels = new DisposableStack();
-      proxy.on("connect", ({ headers }, socket) => {
-        tunnels.defer(() => socket.destroy());
-        socket.on("error", () => socket.destroy());
-        if (headers["proxy-authorization"] === undefined) {
-          return void socket.end("HTTP/1.1 407 No\r\n\r\n");
-        }
-        socket.write("HTTP/1.1 200 OK\r\n\r\n");
-        socket.pipe(connect(server.port, "127.0.0.1").on("error", () => socket.destroy())).pipe(
-          socket,
-        );
-      });
-      await once(proxy, "listening");
-      const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
-      for (const name of ["NO_PROXY", "no_proxy"]) tunnels.use(setVariable(name, ""));
-      tunnels.use(setVariable("HTTPS_PROXY", `http://a:b@${address}`));
-      assert.equal(await get(server.url, { ca }), "anonymous");
-      tunnels.use(setVariable("HTTPS_PROXY", address));
-      assert.match(await get(server.url, { ca }), /the proxy \S+ responded with 407/);
-      tunnels.use(setVariable("NO_PROXY", "localhost"));
-      assert.equal(await get(server.url, { ca }), "anonymous");
-    });
-  }
+    await once(proxy, "listening");
+    const address = `127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    for (const name of ["NO_PROXY", "no_proxy"]) tunnels.use(setVariable(name, ""));
+    tunnels.use(setVariable("HTTPS_PROXY", `http://a:b@${address}`));
+    assert.equal(await get(server.url, { ca }), "anonymous");
+    tunnels.use(setVariable("HTTPS_PROXY", address));
+    assert.match(await get(server.url, { ca }), /the proxy \S+ responded with 407/);
+    tunnels.use(setVariable("NO_PROXY", "localhost"));
+    assert.equal(await get(server.url, { ca }), "anonymous");
+  });
 });
