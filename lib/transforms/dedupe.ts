@@ -235,7 +235,7 @@ class Dedupe {
 const HALF_STEP = STEP_LIMITS.dedupeKeysMin / 2;
 
 /** A hash: if two records share it, a duplicate passes. Undefined for a record without an id. */
-function idOf(
+export function idOf(
   record: StepRecord,
   idempotencyKey: Uint8Array = record.idempotencyKey,
 ): number | undefined {
