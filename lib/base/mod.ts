@@ -10,6 +10,7 @@ export * from "./bytes.ts";
 export * from "./duration.ts";
 export * from "./endpoint.ts";
 export * from "./errors.ts";
+export * from "./fnv1a.ts";
 export * from "./message.ts";
 export * from "./ids.ts";
 export { assertInvariant } from "./invariant.ts";

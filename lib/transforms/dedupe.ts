@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type Millis, STEP_LIMITS } from "../base/mod.ts";
+import { fnv1a, fnv1aOfBytes, type Millis, STEP_LIMITS } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
 import {
   checkRecordKey,
@@ -242,8 +242,6 @@ export function idOf(
   const { sourceId, partition, sequenceNumber } = record;
   if (sequenceNumber === 0n && idempotencyKey.length === 0) return undefined;
   const text = `${sourceId}/${partition}/${sequenceNumber}/`;
-  let id = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) id = Math.imul(id ^ text.charCodeAt(i), 0x01000193);
-  for (const byte of idempotencyKey) id = Math.imul(id ^ byte, 0x01000193);
+  const id = fnv1aOfBytes(idempotencyKey, fnv1a(text));
   return id === FINISHED ? 1 : id;
 }

@@ -1,4 +1,9 @@
-/** IP addresses as numbers, and networks in CIDR notation. */
+/**
+ * IP addresses as numbers, and networks in CIDR notation.
+ *
+ * `ipaddr.js` takes 3 µs in place of 0.6 µs for an IPv4 client of `[::]`, in a DNS query of 35 µs, and adds 6 ms to the start
+ * of every command. It also reads `010.1.1.1` as 8.1.1.1.
+ */
 import * as z from "zod";
 
 export type Ip = { readonly family: 4 | 6; readonly value: bigint };

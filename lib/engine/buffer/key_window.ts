@@ -1,4 +1,4 @@
-import { OldestKeys, RECORD_LIMITS, type Revision } from "../../base/mod.ts";
+import { fnv1a, OldestKeys, RECORD_LIMITS, type Revision } from "../../base/mod.ts";
 
 /**
  * The most recent idempotency keys of a source. Keys are binary strings: one character per byte.
@@ -95,11 +95,7 @@ export class KeyWindow {
  * pass a key on to another source, and repeat it there at any time.
  */
 export function transientPrefixOf(sourceId: string): string {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < sourceId.length; i++) {
-    hash = Math.imul(hash ^ sourceId.charCodeAt(i), 0x01000193);
-  }
-  return `auto-${(hash >>> 0).toString(16)}-`;
+  return `auto-${(fnv1a(sourceId) >>> 0).toString(16)}-`;
 }
 
 /** Keys in insertion order. */

@@ -1,4 +1,4 @@
-import type { Rng } from "../../base/mod.ts";
+import { fnv1a, fnv1aOfBytes, type Rng } from "../../base/mod.ts";
 import type { LoadBalance } from "../../model/pipeline/mod.ts";
 
 /** A service instance that a batch can be sent to. */
@@ -65,32 +65,18 @@ function consistentHash<T extends BalancingTarget>(
   targets: readonly T[],
   key: Uint8Array,
 ): T | undefined {
-  const hash = hashBytes(key);
+  const hash = mix(fnv1aOfBytes(key));
   let closest: T | undefined;
   let shortest = Infinity;
   for (const target of targets) {
     // Strictly between 0 and 1, where the logarithm is finite and not 0.
-    const draw = (mix(hash ^ hashString(target.name)) + 0.5) / 2 ** 32;
+    const draw = (mix(hash ^ mix(fnv1a(target.name))) + 0.5) / 2 ** 32;
     const distance = -Math.log(draw) / target.weight;
     if (distance >= shortest) continue;
     closest = target;
     shortest = distance;
   }
   return closest;
-}
-
-/** FNV-1a, 32 bits. */
-function hashBytes(bytes: Uint8Array): number {
-  let hash = 0x811c9dc5;
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);
-  return mix(hash);
-}
-
-/** FNV-1a over UTF-16 units. */
-function hashString(value: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < value.length; i++) hash = Math.imul(hash ^ value.charCodeAt(i), 0x01000193);
-  return mix(hash);
 }
 
 /** The finalizer of murmur3. Returns an unsigned 32-bit integer. */

@@ -1,4 +1,5 @@
 /** How `lookup` compares keys: two strings as text, and a number with anything by value. */
+import { fnv1a, FNV_BASIS } from "../../base/mod.ts";
 import { stringOf } from "../../model/record/mod.ts";
 
 /** The value of one column, or of one expression. */
@@ -42,9 +43,9 @@ export function compareKeys(a: Key, b: Key): "exact" | "by_value" | "different" 
 
 /** The same for keys that match. */
 export function hashOf(key: Key): number {
-  let hash = 0x811c9dc5;
+  let hash = FNV_BASIS;
   for (const { value } of key) {
-    for (let i = 0; i < value.length; i++) hash = Math.imul(hash ^ value.charCodeAt(i), 0x01000193);
+    hash = fnv1a(value, hash);
     hash = Math.imul(hash ^ hash >>> 15, 0x85ebca6b);
   }
   return (hash ^ hash >>> 13) >>> 0;

@@ -11,7 +11,7 @@ import { commandLine } from "../command_line.ts";
 import { CommandError, EXIT, UsageError } from "../errors.ts";
 import { formatJson } from "../output/format.ts";
 import type { Io } from "../io.ts";
-import { parseSeconds } from "../parse_seconds.ts";
+import { parseTimeFlag } from "../parse_time_flag.ts";
 import { checkStdinReaders } from "../standard_streams.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
@@ -65,8 +65,8 @@ function parseTimeout(
   if (value === undefined) {
     return requestStream || responseStream ? Infinity : CLI_LIMITS.callTimeoutMs;
   }
-  const seconds = Number.isNaN(Number(value)) ? parseSeconds("timeout", value) : Number(value);
-  if (seconds > 0) return seconds * 1_000;
+  const ms = Number.isNaN(Number(value)) ? parseTimeFlag("timeout", value) : Number(value) * 1_000;
+  if (ms > 0) return ms;
   throw new UsageError(`--timeout: must be above 0, got ${JSON.stringify(value)}`);
 }
 

@@ -4,7 +4,7 @@ import type { Existing, WrittenStep } from "../../../steps/mod.ts";
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { FlagName } from "../flags.ts";
-import { parseSeconds } from "../parse_seconds.ts";
+import { parseTimeFlag } from "../parse_time_flag.ts";
 import { type MaskRequest, parseMasks } from "./masks.ts";
 
 type Options = WrittenStep["options"];
@@ -96,7 +96,7 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
     ...selection,
     masks: parseMasks(flagValues),
     cursors: all("cursor").map((text) => parseCursor(text, selection)),
-    overlapMs: parseSeconds("overlap", all("overlap").at(-1) ?? "0s") * 1_000,
+    overlapMs: parseTimeFlag("overlap", all("overlap").at(-1) ?? "0s"),
     hasAppend: flagValues.has("append"),
     syncs: flagValues.has("sync"),
     continues,

@@ -32,7 +32,7 @@ import type { ProblemReport } from "./problem_report.ts";
 import { checkRewritable, RejectsFile } from "./rejects_file.ts";
 import { RepeatedReasons } from "./repeated_reasons.ts";
 import { printResult } from "../output/output.ts";
-import { parseSeconds } from "../parse_seconds.ts";
+import { parseTimeFlag } from "../parse_time_flag.ts";
 import { findStep, readsQueue, sinksOf } from "../../../engine/catalog/mod.ts";
 
 const DEFAULT_TIMEOUT = "1m";
@@ -59,7 +59,7 @@ export async function runPipelines(
 ): Promise<number> {
   const { problems, batchLimits, advice, replayRemedy } = runOptions;
   const lastValue = (name: "timeout" | "rejects") => invocation.flagValues.get(name)?.at(-1);
-  const timeoutMs = parseSeconds("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT) * 1_000;
+  const timeoutMs = parseTimeFlag("timeout", lastValue("timeout") ?? DEFAULT_TIMEOUT);
   const config = readConfig(invocation, io);
   const specs = pipelines.map(({ spec }) => spec);
   await checkHidingSteps(specs, io);

@@ -5,7 +5,7 @@ import type { RegisterRequest } from "../../../../proto/gen/conveyor_etl/registr
 import type { Invocation } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { FlagName } from "../flags.ts";
-import { parseSeconds } from "../parse_seconds.ts";
+import { parseTimeFlag } from "../parse_time_flag.ts";
 import { SERVICE_TYPES } from "../register_flags.ts";
 
 export type Check =
@@ -132,8 +132,8 @@ function parseCount(flag: FlagName, value: string, max: number): number {
 }
 
 function parseTime(flag: FlagName, value: string, minSeconds: number): Millis {
-  const seconds = /^\d+(\.\d+)?$/.test(value) ? Number(value) : parseSeconds(flag, value);
-  if (seconds >= minSeconds && seconds <= 3_600) return seconds * 1_000;
+  const ms = /^\d+(\.\d+)?$/.test(value) ? Number(value) * 1_000 : parseTimeFlag(flag, value);
+  if (ms >= minSeconds * 1_000 && ms <= 3_600_000) return ms;
   throw invalid(flag, `${minSeconds} to 3600 seconds`, value);
 }
 

@@ -1,5 +1,5 @@
 /** Finds the services whose address a newer registration has taken. */
-import type { Endpoint } from "../../../base/mod.ts";
+import { type Endpoint, fnv1a, FNV_BASIS } from "../../../base/mod.ts";
 import { SortedRecords } from "../collections/sorted_records.ts";
 import type { ReadonlyPipelineTable } from "../pipelines/pipeline_table.ts";
 import type { Service, ServiceSpec } from "./service.ts";
@@ -29,9 +29,7 @@ export function hashAddress({ serviceType, endpoint, sidecarId }: ServiceSpec): 
   const host = normalizeHost(endpoint.host);
   const getsRecords = serviceType === "transform" || serviceType === "sink";
   if (!getsRecords || (sidecarId !== "" && host === LOOPBACK)) return NO_ADDRESS;
-  let hash = 0x811c9dc5 ^ endpoint.port;
-  for (let i = 0; i < host.length; i++) hash = Math.imul(hash ^ host.charCodeAt(i), 0x01000193);
-  return hash >>> 2;
+  return fnv1a(host, FNV_BASIS ^ endpoint.port) >>> 2;
 }
 
 export function isSameAddress(a: Endpoint, b: Endpoint): boolean {

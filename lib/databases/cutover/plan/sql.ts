@@ -1,4 +1,5 @@
 /** Names and values in the statements of a plan. They are the same whatever the session or terminal. */
+import { fnv1aOfBytes } from "../../../base/mod.ts";
 
 const NAME_BYTES = 63;
 /** Control characters, and those that reorder or break a line. */
@@ -87,7 +88,7 @@ export function isSameSql(a: string, b: string): boolean {
 export function fitName(name: string): string {
   const bytes = ENCODER.encode(name);
   if (bytes.length <= NAME_BYTES) return name;
-  const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
+  const hash = fnv1aOfBytes(bytes) >>> 0;
   const suffix = `_${hash.toString(16).padStart(8, "0")}`;
   const { read } = ENCODER.encodeInto(name, new Uint8Array(NAME_BYTES - suffix.length));
   return name.slice(0, read) + suffix;

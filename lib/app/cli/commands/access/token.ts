@@ -8,7 +8,7 @@ import { formatEnum, formatTime, toPlainData } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
 import { formatTable } from "../../output/table.ts";
-import { parseSeconds } from "../../parse_seconds.ts";
+import { parseTimeFlag } from "../../parse_time_flag.ts";
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
   const [action, name] = invocation.args;
@@ -85,5 +85,6 @@ function parseRole(value: string | undefined): Role {
 
 /** `30d` as a Duration; null without a value. */
 function parseExpiry(value: string | undefined): { readonly seconds: number } | null {
-  return value === undefined ? null : { seconds: parseSeconds("expires", value) };
+  if (value === undefined) return null;
+  return { seconds: Math.ceil(parseTimeFlag("expires", value) / 1_000) };
 }
