@@ -42,10 +42,6 @@ export const CLI_LIMITS = {
   repeatedPayloadBytes: 4 * 1_024 * 1_024,
   /** Time for a health check, including the connection. */
   probeTimeoutMs: 3_000,
-  /** Bytes of one HTTP/2 frame that a health check accepts; the response has a dozen. */
-  probeFrameBytes: 16_384,
-  /** Bytes of the `:authority` header of a health check. Longer host names are truncated. */
-  authorityBytes: 126,
 } as const;
 
 /** The start of the line with which a node answers on its gRPC port while it waits for its peers. */

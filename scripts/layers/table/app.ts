@@ -82,6 +82,7 @@ export const APP: Layers = {
       "base/https",
       "base/owner",
       "base/protobuf",
+      "base/runtime",
       "model/aliases",
       "model/manifest",
       "model/pipeline",

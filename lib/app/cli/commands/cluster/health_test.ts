@@ -9,10 +9,10 @@ import { run } from "../../fixtures_test.ts";
 async function errorFor(bytes: readonly number[]): Promise<string> {
   using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const served = listener.accept().then(async (connection) => {
+    await connection.read(new Uint8Array(1_024));
     await connection.write(Uint8Array.from(bytes));
     await connection.closeWrite();
-    await connection.read(new Uint8Array(1_024)).catch(() => {});
-    connection.close();
+    await connection.readable.pipeTo(new WritableStream()).catch(() => {});
   });
   const { code, err } = await run(["health", "--server", `127.0.0.1:${listener.addr.port}`]);
   assert.equal(code, 1);
@@ -20,8 +20,15 @@ async function errorFor(bytes: readonly number[]): Promise<string> {
   return err.replace(/^127\.0\.0\.1:\d+: /, "").trimEnd();
 }
 
+/** HTTP/2 frames: empty settings, and headers with the status 200. */
+const SETTINGS: readonly number[] = [0, 0, 0, 4, 0, 0, 0, 0, 0];
+const HEADERS: readonly number[] = [0, 0, 1, 1, 4, 0, 0, 0, 1, 0x88];
+const GOAWAY: readonly number[] = [0, 0, 8, 7, 0, 0, 0, 0, 0, ...Array(8).fill(0)];
+
 const response = (...message: number[]) => [
-  ...[0, 0, 5 + message.length, 0, 0, 0, 0, 0, 1],
+  ...SETTINGS,
+  ...HEADERS,
+  ...[0, 0, 5 + message.length, 0, 1, 0, 0, 0, 1],
   ...[0, 0, 0, 0, message.length, ...message],
 ];
 
@@ -92,7 +99,7 @@ Deno.test("other responses are errors", async () => {
     await errorFor([]),
     "connection closed without a response; if it uses TLS, set --tls-ca",
   );
-  assert.equal(await errorFor([0, 0, 0, 7, 0, 0, 0, 0, 0]), "node is stopping");
+  assert.equal(await errorFor([...SETTINGS, ...GOAWAY]), "node is stopping");
   assert.equal(await errorFor(response(0x08, 2)), "not serving");
   assert.equal(await errorFor(response()), "not serving");
   assert.equal(await errorFor(response(0x10, 1)), "not serving");
