@@ -1,4 +1,8 @@
-/** Writes a zip archive as a stream. The archive has no zip64, so the caller keeps the files below 4 GiB in all. */
+/**
+ * Writes a zip archive as a stream. The archive has no zip64, so the caller keeps the files below 4 GiB in all.
+ *
+ * `yazl` takes 300 ms of CPU in place of 175 ms for a sheet of 49 MB, and a `copy` to a workbook about 8 % more.
+ */
 import { Buffer } from "node:buffer";
 import { constants, crc32, deflateRawSync } from "node:zlib";
 
