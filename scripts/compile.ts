@@ -20,6 +20,8 @@ import { runProgram, UsageError } from "./usage_error.ts";
 
 const DIST = join(ROOT, "dist");
 const RUNTIME_VARIABLE = "DENORT_BIN";
+/** Names a module with the patches that the runtime in `DENORT_BIN` needs. */
+const PRELOAD_VARIABLE = "DENORT_PRELOAD";
 /** With an empty cache, Deno's module analysis overflows the default stack of 2 MiB. */
 const STACK_BYTES = String(64 * 1024 * 1024);
 
@@ -37,7 +39,7 @@ async function compile(
   // `deno compile` overwrites only its own binaries.
   await rm(output, { force: true });
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: compileArgs({ output, target }),
+    args: compileArgs({ output, target, preload: Deno.env.get(PRELOAD_VARIABLE) }),
     cwd: ROOT,
     env: {
       NO_COLOR: "1",

@@ -23,15 +23,18 @@ export type CompileOptions = {
   readonly output: string;
   /** Undefined: this platform. */
   readonly target: Target | undefined;
+  /** A module that runs before the program. */
+  readonly preload?: string | undefined;
 };
 
-export function compileArgs({ output, target }: CompileOptions): string[] {
+export function compileArgs({ output, target, preload }: CompileOptions): string[] {
   return [
     "compile",
     ...PROGRAM_FLAGS,
     "--exclude-unused-npm",
     ...EMBEDDED.map((path) => `--include=${path}`),
     ...(target === undefined ? [] : [`--target=${target}`]),
+    ...(preload === undefined ? [] : [`--preload=${preload}`]),
     `--output=${output}`,
     `${BUNDLE}/main.js`,
   ];

@@ -2,7 +2,7 @@
 // tests of this folder run such a binary too.
 
 import assert from "node:assert/strict";
-import { join } from "@std/path";
+import { fromFileUrl, join } from "@std/path";
 import { isSelfExtracting } from "../../scripts/compile/self_extracting.ts";
 import { LANGUAGES } from "../../lib/app/cli/flags.ts";
 import { createProject } from "../../lib/app/cli/starters/project.ts";
@@ -22,7 +22,10 @@ async function compiledBinary(dir: string): Promise<string> {
   if (BINARY !== undefined && !await isSelfExtracting(BINARY)) return BINARY;
   if (Deno.build.target !== STAND_IN_TARGET) throw new UnmetNeed("Deno's release host");
   const output = join(dir, "router");
-  const env = { DENORT_BIN: await fetchStandIn(join(dir, "denort")) };
+  const env = {
+    DENORT_BIN: await fetchStandIn(join(dir, "denort")),
+    DENORT_PRELOAD: fromFileUrl(import.meta.resolve("./patch_embedded_files.ts")),
+  };
   // Newer versions write a format that the stand-in cannot read.
   const deno = await denoCommand(OLDEST_DENO, dir);
   const { code, stderr } = await runCommand([...deno, "task", "compile", `--output=${output}`], {

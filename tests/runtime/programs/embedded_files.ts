@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import { finish, isPatched } from "./program.ts";
 
-if (isPatched) await import("../../../lib/base/runtime/patch_embedded_files.ts");
+if (isPatched) await import("../../packaging/patch_embedded_files.ts");
 try {
   fs.accessSync(new URL(import.meta.url), fs.constants.R_OK);
   finish("readable");

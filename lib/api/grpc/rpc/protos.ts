@@ -1,5 +1,4 @@
 /** Loads the service definitions from `proto/*.proto`. */
-import "../../../base/runtime/patch_embedded_files.ts";
 import { loadPackageDefinition } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 import { PROTO_DIR } from "../../../base/mod.ts";

@@ -1,5 +1,4 @@
 /** The service definitions for clients in other languages, which need no .proto files then. */
-import "../../../base/runtime/patch_embedded_files.ts";
 import { type AnyDefinition, loadSync, type MessageTypeDefinition } from "@grpc/proto-loader";
 import descriptor from "protobufjs/ext/descriptor/index.js";
 import type { IFileDescriptorProto } from "protobufjs/ext/descriptor/index.js";

@@ -1,5 +1,4 @@
 /** grpc.health.v1, implemented by grpc-health-check. */
-import "../../../base/runtime/patch_embedded_files.ts";
 import { HealthImplementation, service } from "grpc-health-check";
 import type { LibraryServiceAdapter } from "./library_service_adapter.ts";
 

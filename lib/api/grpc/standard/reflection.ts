@@ -1,5 +1,4 @@
 /** Server reflection v1 and v1alpha, implemented by @grpc/reflection. */
-import "../../../base/runtime/patch_embedded_files.ts";
 import type { Buffer } from "node:buffer";
 import type {
   handleBidiStreamingCall,

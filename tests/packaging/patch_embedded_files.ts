@@ -1,7 +1,7 @@
 /**
  * In a compiled binary, Deno's `accessSync` reports "permission denied" for an embedded file when a
- * mode is given, though the file is readable. proto-loader makes that check before reading. Import
- * this before any library that loads protobuf files.
+ * mode is given, though the file is readable. proto-loader makes that check before reading. A binary
+ * on the stand-in preloads this file.
  *
  * Only the older runtime of `tests/packaging/stand_in.ts` has this defect.
  */
