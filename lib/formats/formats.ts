@@ -4,7 +4,7 @@ import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv/csv_format.ts";
 import type { DetectFormat } from "./file_text.ts";
-import { withDocumentHints } from "./items/document_hints.ts";
+import { withDocumentHints, withListHint } from "./items/document_hints.ts";
 import { JSON_LIST_OUTPUT } from "./json/json_list_output.ts";
 import { ITEM_LINES, jsonValues } from "./json/json_format.ts";
 import { linesOf } from "./lines/joined_lines.ts";
@@ -53,7 +53,10 @@ export type FormatName = typeof FORMAT_NAMES[number];
 const JSON_LINES: Format = {
   ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i, since: 3 },
   record: "each value, also an array",
-  cut: ({ items, typing }) => withTyping(items ? ITEM_LINES : jsonValues("never"), typing),
+  cut: (options) => {
+    const lines = options.items ? ITEM_LINES : withListHint(jsonValues("never"), options);
+    return withTyping(lines, options.typing);
+  },
 };
 
 export const FORMATS: Readonly<Record<FormatName, Format>> = {

@@ -1,4 +1,4 @@
-/** Names the option `items` for a file that is one JSON object with its records in a list. */
+/** Names the option for a file that is one JSON value with its records in a list. */
 import { type Message, STEP_LIMITS } from "../../base/mod.ts";
 import { type DetectFormat, FileError, type FileText, type RecordFormat } from "../file_text.ts";
 import { firstObjectIn } from "../json/json_format.ts";
@@ -6,6 +6,22 @@ import type { FormatOptions } from "../read_options.ts";
 import { ItemScanner } from "./item_scanner.ts";
 
 const LIST_OF_OBJECTS = /"\s*:\s*\[\s*\{/;
+/** A list of objects, and no line that starts another list. */
+const ONLY_LIST = /^\s*\[\s*\{(?![^]*[\r\n]\[)/;
+
+/** For JSON lines, in which a list is one record. */
+export function withListHint(detect: DetectFormat, options: FormatOptions): DetectFormat {
+  return (head, detected) => {
+    const format = detect(head, detected);
+    if (format !== undefined && options.detectTypes && ONLY_LIST.test(head.chars)) {
+      options.notices?.onWarning("format_doubtful", {
+        text: "a whole JSON list is one record; to read its items, set format to json",
+        options: [["format", "json"]],
+      });
+    }
+    return format;
+  };
+}
 
 export function withDocumentHints(detect: DetectFormat, options: FormatOptions): DetectFormat {
   return (head, detected) => {

@@ -176,3 +176,16 @@ Deno.test("a download waits for its server, follows a location in UTF-8, and war
   assert.deepEqual(rows, ['{"id":1}']);
   assert.match(warnings, /links to a next page/);
 });
+
+Deno.test("JSON lines that are one list of objects get a warning", async () => {
+  await using server = await serve({
+    "/one.jsonl": answer('[{"id":1},{"id":2}]\n'),
+    "/two.jsonl": answer('[{"id":1}]\n[{"id":2}]\n'),
+  });
+  const one = await download(`http://${server.host}/one.jsonl`, { format: "jsonl" });
+  assert.match(one.warnings, /a whole JSON list is one record.*set format to json/);
+  assert.equal(
+    (await download(`http://${server.host}/two.jsonl`, { format: "jsonl" })).warnings,
+    "",
+  );
+});
