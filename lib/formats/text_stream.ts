@@ -47,7 +47,10 @@ const BINARY_FORMATS: readonly (readonly [RegExp, string, NamedOption[]?])[] = [
   [/^4152524f5731/, "an Arrow file, which is not supported; convert it to Parquet"],
   [/^255044462d/, "a PDF document"],
   [/^53514c69746520666f726d61/, "an SQLite database"],
-  [/^fffe0000|^0000feff/, "UTF-32; convert it to UTF-8"],
+  [
+    /^(fffe0000|0000feff|((?!0000)....0000){4}|(0000(?!0000)....){4})/,
+    "UTF-32; convert it to UTF-8",
+  ],
 ];
 
 /** `encoding` counts unless the file has a byte order mark. Throws FileError if it is not text. */

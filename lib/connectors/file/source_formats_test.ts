@@ -84,6 +84,15 @@ Deno.test("UTF-16 without a mark is refused in every format", async () => {
   }
 });
 
+Deno.test("UTF-32 without a mark is refused", async () => {
+  const little = Buffer.from(Uint32Array.from("Привет\n", (it) => it.charCodeAt(0)).buffer);
+  for (const bytes of [little, Buffer.from(little).swap32()]) {
+    assert.deepEqual(await read("a", bytes, { format: "text" }), [
+      "a is UTF-32; convert it to UTF-8",
+    ]);
+  }
+});
+
 Deno.test("CSV values keep quotes, delimiters and line breaks, and all columns get a name", async () => {
   assert.deepEqual(
     await read("a.csv", 'a,b\r\n"Doe, J","said ""hi""\r\nand left"\r\n5" pipe,\r\n'),
