@@ -73,6 +73,7 @@ steps:
 | \`method\`                              | \`GET\`, \`POST\` or \`PUT\`; \`POST\` with \`body\`, else \`GET\`     |
 | \`headers\`, \`oauth2\`, \`tls\`, \`timeout\` | as in the [\`http\` sink](http.md#sink)                      |
 | \`username\`, \`password\`                | [login](README.md#logins)                                  |
+| \`encoding\`                            | of answers that are not UTF-8, such as \`iso-8859-1\`        |
 | \`concurrency\`                         | requests that a node sends at the same time; ${LIMITS.lookupRequests} by default |
 
 The step sends one request for each distinct URL and body of a batch that is not in the cache. It can repeat a request, so
