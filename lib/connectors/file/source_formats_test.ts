@@ -49,7 +49,7 @@ Deno.test("CSV as people save it gives the same rows", async () => {
     "mark.CSV": [`\ufeff${CSV}`],
     "no_end.csv": [CSV.trimEnd()],
     "utf16.csv": [utf16(`\ufeff${CSV}`)],
-    "utf16_no_mark.csv": [utf16(CSV)],
+    "utf16_no_mark.csv": [utf16(CSV), { encoding: "utf-16le" }],
     "utf16be.csv": [utf16(`\ufeff${CSV}`).swap16()],
     "latin.csv": [Buffer.from(CSV, "latin1"), { encoding: "windows-1252" }],
     "a.csv.gz": [gzipSync(CSV)],
@@ -73,6 +73,23 @@ Deno.test("CSV as people save it gives the same rows", async () => {
   };
   for (const [name, [content, options]] of Object.entries(variants)) {
     assert.deepEqual(await read(name, content, options), ROWS, name);
+  }
+});
+
+Deno.test("UTF-16 without a mark is refused in every format", async () => {
+  for (const format of ["csv", "jsonl", "text"]) {
+    assert.deepEqual(await read("a", utf16('{"id":1}\n'), { format }), [
+      "a looks like UTF-16LE without a byte order mark; set encoding to that of the file",
+    ]);
+  }
+});
+
+Deno.test("UTF-32 without a mark is refused", async () => {
+  const little = Buffer.from(Uint32Array.from("Привет\n", (it) => it.charCodeAt(0)).buffer);
+  for (const bytes of [little, Buffer.from(little).swap32()]) {
+    assert.deepEqual(await read("a", bytes, { format: "text" }), [
+      "a is UTF-32; convert it to UTF-8",
+    ]);
   }
 });
 

@@ -83,6 +83,7 @@ export const APP: Layers = {
       "base/https",
       "base/owner",
       "base/protobuf",
+      "base/runtime",
       "model/aliases",
       "model/manifest",
       "model/pipeline",
