@@ -3,6 +3,7 @@ import manifest from "./deno.json" with { type: "json" };
 import { systemClock, systemTimers } from "./lib/base/system.ts";
 import {
   commandLine,
+  decodeInput,
   EXIT,
   type Io,
   isStdin,
@@ -26,7 +27,7 @@ const HAS_SHARES = Deno.build.os === "windows";
 function readFile(path: string): string | undefined {
   if (isStdin(path)) return readStdinText();
   try {
-    return Deno.readTextFileSync(path);
+    return decodeInput(path, Deno.readFileSync(path));
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return undefined;
     throw error;

@@ -1,4 +1,4 @@
-import { bypassesProxy, explainTlsFailure } from "../base/credentials/mod.ts";
+import { bypassesProxy, explainTlsFailure, readFetchClient } from "../base/credentials/mod.ts";
 import type { VerifyingAgent } from "../base/https/mod.ts";
 import { messageOf, throwFetchCause } from "../base/mod.ts";
 import { PermanentError, StepUnavailableError } from "./step.ts";
@@ -32,6 +32,7 @@ export class HttpClient {
   readonly #path: string;
   readonly #tls: TlsOptions | undefined;
   readonly #agents: { own?: VerifyingAgent; other?: VerifyingAgent } = {};
+  #fetchClient: Deno.HttpClient | undefined;
 
   constructor(options: HttpClientOptions) {
     this.#options = options;
@@ -53,10 +54,15 @@ export class HttpClient {
   }
 
   async #sendByFetch(url: URL, init: RequestInit): Promise<Response> {
+    const client = url.protocol === "https:" && { client: this.#fetchClient ??= readFetchClient() };
     try {
-      return await fetch(url.href, { ...init, redirect: "manual" }).catch(throwFetchCause);
+      return await fetch(url.href, { ...init, ...client, redirect: "manual" }).catch(
+        throwFetchCause,
+      );
     } catch (error) {
       if (url.protocol !== "https:") throw error;
+      // The next attempt reads the authorities again, since the remedy can be a new file.
+      this.#fetchClient = undefined;
       throw this.#explain(error, url) ?? error;
     }
   }
@@ -92,10 +98,10 @@ export class HttpClient {
     const note = origin === this.#origin
       ? ""
       : `; only ${this.#path}.ca applies to another origin than ${this.#origin}`;
-    // `fetch` knows fewer authorities than the agent.
-    const hint = this.#options.tls || failure.distrust?.kind !== "unknown_issuer"
+    // `fetch` refuses some certificates that the agent accepts, such as one that is marked as a CA.
+    const hint = this.#options.tls || failure.distrust === undefined
       ? ""
-      : `, or set ${this.#path} to true if that CA is in the store of the system`;
+      : `; if curl accepts it, set ${this.#path} to true`;
     return toTlsError(failure, failure.message + hint + note);
   }
 }

@@ -24,6 +24,7 @@ export type Upgrade = {
 
 /** Nothing listens there, so records wait. */
 const UNREACHABLE = { endpoint: { host: "127.0.0.1", port: 1, useTls: false } };
+const QUICK_TAKEOVER = { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" };
 const PIPELINES = ["waiting", "dead"] as const;
 const RECORDS_PER_PARTITION = 20;
 /** The committed offset of `counter` is the number of log entries that only two voters have. */
@@ -154,9 +155,9 @@ async function upgrade(cluster: TestCluster, options: Upgrade): Promise<void> {
   await stopWithUnequalLogs({ behind, last, leader });
 
   const survivors = losesLeader ? [behind, last] : cluster.nodes;
-  await Promise.all(survivors.map((node) => node.restart()));
+  await Promise.all(survivors.map((node) => node.start({ peers: null, env: QUICK_TAKEOVER })));
   await cluster.leader(survivors);
-  if (losesLeader) await remove(behind, leader);
+  if (losesLeader) await remove(behind, leader, ...hasCopies ? [] : ["--force"]);
   await expectUpgraded(survivors);
   await expectRecords(behind, owners);
 }
@@ -164,8 +165,5 @@ async function upgrade(cluster: TestCluster, options: Upgrade): Promise<void> {
 export function testStoppedVoters(release: string, options: Upgrade): void {
   const ending = options.losesLeader ? ", although one never returns" : "";
   Deno.test(`three stopped voters of ${release} keep their records and dead letters${ending}`, () =>
-    withNodes(
-      { env: { CONVEYOR_RECORDS__OWNER_TIMEOUT_SECS: "4" } },
-      (cluster) => upgrade(cluster, options),
-    ));
+    withNodes({}, (cluster) => upgrade(cluster, options)));
 }

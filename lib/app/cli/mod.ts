@@ -13,4 +13,4 @@ export type { Io, VersionInfo } from "./io.ts";
 export { selectProgram } from "./program.ts";
 export { prepareQuickstart } from "./starters/quickstart.ts";
 export { runCommand } from "./run.ts";
-export { isStdin, readStdinText } from "./standard_streams.ts";
+export { decodeInput, isStdin, readStdinText } from "./standard_streams.ts";

@@ -1,5 +1,5 @@
 /** The file argument `-`: standard input or output. */
-import { concatBytes } from "../../base/mod.ts";
+import { concatBytes, decodeText, EncodingError } from "../../base/mod.ts";
 import { UsageError } from "./errors.ts";
 import { COMMAND_FLAGS, type FlagName } from "./flags.ts";
 import type { Io } from "./io.ts";
@@ -46,5 +46,15 @@ let text: string | undefined;
 
 /** Returns the same text at each call, since credentials are read for each connection. */
 export function readStdinText(): string {
-  return text ??= new TextDecoder().decode(concatBytes([...readStdinChunks()]));
+  return text ??= decodeInput(STDIN_NAME, concatBytes([...readStdinChunks()]));
+}
+
+/** Returns the text of a file that a command reads whole. Throws CommandError. */
+export function decodeInput(name: string, bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    if (!(error instanceof EncodingError)) throw error;
+    throw new CommandError(`${name}: ${error.message}; save it as UTF-8`);
+  }
 }

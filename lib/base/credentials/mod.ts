@@ -10,6 +10,7 @@
 export { setTlsReading } from "../runtime/patch_tls_flow.ts";
 export { tcpSocketOf } from "../runtime/tcp_socket.ts";
 export { readDefaultAuthorities } from "./authorities.ts";
+export { readFetchClient } from "./fetch_client.ts";
 export { type Certificates, openCertificates } from "./certificates.ts";
 export { authoritiesOf, type ClientTls, toConnectionOptions } from "./client_tls.ts";
 export { connectionFailure } from "./connection_failure.ts";

@@ -102,9 +102,38 @@ Deno.test("the client of steps", async (t) => {
       assert.match(await get(server.url, true), /no known CA has signed it.*set tls.ca/);
       await Deno.writeTextFile(`${dir}/${name}`, read("self.crt"));
       assert.equal(await get(server.url, true), "anonymous");
-      assert.match(await get(server.url), /no known CA has signed it.*set tls.ca.*set tls to true/);
       assert.match(await get(server.url, { ca }), /not trusted/);
     }
+  });
+
+  await t.step("accepts the CA of SSL_CERT_FILE without tls, once the file has it", async () => {
+    using server = await serveHttps(`${dir}/usual`, showClient);
+    using _ = setVariable("SSL_CERT_FILE", `${dir}/bundle`);
+    const client = new HttpClient({ url: server.url });
+    const send = () => client.fetch(new URL(server.url), {}).then((it) => it.text());
+    await assert.rejects(send(), /no known CA has signed it.*set tls.ca/);
+    await Deno.writeTextFile(`${dir}/bundle`, ca);
+    assert.equal(await send(), "anonymous");
+  });
+
+  await t.step("reaches a server through a proxy without tls", async () => {
+    using server = await serveHttps(`${dir}/usual`, showClient);
+    await using proxy = createServer().listen(0, "127.0.0.1");
+    const asked: unknown[] = [];
+    proxy.on("connect", ({ url }, socket) => {
+      asked.push(url);
+      socket.destroy();
+    });
+    await once(proxy, "listening");
+    using stack = new DisposableStack();
+    for (const name of ["NO_PROXY", "no_proxy"]) stack.use(setVariable(name, ""));
+    stack.use(
+      setVariable("HTTPS_PROXY", `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`),
+    );
+    // Other authorities make a new client, which reads the variables.
+    stack.use(setVariable("SSL_CERT_FILE", `${dir}/limited.crt`));
+    await get(server.url);
+    assert.deepEqual(asked, [new URL(server.url).host]);
   });
 
   await t.step("sends large bodies over one connection", async () => {

@@ -2,6 +2,7 @@ import { createInterface } from "node:readline";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { UsageError } from "../errors.ts";
+import { decodeInput } from "../standard_streams.ts";
 import type { Exchange } from "./exchange.ts";
 import type { Method } from "./methods.ts";
 import { encodeRequest } from "./request.ts";
@@ -26,11 +27,12 @@ export async function readRequests(
 async function read(arg: string): Promise<string> {
   if (arg === "-" || arg === "@-") return await text(process.stdin);
   if (!arg.startsWith("@")) return arg;
-  return await Deno.readTextFile(arg.slice(1)).catch((error: Error) => {
+  const bytes = await Deno.readFile(arg.slice(1)).catch((error: Error) => {
     throw new UsageError(
       `${arg}: ${error instanceof Deno.errors.NotFound ? "file not found" : error.message}`,
     );
   });
+  return decodeInput(arg, bytes);
 }
 
 async function* readLines({ request }: Method): AsyncGenerator<Uint8Array> {

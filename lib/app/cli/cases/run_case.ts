@@ -3,7 +3,7 @@ import { TrialError } from "../../../engine/trial/mod.ts";
 import type { PipelineSpec } from "../../../model/pipeline/mod.ts";
 import { StepUnavailableError } from "../../../steps/mod.ts";
 import { CommandError } from "../errors.ts";
-import { isStdin, readStdinText } from "../standard_streams.ts";
+import { decodeInput, isStdin, readStdinText } from "../standard_streams.ts";
 import { findDifferences } from "./differences.ts";
 import { formatExpected, parseExpected } from "./expected_file.ts";
 import type { TestCase } from "./find_cases.ts";
@@ -65,8 +65,9 @@ async function judge(
 async function readIfExists(path: string): Promise<string | undefined> {
   if (isStdin(path)) return readStdinText();
   try {
-    return await Deno.readTextFile(path);
+    return decodeInput(path, await Deno.readFile(path));
   } catch (error) {
+    if (error instanceof CommandError) throw error;
     if (error instanceof Deno.errors.NotFound) return undefined;
     throw new CommandError(`${path}: cannot be read: ${(error as Error).message}`);
   }
