@@ -21,8 +21,6 @@ type Format =
     /** Of names that choose it when it is read. */
     readonly extensions: readonly string[];
     readonly contentType?: RegExp;
-    /** The first feature version in which the `file` source has it. */
-    readonly since: number;
     /** What a record is, for the manual. */
     readonly record: string;
     readonly output?: FormatOutput;
@@ -51,14 +49,14 @@ export const JSON_FORMATS: readonly unknown[] = ["json", "jsonl", "ndjson"] sati
 export type FormatName = typeof FORMAT_NAMES[number];
 
 const JSON_LINES: Format = {
-  ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i, since: 3 },
+  ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i },
   record: "each value, also an array",
   cut: ({ items, typing }) => withTyping(items ? ITEM_LINES : jsonValues("never"), typing),
 };
 
 export const FORMATS: Readonly<Record<FormatName, Format>> = {
   json: {
-    ...{ kind: "text", extensions: [], since: 1 },
+    ...{ kind: "text", extensions: [] },
     record: "each value, on one line or indented; each item if the file is one array",
     // A log of arrays looks like a list of records while it has one line.
     cut: (options) => {
@@ -74,29 +72,29 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
   ndjson: { ...JSON_LINES, record: "as `jsonl`" },
   csv: {
     // The delimiter of a `.tsv` file is detected too.
-    ...{ kind: "text", extensions: ["csv", "tsv"], contentType: /\bcsv\b/i, since: 1 },
+    ...{ kind: "text", extensions: ["csv", "tsv"], contentType: /\bcsv\b/i },
     record:
       "each row, as an object with strings, or with [detected types](../formats.md#types-of-csv)",
     cut: csvRows,
     output: CSV_OUTPUT,
   },
   tsv: {
-    ...{ kind: "text", extensions: [], contentType: /tab-separated/i, since: 3 },
+    ...{ kind: "text", extensions: [], contentType: /tab-separated/i },
     record: "as `csv`, with tabs",
     cut: (options) => csvRows({ ...options, delimiter: options.delimiter ?? "\t" }),
   },
   text: {
-    ...{ kind: "text", extensions: [], since: 1 },
+    ...{ kind: "text", extensions: [] },
     record: 'each line, as `{"line": "…"}`',
     cut: (options) => withTyping(linesOf("text", options), options.typing),
   },
   raw: {
-    ...{ kind: "text", extensions: [], since: 3 },
+    ...{ kind: "text", extensions: [] },
     record: "each line as it is, unchecked",
     cut: (options) => withTyping(linesOf("raw", options), options.typing),
   },
   parquet: {
-    ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i, since: 4 },
+    ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i },
     record: "each row, as an object with [exact values](../formats.md#parquet)",
     magic: /^50415231(15|$)/,
     async open(file, { typing, notices }) {
@@ -112,7 +110,7 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     },
   },
   avro: {
-    ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i, since: 4 },
+    ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i },
     record: "each value of a container file, as [JSON](../kafka.md#reading)",
     magic: /^4f626a01/,
     async open(file, { typing, notices }) {
@@ -124,7 +122,6 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     kind: "blocks",
     extensions: ["xlsx", "xlsm"],
     contentType: /spreadsheetml/i,
-    since: 5,
     record: "each row of a sheet of an [Excel workbook](../formats.md#excel), as an object",
     // Also any other zip archive, and the container of old and encrypted workbooks. `open` tells them apart.
     magic: /^(504b0304|d0cf11e0)/,

@@ -38,8 +38,6 @@ export type SourceContext<Names = never> =
   & StepContext
   & capabilities.Parts<capabilities.SourceCapabilities, "context", Names>
   & {
-    /** Returns the cluster's feature version; by default the newest. Write positions only in formats of that version. */
-    readonly featureVersion?: () => number;
     /** Returns the key of a sink if all sinks update rows by one, so that reading a row again repeats nothing. */
     readonly sinkKey?: () => readonly string[];
     /** A source that knows its columns calls it before its first row, and after each change of them. */

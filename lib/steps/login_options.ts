@@ -1,10 +1,7 @@
 /** The options `username`, `password` and `tls`, which every client has. */
 import * as z from "zod";
 import { percentDecoded, splitUrl } from "../base/mod.ts";
-import { type TlsOption, tlsOption } from "./tls_option.ts";
-
-/** The first feature version in which every client has these options. */
-export const LOGINS_SINCE = 8;
+import { TLS_OPTION, type TlsOption } from "./tls_option.ts";
 
 export const LOGIN_SECRETS = /^(password|tls\.key)$/;
 
@@ -19,18 +16,16 @@ export type ServerOptions = LoginOptions & { readonly url: string };
 type LoginShape = {
   readonly username: z.ZodOptional<z.ZodString>;
   readonly password: z.ZodOptional<z.ZodString>;
-  readonly tls: ReturnType<typeof tlsOption>;
+  readonly tls: typeof TLS_OPTION;
 };
 
-/** `since` is the feature version from which the step has them, if the step itself is older. */
-export function loginOptions(since?: number): LoginShape {
-  const text = z.string().min(1, { error: "must not be empty" }).optional();
-  return {
-    username: text.meta({ since, description: "User for the [login](README.md#logins)" }),
-    password: text.meta({ since, description: "Password of that user, as a reference" }),
-    tls: tlsOption({ since }),
-  };
-}
+const TEXT = z.string().min(1, { error: "must not be empty" }).optional();
+
+export const LOGIN_OPTIONS: LoginShape = {
+  username: TEXT.meta({ description: "User for the [login](README.md#logins)" }),
+  password: TEXT.meta({ description: "Password of that user, as a reference" }),
+  tls: TLS_OPTION,
+};
 
 /** A part that is not set is empty. */
 export type Login = { readonly username: string; readonly password: string };

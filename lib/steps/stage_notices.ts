@@ -1,13 +1,5 @@
 import { type Clock, type FailureKind, type Millis, PROBLEM_CODES } from "../base/mod.ts";
-import type {
-  CacheUse,
-  LogDistance,
-  Notice,
-  NoticeKey,
-  PartitionLag,
-  SourceContext,
-  StepStatus,
-} from "./step.ts";
+import type { CacheUse, LogDistance, Notice, NoticeKey, PartitionLag, StepStatus } from "./step.ts";
 import {
   listWarnings,
   NO_PROBLEMS,
@@ -38,13 +30,6 @@ export type NoticeListener = {
 };
 
 type CountNotice = Notice & { readonly kind: "count" };
-
-const NOTICES_SINCE = 5;
-
-/** Whether reports of vanished input last, and positions may have the fields that serve them. */
-export function keepsNotices({ featureVersion }: Pick<SourceContext, "featureVersion">): boolean {
-  return (featureVersion?.() ?? Infinity) >= NOTICES_SINCE;
-}
 
 /** What the built-in step of one stage has reported on this node. */
 export class StageNotices implements StepStatus {

@@ -34,8 +34,8 @@ type Declaration<Role, Created, Options> = {
   /** The step's name in manifests. */
   readonly name: string;
   readonly role: Role;
-  /** The first feature version that has the step. A later option has its own, in `meta({ since })`. */
-  readonly since: number;
+  /** The first feature version that has the step, if it is above 8. An option has its own, in `meta({ since })`. */
+  readonly since?: number;
   /** One line for the list of steps, without a full stop. */
   readonly summary: string;
   /** Markdown for the step's page. */

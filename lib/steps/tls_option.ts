@@ -17,8 +17,8 @@ export const TLS_FIELDS = z.strictObject({
   key: z.string().optional(),
   serverName: z.string().regex(/^([\w-]+(\.[\w-]+)*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i, {
     error: "must be a host name or an IP address, without a scheme or a port",
-  }).optional().meta({ since: 7 }),
-  insecure: z.boolean().optional().meta({ since: 7 }),
+  }).optional(),
+  insecure: z.boolean().optional(),
 });
 
 export type TlsOptions = z.output<typeof TLS_FIELDS>;
@@ -26,21 +26,13 @@ export type TlsOptions = z.output<typeof TLS_FIELDS>;
 /** `true` requires TLS with the defaults. `false` leaves the choice to the URL; without one, it allows plain text. */
 export type TlsOption = TlsOptions | boolean;
 
-/** The option of a client. `switchSince` is the feature version from which it can be a boolean. */
-export function tlsOption(
-  { since, switchSince }: { readonly since?: number | undefined; readonly switchSince?: number },
-): z.ZodOptional<z.ZodType<TlsOption>> {
-  return z.union([z.boolean().meta({ since: switchSince }), TLS_FIELDS], {
-    error: "must be true, or a map with ca, cert and key",
-  }).optional().meta({
-    since,
-    description:
-      "`true` for TLS, or [`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps)",
-  });
-}
-
-/** The option of the steps that send HTTP requests, where it was only a map at first. */
-export const HTTPS_OPTION: ReturnType<typeof tlsOption> = tlsOption({ since: 7, switchSince: 8 });
+/** The option of a client. */
+export const TLS_OPTION: z.ZodOptional<z.ZodType<TlsOption>> = z.union([z.boolean(), TLS_FIELDS], {
+  error: "must be true, or a map with ca, cert and key",
+}).optional().meta({
+  description:
+    "`true` for TLS, or [`ca`, `cert`, `key`, `serverName` and `insecure`](../security.md#tls-of-steps)",
+});
 
 const NOT_ENCRYPTED = "has no effect, since the URL starts with http:; use https:, or remove it";
 

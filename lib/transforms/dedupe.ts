@@ -1,12 +1,7 @@
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../base/mod.ts";
 import { transform } from "../steps/define_step.ts";
-import {
-  checkRecordKey,
-  CONSTANT_KEY,
-  newerKeyValues,
-  recordKey,
-} from "../steps/options/record_key.ts";
+import { checkRecordKey, CONSTANT_KEY, recordKey } from "../steps/options/record_key.ts";
 import { duration, integer } from "../steps/options/schema.ts";
 import type { StepRecord } from "../model/record/mod.ts";
 import {
@@ -38,7 +33,6 @@ type Options = z.output<typeof OPTIONS>;
 
 export const DEDUPE = transform({
   name: "dedupe",
-  since: 3,
   summary: "Drops records whose key an earlier record had",
   details:
     `The first record with a key passes, and others count as filtered until \`within\` has passed on the
@@ -57,7 +51,6 @@ these cases the step warns that duplicates can pass, and no record is lost. Wher
 [postgres](postgres.md) or [sqlite](sqlite.md) sink.`,
   example: "dedupe: { key: id, within: 10m }",
   options: OPTIONS,
-  newerValues: ({ key }) => newerKeyValues(key),
   check: ({ key }) => checkRecordKey(key),
   keys: { expression: (config) => config.get("key") },
   create: (options, context) => {

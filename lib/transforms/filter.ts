@@ -7,7 +7,6 @@ import { evaluating, transformEach } from "./transform_each.ts";
 
 export const FILTER = transform({
   name: "filter",
-  since: 1,
   summary: "Keeps the records for which an expression is true",
   details: "If the expression cannot be evaluated, the record becomes a dead letter. " +
     '`record.json.status != "new"` fails if `status` is missing: write ' +
@@ -26,7 +25,6 @@ table behind a filter.`,
       description: "CEL expression; records for which it is false are dropped",
     }),
     deletes: z.boolean().default(false).meta({
-      since: 5,
       description: "Whether a changed row that does not pass is deleted in the sink",
     }),
   }),

@@ -22,7 +22,6 @@ import { reshapeEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({
   name: "flatten",
-  since: 3,
   summary: "Moves the fields of nested objects to the top of the JSON payload",
   details:
     '`{"customer": {"name": "Jane"}}` becomes `{"customer_name": "Jane"}`. Lists and empty ' +

@@ -25,7 +25,6 @@ import { reshapeEach } from "./transform_each.ts";
 
 export const KEEP = transform({
   name: "keep",
-  since: 3,
   summary: "Removes all fields of the JSON payload but the named ones",
   details:
     "The fields stay in the order of the record, and those that it does not have are ignored. " +

@@ -27,7 +27,6 @@ Deno.test("a list as the key of dedupe is a list of expressions", async () => {
   assert.equal(await passes(["record.json.a", "record.json.b"], rows), "1110");
   assert.equal(await passes("[record.json.a, record.json.b]", rows), "1110");
   assert.equal(await passes(["record.json.a", 7], rows), "1010");
-  assert.equal(DEDUPE.newerValues?.(stored({ key: ["record.json.a"] }))[0]?.since, 4);
 });
 
 Deno.test("records with an empty key pass dedupe, with a warning if all have one", async () => {

@@ -5,13 +5,7 @@ import { fieldPath } from "../steps/options/field_paths.ts";
 import type { Config, TransformKind } from "../steps/step.ts";
 import { DETAILS } from "./lookup/details.ts";
 import { type FileOptions, lookUpInFile } from "./lookup/file_lookup.ts";
-import {
-  cacheLimitsOf,
-  checkLookup,
-  findNewerValues,
-  findSystem,
-  lookupOptions,
-} from "./lookup/options.ts";
+import { cacheLimitsOf, checkLookup, findSystem, lookupOptions } from "./lookup/options.ts";
 import { SystemLookup } from "./lookup/system_lookup.ts";
 
 /** Declares `lookup`, which reads a file or asks one of the systems of the connectors. */
@@ -19,7 +13,6 @@ export function declareLookup(systems: readonly LookupSystem[]): TransformKind {
   const asksSystem = (config: Config): boolean => systems.some(({ name }) => config.has(name));
   return transform({
     name: "lookup",
-    since: 3,
     summary: "Adds what a file, a database or an API has for the record's key",
     details: DETAILS,
     example: `lookup:
@@ -29,7 +22,6 @@ export function declareLookup(systems: readonly LookupSystem[]): TransformKind {
   into: buyer`,
     options: lookupOptions(systems),
     secrets: secretsOf(systems),
-    newerValues: findNewerValues,
     check: (written) => checkLookup(systems, written),
     files: { inputPaths: (config) => [config.get("file") ?? []].flat() },
     callsOut: asksSystem,

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { openStep } from "../engine/catalog/open_step.ts";
-import { featureVersionOf } from "../model/expressions/mod.ts";
 import { call, record, testContext } from "../steps/fixtures_test.ts";
 import { SET } from "./set.ts";
 
@@ -36,9 +35,8 @@ Deno.test("keys that collide, and operands of other types, are errors", async ()
   assert.match(await evaluate("record.json.transformMapEntry(k, v, v)", '{"a":1}'), /needs a map/);
 });
 
-Deno.test("the functions of maps need feature version 8, and have a cost", async () => {
+Deno.test("the functions of maps have a cost", async () => {
   for (const method of [DEEP, FLAT, ".merge({})"]) {
-    assert.equal(featureVersionOf(`record.json${method}`), 8);
     const wide = Object.fromEntries(Array.from({ length: 2_000 }, (_, i) => [`k${i}`, i]));
     const result = await evaluate(`record.json.map(x, record.json${method})`, JSON.stringify(wide));
     assert.match(result, /cost limit/);

@@ -20,7 +20,6 @@ const KEEP_VALUES = "to keep such hashes, use `sha256()` in a `set` step, as `he
 
 export const MASK = transform({
   name: "mask",
-  since: 1,
   summary: "Hides personal data in fields of the JSON payload",
   details:
     `\`stars\` replaces every character by \`*\`, except the last \`keep\` ones; a value with fewer than twice as many

@@ -14,20 +14,12 @@ import type { PassStep, StepContext } from "../steps/step.ts";
 import { editFields, type FieldEdit } from "./edit_fields.ts";
 import { Misfit } from "./misfit.ts";
 import { parseField, parsePayload } from "./parse_formats.ts";
-import {
-  checkRules,
-  findNewerValues,
-  MAX_FORMATS,
-  type Rule,
-  RULES,
-  type Rules,
-} from "./parse_options.ts";
+import { checkRules, MAX_FORMATS, type Rule, RULES, type Rules } from "./parse_options.ts";
 import { ParsedShapes } from "./parsed_shapes.ts";
 import { transformEach } from "./transform_each.ts";
 
 export const PARSE = transform({
   name: "parse",
-  since: 1,
   summary: "Turns text in fields of the JSON payload into values",
   details: `Each key is a field or a path, \`.\` the whole payload.
 
@@ -136,7 +128,6 @@ that does not fit the whole text is tried on the first line, and the trace stays
   net: number
   ordered_at: { timestamp: "%d/%m/%Y" }`,
   options: RULES,
-  newerValues: findNewerValues,
   check: checkRules,
   rows: { reshape: (shape, rules) => parsedIn(shape, rules) },
   create: (rules, context) => createParse(rules, context),

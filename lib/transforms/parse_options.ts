@@ -5,7 +5,7 @@ import { isTimeZone, patternError } from "../model/expressions/mod.ts";
 import type { FieldType } from "../model/record/mod.ts";
 import { checkKey, PAYLOAD } from "../steps/options/field_paths.ts";
 import { nonEmptyMap } from "../steps/options/schema.ts";
-import { type Feature, type Finding, StepUnavailableError, type Written } from "../steps/step.ts";
+import { type Finding, StepUnavailableError, type Written } from "../steps/step.ts";
 import { type Format, FORMATS, forMerge, syslogFormat, TEXT, typed } from "./parse_formats.ts";
 import { csvParser, regexParser } from "./parse_lines.ts";
 import { numberParser } from "./parse_values.ts";
@@ -27,24 +27,19 @@ export const MAX_FORMATS = 16;
 
 const NAMES = Object.keys(FORMATS) as (keyof typeof FORMATS)[];
 
-const NEWER_FORMATS: ReadonlyMap<unknown, number> = new Map(
-  Object.entries({ access_log: 3, logfmt: 3, date: 4, syslog: 8 }),
-);
-
 const FORMAT_ERROR = `must be one of ${NAMES.join(", ")}, { csv: [COLUMN, ...] }, ` +
   '{ regex: PATTERN }, { decimal: "," }, { timestamp: "%d/%m/%Y %R" }, { date: "%d/%m/%Y" }, ' +
   "{ zone: Europe/Berlin } or { format: number, nulls: [N/A] }";
 
 /** YAML reads NULL without quotes as null. */
-const nulls = z.array(z.union([z.string(), z.number(), z.null()])).min(1).optional()
-  .meta({ since: 4 });
-const zone = z.string().refine(isTimeZone).meta({ since: 3 });
+const nulls = z.array(z.union([z.string(), z.number(), z.null()])).min(1).optional();
+const zone = z.string().refine(isTimeZone);
 
 /** The options that a field can have beside any format. */
 const COMMON = {
   nulls,
-  otherwise: z.enum(["keep"]).optional().meta({ since: 8 }),
-  merge: z.boolean().optional().meta({ since: 8 }),
+  otherwise: z.enum(["keep"]).optional(),
+  merge: z.boolean().optional(),
 } as const;
 
 type Common = z.output<z.ZodObject<typeof COMMON>>;
@@ -67,7 +62,7 @@ function listForms(common: z.ZodRawShape): z.ZodType<Choice>[] {
       ({ csv, delimiter }) => ({ parse: csvParser(csv, delimiter), hasFields: true }),
     ),
     mapOf(
-      { decimal: z.enum([",", "."]).meta({ since: 3 }) },
+      { decimal: z.enum([",", "."]) },
       ({ decimal }) => typed("number", numberParser(decimal)),
     ),
     mapOf({ zone }, ({ zone }) => typed("timestamp", isoParser(zone))),
@@ -76,16 +71,16 @@ function listForms(common: z.ZodRawShape): z.ZodType<Choice>[] {
       ({ timestamp, zone }) => typed("timestamp", patternParser(timestamp, zone)),
     ),
     mapOf(
-      { date: z.string().min(1).meta({ since: 4 }), zone: zone.optional() },
+      { date: z.string().min(1), zone: zone.optional() },
       ({ date, zone }) => typed("date", dateParser(date, zone)),
     ),
-    mapOf({ regex: z.string().min(1).meta({ since: 3 }) }, ({ regex }) => regexFormat(regex)),
+    mapOf({ regex: z.string().min(1) }, ({ regex }) => regexFormat(regex)),
     mapOf(
-      { format: z.enum([...NAMES, "text"]).meta({ since: 4 }) },
+      { format: z.enum([...NAMES, "text"]) },
       ({ format }) => format === "text" ? TEXT : FORMATS[format],
     ),
     mapOf(
-      { format: z.enum(["syslog"]).meta({ since: 4 }), zone },
+      { format: z.enum(["syslog"]), zone },
       ({ zone }) => syslogFormat(zone),
     ),
   ];
@@ -100,9 +95,9 @@ function regexFormat(regex: string): Format {
   return { parse, isRegex: true, hasFields: true };
 }
 
-const item = z.union(listForms({})).transform(({ format }) => format).meta({ since: 8 });
+const item = z.union(listForms({})).transform(({ format }) => format);
 /** The key `format` is older than its items. */
-const list = z.array(item).min(1).max(MAX_FORMATS).meta({ since: 4 });
+const list = z.array(item).min(1).max(MAX_FORMATS);
 
 const rule = z.union([
   ...listForms(COMMON),
@@ -156,13 +151,6 @@ function explainList(items: readonly unknown[]): string {
   const misplaced = Object.keys(COMMON).find((name) => name in Object(items[index]));
   if (misplaced !== undefined) return `must have ${misplaced} beside its list, not in an item`;
   return `format[${index}] ${explainRule(items[index])}`;
-}
-
-export function findNewerValues(rules: Written): Feature[] {
-  return Object.entries(rules).map(([field, written]) => {
-    const { format = written }: Written = Object(written);
-    return { name: `${field}: ${format}`, since: NEWER_FORMATS.get(format) ?? 1 };
-  });
 }
 
 export function checkRules(rules: Written): Finding[] {

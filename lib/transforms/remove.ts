@@ -8,7 +8,6 @@ import { hiddenNamesOf, IGNORE_OPTION } from "./hiding_options.ts";
 
 export const REMOVE = transform({
   name: "remove",
-  since: 1,
   summary: "Removes fields of the JSON payload",
   details:
     `A path goes through lists: \`items.price\` removes the price of every item. A record can lack a field, but is a dead

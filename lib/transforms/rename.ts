@@ -15,7 +15,6 @@ import { reshapeEach } from "./transform_each.ts";
 
 export const RENAME = transform({
   name: "rename",
-  since: 1,
   summary: "Renames fields of the JSON payload",
   details: `Values stay as they were written. Fields that a record does not have are ignored. A path
 such as \`items.sku: id\` renames the field where it is; to move a field, use [set](set.md) and

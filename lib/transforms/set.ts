@@ -14,7 +14,6 @@ import { evaluating, reshapeEach } from "./transform_each.ts";
 
 export const SET = transform({
   name: "set",
-  since: 1,
   summary: "Sets fields of the JSON payload to the results of expressions",
   details:
     `Each key is a field, or a path such as \`customer.name\`. All expressions see the record as

@@ -25,7 +25,6 @@ import { transformEach } from "./transform_each.ts";
 
 export const SPLIT = transform({
   name: "split",
-  since: 1,
   summary: "Makes a record of every item of a list",
   details:
     `The items become the payloads. Fields of the record itself are gone, unless \`set\` adds them

@@ -9,7 +9,6 @@ import { evaluating, transformEach } from "./transform_each.ts";
 
 export const TEXT = transform({
   name: "text",
-  since: 7,
   summary: "Makes a string the payload, without the quotes of JSON",
   details:
     `The example writes the line protocol of InfluxDB. A result that is not a string makes a dead letter; \`string(…)\` converts a number.

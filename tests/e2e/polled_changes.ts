@@ -21,11 +21,18 @@ export async function testChangedTables(
     );
   };
   /** Each call of the result is a restart, which knows only the last position. */
-  const restarts = (options: object, key: string[]): (version?: number) => Promise<Read> => {
+  const restarts = (
+    options: object,
+    key: string[],
+  ): (edit?: (position: string) => string) => Promise<Read> => {
     let from: ResumePoint | undefined;
-    return async (version = 8) => {
+    return async (edit) => {
+      if (from && edit) {
+        const position = new TextEncoder().encode(edit(new TextDecoder().decode(from.position)));
+        from = { sequence: from.sequence, position };
+      }
       const status = new StageNotices(systemClock);
-      const context = testContext({ status, sinkKey: () => key, featureVersion: () => version });
+      const context = testContext({ status, sinkKey: () => key });
       const source = new SourceRun(openSource(kind, { url, cursor: ["at"], ...options }, context), {
         from,
       });
@@ -105,12 +112,17 @@ export async function testChangedTables(
     assert.deepEqual([ids[0], ids.length], [1, 301]);
   });
 
-  await t.step("a position of an older cluster has no new fields, and continues", async () => {
+  await t.step("a position of 0.7.0 lacks the field seen, and continues", async () => {
     await create("older", 2);
     const read = restarts({ table: "older" }, ["id"]);
-    assert.doesNotMatch((await read(7)).position, /seen/);
+    await read();
     await run("insert into older values (4, '2020-03-01 10:00:00', 0)");
-    const { ids, position } = await read();
+    const { ids, position } = await read((text) => {
+      // The first of two equal keys has the origin, which `JSON.parse` would drop.
+      const older = text.replace(/,"seen":\{.*\}\},/, "},");
+      assert.doesNotMatch(older, /seen/);
+      return older;
+    });
     assert.deepEqual(ids, [4]);
     assert.match(position, /seen/);
   });

@@ -27,7 +27,7 @@ const SAMPLES = {
   binlog: [
     '{"mysql":1,"server":1,"run":"r","lsn":"9","gtids":"0-1-5","aliases":[[1,2,3]],"listed":1}\n5',
   ],
-  poll: [polls.encode(new URL(`${url}&page=2`), ["AAAAAAAAAAAA"], 1, [])],
+  poll: [`[1,"PJCEDQVL",["","",[["limit"],"page=2"]],1,"BZLO3qu/g22NHHRW"]\n${"\0".repeat(6)}`],
   s3: ['{"v":1,"scope":"s","times":[0,5],"counts":[],"lists":["AAAAAAAA","","",""]}'],
 };
 

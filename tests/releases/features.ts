@@ -5,6 +5,9 @@ import type { JsonSchema } from "../../lib/steps/mod.ts";
 import { STEPS } from "../../lib/engine/catalog/mod.ts";
 import { annotatedSchema } from "../../lib/steps/options/json_schema.ts";
 
+/** Every cluster has this feature version, so nothing declares it or a lower one. */
+export const OLDEST = 8;
+
 export function declaredFeatures(): Map<string, number> {
   const features = new Map<string, number>();
   for (const kind of STEPS) {
@@ -23,10 +26,12 @@ export function declaredFeatures(): Map<string, number> {
       }
       for (const alternative of schema.anyOf ?? []) walk(alternative, path, since);
     };
-    walk(annotatedSchema(kind), [], kind.since);
+    walk(annotatedSchema(kind), [], kind.since ?? OLDEST);
   }
   for (const group of Object.values(FUNCTION_GROUPS)) {
-    for (const [name, { since }] of Object.entries(group)) features.set(`function ${name}`, since);
+    for (const [name, { since = OLDEST }] of Object.entries(group)) {
+      features.set(`function ${name}`, since);
+    }
   }
   return features;
 }

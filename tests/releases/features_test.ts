@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { FEATURE_VERSION } from "../../lib/cluster/state/mod.ts";
-import { declaredFeatures } from "./features.ts";
+import { declaredFeatures, OLDEST } from "./features.ts";
 import { DIR, RELEASES } from "./release.ts";
 
 Deno.test("what the last release lacks declares a newer feature version, and the rest keeps its own", () => {
@@ -10,7 +10,9 @@ Deno.test("what the last release lacks declares a newer feature version, and the
   );
   const released = new Map(lines.map((line) => [line.replace(/^\d+ /, ""), parseInt(line)]));
   const declared = declaredFeatures();
-  for (const [name, since] of released) assert.equal(declared.get(name), since, name);
+  for (const [name, since] of released) {
+    assert.equal(declared.get(name), Math.max(since, OLDEST), name);
+  }
   for (const [name, since] of declared) {
     if (!released.has(name)) assert.equal(since, FEATURE_VERSION, `${name} is new: set its since`);
   }

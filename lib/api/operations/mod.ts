@@ -21,4 +21,3 @@ export * from "./find_dead_letters.ts";
 export { formatCondition } from "./format_condition.ts";
 export { toStoredPipeline } from "./proto_pipeline.ts";
 export { type OffsetReset, resetOffsets } from "./reset_offsets.ts";
-export { requireFeatures } from "./require_features.ts";

@@ -50,13 +50,11 @@ const FIELDS = z.object({
   failed: z.int(),
   pending: z.tuple([BASE, z.string()]),
   origin: z.tuple([z.number(), z.number()]),
+  /** The name of the file, if it can have records after the position. Up to 0.4.0, it was `true`. */
   more: z.union([z.literal(true), z.string()]),
   reported: z.boolean(),
   log: z.unknown(),
 }).partial();
-
-/** Set if the file can have records after a position. From feature version 5 on, it is the file's name. */
-export type More = string | true;
 
 /** What a position knows of the input after it. */
 export type Unread = {
@@ -75,7 +73,7 @@ export function parsePosition(position: Uint8Array): z.output<typeof FIELDS> {
   return FIELDS.safeParse(tryParseJson(position)).data ?? {};
 }
 
-export function encodeFilePosition(position: FilePosition, more?: More): Uint8Array {
+export function encodeFilePosition(position: FilePosition, more?: string): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ ...toPositionFields(position), more }));
 }
 
@@ -128,7 +126,7 @@ function decodeHeadPosition({ sequence, position }: ResumePoint): HeadPosition |
 export function withPending(
   before: Uint8Array | undefined,
   pending: ResumePoint,
-  more?: More,
+  more?: string,
 ): Uint8Array {
   const json = before && tryParseJson(before);
   if (before !== undefined && Array.isArray(json)) return before;
@@ -157,14 +155,14 @@ export function isUnfinished(position: Uint8Array): boolean {
 /** The position of a file that a pattern has found, and that waits for its turn. */
 export function encodeListed(
   { inode, size, modifiedMs, changedMs }: FileState,
-  more: More,
+  more: string,
 ): Uint8Array {
   return new TextEncoder().encode(
     JSON.stringify({ file: [inode, size, modifiedMs, changedMs], more }),
   );
 }
 
-/** The position of a log without a record. From feature version 6 on. */
+/** The position of a log without a record. */
 export function encodeOrigin({ inode, modifiedMs }: Origin): Uint8Array {
   return new TextEncoder().encode(JSON.stringify({ origin: [inode, modifiedMs] }));
 }

@@ -6,7 +6,6 @@ import {
   encodeFilePosition,
   type FilePosition,
   type HeadPosition,
-  type More,
   TRAILING_BYTES,
 } from "./file_position.ts";
 import { type FileState, isSameState, type OpenFile } from "../../formats/files/open_file.ts";
@@ -27,8 +26,8 @@ export type ReadingOptions = ReadOptions & {
   readonly progress?: Progress | undefined;
   /** For the file as it is now. */
   readonly findTyping?: () => Promise<Typing | undefined>;
-  /** For the positions before the end of the file. */
-  readonly more: () => More;
+  /** The name of the file in the positions before its end. */
+  readonly more: string;
   /** A last line without a line break was delivered, and has grown since. */
   readonly onContinuedLine: () => void;
 };
@@ -173,7 +172,7 @@ export class FileReading {
     );
     // Only the next read finds the end of a file that is not plain.
     const end = this.reader.isPlain ? position.file.size : Infinity;
-    const more = this.options.more();
+    const more = this.options.more;
     const read = records.toSourceRecords({
       ...{ name: this.options.name, base: this.base, detected: position.detected },
       positionAt: (mark, openBytes) =>

@@ -10,7 +10,7 @@ import { FILE_SOURCE } from "./source.ts";
 import { ON_NODE } from "../../steps/step.ts";
 
 function positionAt(changedMs: number): Uint8Array {
-  return encodeListed({ inode: 1, size: 1, modifiedMs: changedMs, changedMs }, true);
+  return encodeListed({ inode: 1, size: 1, modifiedMs: changedMs, changedMs }, "a");
 }
 
 Deno.test("a file counts as removed only if its folder has changed after it", () =>

@@ -1,4 +1,4 @@
-import { extname, refuseName, toSlashes } from "../../base/paths/mod.ts";
+import { refuseName, toSlashes } from "../../base/paths/mod.ts";
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
@@ -19,13 +19,7 @@ import {
   whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
-import {
-  checkWorkbook,
-  newerOutput,
-  outputOptions,
-  SHEET,
-  size,
-} from "../../steps/options/output_options.ts";
+import { checkWorkbook, OUTPUT_OPTIONS, SHEET, size } from "../../steps/options/output_options.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
 import {
   checkTemplate,
@@ -47,14 +41,13 @@ const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<s
 const OPTIONS = z.strictObject({
   path: template().meta({ description: "Path of the file, which is created; it can have `${…}`" }),
   format: z.enum(FILE_OUTPUT_NAMES).optional().meta({
-    since: 3,
     description:
       "See [formats](../formats.md#writing); by the name `parquet`, or `xlsx` for a whole file; else `jsonl`",
   }),
-  ...outputOptions(3),
+  ...OUTPUT_OPTIONS,
   sheet: SHEET,
   ...LAYOUT_OPTIONS,
-  ...wholeOptions("the file", 4),
+  ...wholeOptions("the file"),
   maxBytes: size().optional().meta({
     description: "Size at which a new file is started, such as `10MB`",
   }),
@@ -67,7 +60,6 @@ const OPTIONS = z.strictObject({
     description: "Number of earlier files to keep; all by default",
   }),
   reasons: z.boolean().optional().meta({
-    since: 6,
     description: "For a `dlq`: whether each payload is written with its [reason](#dead-letters)",
   }),
 });
@@ -76,7 +68,6 @@ type Options = z.output<typeof OPTIONS>;
 
 export const FILE_SINK = sink({
   name: "file",
-  since: 1,
   summary: "Writes records to files, as JSON lines, JSON, CSV, Parquet or Excel",
   details:
     `A record is delivered when its line is on disk. After a crash the last records may be written
@@ -138,16 +129,6 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkWhole(written),
     ...checkWorkbook({ ...written, format: formatOf(written) }),
     ...checkLayout(written, "path"),
-  ],
-  newerValues: ({ path, format, every }) => [
-    ...newerOutput({ format }),
-    ...format === "parquet" ? [{ name: "format: parquet", since: 4 }] : [],
-    ...compressionOfName(String(path)) || formatOf({ path, format }) === "parquet"
-      ? [{ name: `path with the ending ${extname(String(path))}`, since: 4 }]
-      : [],
-    ...typeof every === "string" && !(every in PERIODS)
-      ? [{ name: `every: ${every}`, since: 4 }]
-      : [],
   ],
   isBulk: true,
   files: { isLocal: true, outputPath: samplePath },

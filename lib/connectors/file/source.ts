@@ -1,6 +1,6 @@
 import { source } from "../../steps/define_step.ts";
 import { decodeFilePosition, withPending } from "./file_position.ts";
-import { checkFileDialect, newerFormat } from "../../formats/options/format_options.ts";
+import { checkFileDialect } from "../../formats/options/format_options.ts";
 import { checkTyping } from "../../formats/options/typing_options.ts";
 import { readArchives } from "./load/read_archives.ts";
 import { isStandardInput } from "../../formats/files/standard_input.ts";
@@ -8,26 +8,19 @@ import { incrementOf, type SourceEdit } from "../../steps/step.ts";
 import { checkFileLoop } from "./loop.ts";
 import { FILE_SOURCE_DETAILS } from "./source_details.ts";
 import { FileSource } from "./load/file_source.ts";
-import { findEarliestOffset, LOGS_SINCE } from "./follow/log_position.ts";
+import { findEarliestOffset } from "./follow/log_position.ts";
 import { LogSource } from "./follow/log_source.ts";
 import { CHOICE_OPTIONS } from "./repair.ts";
-import { checkChoice, PATH_LISTS_SINCE, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
+import { checkChoice, pathsIn, SOURCE_OPTIONS } from "./source_options.ts";
 import { pathOf } from "./file_pattern.ts";
 
 export const FILE_SOURCE = source({
   name: "file",
-  since: 1,
   summary: "Reads JSON, CSV, Excel, Parquet or text from files",
   details: FILE_SOURCE_DETAILS,
   example: "file: { path: orders.jsonl, follow: true }",
   shorthand: "path",
   options: SOURCE_OPTIONS,
-  newerValues: (written) => [
-    ...Array.isArray(written.path) ? [{ name: "path as a list", since: PATH_LISTS_SINCE }] : [],
-    ...written.format === "container"
-      ? [{ name: "format: container", since: LOGS_SINCE }]
-      : newerFormat(written),
-  ],
   check: (
     written,
   ) => [...checkFileDialect(written), ...checkTyping(written), ...checkChoice(written)],
@@ -38,10 +31,7 @@ export const FILE_SOURCE = source({
     rewind: (current) => ({ sequence: 0n, position: withPending(undefined, current) }),
     earliestOffset: (current) =>
       findEarliestOffset(current) ?? decodeFilePosition(current)?.base ?? 0n,
-    since: ({ path, follow = false }) => {
-      if (typeof path !== "string") return 5;
-      return isStandardInput(path) ? undefined : follow === false ? 4 : 5;
-    },
+    renumbers: ({ path }) => typeof path === "string" && isStandardInput(path),
   },
   loads: ({ path, follow, format, unzip }) =>
     follow || unzip || format === "container" || isStandardInput(String(path))

@@ -235,16 +235,12 @@ Deno.test("the first entry of a legend is not taken for its header", async () =>
   assert.equal((await readSheet(legend, { skipRows: 5, header: false })).rows.length, 3);
 });
 
-Deno.test("a node skips the title of a CSV file only if no node of 0.6.0 can continue it", () =>
+Deno.test("a node skips the title of a CSV file", () =>
   withFolder(async (folder) => {
     const path = `${folder}/a.csv`;
     await Deno.writeTextFile(path, toCsv("Prices,, / country,net,tax / DE,1.5,2.5"));
-    const read = async (version: number): Promise<SourceRun> => {
-      const context = testContext({ folder, featureVersion: () => version });
-      const run = new SourceRun(openSource(FILE_SOURCE, { path, detectTypes: true }, context));
-      await run.finished;
-      return run;
-    };
-    assert.match(String((await read(6)).error), /skipRows: 1,/);
-    assert.deepEqual((await read(7)).payloads, ['{"country":"DE","net":1.5,"tax":2.5}']);
+    const context = testContext({ folder });
+    const run = new SourceRun(openSource(FILE_SOURCE, { path, detectTypes: true }, context));
+    await run.finished;
+    assert.deepEqual(run.payloads, ['{"country":"DE","net":1.5,"tax":2.5}']);
   }));

@@ -5,7 +5,7 @@ import { LOAD_CHECKS_OPTION } from "../../steps/options/load_checks.ts";
 import {
   FILE_DIALECT,
   FORMAT_DESCRIPTION,
-  formatOptions,
+  FORMAT_OPTIONS,
   PARTITIONS,
   UNZIP,
 } from "../../formats/options/format_options.ts";
@@ -18,15 +18,12 @@ import { TYPING } from "../../formats/options/typing_options.ts";
 import { itemsOf } from "../../steps/options/record_key.ts";
 import { patterns } from "../../steps/options/schema.ts";
 
-/** The first feature version in which `path` can be a list. */
-export const PATH_LISTS_SINCE = 8;
-
 const PATH_RULE = "must be a path or pattern, or a list of them";
 
 const LISTED_PATH: z.ZodString = z.string().min(1, { error: "must be a path or pattern" })
   .refine((path) => !isStandardInput(path), {
     error: "is the standard input, which cannot be in a list; give it a source of its own",
-  }).meta({ since: PATH_LISTS_SINCE });
+  });
 
 const PATH: z.ZodType<FileChoice["path"]> = z.union([
   // A stage stores a list as JSON, which is decoded only if it does not pass as a path.
@@ -59,18 +56,16 @@ export const SOURCE_OPTIONS = z.strictObject({
     description: "Whether the file is a log, which grows line by line and can be rotated",
   }),
   since: z.enum(["earliest", "latest"]).optional().meta({
-    since: 7,
     description:
       "`latest` [skips the lines](#choosing-files-and-lines) that exist when the source first runs",
   }),
   exclude: patterns().optional().meta({
-    since: 7,
     description: "Patterns of [files to leave out](#choosing-files-and-lines), such as `*.gz`",
   }),
   loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
   unzip: UNZIP,
-  ...formatOptions({ encoding: 3, skipRows: 3, header: 3 }),
+  ...FORMAT_OPTIONS,
   format: z.enum([...FORMAT_NAMES, "container"]).optional().meta({
     description: FORMAT_DESCRIPTION,
   }),

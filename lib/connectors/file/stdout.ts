@@ -13,7 +13,7 @@ import { inSlices } from "../../steps/in_slices.ts";
 import { Encoders } from "../../formats/objects/encoders.ts";
 import { FileLayout } from "../../formats/objects/file_layout.ts";
 import { objectStep, type Stage } from "../../formats/objects/object_sink.ts";
-import { checkOutput, newerOutput, outputOptions } from "../../steps/options/output_options.ts";
+import { checkOutput, OUTPUT_OPTIONS } from "../../steps/options/output_options.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import {
   type DeclaredTables,
@@ -34,10 +34,9 @@ import { toLine, toLines } from "../../steps/lines.ts";
 
 const OPTIONS = z.strictObject({
   format: z.enum(OUTPUT_NAMES).default("jsonl").meta({
-    since: 4,
     description: "See [formats](../formats.md#writing)",
   }),
-  ...outputOptions(4),
+  ...OUTPUT_OPTIONS,
 });
 
 type Options = z.output<typeof OPTIONS>;
@@ -46,7 +45,6 @@ const LIST_NEEDS_JOB = "a JSON list needs the end of a job; use once, or format:
 
 export const STDOUT = sink({
   name: "stdout",
-  since: 1,
   summary: "Prints records on the standard output of the node that delivers them",
   details:
     `Every payload is a line. The log of the node goes to the same place. While the output is not read, the stage waits.
@@ -56,7 +54,6 @@ a dead letter. Parquet, \`json\` and compression are for [\`once\`](../once.md);
   example: "stdout: {}",
   options: OPTIONS,
   check: (written) => checkOutput(written, written.format ?? "jsonl"),
-  newerValues: newerOutput,
   whyJobOnly: ({ format }) => format === "json" ? LIST_NEEDS_JOB : undefined,
   target: { isStandardOutput: true, showsRecords: true },
   create(options, context) {

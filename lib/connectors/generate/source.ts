@@ -32,7 +32,6 @@ type Options = z.output<typeof OPTIONS>;
 
 export const GENERATE = source({
   name: "generate",
-  since: 1,
   summary: "Generates sample records, for trials and load tests",
   details: `The expressions see \`record.sequence_number\`, which counts from 1, and
 \`record.event_time\`, the current time. A number always gives the same record, apart from its time. A restart continues
@@ -49,7 +48,7 @@ with the next number.`,
       checkExpression(`template.${formatName(key)}`, expression)
     ),
   input: () => "stable",
-  exactlyOnce: { since: () => 4, rewind: ({ position }, sequence) => ({ sequence, position }) },
+  exactlyOnce: { rewind: ({ position }, sequence) => ({ sequence, position }) },
   create: (options, context) => ({
     async run({ from, push, signal }) {
       checkPosition(from, NO_BYTES, context);

@@ -4,10 +4,10 @@ import { STEP_LIMITS } from "../../base/mod.ts";
 import { formatName } from "../../base/config/mod.ts";
 import { durationBetween } from "../../steps/options/schema.ts";
 import { type Finding, StepUnavailableError } from "../../steps/step.ts";
-import { checkTls, HTTPS_OPTION, httpsFieldsOf, type TlsOption } from "../../steps/tls_option.ts";
+import { checkTls, httpsFieldsOf, type TlsOption } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { OAUTH2_OPTION, OAUTH2_SECRETS, type OAuth2Options } from "./oauth2.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 /** These headers carry credentials. */
 const SECRET_HEADERS = /^headers\.(.*authorization|cookie|.*(api-?key|token|secret|password).*)$/i;
@@ -26,10 +26,8 @@ export const REQUEST_OPTIONS = {
         "Further headers, which replace the defaults; those with credentials must be references",
     }),
   oauth2: OAUTH2_OPTION,
-  ...loginOptions(LOGINS_SINCE),
-  tls: HTTPS_OPTION,
+  ...LOGIN_OPTIONS,
   timeout: durationBetween(1, HTTP_STEP_LIMITS.timeoutMs).prefault(DEFAULT_TIMEOUT).meta({
-    since: 3,
     description: "Time for the service to answer a request",
   }),
 };

@@ -10,7 +10,7 @@ import {
   type StepContext,
   StepUnavailableError,
 } from "../../steps/step.ts";
-import { HTTPS_OPTION } from "../../steps/tls_option.ts";
+import { TLS_OPTION } from "../../steps/tls_option.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { HTTP_URL } from "./url_template.ts";
 
@@ -20,9 +20,8 @@ export const OAUTH2_OPTION = z.strictObject({
   clientSecret: z.string().min(1),
   scopes: z.array(z.string().min(1)).default([]),
   parameters: z.record(z.string().min(1), z.string(), { error: "must be a map" }).default({}),
-  tls: HTTPS_OPTION,
+  tls: TLS_OPTION,
 }).optional().meta({
-  since: 5,
   description: "Gets a bearer token with [client credentials](../apis.md#oauth2)",
 });
 

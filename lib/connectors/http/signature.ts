@@ -10,11 +10,11 @@ import { headerName } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
 export const SIGNATURE_OPTIONS = z.strictObject({
-  scheme: z.enum(["stripe", "slack", "standard"]).optional().meta({ since: 5 }),
+  scheme: z.enum(["stripe", "slack", "standard"]).optional(),
   header: headerName().optional(),
   secret: z.string().min(1),
-  previousSecret: z.string().optional().meta({ since: 5 }),
-  maxAge: duration().optional().meta({ since: 5 }),
+  previousSecret: z.string().optional(),
+  maxAge: duration().optional(),
 });
 
 export type SignatureOptions = z.output<typeof SIGNATURE_OPTIONS>;

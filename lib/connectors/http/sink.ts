@@ -3,12 +3,11 @@ import { TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { inspectRequestTls, REQUEST_SECRETS } from "./headers.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { HttpSink } from "./send/http_sink.ts";
-import { checkSinkOptions, isFile, OPTIONS } from "./send/options.ts";
+import { checkSinkOptions, OPTIONS } from "./send/options.ts";
 import { URL_SEGMENT } from "./url_template.ts";
 
 export const HTTP_SINK = sink({
   name: "http",
-  since: 1,
   summary: "Sends records to a web service",
   details:
     `The payload is the body of the request. [Log stores and bulk APIs](../log-stores.md) has \`body\`, \`response\` and
@@ -71,7 +70,6 @@ waits for up to ${HTTP_STEP_LIMITS.inProgressMs / 1_000} s.`,
   secrets: REQUEST_SECRETS,
   options: OPTIONS,
   check: checkSinkOptions,
-  newerValues: ({ batch }) => isFile(batch) ? [{ name: `batch: ${batch}`, since: 4 }] : [],
   target: { rules: { value: URL_SEGMENT }, showsRecords: true },
   identifiesRequests: true,
   inspect: (options) => inspectRequestTls(options.url.sample("x"), options),

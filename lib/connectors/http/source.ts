@@ -35,15 +35,10 @@ import {
   verifyClaim,
 } from "./signature.ts";
 import { metadataOf, readForm } from "./webhooks.ts";
-import {
-  checkCsvOptions,
-  formatOptions,
-  newerFormat,
-} from "../../formats/options/format_options.ts";
+import { checkCsvOptions, FORMAT_OPTIONS } from "../../formats/options/format_options.ts";
 import { fromStageConfig } from "../../steps/options/stage_config.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 
-const FORMAT = formatOptions({ encoding: 4, skipRows: 4, delimiter: 4, columns: 4, header: 4 });
 const PREFIX = "/push/";
 const RETRY_SECONDS = "1";
 
@@ -57,7 +52,6 @@ const OPTIONS = z.strictObject({
     description: "Requests need the header `Authorization: Bearer TOKEN`",
   }),
   signature: SIGNATURE_OPTIONS.optional().meta({
-    since: 3,
     description: "Requests need a [signature](../apis.md#signatures) made with `secret`",
   }),
   headers: z.array(
@@ -66,20 +60,16 @@ const OPTIONS = z.strictObject({
     }),
   )
     .default([]).meta({
-      since: 3,
       description: "Headers that become metadata, with their names in lower case",
     }),
   query: z.array(z.string().min(1)).default([]).meta({
-    since: 3,
     description: "Parameters of the URL that become metadata",
   }),
   form: z.boolean().default(false).meta({
-    since: 3,
     description: "Whether a form becomes a JSON object",
   }),
-  ...FORMAT,
-  format: FORMAT.format.meta({
-    since: 4,
+  ...FORMAT_OPTIONS,
+  format: FORMAT_OPTIONS.format.meta({
     description: "Reads each body as a file in this [format](../formats.md)",
   }),
 });
@@ -88,7 +78,6 @@ type Options = z.output<typeof OPTIONS>;
 
 export const HTTP_SOURCE = source({
   name: "http",
-  since: 1,
   summary: "Takes records as POST requests on the HTTP port of every node",
   details: `\`\`\`sh
 curl -d '{"id": 7}' http://127.0.0.1:9090${PREFIX}orders
@@ -135,9 +124,8 @@ A request waits until there is room for all its records. Only one that could nev
     [checkMetadata, checkFormat, checkSignatureOptions].flatMap((check) => check(written)),
   input: () => "transient",
   whyCannotWait: () => "a sender that does not retry loses the requests that are refused",
-  exactlyOnce: { since: () => 4 },
+  exactlyOnce: {},
   options: OPTIONS,
-  newerValues: (written) => newerFormat(written, 4),
   push: {
     path(config, pipelineId) {
       const { path = pipelineId } = fromStageConfig(config);
@@ -174,7 +162,7 @@ A request waits until there is room for all its records. Only one that could nev
 
 function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
   if ("format" in written) return checkCsvOptions(written);
-  return Object.keys(FORMAT).filter((path) => path in written)
+  return Object.keys(FORMAT_OPTIONS).filter((path) => path in written)
     .map((path) => ({ severity: "error", path, message: "needs format, such as csv" }));
 }
 

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { parseAddress } from "../../base/config/mod.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { checkTls } from "../../steps/tls_option.ts";
-import { loginOptions } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS } from "../../steps/login_options.ts";
 
 const MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
@@ -18,7 +18,7 @@ export const CONNECTION = {
     description: "Addresses of some brokers, as `host:port`; the others are found through them",
   }),
   topic: TOPIC.meta({ description: "Name of the topic" }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
   mechanism: z.enum(MECHANISMS).default("SCRAM-SHA-512").meta({
     description: "SASL mechanism for `username` and `password`",
   }),

@@ -10,7 +10,6 @@ import {
 } from "../../steps/step.ts";
 import { inSlices } from "../../steps/in_slices.ts";
 import { restartRemedy } from "../../steps/job.ts";
-import { keepsNotices } from "../../steps/stage_notices.ts";
 import { callBrokers, findTopic } from "./client.ts";
 import { hasErrorId } from "./errors.ts";
 import { LagReporter, type ReporterOptions } from "./lag_reporter.ts";
@@ -136,7 +135,7 @@ export class PartitionReader {
       this.options;
     const fetched = await this.#fetch(offset);
     if (fetched === undefined) return undefined;
-    const position = encodePosition(this.#position, context.featureVersion?.());
+    const position = encodePosition(this.#position);
     const messages = batchesFrom(fetched.batches, offset);
     await contents?.prepare(messages.flatMap(({ records }) => records), signal);
     const origin = { topic, partition, position, recordType, contents };
@@ -165,10 +164,7 @@ export class PartitionReader {
 
   /** Stores `offset` and returns it. A restart then knows which of the deleted messages are unread. */
   #markNext(offset: bigint): bigint {
-    const { context, progress } = this.options;
-    if (keepsNotices(context)) {
-      progress?.mark(encodePosition({ ...this.#position, next: String(offset) }));
-    }
+    this.options.progress?.mark(encodePosition({ ...this.#position, next: String(offset) }));
     return offset;
   }
 
@@ -210,10 +206,8 @@ export class PartitionReader {
     const committed = progress?.committed().offset ?? 0n;
     const count = Number(earliest - (committed > next ? committed : next));
     if (count <= 0) return;
-    if (keepsNotices(context)) {
-      const key = `${topicId ?? topic} ${partition} ${earliest}`;
-      await context.status.report({ kind: "vanished", key, text: this.#describeLoss(count) });
-    }
+    const key = `${topicId ?? topic} ${partition} ${earliest}`;
+    await context.status.report({ kind: "vanished", key, text: this.#describeLoss(count) });
     this.#position = { ...this.#position, lostCount: lostCount + count };
     this.#markNext(earliest);
   }
@@ -221,13 +215,12 @@ export class PartitionReader {
   #reportSkipped(): void {
     const { context, number } = this.options;
     const { lostCount } = this.#position;
-    const warning = keepsNotices(context) ? undefined : this.#describeLoss(lostCount);
     context.status.report({
       kind: "skipped",
       code: "input_vanished",
       key: number,
       count: lostCount,
-      text: warning,
+      text: undefined,
     });
   }
 

@@ -17,9 +17,7 @@ const POSITION = z.object({
 
 export type Position = Omit<z.output<typeof POSITION>, "version">;
 
-/** Version 1 while the cluster can have nodes that know no other. Those refuse `since: latest`. */
-export function encodePosition(position: Position, featureVersion = 2): Uint8Array {
-  if (featureVersion < 2 && !position.start) return Buffer.from(position.topic);
+export function encodePosition(position: Position): Uint8Array {
   return Buffer.from(JSON.stringify({ version: 2, ...position }));
 }
 

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { decodePosition, encodePosition, withoutNext } from "./position.ts";
 
-Deno.test("a position is the name of the topic until all nodes can read more", () => {
+Deno.test("a position is read back, also version 1, which is the name of the topic", () => {
   const position = { topic: "orders", topicId: "a-1", lostCount: 3 };
-  assert.deepEqual(decodePosition(encodePosition(position, 2)), position);
-  assert.equal(new TextDecoder().decode(encodePosition(position, 1)), "orders");
-  assert.deepEqual(decodePosition(encodePosition(position, 1)), { topic: "orders", lostCount: 0 });
+  assert.deepEqual(decodePosition(encodePosition(position)), position);
+  assert.deepEqual(decodePosition(new TextEncoder().encode("orders")), {
+    topic: "orders",
+    lostCount: 0,
+  });
 });
 
 Deno.test("a rewind forgets the offset that was to be read next", () => {

@@ -41,7 +41,7 @@ import {
   warnOnce,
 } from "../../steps/step.ts";
 import { TargetError, WriteError, writeRecords } from "../../steps/write_records.ts";
-import { SPELLINGS_SINCE, suggestKeyList, toMessageKey } from "../../model/aliases/mod.ts";
+import { suggestKeyList, toMessageKey } from "../../model/aliases/mod.ts";
 import { itemsOf } from "../../steps/options/record_key.ts";
 
 /** For each request: the client ignores the `acks` of its own options. */
@@ -54,7 +54,7 @@ const PART_OF_NAME: ValueRule = {
 };
 
 const KEY: z.ZodType<JsonEvaluator> = z.union(
-  [z.string(), z.number(), z.boolean(), z.array(z.string().meta({ since: SPELLINGS_SINCE }))],
+  [z.string(), z.number(), z.boolean(), z.array(z.string())],
   { error: "must be a field, a list of fields, or a CEL expression on the variable `record`" },
 ).transform((key) => toMessageKey(key) as string | number | boolean).pipe(
   jsonExpression(undefined, suggestKeyList),
@@ -77,11 +77,9 @@ const OPTIONS = z.strictObject({
       "Field, list of fields or expression for the key of a message, or null for none; the record's own key by default",
   }),
   compression: z.enum(["none", "gzip", "snappy", "lz4", "zstd"]).default("none").meta({
-    since: 3,
     description: "Compression of the messages",
   }),
   tombstones: z.boolean().default(false).meta({
-    since: 3,
     description: "Whether a record with the metadata `op: delete` is written without a value",
   }),
   registry: WRITING.optional().meta(REGISTRY_META),
@@ -94,7 +92,6 @@ type Call = Targeted & { readonly messages: EncodedMessages; readonly keyHashes:
 
 export const KAFKA_SINK = sink({
   name: "kafka",
-  since: 1,
   summary: "Writes records to a Kafka topic",
   details:
     `The payload becomes the value of the message, an empty one null; metadata become headers, and the

@@ -26,7 +26,6 @@ const OPTIONS = z.strictObject({
   ...CONNECTION,
   topic: CONNECTION.topic.optional().meta({ description: "Name of the topic" }),
   topics: z.array(TOPIC).min(1).optional().meta({
-    since: 3,
     description: "Names of several topics, in place of `topic`",
   }),
   since: z.union([z.iso.datetime({ offset: true }), z.literal("latest")], {
@@ -35,12 +34,10 @@ const OPTIONS = z.strictObject({
     description: "Time of the first message to read, or `latest`; the oldest one by default",
   }),
   group: z.string().min(1).optional().meta({
-    since: 3,
     description: "Consumer group to which the offsets are reported, for Kafka's tools",
   }),
   registry: READING.optional().meta(REGISTRY_META),
   unwrap: z.enum(["debezium"]).optional().meta({
-    since: 4,
     description: "Reads Debezium's events as [changes](../kafka.md#debezium)",
   }),
 }).refine(({ topic, topics }) => topic !== undefined || topics !== undefined, {
@@ -59,7 +56,6 @@ type Options = z.output<typeof OPTIONS>;
 
 export const KAFKA_SOURCE = source({
   name: "kafka",
-  since: 1,
   summary: "Reads the messages of Kafka topics",
   details:
     `Each partition is read by one node. Partitions are [spread over the nodes](../growing.md#how-work-is-shared),
@@ -98,11 +94,9 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
   topic: orders`,
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: ({ since }) => since === "latest" ? [{ name: "since: latest", since: 3 }] : [],
   check: checkConnection,
   input: () => "stable",
   exactlyOnce: {
-    since: () => 4,
     rewind: ({ position }, sequence) => ({ sequence, position: withoutNext(position) }),
   },
   inspect: (...args) => inspectConnections(...args),

@@ -3,11 +3,8 @@ import { splitUrl } from "../../base/mod.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { keyNames } from "../../steps/options/schema.ts";
-import { loginOptions } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS } from "../../steps/login_options.ts";
 import { findRefusedParameters } from "./url_parameters.ts";
-
-/** The first feature version with `database`, `merge` and the parameters of vendors' URLs. */
-export const VENDORS_SINCE = 8;
 
 const DATABASE = /^[^/\\. "$]+$/;
 
@@ -20,7 +17,7 @@ export const OPTIONS = z.strictObject({
     .refine(isUrl, { error: "must be a URL such as mongodb://db/shop" })
     .meta({ description: "`mongodb://HOSTS/DATABASE`, or `mongodb+srv://…`" }),
   database: z.string().regex(DATABASE, { error: "must be the name of a database" }).optional()
-    .meta({ since: VENDORS_SINCE, description: "Name of the database; by default that in `url`" }),
+    .meta({ description: "Name of the database; by default that in `url`" }),
   collection: z.string().refine(isTemplate, { error: "must be the name of a collection" })
     .transform(parseTemplate)
     .meta({ holds: "template", description: "Name of the collection; can contain `${…}`" }),
@@ -28,13 +25,12 @@ export const OPTIONS = z.strictObject({
     description: "Fields that identify a document, which a record then replaces",
   }),
   merge: z.boolean().default(false).meta({
-    since: VENDORS_SINCE,
     description: "Whether a document keeps the fields that its record lacks; needs `key`",
   }),
   deletes: z.boolean().default(false).meta({
     description: "Whether deletes, truncates and tombstones are applied; needs `key`",
   }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
 }).refine(({ key, deletes }) => !deletes || key.length > 0, {
   path: ["key"],
   error: "is missing; deletes needs it",

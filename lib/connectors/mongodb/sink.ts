@@ -2,13 +2,11 @@ import { sink } from "../../steps/define_step.ts";
 import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
-import { OPTIONS, PART_OF_NAME, VENDORS_SINCE } from "./options.ts";
-import { findNewerParameters } from "./url_parameters.ts";
+import { OPTIONS, PART_OF_NAME } from "./options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const MONGODB_SINK = sink({
   name: "mongodb",
-  since: 7,
   summary: "Writes records as documents to MongoDB",
   details:
     `With \`key\`, a record replaces the document with its key, or is inserted, in the order of the records. With \`merge: true\`, it
@@ -96,9 +94,6 @@ A regular expression in a key matches only itself, and \`$code\` is only stored.
   check: (
     { tls, collection },
   ) => [...checkTls(tls, "tls"), ...checkTemplate("collection", collection)],
-  newerValues: ({ url }) =>
-    findNewerParameters(typeof url === "string" ? url : "")
-      .map((name) => ({ name: `url with ${name}`, since: VENDORS_SINCE })),
   isBulk: true,
   identifiesRequests: true,
   target: { rules: { value: PART_OF_NAME } },

@@ -9,10 +9,6 @@ type Parameter = {
   readonly text: string;
 };
 
-/** The parameters that 0.7.0 accepts. */
-const OF_VERSION_7 =
-  /^((replicaSet|authSource|directConnection|loadBalanced|retryWrites|appName|tls|ssl)=.+|w=majority|authMechanism=(SCRAM-SHA-(1|256)|PLAIN|MONGODB-X509))$/i;
-
 const WITH_ANY_VALUE = toLowerCaseSet(`
   appName authSource connectTimeoutMS directConnection heartbeatFrequencyMS loadBalanced localThresholdMS
   maxConnecting maxIdleTimeMS maxPoolSize minPoolSize replicaSet retryReads retryWrites serverMonitoringMode
@@ -41,11 +37,6 @@ export function findRefusedParameters(url: string, hasCa: boolean): string[] {
     const problem = findProblem(parameter, hasCa);
     return problem === undefined ? [] : `has the parameter ${nameOf(parameter)}, ${problem}`;
   });
-}
-
-/** Returns the names of the parameters that a node of 0.7.0 refuses. */
-export function findNewerParameters(url: string): string[] {
-  return parametersOf(url).filter(({ text }) => !OF_VERSION_7.test(text)).map(nameOf);
 }
 
 export function findParameter(url: string, name: string): string | undefined {

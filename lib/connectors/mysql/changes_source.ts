@@ -1,18 +1,14 @@
 import * as z from "zod";
 import { TARGET_ROWS_OPTION } from "../../databases/changes/options.ts";
-import {
-  checkOwnTables,
-  EXCLUDE_OPTION,
-  selectionFeatures,
-} from "../../databases/changes/selection.ts";
+import { checkOwnTables, EXCLUDE_OPTION } from "../../databases/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, URL_OPTION } from "./connection/options.ts";
 import { ZERO_DATES_OPTION } from "./columns/zero_dates.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
-  ...loginOptions(LOGINS_SINCE),
+  ...LOGIN_OPTIONS,
   tables: z.array(z.string().min(1)).min(1).optional().meta({
     description:
       "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all of the URL's database by default",
@@ -31,7 +27,6 @@ const OPTIONS = z.strictObject({
 
 export const MYSQL_CHANGES = source({
   name: "mysql_changes",
-  since: 4,
   summary: "Reads the rows of MySQL or MariaDB tables, then every insert, update and delete",
   details:
     `It reads the binary log. [MySQL and MariaDB](../mysql.md) shows how to set that up and what to watch. \`url\` is that of the
@@ -58,7 +53,6 @@ A changed key is a \`delete\` and an \`insert\`, and so is every update of a tab
   secrets: LOGIN_SECRETS,
   check: checkOptions,
   checkLoop: checkOwnTables,
-  newerValues: selectionFeatures,
   input: () => "rereadable",
   changes: true,
   inspect: async (...args) => (await import("./connection/inspect.ts")).inspectConnection(...args),

@@ -11,11 +11,11 @@ import {
   tableOptions,
 } from "../../databases/sql/options.ts";
 import { NAME_RULES } from "./columns/table.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
-  ...loginOptions(LOGINS_SINCE),
+  ...LOGIN_OPTIONS,
   ...tableOptions("Name of the table, or `database.table`; can contain `${…}`"),
   triggers: z.boolean().default(false).meta({
     description:
@@ -27,7 +27,6 @@ const OPTIONS = z.strictObject({
 
 export const MYSQL_SINK = sink({
   name: "mysql",
-  since: 4,
   summary: "Writes records to a MySQL or MariaDB table",
   details:
     `[MySQL and MariaDB](../mysql.md) lists the supported versions. Fields of the JSON payload become columns of the same name; nested ones are

@@ -12,7 +12,6 @@ import { LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 export const MYSQL_SOURCE = source({
   name: "mysql",
-  since: 4,
   summary: "Reads a MySQL or MariaDB table or query: new and changed rows, or all in a job",
   details:
     `A row becomes a JSON object with its columns, and [their values as they are](../mysql.md#types). A job without

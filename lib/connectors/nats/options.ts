@@ -1,9 +1,7 @@
 import * as z from "zod";
-import { splitUrlList } from "../../base/mod.ts";
 import { parseTemplate } from "../../steps/options/template.ts";
 import { SINCE_OPTION } from "../../steps/servers/options.ts";
-import { loginOptions } from "../../steps/login_options.ts";
-import type { Feature, Written } from "../../steps/step.ts";
+import { LOGIN_OPTIONS } from "../../steps/login_options.ts";
 import { HEADERS_OPTION } from "./own_headers.ts";
 import { isUrlList } from "./servers.ts";
 import { isFilter, isSubject, isTemplate, isToken } from "./subjects.ts";
@@ -18,24 +16,21 @@ const URL_OPTION = z.string().refine(isUrlList, {
 }).meta({ description: "`nats://HOST:PORT`, or `tls://…`; commas separate several servers" });
 
 const LOGIN = {
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
   token: z.string().min(1).optional().meta({ description: "Token, in place of a password" }),
   credentials: z.string().min(1).optional().meta({
     description: "Content of a `.creds` file, or the seed of an NKey",
   }),
   tlsFirst: z.boolean().optional().meta({
-    since: 8,
     description: "Starts with the TLS handshake, for a server with `handshake_first`",
   }),
   domain: z.string().refine(isToken, { error: "must be the name of a domain, such as hub" })
     .optional().meta({
-      since: 8,
       description: "JetStream domain, if it is not that of the server",
     }),
   inboxPrefix: z.string().refine(isSubject, {
     error: "must be a subject without wildcards, such as _INBOX_orders",
   }).optional().meta({
-    since: 8,
     description: "Prefix of the subjects for replies; `_INBOX` by default",
   }),
 };
@@ -46,7 +41,6 @@ export const SOURCE_OPTIONS = z.strictObject({
     .meta({ description: "Name of the stream" }),
   consumer: z.string().regex(NAME, { error: "must be the name of a consumer, such as loader" })
     .optional().meta({
-      since: 8,
       description:
         "Durable consumer with which it reads the stream as a [work queue](../queues.md)",
     }),
@@ -65,7 +59,6 @@ export const SINK_OPTIONS = z.strictObject({
     description: "Subject of the messages; can contain `${…}`",
   }),
   allowDots: z.boolean().optional().meta({
-    since: 8,
     description: "Lets the value of a `${…}` have several tokens",
   }),
   headers: HEADERS_OPTION,
@@ -75,9 +68,3 @@ export const SINK_OPTIONS = z.strictObject({
 export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;
 export type SinkOptions = z.output<typeof SINK_OPTIONS>;
 export type Connection = Omit<SinkOptions, "subject" | "allowDots" | "headers">;
-
-/** For `newerValues`. */
-export function findNewerUrl({ url }: Written): Feature[] {
-  const isList = typeof url === "string" && splitUrlList(url).length > 1;
-  return isList ? [{ name: "url with several URLs", since: 8 }] : [];
-}

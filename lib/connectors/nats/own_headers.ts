@@ -10,7 +10,6 @@ export const HEADERS_OPTION = z.record(
   z.string().regex(/^[^\r\n]*$/, { error: "must be one line" }),
   { error: "must be a map of headers" },
 ).optional().meta({
-  since: 8,
   description: "Headers of every message; they replace metadata with the same name",
 });
 

@@ -2,13 +2,12 @@ import { sink } from "../../steps/define_step.ts";
 import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import { checkTls } from "../../steps/tls_option.ts";
 import { NATS_LIMITS } from "./limits.ts";
-import { findNewerUrl, SECRETS, SINK_OPTIONS } from "./options.ts";
+import { SECRETS, SINK_OPTIONS } from "./options.ts";
 import { checkHeaders } from "./own_headers.ts";
 import { valueRuleOf } from "./subjects.ts";
 
 export const NATS_SINK = sink({
   name: "nats",
-  since: 7,
   summary: "Publishes records to NATS JetStream",
   details:
     `A stream must exist for the subject. A record is delivered when that stream has acknowledged it. The payload becomes the
@@ -36,7 +35,6 @@ ${TEMPLATE_DETAILS}`,
     ...checkTemplate("subject", written.subject),
     ...checkHeaders(written),
   ],
-  newerValues: findNewerUrl,
   isBulk: true,
   identifiesRequests: true,
   target: { rules: (written) => ({ value: valueRuleOf(written) }) },

@@ -1,11 +1,10 @@
 import { source } from "../../steps/define_step.ts";
 import { checkTls } from "../../steps/tls_option.ts";
-import { findNewerUrl, SECRETS, SOURCE_OPTIONS } from "./options.ts";
+import { SECRETS, SOURCE_OPTIONS } from "./options.ts";
 import { earliestOffset, rewind } from "./position.ts";
 
 export const NATS_SOURCE = source({
   name: "nats",
-  since: 7,
   summary: "Reads a stream of NATS JetStream, as a log or a work queue",
   details:
     `The data of a message becomes the payload, its subject \`record.type\`, and its time the event time. Headers become
@@ -36,10 +35,9 @@ record becomes a dead letter.`,
   secrets: SECRETS,
   options: SOURCE_OPTIONS,
   check: ({ tls }) => checkTls(tls, "tls"),
-  newerValues: findNewerUrl,
   input: ({ consumer }) => consumer === undefined ? "stable" : "transient",
   queue: { isUsed: ({ consumer }) => consumer !== undefined },
-  exactlyOnce: { since: () => 7, rewind, earliestOffset },
+  exactlyOnce: { rewind, earliestOffset },
   create: (options, context) => ({
     async run(read) {
       const { consumer } = options;

@@ -1,20 +1,15 @@
 import * as z from "zod";
 import { TARGET_ROWS_OPTION } from "../../databases/changes/options.ts";
-import {
-  checkOwnTables,
-  EXCLUDE_OPTION,
-  SELECTION_SINCE,
-  selectionFeatures,
-} from "../../databases/changes/selection.ts";
+import { checkOwnTables, EXCLUDE_OPTION } from "../../databases/changes/selection.ts";
 import { source } from "../../steps/define_step.ts";
 import { checkOptions, isTooLong, URL_OPTION } from "./connection/checks.ts";
 import { dropSlotStatement, namesOf } from "./replication/names.ts";
 import { POSTGRES_LIMITS } from "./limits.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
-  ...loginOptions(LOGINS_SINCE),
+  ...LOGIN_OPTIONS,
   tables: z.array(z.string().min(1)).min(1).optional().meta({
     description:
       "Names such as `orders` and `shop.orders`, or patterns such as `order*`; all by default",
@@ -31,7 +26,6 @@ const OPTIONS = z.strictObject({
   }),
   targetRows: TARGET_ROWS_OPTION,
   oldValues: z.boolean().default(false).meta({
-    since: 4,
     description:
       "Whether an update has the old row as JSON in the metadata `old`; needs `alter table TABLE replica identity full`",
   }),
@@ -39,7 +33,6 @@ const OPTIONS = z.strictObject({
 
 export const POSTGRES_CHANGES = source({
   name: "postgres_changes",
-  since: 3,
   summary: "Reads the rows of PostgreSQL tables, then every insert, update and delete",
   details:
     `It uses logical replication. [Mirroring a database](../mirror.md) shows how to set that up and what to watch.
@@ -71,11 +64,6 @@ dropped. With \`publication\`, the default and the patterns select among its tab
   secrets: LOGIN_SECRETS,
   check: checkOptions,
   checkLoop: checkOwnTables,
-  newerValues(written) {
-    const isAll = written.tables === undefined && written.publication === undefined;
-    const all = { name: "url without tables or publication", since: SELECTION_SINCE };
-    return isAll ? [all] : selectionFeatures(written);
-  },
   remoteState: {
     // A new publication is no reason to drop the slot.
     locate: (config) => ({ address: config.get("url"), name: config.get("slot") }),

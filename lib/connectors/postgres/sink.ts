@@ -10,22 +10,20 @@ import {
   sqlCapabilities,
   tableOptions,
 } from "../../databases/sql/options.ts";
-import { CONVERT_OPTION, findPatterns } from "./convert/declarations.ts";
+import { CONVERT_OPTION } from "./convert/declarations.ts";
 import { NAME_RULES } from "./write/table.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
 const OPTIONS = z.strictObject({
   url: URL_OPTION,
-  ...loginOptions(LOGINS_SINCE),
+  ...LOGIN_OPTIONS,
   ...tableOptions("Name of the table, or `schema.table`; can contain `${…}`"),
   convert: CONVERT_OPTION,
   triggers: z.boolean().default(false).meta({
-    since: 4,
     description:
       "Whether triggers and foreign keys fire for the changes of a mirror, and with `replace`",
   }),
   sequences: z.boolean().default(false).meta({
-    since: 5,
     description:
       "For `once`: whether the sequences of a table are advanced past its rows at the end",
   }),
@@ -35,7 +33,6 @@ const OPTIONS = z.strictObject({
 
 export const POSTGRES_SINK = sink({
   name: "postgres",
-  since: 1,
   summary: "Writes records to a PostgreSQL table",
   details:
     `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON.
@@ -75,7 +72,6 @@ ${CHANGE_DETAILS}
   create: true`,
   options: OPTIONS,
   secrets: LOGIN_SECRETS,
-  newerValues: ({ convert }) => findPatterns(convert),
   check: ({ table, ...others }) => [
     ...checkTableOptions(others),
     ...checkOptions({

@@ -16,7 +16,6 @@ const OPTIONS = pollingOptions(
 
 export const POSTGRES_SOURCE = source({
   name: "postgres",
-  since: 1,
   summary: "Reads a PostgreSQL table or query: new and changed rows, or all in a job",
   details:
     `A row becomes a JSON object with its columns, numbers with all their digits. A job without \`--data-dir\`

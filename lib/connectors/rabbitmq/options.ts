@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { loginOptions } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS } from "../../steps/login_options.ts";
 import { checkTemplate, template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import type { Finding, Written } from "../../steps/step.ts";
@@ -20,7 +20,7 @@ const NAME = z.string().min(1).refine((it) => Buffer.byteLength(it) <= RABBITMQ_
 export const SOURCE_OPTIONS = z.strictObject({
   url: URL_OPTION,
   queue: NAME.meta({ description: "Name of a classic or quorum queue" }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
 });
 
 export const SINK_OPTIONS = z.strictObject({
@@ -34,7 +34,7 @@ export const SINK_OPTIONS = z.strictObject({
     holds: "template",
     description: "Routing key for `exchange`; can contain `${…}`, and is empty by default",
   }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
 });
 
 export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;

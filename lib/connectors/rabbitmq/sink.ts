@@ -7,7 +7,6 @@ import { checkTarget, PART_OF_KEY, SINK_OPTIONS } from "./options.ts";
 
 export const RABBITMQ_SINK = sink({
   name: "rabbitmq",
-  since: 8,
   summary: "Publishes records to RabbitMQ",
   details:
     `Set \`exchange\` with a \`routingKey\`, or \`queue\`. The sink creates neither. Messages are persistent, and a record is delivered

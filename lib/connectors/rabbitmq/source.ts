@@ -5,7 +5,6 @@ import { SOURCE_OPTIONS } from "./options.ts";
 
 export const RABBITMQ_SOURCE = source({
   name: "rabbitmq",
-  since: 8,
   summary: "Consumes a queue of RabbitMQ",
   details:
     `[Work queues](../queues.md) says when a message is acknowledged or repeated, and [what the queue needs](../queues.md#rabbitmq).
@@ -26,7 +25,7 @@ Without a login, the user is \`guest\`. Without a path in \`url\`, the virtual h
   options: SOURCE_OPTIONS,
   check: ({ tls }) => checkTls(tls, "tls"),
   input: () => "transient",
-  exactlyOnce: { since: () => 8 },
+  exactlyOnce: {},
   queue: { isUsed: () => true },
   create: (options, context) => ({
     async run(read) {

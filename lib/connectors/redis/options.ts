@@ -3,7 +3,7 @@ import { durationBetween, integer } from "../../steps/options/schema.ts";
 import { template } from "../../steps/options/template.ts";
 import type { ValueRule } from "../../steps/options/value_rule.ts";
 import { SINCE_OPTION } from "../../steps/servers/options.ts";
-import { loginOptions } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS } from "../../steps/login_options.ts";
 import type { Finding, Written } from "../../steps/step.ts";
 import { findUrlError } from "./url.ts";
 
@@ -23,24 +23,20 @@ export const SOURCE_OPTIONS = z.strictObject({
   field: FIELD,
   since: SINCE_OPTION,
   group: z.string().min(1).max(200).optional().meta({
-    since: 8,
     description: "Consumer group with which it reads the stream as a [work queue](../queues.md)",
   }),
   consumer: z.string().min(1).max(200).optional().meta({
-    since: 8,
     description: "Its name in the group; `conveyor-PIPELINE` by default",
   }),
   claimAfter: durationBetween(1_000, 7 * 24 * 3_600_000).optional().meta({
-    since: 8,
     description: `Time after which it takes an entry that another consumer has not acknowledged; ${
       CLAIM_AFTER_MS / 1_000
     }s by default`,
   }),
   delete: z.boolean().optional().meta({
-    since: 8,
     description: "Deletes each entry with its ack, also for other groups",
   }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
 });
 
 export const SINK_OPTIONS = z.strictObject({
@@ -53,7 +49,7 @@ export const SINK_OPTIONS = z.strictObject({
   maxLength: integer(1, Number.MAX_SAFE_INTEGER).optional().meta({
     description: "Trims the stream to about so many entries, also unread ones",
   }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
 });
 
 export type SourceOptions = z.output<typeof SOURCE_OPTIONS>;

@@ -3,11 +3,9 @@ import { checkTemplate, TEMPLATE_DETAILS } from "../../steps/options/template.ts
 import { checkTls } from "../../steps/tls_option.ts";
 import { PART_OF_KEY, SINK_OPTIONS } from "./options.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
-import { findNewerUrl } from "./url.ts";
 
 export const REDIS_SINK = sink({
   name: "redis",
-  since: 7,
   summary: "Adds records to a stream of Redis",
   details:
     `The fields of the payload become the fields of an entry. A string is written as it is, any other value as JSON, and null
@@ -24,7 +22,6 @@ ${TEMPLATE_DETAILS}`,
   stream: orders`,
   secrets: LOGIN_SECRETS,
   options: SINK_OPTIONS,
-  newerValues: findNewerUrl,
   check: ({ tls, stream }) => [...checkTls(tls, "tls"), ...checkTemplate("stream", stream)],
   isBulk: true,
   target: { rules: { value: PART_OF_KEY } },

@@ -3,11 +3,9 @@ import { checkTls } from "../../steps/tls_option.ts";
 import { checkGroupOptions, SOURCE_OPTIONS } from "./options.ts";
 import { earliestOffset, rewind } from "./position.ts";
 import { LOGIN_SECRETS } from "../../steps/login_options.ts";
-import { findNewerUrl } from "./url.ts";
 
 export const REDIS_SOURCE = source({
   name: "redis",
-  since: 7,
   summary: "Reads a stream of Redis, as a log or a work queue",
   details:
     `\`XADD orders * id 7 city Oslo\` becomes \`{"id":"7","city":"Oslo"}\`, with the time of its id as the event time. All values are
@@ -32,11 +30,10 @@ In a log, these events leave a [notice](../troubleshooting.md#input-that-has-van
   stream: orders`,
   secrets: LOGIN_SECRETS,
   options: SOURCE_OPTIONS,
-  newerValues: findNewerUrl,
   check: (written) => [...checkTls(written.tls, "tls"), ...checkGroupOptions(written)],
   input: ({ group }) => group === undefined ? "stable" : "transient",
   queue: { isUsed: ({ group }) => group !== undefined },
-  exactlyOnce: { since: () => 7, rewind, earliestOffset },
+  exactlyOnce: { rewind, earliestOffset },
   create: (options, context) => ({
     async run(read) {
       const { group } = options;

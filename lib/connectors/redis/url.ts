@@ -1,6 +1,5 @@
 /** The URLs of Redis, with the parameters that vendors print for other clients. */
 import { splitUrl } from "../../base/mod.ts";
-import type { Feature, Written } from "../../steps/step.ts";
 
 const FORM = "must be a URL such as redis://cache:6379 or rediss://cache:6379/0";
 /** These concern only how another client talks to the server. */
@@ -32,10 +31,4 @@ export function findUrlError(url: string): string | undefined {
   const name = query.includes("@") ? undefined : /^(\w+)=/.exec(refused)?.[1];
   if (name === undefined) return FORM;
   return `has an unsupported parameter ${name}; ${REMEDIES.get(name) ?? "remove it"}`;
-}
-
-/** For `newerValues`. */
-export function findNewerUrl({ url }: Written): Feature[] {
-  const hasQuery = typeof url === "string" && splitUrl(url).query !== "";
-  return hasQuery ? [{ name: "url with parameters", since: 8 }] : [];
 }

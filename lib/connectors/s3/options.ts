@@ -3,7 +3,7 @@ import { Minimatch } from "minimatch";
 import * as z from "zod";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
 import { type Finding, type StepContext, type StepStatus } from "../../steps/step.ts";
-import { checkTls, HTTPS_OPTION, httpsFieldsOf, type TlsOptions } from "../../steps/tls_option.ts";
+import { checkTls, httpsFieldsOf, TLS_OPTION, type TlsOptions } from "../../steps/tls_option.ts";
 
 export const BUCKET_OPTIONS = {
   bucket: z.string().regex(/^[\w.-]{1,255}$/, {
@@ -27,24 +27,21 @@ export const BUCKET_OPTIONS = {
   }).optional().meta({
     description: "`accessKeyId`, `secretAccessKey` and `sessionToken`, in place of the node's",
   }),
-  tls: HTTPS_OPTION,
+  tls: TLS_OPTION,
   anonymous: z.boolean().optional().meta({
-    since: 5,
     description: "Whether requests have no credentials, for a public bucket",
   }),
   requesterPays: z.boolean().optional().meta({
-    since: 5,
     description: "Whether your account accepts the charges of a requester-pays bucket",
   }),
 } as const;
 
 export const ENCRYPTION_OPTIONS = {
   encryption: z.enum(["AES256", "aws:kms", "aws:kms:dsse"]).optional().meta({
-    since: 5,
     description: "Server-side encryption; `AES256` is SSE-S3. By default that of the bucket",
   }),
   kmsKeyId: z.string().regex(/^[!-~]+$/, { error: "must be the id, ARN or alias of a KMS key" })
-    .optional().meta({ since: 5, description: "Id, ARN or alias of the key for `aws:kms`" }),
+    .optional().meta({ description: "Id, ARN or alias of the key for `aws:kms`" }),
 } as const;
 
 export type EncryptionOptions = z.output<z.ZodObject<typeof ENCRYPTION_OPTIONS>>;

@@ -6,9 +6,6 @@ import type { Listed } from "./bucket.ts";
 import { CELLS, type Digest, emptySketch, needOf, type Pass, type Sketch } from "./finished.ts";
 import type { KeySums } from "./read_keys.ts";
 
-/** The feature version from which a position has `keys`, and version 2. */
-export const KEYS_SINCE = 7;
-
 /** Where a pass is. */
 export type ListingCursor = {
   /** The last object that it has started. */
@@ -35,7 +32,6 @@ const STORED = z.object({
   times: z.tuple([z.number(), z.number()]),
   lists: z.tuple([z.string(), z.string(), z.string(), z.string()]),
   counts: z.array(z.int()),
-  // From feature version 5 on.
   match: z.string().optional(),
   excluded: z.tuple([z.array(z.int()).length(CELLS), z.string()]).optional(),
   place: z.object({

@@ -11,7 +11,6 @@ import { PathColumns } from "../../formats/path_columns.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../formats/typing/typing.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import { keepsNotices } from "../../steps/stage_notices.ts";
 import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
@@ -27,15 +26,9 @@ import {
 import { TableWarnings } from "./find_tables.ts";
 import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
-import {
-  encodePosition,
-  isBehind,
-  KEYS_SINCE,
-  type ListingCursor,
-  type Position,
-} from "./position.ts";
+import { encodePosition, isBehind, type ListingCursor, type Position } from "./position.ts";
 import { findHiddenRows, hasContent, keyFilter, warnOfHidden } from "./options.ts";
-import { type KeySums, ReadKeys } from "./read_keys.ts";
+import { ReadKeys } from "./read_keys.ts";
 import { S3_LIMITS } from "./limits.ts";
 
 export type PrefixOptions = Omit<ReadOptions, "name"> & {
@@ -123,7 +116,7 @@ export class PrefixReader {
       const isDue = survey.dueCount > 0 || pass.late.size > 0;
       const objects = pass.late.size > 0 ? undefined : survey.due;
       const waitingMs = isDue ? await this.#pass(pass, objects, undefined) : Infinity;
-      const addsKeys = lacksKeys && this.#keysToStore() !== undefined;
+      const addsKeys = lacksKeys && this.#readKeys?.copySums() !== undefined;
       if (!isDue && (addsKeys || !isSame(finished, finishedBy(pass)))) this.#mark(pass);
       if (addsKeys) lacksKeys = false;
       finished = finishedBy(pass);
@@ -183,9 +176,7 @@ export class PrefixReader {
     const { options: { prefix, match = "" }, run: { signal, context } } = this;
     const isEdited = finished.match !== undefined && finished.match !== match;
     const fitted = isEdited ? keyFilter(prefix, finished.match || undefined) : undefined;
-    const stored = keepsNotices(context) && match.length <= S3_LIMITS.storedMatchChars
-      ? match
-      : undefined;
+    const stored = match.length <= S3_LIMITS.storedMatchChars ? match : undefined;
     let survey: Survey | undefined;
     let skipped: string | undefined;
     let [nowMs, pageCount, count] = [0, 0, 0];
@@ -271,7 +262,7 @@ export class PrefixReader {
     const base = this.#number - BigInt(from?.offset ?? 0);
     let isStarted = from !== undefined;
     const isRepeat = !isStarted && this.#readKeys?.onRead(object.key) === true;
-    const keys = this.#keysToStore();
+    const keys = this.#readKeys?.copySums();
     let failure: string | undefined;
     try {
       const typing = this.#inputs?.typingOf(this.#toInputFile(object).name);
@@ -308,14 +299,8 @@ export class PrefixReader {
       else if (error.kind === "unreadable") failure = `${name} ${error.message}`;
       else {
         const when = isStarted ? "while it was read; its rest is missing" : "before it was read";
-        const message = `${name} ${error.message} ${when}`;
-        // Without notices, only a dead letter outlives a restart.
-        if (isStarted && !keepsNotices(this.run.context)) failure = message;
-        else {await status.report({
-            kind: "vanished",
-            key: `${scope} ${digestOf(object)}`,
-            text: message,
-          });}
+        const text = `${name} ${error.message} ${when}`;
+        await status.report({ kind: "vanished", key: `${scope} ${digestOf(object)}`, text });
       }
     }
     if (object.timeMs > pass.upToMs) pass.known.add(digestOf(object));
@@ -375,13 +360,8 @@ export class PrefixReader {
   }
 
   #mark(pass: Pass): void {
-    const position = { scope: this.options.scope, pass, keys: this.#keysToStore() };
+    const position = { scope: this.options.scope, pass, keys: this.#readKeys?.copySums() };
     this.run.progress?.mark(encodePosition(position, pass.known.size));
-  }
-
-  #keysToStore(): KeySums | undefined {
-    const version = this.run.context.featureVersion?.() ?? Infinity;
-    return version >= KEYS_SINCE ? this.#readKeys?.copySums() : undefined;
   }
 
   #reportProgress(ofObject: number): void {

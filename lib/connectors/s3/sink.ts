@@ -21,8 +21,7 @@ import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/la
 import {
   checkOutput,
   checkWorkbook,
-  newerOutput,
-  outputOptions,
+  OUTPUT_OPTIONS,
   SHEET,
   size,
 } from "../../steps/options/output_options.ts";
@@ -48,10 +47,9 @@ const OPTIONS = z.strictObject({
     description: "Start of the keys, such as `orders/`; it can have `${…}`",
   }),
   object: template().optional().meta({
-    since: 5,
     description: "For `once`, in place of `prefix`: key of the one object; it can have `${…}`",
   }),
-  ...wholeOptions("`object`", 5),
+  ...wholeOptions("`object`"),
   format: z.enum(FILE_OUTPUT_NAMES).default("jsonl").meta({
     description: "See [formats](../formats.md#writing)",
   }),
@@ -65,13 +63,12 @@ const OPTIONS = z.strictObject({
   ...LAYOUT_OPTIONS,
   ...CONNECTION,
   ...ENCRYPTION_OPTIONS,
-  ...outputOptions(4),
+  ...OUTPUT_OPTIONS,
   sheet: SHEET,
 });
 
 export const S3_SINK = sink({
   name: "s3",
-  since: 4,
   summary: "Writes records as objects to a bucket of S3 or a compatible store",
   details:
     `An object has a key such as \`orders/20261217T101500000Z-9f86d081884c7d65.parquet\`: the prefix, the time, a random
@@ -123,7 +120,6 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkOutput(written, written.format ?? "jsonl"),
     ...checkWorkbook(written),
   ],
-  newerValues: newerOutput,
   isBulk: true,
   whyJobOnly: whyWholeNeedsJob,
   target: {

@@ -7,20 +7,12 @@ import { restartRemedy } from "../../steps/job.ts";
 import {
   checkFileDialect,
   FILE_DIALECT,
-  formatOptions,
-  newerFormat,
+  FORMAT_OPTIONS,
   PARTITIONS,
 } from "../../formats/options/format_options.ts";
 import { checkTyping, TYPING } from "../../formats/options/typing_options.ts";
 import { duration } from "../../steps/options/schema.ts";
-import {
-  BUCKET_OPTIONS,
-  checkAccess,
-  checkPrefix,
-  inspectAccess,
-  PREFIX_ITSELF,
-  SECRETS,
-} from "./options.ts";
+import { BUCKET_OPTIONS, checkAccess, checkPrefix, inspectAccess, SECRETS } from "./options.ts";
 import { decodePosition } from "./position.ts";
 import { PrefixReader } from "./prefix_reader.ts";
 import { endsWithInput, incrementOf, PermanentError } from "../../steps/step.ts";
@@ -44,14 +36,13 @@ const OPTIONS = z.strictObject({
   loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
   ...CONNECTION,
-  ...formatOptions({}),
+  ...FORMAT_OPTIONS,
   ...FILE_DIALECT,
   ...TYPING,
 });
 
 export const S3_SOURCE = source({
   name: "s3",
-  since: 4,
   summary: "Reads the objects in a bucket of S3 or a compatible store",
   details:
     `Each object is read once, in any [format](../formats.md) that a file can have. One that is overwritten is read
@@ -102,10 +93,6 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
   example: "s3: { bucket: lake, prefix: orders/, follow: true }",
   secrets: SECRETS,
   options: OPTIONS,
-  newerValues: (written) => [
-    ...newerFormat(written, 4),
-    ...written.match === PREFIX_ITSELF ? [{ name: `match: ${PREFIX_ITSELF}`, since: 5 }] : [],
-  ],
   check: (
     written,
   ) => [
@@ -115,7 +102,7 @@ before the next listing, so new objects among 1,000,000 are found within 20 minu
     ...checkTyping(written),
   ],
   input: () => "rereadable",
-  exactlyOnce: { since: () => 5 },
+  exactlyOnce: {},
   loads: () => "files",
   checkLoop: checkBucketLoop,
   inspect: (options, context) => inspectAccess(options, context),

@@ -5,7 +5,6 @@ import { OPTIONS } from "./options.ts";
 
 export const SOCKET = source({
   name: "socket",
-  since: 7,
   summary: "Takes lines or syslog messages by TCP or UDP on every node",
   details: `Allow the address on each node, and send a message:
 
@@ -132,7 +131,7 @@ of open files. Each connection takes at most \`maxLineBytes\` plus about 160 KiB
     protocol === "udp"
       ? "UDP datagrams are dropped"
       : "a sender can drop the messages that it cannot send",
-  exactlyOnce: { since: () => 7 },
+  exactlyOnce: {},
   push: { drains: true },
   create: (options, context) => ({
     async run(read) {

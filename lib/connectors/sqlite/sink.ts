@@ -14,7 +14,6 @@ const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
   ...tableOptions("Name of the table; can contain `${…}`"),
   blobs: z.boolean().default(false).meta({
-    since: 5,
     description:
       "Whether fields of the type `bytes` are stored as blobs, unless their column is `text`",
   }),
@@ -22,7 +21,6 @@ const OPTIONS = z.strictObject({
 
 export const SQLITE_SINK = sink({
   name: "sqlite",
-  since: 1,
   summary: "Writes records to a SQLite database, with nothing to install",
   details:
     `Fields of the JSON payload become columns of the same name; nested ones are stored as JSON text,

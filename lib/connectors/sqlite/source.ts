@@ -7,7 +7,6 @@ import {
   NEEDS_ONE_INPUT,
   QUERY_OPTION,
   TABLES_OPTIONS,
-  WHOLE_SINCE,
 } from "../../databases/tables/options.ts";
 import { source } from "../../steps/define_step.ts";
 import { NEEDS_JOB } from "./errors.ts";
@@ -18,7 +17,6 @@ const OPTIONS = z.strictObject({
   query: QUERY_OPTION,
   ...TABLES_OPTIONS,
   cursor: z.array(z.string().min(1)).optional().meta({
-    since: 6,
     description:
       "With `--data-dir`: columns by which new rows are found, such as `[updated_at]`; the primary key by default",
   }),
@@ -26,7 +24,6 @@ const OPTIONS = z.strictObject({
 
 export const SQLITE_SOURCE = source({
   name: "sqlite",
-  since: WHOLE_SINCE,
   summary: "Reads tables or a query of a SQLite database, in a job",
   details:
     `It runs only with \`once\`, and opens the file read-only. Without \`--data-dir\` it [reads whole](../export.md).

@@ -88,8 +88,7 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
   /** A position names its run, a dot, and how often `commit` was called before it. */
   readonly #runId: string;
   #commitCount = 0;
-  readonly #encode = (position: LogPosition): Uint8Array =>
-    this.format.encode(position as P, this.run.context.featureVersion?.());
+  readonly #encode = (position: LogPosition): Uint8Array => this.format.encode(position as P);
 
   /** `position` is behind all that was added. Records get numbers above `sequence`. */
   constructor(

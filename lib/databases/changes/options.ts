@@ -6,7 +6,6 @@ const TARGET_ROWS = z.enum(["keep", "refuse", "replace"]);
 export type TargetRows = z.infer<typeof TARGET_ROWS>;
 
 export const TARGET_ROWS_OPTION: z.ZodOptional<typeof TARGET_ROWS> = TARGET_ROWS.optional().meta({
-  since: 6,
   description:
     "What happens to [rows that the sink has already](../mirror.md#rows-that-the-sink-has-already); without it they stay, with a warning",
 });

@@ -1,8 +1,6 @@
 /** What a database gives a source of changes. */
-import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Key, RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import { type PartitionRead, type SourceContext, StepUnavailableError } from "../../steps/step.ts";
-import { SELECTION_SINCE } from "./selection.ts";
 
 export type Run = PartitionRead & { readonly context: SourceContext<"changes"> };
 
@@ -67,14 +65,8 @@ export function isFirstRead({ copy, isRereading }: LogPosition): boolean {
   return copy !== undefined && !isRereading;
 }
 
-/** Bytes of a position. Nodes before `SELECTION_SINCE` refuse the tables that need more. */
-export function positionLimit(featureVersion = SELECTION_SINCE): number {
-  const { positionBytes, changePositionBytes } = STEP_LIMITS;
-  return featureVersion < SELECTION_SINCE ? positionBytes : changePositionBytes;
-}
-
 export type PositionFormat<P extends LogPosition> = {
-  encode(position: P, featureVersion?: number): Uint8Array;
+  encode(position: P): Uint8Array;
   /** Undefined for the position of another source. */
   decode(bytes: Uint8Array): P | undefined;
   formatLsn(lsn: bigint): string;

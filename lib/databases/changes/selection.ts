@@ -6,7 +6,6 @@ import { matchesPattern } from "../../steps/names.ts";
 import {
   type ConfiguredStep,
   DecisionError,
-  type Feature,
   type Finding,
   PermanentError,
   type StepContext,
@@ -50,23 +49,14 @@ export type Selected = {
   readonly findUnusedExcludes: () => string[];
 };
 
-/** The first feature version with patterns, `exclude`, and positions for thousands of tables. */
-export const SELECTION_SINCE = 5;
 /** Those that sinks and sources create for themselves. */
 const OWN_TABLES = /^conveyor_(tables|requests|progress|cutover|loads|(new|old)_[\da-f]{16})$/;
 const LISTED_NAMES = 10;
 
 export const EXCLUDE_OPTION: z.ZodOptional<ReturnType<typeof patterns>> = patterns()
   .optional().meta({
-    since: SELECTION_SINCE,
     description: "Names or patterns of tables that are left out",
   });
-
-/** For `newerValues`. */
-export function selectionFeatures({ tables }: Readonly<Record<string, unknown>>): Feature[] {
-  const hasPattern = Array.isArray(tables) && tables.some((it) => String(it).includes("*"));
-  return hasPattern ? [{ name: "tables with a pattern", since: SELECTION_SINCE }] : [];
-}
 
 /** For `checkLoop`. */
 export function checkOwnTables(

@@ -29,26 +29,21 @@ const OTHERS = {
     description: "Whether to create the table and columns that are missing",
   }),
   createKey: z.boolean().default(false).meta({
-    since: 5,
     description:
       "Whether `create` gives a table the primary key of its source, if there is no `key`",
   }),
-  ...wholeOptions("the rows of the table", 5),
+  ...wholeOptions("the rows of the table"),
   trustTriggers: z.boolean().default(false).meta({
-    since: 6,
     description:
       "Whether `replace` commits although triggers, rules or conflict clauses have added, kept or deleted rows",
   }),
   deletes: z.boolean().default(false).meta({
-    since: 3,
     description: "Whether records can delete rows; `key` then is the primary key by default",
   }),
   dropColumns: z.boolean().default(false).meta({
-    since: 4,
     description: "Whether `create` drops a column that the source's table has lost",
   }),
   exactlyOnce: z.boolean().default(false).meta({
-    since: 4,
     description:
       "Whether a record that is repeated [adds no row](../exactly-once.md), also without a key",
   }),

@@ -8,7 +8,7 @@ import {
   SERVER_SETTINGS_OPTION,
   type ServerSettings,
 } from "../../steps/options/server_settings.ts";
-import { loginOptions, LOGINS_SINCE, type ServerOptions } from "../../steps/login_options.ts";
+import { LOGIN_OPTIONS, type ServerOptions } from "../../steps/login_options.ts";
 
 export type TableCursor = {
   readonly table?: string | undefined;
@@ -30,8 +30,6 @@ export type TableOptions = Selection & {
 
 export type SourceOptions = TableOptions & ServerSettings & ServerOptions;
 
-export const WHOLE_SINCE = 5;
-export const CURSORS_SINCE = 8;
 export const JOB_ONLY = "only `once` without --data-dir";
 
 export const QUERY_OPTION: z.ZodOptional<z.ZodString> = z.string().min(1).optional().meta({
@@ -49,19 +47,16 @@ export const TABLES_OPTIONS: {
   readonly loadChecks: typeof LOAD_CHECKS_OPTION;
 } = {
   tables: z.array(z.string().min(1)).min(1).optional().meta({
-    since: WHOLE_SINCE,
     description:
       'For a job: names such as `orders`, or patterns such as `order*`; `["*"]` is all tables',
   }),
   exclude: EXCLUDE_OPTION,
   excludeColumns: z.array(z.string().regex(/.\../, "must be TABLE.COLUMN, such as users.password"))
     .optional().meta({
-      since: CURSORS_SINCE,
       description:
         "[Columns that are never read](../export.md#leaving-out-columns), such as `users.password` or `*.token`",
     }),
   sync: z.boolean().optional().meta({
-    since: CURSORS_SINCE,
     description: "For a job: whether the targets [become equal to their tables](../sync.md)",
   }),
   cursors: z.array(z.strictObject({
@@ -70,16 +65,13 @@ export const TABLES_OPTIONS: {
     }),
     columns: z.array(z.string().min(1)).min(1).meta({ description: "As `cursor`" }),
   })).optional().meta({
-    since: CURSORS_SINCE,
     description:
       "For `tables` with `--data-dir`: [their cursors](../nightly-reference.md#tables), after `cursor`",
   }),
   key: keyNames(z.string().min(1)).meta({
-    since: CURSORS_SINCE,
     description: "For `tables` with `--data-dir`: the key of those that have no primary key",
   }),
   overlap: duration().optional().meta({
-    since: CURSORS_SINCE,
     description: "Time before the last cursor that is read again, if all sinks have a key",
   }),
   loadChecks: LOAD_CHECKS_OPTION,
@@ -130,7 +122,7 @@ export function pollingOptions(
 ): z.ZodType<SourceOptions> {
   return z.strictObject({
     url,
-    ...loginOptions(LOGINS_SINCE),
+    ...LOGIN_OPTIONS,
     table: z.string().min(1).optional().meta({ description: tableDescription }),
     query: QUERY_OPTION,
     ...TABLES_OPTIONS,

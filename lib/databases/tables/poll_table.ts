@@ -12,7 +12,6 @@ import { CatalogChanged, type Run, type Tuple } from "../changes/ports.ts";
 import { findChangedColumns } from "./change_rules.ts";
 import { type Cursor, decodePosition, type Origin, positionEncoder } from "./cursor.ts";
 import { CursorQueries } from "./cursor_queries.ts";
-import { CURSORS_SINCE } from "./options.ts";
 import {
   type Order,
   type PreparedTable,
@@ -178,7 +177,7 @@ export class TablePoll {
       await this.#push(opened, plan, position);
     }
     this.#entry = end;
-    const bytes = this.#storesEntry ? position && this.#encoderOf(end)(position) : undefined;
+    const bytes = position && this.#encoderOf(end)(position);
     if (
       bytes && this.#position && position?.length === end.cursor.length &&
       Buffer.compare(bytes, this.#position) !== 0
@@ -291,16 +290,9 @@ export class TablePoll {
     });
   }
 
-  get #storesEntry(): boolean {
-    return (this.run.context.featureVersion?.() ?? Infinity) >= CURSORS_SINCE;
-  }
-
   #encoderOf(entry: Entry): (cursor: Cursor) => Uint8Array | undefined {
-    return positionEncoder(
-      entry.cursor,
-      entry.origin,
-      this.#storesEntry ? { ...toSeen(entry), lacksValues: this.#lacksValues } : undefined,
-    );
+    const seen = { ...toSeen(entry), lacksValues: this.#lacksValues };
+    return positionEncoder(entry.cursor, entry.origin, seen);
   }
 
   /** A row whose cursor is too long keeps the position before it, so a restart reads it again. */

@@ -21,7 +21,6 @@ import { findStep } from "./steps.ts";
 function lockedSink(closed: string[]) {
   return sink({
     name: "locked",
-    since: 1,
     summary: "",
     details: "",
     example: "",

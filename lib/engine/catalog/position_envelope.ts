@@ -4,7 +4,7 @@ import { concatBytes, NO_BYTES } from "../../base/mod.ts";
 import { type ConfiguredStep, PermanentError, type SourceKind } from "../../steps/mod.ts";
 
 export type PositionEnvelope = {
-  /** The name of the step. This and `input` are undefined before feature version 5. */
+  /** The name of the step. This and `input` are undefined in a position of 0.4.0 or earlier. */
   readonly source?: string;
   /** For messages. Only the source can tell whether its input is still the same. */
   readonly input?: string;
@@ -13,8 +13,6 @@ export type PositionEnvelope = {
   readonly state: Uint8Array;
 };
 
-/** The first feature version whose nodes open it. */
-const ENVELOPE_SINCE = 5;
 const MASKED_SINCE = 9;
 /** No earlier position starts with the first byte, which UTF-8 lacks. The second is the version. */
 const PREFIX = Uint8Array.of(0xff, 1);
@@ -29,7 +27,6 @@ export function sealPosition(
   featureVersion: number,
   masked: string = "",
 ): Uint8Array {
-  if (featureVersion < ENVELOPE_SINCE) return state;
   const input = INPUT_OPTIONS.flatMap((name) => config.get(name) ?? []).join(" ").slice(
     0,
     INPUT_CHARS,

@@ -151,7 +151,6 @@ export class RunningSource {
       conceal: guard.conceal,
       findExposures: guard.findExposures,
       status,
-      featureVersion: () => options.plane.localState.featureVersion,
       hasExactlyOnce: () => options.records.pipelines.get(pipelineId)?.hasExactlyOnce === true,
       sinkKey: () =>
         findSinkKey(options.plane.localState.pipelines.get(pipelineId)?.spec.stages ?? []),
@@ -183,7 +182,8 @@ export class RunningSource {
       createdRevision: found.createdRevision,
       status,
       storage,
-      seal: (state) => sealPosition(stage, state, context.featureVersion(), guard.masked.text),
+      seal: (state) =>
+        sealPosition(stage, state, options.plane.localState.featureVersion, guard.masked.text),
       unseal: (bytes) => {
         guard.masked.restore(openPosition(bytes).masked ?? "");
         return stateFor(kind, input === "stable", bytes, restartRemedy(context));

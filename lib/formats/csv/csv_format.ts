@@ -35,10 +35,7 @@ export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
     const head = readCsvHead(text, options, detected);
     if (head === undefined) return undefined;
-    const isResumed = detected !== undefined;
-    const keepsTitle = !isResumed && options.typing?.headerRules?.refusesCsvTitle;
-    const table = keepsTitle ? head : skipTitle(text, head, options);
-    return new CsvFormat(text, table, options, isResumed);
+    return new CsvFormat(text, skipTitle(text, head, options), options, detected !== undefined);
   };
 }
 

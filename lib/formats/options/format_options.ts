@@ -1,8 +1,8 @@
 /** How a file is read, whatever its transport. */
 import * as z from "zod";
-import { FORMAT_NAMES, type FormatName, FORMATS, JSON_FORMATS } from "../formats.ts";
+import { FORMAT_NAMES, type FormatName, JSON_FORMATS } from "../formats.ts";
 import { MAX_HEADER_ROWS } from "../header/find_header.ts";
-import type { Feature, Finding } from "../../steps/step.ts";
+import type { Finding } from "../../steps/step.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../../steps/options/field_paths.ts";
 import { encoding, field, integer, switchOrString } from "../../steps/options/schema.ts";
 
@@ -20,8 +20,6 @@ const SHEET = z.string({ error: 'must be a name in quotes, such as "2026"' }).mi
 const CSV_OPTIONS = ["delimiter", "quote", "escape", "comment", "padShortRows"];
 const HEADER_OPTIONS = ["columns", "header", "headerRows"];
 
-type Name = "encoding" | "skipRows" | "delimiter" | "columns" | "header";
-
 type Shape = {
   readonly format: z.ZodType<FormatName | undefined>;
   readonly encoding: z.ZodType<string | undefined>;
@@ -32,37 +30,28 @@ type Shape = {
   readonly sheet: z.ZodType<string | undefined>;
 };
 
-/** `versions`: the feature versions of the options that are newer than their step. */
-export function formatOptions(versions: Partial<Record<Name, number>>): Shape {
-  const sinceOf = (name: Name) => name in versions ? { since: versions[name] } : {};
-  return {
-    format: z.enum(FORMAT_NAMES).optional().meta({ description: FORMAT_DESCRIPTION }),
-    encoding: encoding().meta(sinceOf("encoding")),
-    skipRows: integer(0, 1_000).default(0).meta({
-      ...sinceOf("skipRows"),
-      description: "Number of lines to ignore at the start of each file, such as a title",
-    }),
-    delimiter: z.string({ error: DELIMITER }).regex(/^(.|\\t|tab)$/s, { error: DELIMITER })
-      .transform((text) => text.length === 1 ? text : "\t").optional().meta({
-        ...sinceOf("delimiter"),
-        description:
-          "Character between the values of a CSV row; comma, semicolon, tab and bar are detected",
-      }),
-    columns: z.array(z.string().min(1)).min(1).optional().meta({
-      ...sinceOf("columns"),
-      description: "Names of the CSV columns, in place of those in the file",
-    }),
-    header: z.boolean().optional().meta({
-      ...sinceOf("header"),
+export const FORMAT_OPTIONS: Shape = {
+  format: z.enum(FORMAT_NAMES).optional().meta({ description: FORMAT_DESCRIPTION }),
+  encoding: encoding(),
+  skipRows: integer(0, 1_000).default(0).meta({
+    description: "Number of lines to ignore at the start of each file, such as a title",
+  }),
+  delimiter: z.string({ error: DELIMITER }).regex(/^(.|\\t|tab)$/s, { error: DELIMITER })
+    .transform((text) => text.length === 1 ? text : "\t").optional().meta({
       description:
-        "Whether the first CSV row has names; by default it has, unless `columns` gives others",
+        "Character between the values of a CSV row; comma, semicolon, tab and bar are detected",
     }),
-    sheet: SHEET.optional().meta({
-      since: 5,
-      description: "Name of the sheet, for a [workbook](../formats.md#excel) that has several",
-    }),
-  };
-}
+  columns: z.array(z.string().min(1)).min(1).optional().meta({
+    description: "Names of the CSV columns, in place of those in the file",
+  }),
+  header: z.boolean().optional().meta({
+    description:
+      "Whether the first CSV row has names; by default it has, unless `columns` gives others",
+  }),
+  sheet: SHEET.optional().meta({
+    description: "Name of the sheet, for a [workbook](../formats.md#excel) that has several",
+  }),
+};
 
 type DialectShape = {
   readonly headerRows: z.ZodType<number | undefined>;
@@ -79,42 +68,33 @@ type DialectShape = {
 /** The dialect options of the `file` and `s3` sources. A default would change the checksum of options in stored positions. */
 export const FILE_DIALECT: DialectShape = {
   headerRows: integer(1, MAX_HEADER_ROWS).optional().meta({
-    since: 6,
     description: "Number of rows that are joined to [the header](../formats.md#the-header)",
   }),
   skipFooter: integer(0, 1_000).optional().meta({
-    since: 6,
     description: "Number of lines to ignore at the end of each file, not counting empty ones",
   }),
   quote: z.string({ error: QUOTE }).regex(/^([!-/:-@[-`{-~]|none)$/, { error: QUOTE }).optional()
     .meta({
-      since: 6,
       description: 'Character around CSV values, `"` by default; `none` if quotes are plain text',
     }),
   escape: z.string({ error: ESCAPE }).regex(/^([!-/:-@[-`{-~]|backslash)$/, { error: ESCAPE })
     .transform((text) => text.length === 1 ? text : "\\").optional().meta({
-      since: 6,
       description:
         "Character before a quote, delimiter or line break that is part of a CSV value, such as `backslash`",
     }),
   comment: z.string({ error: COMMENT }).regex(/^[!-~][ -~]*$/, { error: COMMENT }).optional().meta({
-    since: 6,
     description: 'Start of the CSV lines to ignore, such as `"#"`',
   }),
   padShortRows: z.boolean().optional().meta({
-    since: 6,
     description: "Whether a CSV row with too few values gets empty ones; else it is a dead letter",
   }),
   sheets: z.array(SHEET).min(1).optional().meta({
-    since: 6,
     description: "Names or patterns of [sheets](../formats.md#sheets), which can be one table",
   }),
   excludeSheets: z.array(SHEET).optional().meta({
-    since: 6,
     description: "Names or patterns of sheets to leave out",
   }),
   items: field().transform(fieldPath).optional().meta({
-    since: 6,
     description: "Field of a JSON document with [the list of records](../formats.md#nested-json)",
   }),
 };
@@ -122,23 +102,14 @@ export const FILE_DIALECT: DialectShape = {
 export const UNZIP: z.ZodType<boolean | string | undefined> = switchOrString(
   "must be true, or a pattern such as '*.csv'",
 ).optional().meta({
-  since: 6,
   description:
     "For `once`: `true` reads the files of a [zip archive](../copy-reference.md#urls-and-zip-archives), and a pattern chooses them",
 });
 
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
-  since: 5,
   description:
     "Whether records get the [columns in their path](../lake.md#read-partitions), such as `country=DE/`",
 });
-
-/** `known`: the feature version that the step, or its option `format`, needs anyway. */
-export function newerFormat({ format }: Readonly<Record<string, unknown>>, known = 1): Feature[] {
-  const name = FORMAT_NAMES.find((it) => it === format);
-  const since = name === undefined ? 1 : FORMATS[name].since;
-  return since > known ? [{ name: `format: ${name}`, since }] : [];
-}
 
 /** Checks the options of `FILE_DIALECT` and of the formats. */
 export function checkFileDialect(written: Readonly<Record<string, unknown>>): Finding[] {

@@ -19,7 +19,6 @@ export const MULTILINE: z.ZodOptional<z.ZodType<Multiline>> = z
     return { start, timeoutMs: timeout ?? LIMITS.timeoutMs, maxBytes: maxBytes ?? LIMITS.bytes };
   })
   .optional().meta({
-    since: 8,
     description:
       "[Joins lines](../application-logs.md#join-lines): `traces`, or `{ start: PATTERN }`",
   });

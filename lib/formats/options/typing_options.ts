@@ -19,19 +19,15 @@ const WORD = z.string({ error: 'must be a string in quotes, such as "NULL" or "-
 
 export const TYPING: Shape = {
   detectTypes: z.boolean().optional().meta({
-    since: 5,
     description: "Whether a first pass [detects the types](../formats.md#types-of-csv) of columns",
   }),
   types: z.record(z.string().min(1), TYPE).optional().meta({
-    since: 5,
     description: "[Types](../formats.md#types-of-columns) by column, such as `zip: string`",
   }),
   nulls: z.array(WORD).max(100).optional().meta({
-    since: 5,
     description: "Values that mean null, such as `NA`",
   }),
   dateOrder: z.enum(["dmy", "mdy"]).optional().meta({
-    since: 5,
     description: "Whether the day or the month is first in `03/04/2026`",
   }),
   dateFormat: z.string().min(1).superRefine((pattern, context) => {
@@ -39,30 +35,24 @@ export const TYPING: Shape = {
       (/%[-_0]?[YyFDs]/.test(pattern) ? undefined : "has no year; add %Y or %y");
     if (message !== undefined) context.addIssue({ code: "custom", message });
   }).optional().meta({
-    since: 6,
     description:
       "[Pattern](../expressions.md#times) of dates or timestamps in another notation, such as `%d.%m.%y`",
   }),
   decimalMark: z.enum([".", ","]).optional().meta({
-    since: 5,
     description: "Decimal mark of numbers, which decides what `1,234` is",
   }),
   snakeCase: z.boolean().optional().meta({
-    since: 5,
     description: "Whether a column such as `Order ID` becomes `order_id`",
   }),
   tables: z.boolean().optional().meta({
-    since: 5,
     description: "Whether each file or sheet is [a table of its own](../formats.md#several-tables)",
   }),
   flatten: switchOrString("must be true, or the separator between the names, such as __").optional()
     .meta({
-      since: 6,
       description:
         "Whether [nested objects become columns](../formats.md#nested-json); a string replaces the `_` in their names",
     }),
   fileColumn: z.string().min(1).optional().meta({
-    since: 6,
     description: "Name of an added column that has the path of the file",
   }),
 };

@@ -1,20 +1,12 @@
-/** Says which rules for headers hold for a source that an earlier release has run, or can still run. */
+/** Says which rules for headers hold for a source that an earlier release has run. */
 import type { SourceContext } from "../../steps/step.ts";
 
 export type HeaderRules = {
   /** A job of 0.5.0 continues with the header that it took then, where a new job is refused. */
   readonly acceptsDoubt: boolean;
-  /** A node of 0.6.0 that continues a CSV file would take its title for the header. */
-  readonly refusesCsvTitle: boolean;
   /** A later step hides data, and a doubtful header can be a row. */
   readonly hidesRows?: boolean;
 };
-
-const CSV_TITLES_SINCE = 7;
-
-export function hasOlderNodes({ mode, featureVersion }: SourceContext): boolean {
-  return mode.job === undefined && (featureVersion?.() ?? Infinity) < CSV_TITLES_SINCE;
-}
 
 /** Since 0.6.0, a job keeps its types before its first record. One with records but no types is therefore older. */
 export function hasReadRecords({ mode, positions, sequenceOf }: SourceContext): boolean {

@@ -14,7 +14,7 @@ import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
 import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
-import { hasOlderNodes, hasReadRecords, type HeaderRules } from "./header_rules.ts";
+import { hasReadRecords, type HeaderRules } from "./header_rules.ts";
 import {
   decodeKeptTypes,
   describeTypeChange,
@@ -80,11 +80,7 @@ export class InputTables {
   ) {
     const { mode, pipelineId, stageId } = context;
     this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
-    this.#headerRules = {
-      acceptsDoubt: false,
-      refusesCsvTitle: hasOlderNodes(context),
-      hidesRows: context.feedsMask?.() === true,
-    };
+    this.#headerRules = { acceptsDoubt: false, hidesRows: context.feedsMask?.() === true };
   }
 
   /**

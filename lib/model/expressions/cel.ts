@@ -8,7 +8,7 @@ import { describeError } from "./cel_errors.ts";
 import type { Program } from "./cel_macros.ts";
 import { type Literals, METER } from "./cel_meter.ts";
 import { compileNode } from "./cel_program.ts";
-import { constantOf, nodesIn, parse } from "./cel_syntax.ts";
+import { nodesIn, parse } from "./cel_syntax.ts";
 import { PARSE_HINT } from "./cel_text_numbers.ts";
 import { createEnvironment, widenTypes } from "./cel_types.ts";
 import { EvaluationError, evaluationError } from "./evaluation_error.ts";
@@ -17,12 +17,8 @@ import { callOf, FUNCTIONS } from "./functions/table.ts";
 import type { EvaluationContext } from "./record.ts";
 import { type Compiled, compileRegex, failed, type PatternBudget, type Regex } from "./regex.ts";
 
-/** The feature versions that changed what compiles. */
-const OLDER_VERSIONS: readonly number[] = [1, 3];
-/** Later versions have only added functions. */
-const SYNTAX_VERSION = 4;
-const NEWEST_VERSION = 8;
-const ENVIRONMENTS = new Map<number, Environment>();
+/** Created on first use, since most commands compile no expression. */
+let environment: Environment | undefined;
 
 /** Throws EvaluationError if it cannot be evaluated for the record. */
 export type Evaluator<T> = (context: EvaluationContext) => T;
@@ -56,7 +52,7 @@ export function compileValue(
     return failed(`is ${expression.length} characters, the limit is ${expressionLength}`);
   }
   try {
-    const parsed = parseNewest(expression);
+    const parsed = parseWidened(expression);
     const { valid, type, error } = parsed.check();
     if (!valid) return failed(describeError(expression, error));
     if (types !== undefined && !types.includes(String(type))) {
@@ -98,7 +94,7 @@ function createEvaluator(
 /** Undefined if the expression does not parse. */
 export function parseExpression(expression: string): ASTNode | undefined {
   try {
-    return parseNewest(expression).ast;
+    return parseWidened(expression).ast;
   } catch {
     return undefined;
   }
@@ -121,31 +117,15 @@ function compileLiterals(ast: ASTNode, budget: PatternBudget): Compiled<Literals
   return { ok: true, value: literals };
 }
 
-/** The first feature version that can compile a valid expression. */
-export function featureVersionOf(expression: string): number {
+/** Returns the `since` of the newest function that an expression calls; undefined if none has one. */
+export function featureVersionOf(expression: string): number | undefined {
   const ast = parseExpression(expression);
-  if (ast === undefined) return 1;
-  const versions = [...nodesIn(ast)].map((node) => {
-    const [name = "", args = []] = callOf(node) ?? [];
-    const receiver = node.op === "rcall" ? constantOf(node.args[1]) : undefined;
-    const { since = 1, sinceFor } = FUNCTIONS.get(name) ?? {};
-    return sinceFor?.(args.map(constantOf), receiver) ?? (since > SYNTAX_VERSION ? since : 1);
-  });
-  const oldest = OLDER_VERSIONS.find((version) => environmentOf(version).check(expression).valid);
-  return Math.max(
-    oldest ?? (parseNewest(expression).check().valid ? SYNTAX_VERSION : 1),
-    ...versions,
-  );
+  const names = ast === undefined ? [] : [...nodesIn(ast)].map((node) => callOf(node)?.[0] ?? "");
+  return names.flatMap((name) => FUNCTIONS.get(name)?.since ?? []).sort((a, b) => a - b).at(-1);
 }
 
-function parseNewest(expression: string): ParseResult {
-  const parsed = parse(environmentOf(NEWEST_VERSION), expression);
+function parseWidened(expression: string): ParseResult {
+  const parsed = parse(environment ??= createEnvironment(), expression);
   widenTypes(parsed.ast);
   return parsed;
-}
-
-function environmentOf(featureVersion: number): Environment {
-  const environment = ENVIRONMENTS.get(featureVersion) ?? createEnvironment(featureVersion);
-  ENVIRONMENTS.set(featureVersion, environment);
-  return environment;
 }

@@ -16,25 +16,25 @@ type Checked = {
   readonly checkedType?: Type;
 };
 
-/** Macros that the library lacks: feature version, receiver, name, numbers of arguments, result. */
+/** Macros that the library lacks: receiver, name, numbers of arguments, result. */
 const MACROS = [
-  [3, "list", "sortBy", [2], "list"],
-  [3, "optional", "optMap", [2], "optional<dyn>"],
-  [3, "optional", "optFlatMap", [2], "optional<dyn>"],
-  [4, "list", "all", [3], "bool"],
-  [4, "list", "exists", [3], "bool"],
-  [4, "list", "exists_one", [3], "bool"],
-  [4, "list", "existsOne", [2, 3], "bool"],
-  [4, "list", "transformList", [3, 4], "list"],
-  [4, "list", "transformMap", [3, 4], "map"],
-  [8, "list", "transformMapEntry", [3, 4], "map"],
-  [8, "list", "transformKeys", [2], "dyn"],
+  ["list", "sortBy", [2], "list"],
+  ["optional", "optMap", [2], "optional<dyn>"],
+  ["optional", "optFlatMap", [2], "optional<dyn>"],
+  ["list", "all", [3], "bool"],
+  ["list", "exists", [3], "bool"],
+  ["list", "exists_one", [3], "bool"],
+  ["list", "existsOne", [2, 3], "bool"],
+  ["list", "transformList", [3, 4], "list"],
+  ["list", "transformMap", [3, 4], "map"],
+  ["list", "transformMapEntry", [3, 4], "map"],
+  ["list", "transformKeys", [2], "dyn"],
 ] as const;
 
 const NUMBERS: readonly unknown[] = ["int", "uint", "double"];
 
-/** What a node of that feature version can compile, without the syntax of `parse` and `widenTypes`. */
-export function createEnvironment(featureVersion: number): Environment {
+/** Returns the declarations, without the syntax of `parse` and `widenTypes`. */
+export function createEnvironment(): Environment {
   const limits = {
     maxAstNodes: PIPELINE_LIMITS.expressionNodes,
     maxDepth: PIPELINE_LIMITS.expressionDepth,
@@ -44,32 +44,31 @@ export function createEnvironment(featureVersion: number): Environment {
   const environment = new Environment({
     limits,
     homogeneousAggregateLiterals: false,
-    enableOptionalTypes: featureVersion >= 3,
+    enableOptionalTypes: true,
   })
     .registerType("Record", { ctor: CelRecord, fields: RECORD_FIELDS })
     .registerVariable("record", "Record");
-  for (const signature of operatorsOf(featureVersion)) {
+  for (const signature of listOperators()) {
     environment.registerOperator(signature, () => undefined);
   }
-  if (featureVersion >= 4) environment.registerVariable("optional_type", "type");
-  declareFunctions(environment, featureVersion);
-  declareMacros(environment, featureVersion);
+  environment.registerVariable("optional_type", "type");
+  declareFunctions(environment);
+  declareMacros(environment);
   return environment;
 }
 
-function operatorsOf(featureVersion: number): string[] {
+function listOperators(): string[] {
   const mixed = ["+", "-", "*", "/", "%"].flatMap((op) => [
     ...[`uint ${op} int: int`, `int ${op} uint: int`],
     ...["int", "uint"].flatMap((it) => [`${it} ${op} double: dyn`, `double ${op} ${it}: dyn`]),
   ]);
   const ofBytes = ["<", "<=", ">", ">="].map((op) => `bytes ${op} bytes: bool`);
-  return ["uint == int: bool", "double % double: double", ...mixed]
-    .concat(featureVersion >= 4 ? ofBytes : []);
+  return ["uint == int: bool", "double % double: double", ...mixed, ...ofBytes];
 }
 
-function declareMacros(environment: Environment, featureVersion: number): void {
-  for (const [since, receiverType, name, counts, result] of MACROS) {
-    for (const count of since <= featureVersion ? counts : []) {
+function declareMacros(environment: Environment): void {
+  for (const [receiverType, name, counts, result] of MACROS) {
+    for (const count of counts) {
       const declare = ({ receiver, args }: { receiver: ASTNode; args: readonly ASTNode[] }) => ({
         evaluate: () => undefined,
         typeCheck(checker: Checker, _: unknown, scope: Scope): Type {

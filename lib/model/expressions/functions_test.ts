@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { featureVersionOf } from "./cel.ts";
 import { compileJson } from "./cel_json.ts";
 import { findMistake } from "./cel_mistakes.ts";
 import { compileCondition } from "../pipeline/conditions.ts";
@@ -227,25 +226,6 @@ Deno.test("days, zones and fractions of times are exact", () =>
     ...["01.02.2026 10:00:00 +0100", "30 Feb 2026 10:00:00 GMT", "not a time, but order 12"]
       .map((text) => [`timestamp("${text}")`, /is not a time/] as const),
   ]));
-
-Deno.test("an expression has the first feature version that compiles it", () => {
-  const versions = {
-    1: [
-      'record.json.a.trim() == "[?x]"',
-      'duration("1h").getHours() + round(1)',
-      "has(record.json.a)",
-    ],
-    3: ["record.json.?a", '"%.2f".format([1])', "int(record.partition)", "[1].sortBy(x, x)"],
-    4: [
-      ...["[?record.json.?a]", ".5", "record.json.`a`", 'br"a"', "true ? 1 : null", 'b"a" < b"b"'],
-      ...["[1].sum()", "max([1])", '"a".padEnd(2)', '"%05d".format([1])', 'duration("1d")'],
-      ...['now().getHours("UTC")', "[1].all(i, v, true)", "has([{}][0].a)", "math.bitNot(1u)"],
-    ],
-  };
-  for (const [version, expressions] of Object.entries(versions)) {
-    for (const it of expressions) assert.equal(featureVersionOf(it), Number(version), it);
-  }
-});
 
 Deno.test("arguments that are always wrong are refused", () =>
   check([

@@ -6,8 +6,8 @@ import type { ResumePoint } from "../source_run.ts";
 /** A record of the source keeps its id when it is read again, so a sink can recognize a repeat. */
 export type ExactlyOnceSource = {
   traits: {
-    /** Returns the first feature version in which ids are kept with these options; undefined if they never are. */
-    readonly since: (written: Written) => number | undefined;
+    /** Whether records get new ids with these options, although others keep them. */
+    readonly renumbers?: (written: Written) => boolean;
     /** Returns where a `stable` source starts in order to read the records after `offset` again. */
     readonly rewind?: (current: ResumePoint, offset: bigint) => ResumePoint;
     /** Returns the lowest offset that `rewind` reaches; by default 0. */

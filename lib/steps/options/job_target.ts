@@ -21,15 +21,12 @@ export type WholeOptions = { readonly replace: boolean; readonly requireEmpty: b
 /** `what`: such as `the file`. */
 export function wholeOptions(
   what: string,
-  replaceSince: number,
 ): Record<keyof WholeOptions, z.ZodDefault<z.ZodBoolean>> {
   return {
     replace: z.boolean().default(false).meta({
-      since: replaceSince,
       description: `For \`once\`: whether the job replaces ${what}, and only if it succeeds`,
     }),
     requireEmpty: z.boolean().default(false).meta({
-      since: 5,
       description: "For `once`: whether the job fails, without writing, if the target has data",
     }),
   };

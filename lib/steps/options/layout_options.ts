@@ -12,12 +12,10 @@ const COLUMN = z.string().regex(/^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u, {
 
 export const LAYOUT_OPTIONS = {
   partitionBy: z.array(COLUMN).min(1).optional().meta({
-    since: 5,
     description:
       "Fields that become [folders](../lake.md#write-partitions) such as `country=DE/`, in place of columns",
   }),
   changes: z.boolean().optional().meta({
-    since: 5,
     description:
       "Whether each row gets its [operation and order](../lake.md#changes-of-a-database), so that a query gives the table",
   }),

@@ -4,7 +4,6 @@ export type LoadChecks = "refuse" | "warn" | "none";
 
 export const LOAD_CHECKS_OPTION: z.ZodType<LoadChecks | undefined> = z
   .enum(["refuse", "warn", "none"]).optional().meta({
-    since: 8,
     description:
       "With `--data-dir`: [what happens](../nightly-reference.md#checks) if rows could arrive twice, or the target has lost some; `warn` by default",
   });

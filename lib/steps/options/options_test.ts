@@ -16,7 +16,6 @@ function kind(role: StepKind["role"], name: string): StepKind {
 const KIND: StepKind = {
   name: "test",
   role: "sink",
-  since: 1,
   summary: "",
   details: "",
   example: "",

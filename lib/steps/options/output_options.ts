@@ -1,7 +1,7 @@
 /** How records are written, whatever the transport. */
 import * as z from "zod";
 import { type DeclaredTypes, parseType, TYPE_NAMES } from "../../model/values/mod.ts";
-import type { Feature, Finding } from "../step.ts";
+import type { Finding } from "../step.ts";
 import { fields, integer } from "./schema.ts";
 import { checkTemplate, type Template, template } from "./template.ts";
 
@@ -17,56 +17,44 @@ type Shape = {
   readonly compression: z.ZodType<"none" | "gzip" | "zstd" | "snappy" | undefined>;
 };
 
-/** `csvSince`: the feature version from which the step has CSV. */
-export function outputOptions(csvSince: number): Shape {
-  const type = z.string().refine((text) => parseType(text) !== undefined, {
-    error: `must be one of ${TYPE_NAMES}`,
-  });
-  return {
-    columns: fields().optional().meta({
-      since: csvSince,
-      description: "Fields that become the CSV columns, also paths such as `customer.name`",
+const TYPE = z.string().refine((text) => parseType(text) !== undefined, {
+  error: `must be one of ${TYPE_NAMES}`,
+});
+
+export const OUTPUT_OPTIONS: Shape = {
+  columns: fields().optional().meta({
+    description: "Fields that become the CSV columns, also paths such as `customer.name`",
+  }),
+  delimiter: z.string().regex(/^([\t,;|:]|\\t|tab)$/, { error: "must be one of , ; | : and tab" })
+    .transform((text) => text.length === 1 ? text : "\t").optional().meta({
+      description: "Character between the values of a CSV row; `,`, or `;` with a decimal comma",
     }),
-    delimiter: z.string().regex(/^([\t,;|:]|\\t|tab)$/, { error: "must be one of , ; | : and tab" })
-      .transform((text) => text.length === 1 ? text : "\t").optional().meta({
-        since: csvSince,
-        description: "Character between the values of a CSV row; `,`, or `;` with a decimal comma",
-      }),
-    decimalMark: z.enum([".", ","]).optional().meta({
-      since: 4,
-      description: "Decimal mark of numbers in CSV; a point by default",
+  decimalMark: z.enum([".", ","]).optional().meta({
+    description: "Decimal mark of numbers in CSV; a point by default",
+  }),
+  escapeFormulas: z.boolean().default(true).meta({
+    description: "Whether CSV text that a spreadsheet would run as a formula gets a leading `'`",
+  }),
+  quoteEmpty: z.boolean().optional().meta({
+    description: 'Whether an empty string is `""` in CSV, and so differs from null',
+  }),
+  byteOrderMark: z.boolean().optional().meta({
+    description: "Whether a new CSV file starts with a byte order mark, so that Excel reads UTF-8",
+  }),
+  types: z.record(z.string().min(1), TYPE)
+    .transform((types) =>
+      new Map(Object.entries(types).map(([name, it]) => [name, parseType(it)!]))
+    )
+    .optional().meta({
+      description: "[Types](../formats.md#types-of-columns) of Parquet columns, by field",
     }),
-    escapeFormulas: z.boolean().default(true).meta({
-      since: csvSince,
-      description: "Whether CSV text that a spreadsheet would run as a formula gets a leading `'`",
-    }),
-    quoteEmpty: z.boolean().optional().meta({
-      since: 5,
-      description: 'Whether an empty string is `""` in CSV, and so differs from null',
-    }),
-    byteOrderMark: z.boolean().optional().meta({
-      since: 6,
-      description:
-        "Whether a new CSV file starts with a byte order mark, so that Excel reads UTF-8",
-    }),
-    types: z.record(z.string().min(1), type)
-      .transform((types) =>
-        new Map(Object.entries(types).map(([name, it]) => [name, parseType(it)!]))
-      )
-      .optional().meta({
-        since: 4,
-        description: "[Types](../formats.md#types-of-columns) of Parquet columns, by field",
-      }),
-    typeSet: z.enum(["all", "spark"]).optional().meta({
-      since: 5,
-      description: "`spark` writes only [Parquet types that Spark reads](../formats.md#spark)",
-    }),
-    compression: z.enum(["none", "gzip", "zstd", "snappy"]).optional().meta({
-      since: 4,
-      description: "See [compression](../formats.md#compression)",
-    }),
-  };
-}
+  typeSet: z.enum(["all", "spark"]).optional().meta({
+    description: "`spark` writes only [Parquet types that Spark reads](../formats.md#spark)",
+  }),
+  compression: z.enum(["none", "gzip", "zstd", "snappy"]).optional().meta({
+    description: "See [compression](../formats.md#compression)",
+  }),
+};
 
 /** `option` is the one that chooses `format`, which is not a string if it is a reference. */
 export function checkOutput(
@@ -95,7 +83,6 @@ export function checkOutput(
 }
 
 export const SHEET: z.ZodType<Template | undefined> = template().optional().meta({
-  since: 6,
   description: "Name of the sheet in a [workbook](../formats.md#writing-excel); it can have `${…}`",
 });
 
@@ -117,11 +104,6 @@ export function checkWorkbook(written: Readonly<Record<string, unknown>>): Findi
 
 export const WHOLE_WORKBOOK =
   "a workbook cannot be appended to; set replace or requireEmpty, and run the pipeline with once";
-
-/** Returns the formats that 0.5.0 cannot write, for the trait `newerValues`. */
-export function newerOutput({ format }: Readonly<Record<string, unknown>>): Feature[] {
-  return format === "json" || format === "xlsx" ? [{ name: `format: ${format}`, since: 6 }] : [];
-}
 
 const SIZE = /^([1-9]\d{0,14}(?:\.\d+)?) ?(?:([kmgt])(i?))?b?$/i;
 

@@ -8,7 +8,7 @@ import {
   type Evaluator,
 } from "../../model/expressions/mod.ts";
 import { itemsOf as scanItems, RecordError } from "../../model/record/mod.ts";
-import type { Feature, Finding } from "../step.ts";
+import type { Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
 import { readLongNumber } from "./read_text.ts";
 import { jsonExpression } from "./schema.ts";
@@ -23,14 +23,12 @@ export type RecordKey = {
   readonly isConstant: boolean;
 };
 
-const KEY_LISTS_VERSION = 4;
-
 export const CONSTANT_KEY =
   "is the same for every record; name a field such as id, or a list such as [shop, id]";
 
 export function recordKey(): z.ZodType<RecordKey> {
   const error = "must be a field or a CEL expression on the variable `record`, or a list of them";
-  const item = z.string().meta({ holds: "expression", since: KEY_LISTS_VERSION });
+  const item = z.string().meta({ holds: "expression" });
   return z.union([z.string(), z.number(), z.boolean(), z.array(item)], { error })
     .transform((written, context): RecordKey => {
       const items = expressionsOf(written)?.map(compile);
@@ -67,13 +65,6 @@ export function checkRecordKey(written: unknown): Finding[] {
   }) ?? checkExpression("key", written);
   if (findings.length > 0 || !recordKey().safeParse(written).data?.isConstant) return findings;
   return [{ severity: "error", path: "key", message: CONSTANT_KEY + suggestKeyList(written) }];
-}
-
-/** Older versions take a list for a constant. */
-export function newerKeyValues(written: unknown): Feature[] {
-  return itemsOf(written) === undefined
-    ? []
-    : [{ name: "key as a list", since: KEY_LISTS_VERSION }];
 }
 
 /** The items of a list, which is JSON text in the config of a stage. */

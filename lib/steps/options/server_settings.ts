@@ -8,7 +8,6 @@ export type ServerSettings = {
 };
 
 export const SERVER_SETTINGS_OPTION: z.ZodOptional<z.ZodBoolean> = z.boolean().optional().meta({
-  since: 6,
   description:
     "Whether queries, views, defaults and triggers run in the [time zone and mode](../export.md#time-zones) " +
     "of the server, database or role. Otherwise they run in UTC",

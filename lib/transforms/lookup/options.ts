@@ -1,26 +1,15 @@
 /** The options of `lookup`, of which each system adds one. */
 import * as z from "zod";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import { type LookupSystem, SYSTEMS_SINCE } from "../lookup_systems/system.ts";
+import type { LookupSystem } from "../lookup_systems/system.ts";
 import { checkPath } from "../../steps/options/field_paths.ts";
-import {
-  checkCsvOptions,
-  formatOptions,
-  newerFormat,
-} from "../../formats/options/format_options.ts";
-import {
-  checkRecordKey,
-  itemsOf,
-  newerKeyValues,
-  recordKey,
-} from "../../steps/options/record_key.ts";
+import { checkCsvOptions, FORMAT_OPTIONS } from "../../formats/options/format_options.ts";
+import { checkRecordKey, itemsOf, recordKey } from "../../steps/options/record_key.ts";
 import { asReference } from "../../steps/options/reference.ts";
 import { duration, field, integer, isMap } from "../../steps/options/schema.ts";
-import type { Feature, Finding, Written } from "../../steps/step.ts";
+import type { Finding, Written } from "../../steps/step.ts";
 import type { CacheLimits } from "./answer_cache.ts";
 import { size } from "../../steps/options/output_options.ts";
-
-const FORMAT_OPTIONS = formatOptions({ skipRows: 4, delimiter: 4, columns: 4, header: 4 });
 
 const CACHE_SIZE: z.ZodType<number> = size().refine(
   (bytes) => bytes <= STEP_LIMITS.lookupCacheBytesMax,
@@ -42,7 +31,7 @@ const COMMON_OPTIONS = z.strictObject({
   file: z.string().min(1).optional().meta({
     description: "Path of a [file](#a-file) with the table",
   }),
-  column: z.union([z.string().min(1), z.array(z.string().min(1).meta({ since: 4 })).min(1)], {
+  column: z.union([z.string().min(1), z.array(z.string().min(1)).min(1)], {
     error: "must be the name of a column, or a list of names",
   }).transform((written) => namesOf(written) ?? [written as string]).optional()
     .meta({
@@ -57,7 +46,6 @@ const COMMON_OPTIONS = z.strictObject({
     error: "must be dead_letter or null",
   }).default("dead_letter").meta({ description: "Result if no row has the key" }),
   cache: CACHE.optional().meta({
-    since: SYSTEMS_SINCE,
     description: "Size and lifetimes of [the cache](#the-cache) for a database or an API",
   }),
   ...FORMAT_OPTIONS,
@@ -70,7 +58,7 @@ export function lookupOptions(systems: readonly LookupSystem[]): z.ZodType<Optio
   const { file, ...rest } = COMMON_OPTIONS.shape;
   const ofSystems = systems.map(({ name, options }) => [
     name,
-    options.optional().meta({ since: SYSTEMS_SINCE, description: options.description }),
+    options.optional().meta({ description: options.description }),
   ]);
   const places = ["file", ...systems.map(({ name }) => name)];
   const lacks = (options: Written, name: string): boolean =>
@@ -147,21 +135,6 @@ function refuse(written: Written, names: readonly string[], message: string): Fi
 function namesOf(column: unknown): readonly string[] | undefined {
   const items = itemsOf(column);
   return items?.length && items.every((item) => typeof item === "string") ? items : undefined;
-}
-
-export function findNewerValues({ key, column, format, cache }: Written): Feature[] {
-  const { maxBytes } = Object(cache);
-  const hasUnit = typeof maxBytes === "string" && /\D/.test(maxBytes);
-  const names = [
-    ...namesOf(column) ? ["column as a list"] : [],
-    ...typeof format === "string" && !/^(json|[ct]sv)$/.test(format) ? [`format: ${format}`] : [],
-  ];
-  return [
-    ...newerKeyValues(key),
-    ...hasUnit ? [{ name: "cache.maxBytes with a unit", since: 8 }] : [],
-    ...newerFormat({ format }, 4),
-    ...names.map((name) => ({ name, since: 4 })),
-  ];
 }
 
 function checkColumns({ key, column }: Written): Finding[] {

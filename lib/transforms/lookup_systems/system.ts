@@ -6,9 +6,6 @@ import type { FieldType } from "../../model/record/mod.ts";
 import type { RecordKey } from "../../steps/options/record_key.ts";
 import type { Finding, StepContext, Written } from "../../steps/step.ts";
 
-/** The first feature version in which `lookup` asks other systems. */
-export const SYSTEMS_SINCE = 6;
-
 export type LookupSystem<Options = unknown> = {
   /** The option of `lookup` that selects the system, and holds `options`. */
   readonly name: string;

@@ -61,7 +61,6 @@ export class Directory implements Disposable {
 function defineTransform(directory: Directory): StepKind {
   return transform({
     name: "directory",
-    since: 1,
     summary: "",
     details: "",
     example: "",

@@ -20,7 +20,6 @@ import { Upload } from "./upload.ts";
 export function defineSink(target: Target): SinkKind {
   return sink({
     name: "simulated",
-    since: 1,
     summary: "",
     details: "",
     example: "",

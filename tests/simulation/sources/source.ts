@@ -22,7 +22,6 @@ const POLL_MS: Millis = 150;
 export function defineSource(input: Input, readings: Readings): SourceKind {
   return source({
     name: "simulated",
-    since: 1,
     summary: "",
     details: "",
     example: "",

@@ -158,7 +158,7 @@ function planFiles(
   const joinsSheets = mayBeWorkbook && into?.includes("${") === false && read.sheet === undefined &&
     (read.format ?? "xlsx") === "xlsx";
   const options = {
-    ...formatOptionsOf(name, read),
+    ...FORMAT_OPTIONSOf(name, read),
     detectTypes: true,
     sheets: joinsSheets ? ["*"] : undefined,
     excludeSheets: exclude.length > 0 ? exclude : undefined,
@@ -178,7 +178,7 @@ function planFiles(
     : { options: { ...options, tables: true }, table: into ?? SOURCE_TABLE };
 }
 
-function formatOptionsOf(name: string, read: Options): Options {
+function FORMAT_OPTIONSOf(name: string, read: Options): Options {
   try {
     return readOptionsOf(name, read);
   } catch (error) {

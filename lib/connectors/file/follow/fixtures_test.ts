@@ -18,7 +18,6 @@ export class Runs {
   readonly points = new Map<number, ResumePoint>();
   /** Notices and warnings. */
   readonly reports: string[] = [];
-  featureVersion = Infinity;
   mode: Mode = IN_TRIAL;
   status: StageNotices | undefined;
 
@@ -48,7 +47,6 @@ export class Runs {
       folder,
       mode,
       status: this.status,
-      featureVersion: () => this.featureVersion,
       positions: () => new Map(points.entries().map(([number, it]) => [number, it.position])),
       sequenceOf: (partition) => points.get(partition)?.sequence,
     });

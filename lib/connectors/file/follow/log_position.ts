@@ -1,6 +1,6 @@
 /**
  * The position of a log. Version 3 lists its files under `log`. It also has the fields of version 2 for the newest file
- * that was read, from which a source without `follow` continues. Before feature version 7, only those are written.
+ * that was read, from which a source without `follow` continues.
  */
 import * as z from "zod";
 import type { Millis } from "../../../base/mod.ts";
@@ -8,11 +8,9 @@ import type { FileInfo, FileState } from "../../../formats/files/open_file.ts";
 import type { ResumePoint } from "../../../steps/step.ts";
 import {
   decodeOrigin,
-  encodeOrigin,
   type FilePosition,
   parsePosition,
   toPositionFields,
-  TRAILING_BYTES,
 } from "../file_position.ts";
 import {
   emptyLog,
@@ -24,8 +22,6 @@ import {
   type LogState,
   START,
 } from "./core/mod.ts";
-
-export const LOGS_SINCE = 7;
 
 /** What a position says about its log, beside the files. */
 export type LogIdentity = {
@@ -63,7 +59,7 @@ const FILE = z.object({
   phase: z.enum(["finished", "foreign"]).optional(),
 });
 
-/** `series` and `lines` name a file by its index. Only `multiline`, of feature version 8, writes `joins` and "line". */
+/** `series` and `lines` name a file by its index. Only `multiline` writes `joins` and "line". */
 const LOG = z.object({
   name: z.string().optional(),
   id: z.string(),
@@ -108,26 +104,6 @@ export function encodeLog(
   const newest = toFilePosition(state, sequence);
   const fields = { ...newest && toPositionFields(newest), v: 3, origin: [-1, startedMs], log };
   return new TextEncoder().encode(JSON.stringify(fields));
-}
-
-/** For a cluster with nodes of 0.6.0 or earlier. Undefined if they know no position for this state. */
-export function encodeOlderLog(
-  state: LogState,
-  { name }: LogIdentity,
-  sequence: bigint,
-  featureVersion: number,
-): Uint8Array | undefined {
-  const newest = toFilePosition(state, sequence);
-  if (newest === undefined || newest.base < 0n) {
-    const { inode = -1, modifiedMs = state.sinceMs } = state.files[0]?.info ?? {};
-    return featureVersion < 6 || sequence > 0n ? undefined : encodeOrigin({ inode, modifiedMs });
-  }
-  const file = state.files.findLast(isStarted) as LogFile;
-  const hasMore = isFollowed(file) && file.backlog.kind === "unread" &&
-    (file.isCompressed || newest.mark.offset + TRAILING_BYTES < file.info.size);
-  const more = hasMore ? (featureVersion >= 5 && name) || true : undefined;
-  const reported = (featureVersion >= 5 && !isFollowed(file)) || undefined;
-  return new TextEncoder().encode(JSON.stringify({ ...toPositionFields(newest), more, reported }));
 }
 
 /** `older` is the position as versions 1 and 2 have it. Returns undefined for that of another kind of source. */

@@ -20,7 +20,7 @@ import {
 } from "./core/mod.ts";
 import type { FollowedLog } from "./followed_log.ts";
 import type { LogFolder } from "./log_folder.ts";
-import { encodeLog, encodeOlderLog, type LogIdentity, LOGS_SINCE } from "./log_position.ts";
+import { encodeLog } from "./log_position.ts";
 import { type Batch, LogReader, type LogReaderOptions } from "./log_reader.ts";
 
 export type LogPusherOptions = {
@@ -34,9 +34,6 @@ export type LogPusherOptions = {
   /** The node has accepted the position of this state. */
   readonly onStored: (state: LogState) => void;
 };
-
-/** Older nodes do not know positions without a record. */
-const MARKS_SINCE = 4;
 
 /** Carries out the reads of the follower, and gives the node their records and positions. */
 export class LogPusher {
@@ -77,16 +74,9 @@ export class LogPusher {
       if (phase === undefined || phase.kind === "finished" || isIdle) this.#readers.delete(key);
     }
     await log.reported;
-    const version = this.#featureVersion;
-    const position = encode(state, log.identity, this.#sequence, version);
-    if (position && version >= MARKS_SINCE && Buffer.compare(position, this.#position) !== 0) {
-      progress?.mark(this.#position = position);
-    }
+    const position = encodeLog(state, log.identity, this.#sequence);
+    if (Buffer.compare(position, this.#position) !== 0) progress?.mark(this.#position = position);
     onStored(state);
-  }
-
-  get #featureVersion(): number {
-    return this.options.context.featureVersion?.() ?? Infinity;
   }
 
   /** Undefined if the file has changed. */
@@ -144,7 +134,6 @@ export class LogPusher {
     if (isNewSeries || canBeTimedOut) progress?.rebase();
     const base = before.series?.base ?? 0n;
     const { identity } = log;
-    const version = this.#featureVersion;
     const positionAt = (mark: Mark, openBytes: number): Uint8Array => {
       const point: ReadPoint = mark.offset === cursor.mark.offset ? end : {
         cursor: { ...cursor, mark, openBytes },
@@ -152,7 +141,7 @@ export class LogPusher {
         openLines: openLinesAt(mark.offset),
       };
       const sequence = base + BigInt(mark.offset);
-      return encode(stateAt(before, task, point), identity, sequence, version) ?? NO_BYTES;
+      return encodeLog(stateAt(before, task, point), identity, sequence);
     };
     const read = records.toSourceRecords({ name, base, detected: cursor.detected, positionAt });
     if (isNewSeries) this.#growth = new GrowthTimes();
@@ -175,15 +164,4 @@ export class LogPusher {
     log.step({ kind: "new_series", task, after });
     return true;
   }
-}
-
-function encode(
-  state: LogState,
-  identity: LogIdentity,
-  sequence: bigint,
-  featureVersion: number,
-): Uint8Array | undefined {
-  return featureVersion >= LOGS_SINCE
-    ? encodeLog(state, identity, sequence)
-    : encodeOlderLog(state, identity, sequence, featureVersion);
 }

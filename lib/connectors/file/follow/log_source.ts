@@ -24,7 +24,7 @@ import { findParentNames } from "./core/mod.ts";
 import { toSlashes } from "../../../base/paths/mod.ts";
 import { FolderNames } from "./folder_names.ts";
 import { followLog, type SharedLogs } from "./follow_log.ts";
-import { decodeLog, LOGS_SINCE } from "./log_position.ts";
+import { decodeLog } from "./log_position.ts";
 import { LogSet } from "./log_set.ts";
 import { PollSchedule } from "./poll_schedule.ts";
 
@@ -136,10 +136,9 @@ export class LogSource implements SourceStep {
 
   /** The first log of an empty folder can be rotated during a stop. */
   get #needsMarker(): boolean {
-    const { featureVersion, positions } = this.context;
     if (this.#skipsExisting) return true;
-    return this.#shared.logs.paths.size === 0 && (featureVersion?.() ?? Infinity) >= LOGS_SINCE &&
-      positions?.().keys().every((it) => it === MARKER_PARTITION) === true;
+    return this.#shared.logs.paths.size === 0 &&
+      this.context.positions?.().keys().every((it) => it === MARKER_PARTITION) === true;
   }
 
   /** The logs whose files are still read although their path may be empty. */

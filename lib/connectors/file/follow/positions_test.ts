@@ -111,21 +111,24 @@ testRuns("a source continues when follow is turned off and on", async (runs) => 
   }
 });
 
-testRuns("a log has only positions that all nodes know", async (runs) => {
-  const fieldsAt = async (featureVersion: number) => {
-    runs.featureVersion = featureVersion;
+testRuns(
+  "a log has the fields of version 2 beside its own, and continues from only those",
+  async (runs) => {
+    runs.append({ "a.log": "1\n" });
     await runs.read("a.log");
-    const { v, ...rest } = JSON.parse(`${Buffer.from(runs.points.get(0)?.position ?? "{}")}`);
-    return [v, ...Object.keys(rest)].join(" ").trim();
-  };
-  runs.append({ "a.log": "" });
-  assert.deepEqual([await fieldsAt(5), await fieldsAt(6)], ["", "origin"]);
-  runs.append({ "a.log": "1\n" });
-  assert.deepEqual([await fieldsAt(6), await fieldsAt(7)], [
-    "2 base mark file",
-    "3 base mark file origin log",
-  ]);
-});
+    const point = runs.points.get(0)!;
+    const fields = JSON.parse(`${Buffer.from(point.position)}`);
+    assert.equal(`${fields.v} ${Object.keys(fields)}`, "3 v,base,mark,file,origin,log");
+    // The position of 0.6.0.
+    const { base, mark, file } = fields;
+    runs.points.set(0, {
+      ...point,
+      position: Buffer.from(JSON.stringify({ v: 2, base, mark, file })),
+    });
+    runs.append({ "a.log": "2\n" });
+    assert.deepEqual([await runs.read("a.log"), runs.reports], [["2"], []]);
+  },
+);
 
 testRuns(
   "a rewind gives the lines of a log their numbers again, back to its last change of file",

@@ -126,7 +126,7 @@ export class FileLoader {
   async #noteListed(): Promise<void> {
     const { name, isMatch, unread, more } = this.options;
     const state = isMatch ? await readState(name) : undefined;
-    if (state?.size) unread.onListed(state, more());
+    if (state?.size) unread.onListed(state, more);
   }
 
   /** Reads what is there. Returns the state of the path before, and when to look again at the latest. */
@@ -180,7 +180,7 @@ export class FileLoader {
     let marksPending = true;
     for (let records; (records = await reading.read(ending)).length > 0; marksPending = false) {
       this.#setFinished(false);
-      if (marksPending) unread.beforePush(records.at(-1) as ResumePoint, more());
+      if (marksPending) unread.beforePush(records.at(-1) as ResumePoint, more);
       await this.#push(records);
       if (endsWithInput(this.context.mode)) this.#reportProgress(reading);
       // Other files get their turn while this one keeps growing.

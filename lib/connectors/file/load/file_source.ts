@@ -30,7 +30,6 @@ import {
 } from "../../../steps/step.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { UnreadInput } from "./unread_input.ts";
-import { keepsNotices } from "../../../steps/stage_notices.ts";
 import type { LoadOptions } from "../source_options.ts";
 import { keepPartitions, type PartitionOf } from "./kept_partitions.ts";
 
@@ -252,7 +251,7 @@ export class FileSource implements SourceStep {
         isOther: (path) => this.#matched.some((one) => resolve(one) === path),
         progress,
         unread,
-        more: () => keepsNotices(context) ? shownName : true,
+        more: shownName,
         mayStayOpen: () => running.size <= FILE_LIMITS.openFiles,
       },
       this.context,

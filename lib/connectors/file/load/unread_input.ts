@@ -1,6 +1,5 @@
 import { NO_BYTES } from "../../../base/mod.ts";
 import { type FileState, readState } from "../../../formats/files/open_file.ts";
-import { keepsNotices } from "../../../steps/stage_notices.ts";
 import type { Progress, ResumePoint, SourceContext } from "../../../steps/step.ts";
 import {
   decodeUnread,
@@ -8,15 +7,11 @@ import {
   encodeListed,
   type FilePosition,
   isUnfinished,
-  type More,
   TRAILING_BYTES,
   type Unread,
   withoutUnread,
   withPending,
 } from "../file_position.ts";
-
-/** Older nodes do not know positions without a record. */
-const MARKS_SINCE = 4;
 
 /** Keeps in the position of a partition whether its file has unread records, and reports their loss. */
 export class UnreadInput {
@@ -51,8 +46,8 @@ export class UnreadInput {
     return await readState(name).catch(() => undefined) !== undefined;
   }
 
-  onListed(state: FileState, more: More): void {
-    if (keepsNotices(this.context)) this.#mark(encodeListed(state, more));
+  onListed(state: FileState, more: string): void {
+    this.#mark(encodeListed(state, more));
   }
 
   /** `since: latest` has skipped the file up to here. */
@@ -61,7 +56,7 @@ export class UnreadInput {
   }
 
   /** The records up to `last` may have to wait for room. */
-  beforePush(last: ResumePoint, more: More): void {
+  beforePush(last: ResumePoint, more: string): void {
     this.#mark(withPending(this.#position, last, more));
   }
 
@@ -81,13 +76,11 @@ export class UnreadInput {
       key: `${this.partition} ${this.file.key}`,
       text: message,
     });
-    this.#position = withoutUnread(this.#position, keepsNotices(this.context));
-    // A mere warning has to be found again after a restart.
-    if (keepsNotices(this.context)) this.#mark(this.#position);
+    this.#mark(withoutUnread(this.#position, true));
   }
 
   #mark(position: Uint8Array): void {
     this.#position = position;
-    if ((this.context.featureVersion?.() ?? Infinity) >= MARKS_SINCE) this.progress?.mark(position);
+    this.progress?.mark(position);
   }
 }

@@ -3,7 +3,7 @@ import { source } from "../../../steps/define_step.ts";
 import {
   checkFileDialect,
   FILE_DIALECT,
-  formatOptions,
+  FORMAT_OPTIONS,
   PARTITIONS,
   UNZIP,
 } from "../../../formats/options/format_options.ts";
@@ -31,15 +31,14 @@ const OPTIONS = z.strictObject({
     description: "Time for the server to answer, and to send each part of the file",
   }),
   unzip: UNZIP,
-  partitions: PARTITIONS.meta({ ...PARTITIONS.meta(), since: 7 }),
-  ...formatOptions({}),
+  partitions: PARTITIONS,
+  ...FORMAT_OPTIONS,
   ...FILE_DIALECT,
   ...TYPING,
 });
 
 export const DOWNLOAD = source({
   name: "download",
-  since: 6,
   summary: "Reads one file or zip archive from a URL, in a job",
   details:
     `It is the source of [\`copy\`](../copy-reference.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without

@@ -22,11 +22,9 @@ const OPTIONS = z.strictObject({
     description: "Address of the answer, with `${…}` for the key in its path or query",
   }),
   method: z.enum(["GET", "POST", "PUT"]).optional().meta({
-    since: 7,
     description: "HTTP method; `POST` with `body`, otherwise `GET`",
   }),
   body: jsonExpression(readText).optional().meta({
-    since: 7,
     description: "Expression for the JSON that is sent",
   }),
   ...REQUEST_OPTIONS,

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { FORMAT_NAMES } from "../../../formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
-import { formatOptions } from "../../../formats/options/format_options.ts";
+import { FORMAT_OPTIONS } from "../../../formats/options/format_options.ts";
 import { asReference } from "../../../steps/options/reference.ts";
 import {
   duration,
@@ -22,7 +22,7 @@ const path = () => field().transform(fieldPath);
 /** Where a request has the cursor or number of its page. */
 const TARGET = {
   parameter: z.string().min(1),
-  in: z.enum(["query", "body", "header"]).optional().meta({ since: 4 }),
+  in: z.enum(["query", "body", "header"]).optional(),
 };
 
 /** Calls `visit` for each value in `json` that is not a list or map, or that is a reference. */
@@ -42,33 +42,30 @@ const BODY = z.record(z.string(), z.unknown(), { error: "must be a map" }).check
   })
 );
 
-const CSV = formatOptions({ delimiter: 4, columns: 4, header: 4 });
-
 const START_ERROR = "must be a time such as 2026-01-01T00:00:00Z, a date or a number";
 
 export const POLL_OPTIONS = z.strictObject({
   url: HTTP_URL.meta({ description: "Address of the first page" }),
   method: z.enum(["GET", "POST"]).optional().meta({
     description: "`POST` if there is a `body`, else `GET`",
-    since: 4,
   }),
   body: BODY.optional().meta({
     description: "Sent as JSON, or as a form if `Content-Type` says so",
-    since: 4,
   }),
   format: z.enum(FORMAT_NAMES).exclude(["ndjson", "raw"]).optional().meta({
     description: "Format of the response; detected by default, else JSON",
-    since: 4,
   }),
-  skipRows: CSV.skipRows.meta({
+  skipRows: FORMAT_OPTIONS.skipRows.meta({
     description: "Lines to ignore before CSV, such as a title",
-    since: 4,
   }),
-  ...{ delimiter: CSV.delimiter, columns: CSV.columns, header: CSV.header },
-  sheet: CSV.sheet,
+  ...{
+    delimiter: FORMAT_OPTIONS.delimiter,
+    columns: FORMAT_OPTIONS.columns,
+    header: FORMAT_OPTIONS.header,
+  },
+  sheet: FORMAT_OPTIONS.sheet,
   encoding: encoding().meta({
     description: "Encoding of a response that is not UTF-8 and names no `charset`",
-    since: 4,
   }),
   items: path().prefault(PAYLOAD).meta({
     description: "Field of the response with the list of records; `.` is the response itself",
@@ -82,8 +79,7 @@ export const POLL_OPTIONS = z.strictObject({
   cursor: z.strictObject({
     field: path().optional(),
     itemField: path().optional(),
-    header: z.string().regex(HEADER_NAME, { error: "must be the name of a header" }).optional()
-      .meta({ since: 4 }),
+    header: z.string().regex(HEADER_NAME, { error: "must be the name of a header" }).optional(),
     ...TARGET,
   }).refine((it) => [it.field, it.itemField, it.header].filter(Boolean).length === 1, {
     error: "must have parameter, and one of field, itemField and header",
@@ -93,23 +89,19 @@ export const POLL_OPTIONS = z.strictObject({
   }),
   page: z.strictObject({ ...TARGET, start: integer(0, Number.MAX_SAFE_INTEGER) }).optional().meta({
     description: "The `parameter` for the number of a page, and the number at the `start`",
-    since: 4,
   }),
   offset: z.strictObject({ ...TARGET, start: integer(0, Number.MAX_SAFE_INTEGER).default(0) })
     .optional().meta({
       description: "The `parameter` for the number of items to skip; its `start` is 0",
-      since: 4,
     }),
   more: path().optional().meta({
     description: "Field of the response that is false on the last page",
   }),
   total: path().optional().meta({
     description: "Field of the response with the number of items on all pages",
-    since: 4,
   }),
   order: z.enum(["oldest_first", "newest_first"]).optional().meta({
     description: "Order of the items; without it, new items on the first page get a warning",
-    since: 4,
   }),
   since: z.strictObject({
     field: path().optional(),
@@ -118,7 +110,6 @@ export const POLL_OPTIONS = z.strictObject({
     overlap: duration().optional(),
   }).optional().meta({
     description: "Defines `${since}`: `start`, then the highest `field` minus `overlap`",
-    since: 4,
   }),
   resume: z.boolean().default(true).meta({
     description: "Whether a poll resumes where the previous one ended",

@@ -8,8 +8,6 @@ const VERSION = 1;
 /** Characters of Base64 in the digest of an item, and in its stored form, which has 6 bytes. */
 const DIGEST_CHARS = 16;
 export const STORED_CHARS = 8;
-/** Bytes of a position that a page may not take. */
-const RESERVED_BYTES = 64;
 const SECRET_NAME = /key|token|secret|password|sig|auth/i;
 
 export function digestOf(text: string): string {
@@ -84,7 +82,7 @@ export function* without(known: readonly string[], digests: readonly string[]): 
   return rest;
 }
 
-/** Positions are stored and shown, so they leave out what a page shares with `url`, which can be a secret. */
+/** Reads positions of version 1, which 0.3.0 wrote. They leave out what a page shares with `url`, which can be a secret. */
 export class PollPositions {
   readonly #source: string;
 
@@ -95,38 +93,6 @@ export class PollPositions {
       0,
       STORED_CHARS,
     );
-  }
-
-  /** Whether a position can name the page. */
-  fits(page: URL): boolean {
-    return Buffer.byteLength(JSON.stringify(this.#shorten(page))) + RESERVED_BYTES <=
-      STEP_LIMITS.positionBytes;
-  }
-
-  /** What a position has of the page's URL. */
-  textsOf(page: URL): string[] {
-    const [, path, query] = this.#shorten(page);
-    return [
-      path,
-      ...query.flatMap((it) => typeof it === "string" ? it.slice(it.indexOf("=") + 1) : []),
-    ];
-  }
-
-  /** The first `count` of `items` were read, and those that `wasSeen`. */
-  encode(
-    page: URL,
-    items: readonly string[],
-    count: number,
-    wasSeen: readonly boolean[],
-  ): Uint8Array {
-    const prefix = digestOf(items.slice(0, count).join(""));
-    const head = Buffer.from(
-      `${JSON.stringify([VERSION, this.#source, this.#shorten(page), count, prefix])}\n`,
-    );
-    const room = Math.floor((STEP_LIMITS.positionBytes - head.length) / (STORED_CHARS * 3 / 4));
-    const digests = items.values().filter((_, i) => i < count || wasSeen[i]).take(room)
-      .map((digest) => digest.slice(0, STORED_CHARS)).toArray();
-    return Buffer.concat([head, Buffer.from(digests.join(""), "base64")]);
   }
 
   /** Undefined for the position of another source. */
@@ -153,15 +119,6 @@ export class PollPositions {
     const digests =
       bytes.toString("base64", end + 1).match(new RegExp(`.{${STORED_CHARS}}`, "g")) ?? [];
     return { page, seen: { count, prefix, digests } };
-  }
-
-  #shorten({ origin, pathname, search }: URL): ShortUrl {
-    const { url } = this;
-    const query = search.slice(1).split("&").map((pair) => {
-      const [[name, value] = ["", ""]] = new URLSearchParams(pair);
-      return url.searchParams.get(name) === value ? [name] as const : pair;
-    });
-    return [origin === url.origin ? "" : origin, pathname === url.pathname ? "" : pathname, query];
   }
 
   #ownPair(name: string): string {

@@ -122,7 +122,7 @@ export class PollRun {
           moved,
         });
       records.push(
-        new PolledRecord(++this.#sequence, item, () => obstacle ? earlier : encode() ?? earlier),
+        new PolledRecord(++this.#sequence, item, () => obstacle ? earlier : encode()),
       );
       bytes += item.text.length;
       if (records.length >= STEP_LIMITS.pushRecords || bytes >= STEP_LIMITS.pushBytes) {
@@ -158,7 +158,7 @@ export class PollRun {
     if (state === undefined || (!scan && state.isDoubtful)) return;
     if (this.#checkStorable(state.place)) return;
     const position = this.#states.encode({ ...state, head, scan });
-    if (position === undefined || Buffer.compare(position, point.position) === 0) return;
+    if (Buffer.compare(position, point.position) === 0) return;
     this.read.progress?.mark(position);
     this.#point = { ...point, position };
   }

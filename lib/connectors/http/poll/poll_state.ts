@@ -1,8 +1,7 @@
 /** The progress of `poll`, and its encoding as a position. */
 import { Buffer } from "node:buffer";
-import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { SourceContext } from "../../../steps/step.ts";
-import { FIRST, type PageCursor, requestFor, templatesIn } from "./page_request.ts";
+import { FIRST, type PageCursor, templatesIn } from "./page_request.ts";
 import type { Counts } from "./page_signs.ts";
 import { type Hidden, identify, OptionWords } from "./poll_identity.ts";
 import type { PollOptions } from "./poll_options.ts";
@@ -40,10 +39,6 @@ export type PageProgress = {
 };
 
 const VERSION = 2;
-/** The feature version from which it is written. */
-const FEATURE_VERSION = 4;
-/** Older nodes take a delta link for the link of a page. */
-const DELTA_SINCE = 6;
 
 /** Followed by a newline and the digests of its lists, which have the lengths in `lengths`. */
 type Stored = {
@@ -75,46 +70,28 @@ export class PollStates {
   /** Undefined for options that it cannot be for. */
   readonly #version1: PollPositions | undefined;
   readonly #redact: (text: string) => string;
-  readonly #resumesAtPage: boolean;
 
-  constructor(private readonly options: PollOptions, private readonly context: SourceContext) {
+  constructor(private readonly options: PollOptions, context: SourceContext) {
     const { url, items, next, cursor, page, offset, body, since } = options;
     this.#redact = context.redact ?? ((text) => text);
     this.#identity = identify(options, this.#redact);
     this.#words = new OptionWords(options, this.#redact);
-    this.#resumesAtPage = resumesAtPage(options);
     const isNewer = (page ?? offset ?? body ?? since ?? cursor?.header ?? cursor?.in) !== undefined;
     const paging = [items, next, cursor?.field, cursor?.itemField, cursor?.parameter];
     this.#version1 = isNewer ? undefined : new PollPositions(withoutUser(url), paging);
   }
 
-  get #writer1(): PollPositions | undefined {
-    const isOld = (this.context.featureVersion?.() ?? Infinity) < FEATURE_VERSION;
-    return isOld && this.#resumesAtPage ? this.#version1 : undefined;
-  }
-
   /** Why no position can name the page, to follow "the URL or cursor of a page". */
   findObstacle(place: PageCursor): string | undefined {
     if (place.kind === "first") return undefined;
-    const [writer1, secret] = [this.#writer1, "repeats a part of a secret"];
-    if (writer1 !== undefined) {
-      const url = this.#urlOf(place);
-      if (!writer1.fits(url)) return `exceeds the ${STEP_LIMITS.positionBytes} bytes of a position`;
-      return writer1.textsOf(url).some((it) => this.#redact(it) !== it) ? secret : undefined;
-    }
     const { pollPlaceBytes } = HTTP_STEP_LIMITS;
     if (Buffer.byteLength(place.text) > pollPlaceBytes) return `exceeds ${pollPlaceBytes} bytes`;
-    return this.#words.hide(place.text) === undefined ? secret : undefined;
+    return this.#words.hide(place.text) === undefined ? "repeats a part of a secret" : undefined;
   }
 
-  /** For a place without an obstacle. Undefined if nodes of an older version could not read it. */
-  encode(state: PollState, progress?: PageProgress): Uint8Array | undefined {
+  /** For a place without an obstacle. */
+  encode(state: PollState, progress?: PageProgress): Uint8Array {
     const { place, read, head, scan } = state;
-    const writer1 = this.#writer1;
-    if (writer1 !== undefined) {
-      return progress &&
-        writer1.encode(this.#urlOf(place), progress.digests, progress.count, progress.wasSeen);
-    }
     const seen = progress === undefined ? state.seen : seenOf(progress);
     const lists = [
       seen.digests.concat(progress?.moved ?? []).slice(0, HTTP_STEP_LIMITS.pollKnownItems),
@@ -122,12 +99,10 @@ export class PollStates {
       ...(scan ? [scan.known, scan.found] : [])
         .flatMap(({ items, pages }) => [items.map(({ digest }) => digest), pages]),
     ];
-    const knowsDelta = (this.context.featureVersion?.() ?? Infinity) >= DELTA_SINCE;
-    const kind = place.kind === "delta" && !knowsDelta ? "link" : place.kind;
     const stored: Stored = {
       v: VERSION,
       ...this.#identity,
-      place: [kind, ...place.kind === "first" ? [] : this.#words.hide(place.text) ?? []],
+      place: [place.kind, ...place.kind === "first" ? [] : this.#words.hide(place.text) ?? []],
       seen: [seen.count, seen.prefix],
       read,
       hasHead: head !== undefined,
@@ -191,10 +166,6 @@ export class PollStates {
       ? { kind: "value", text: JSON.stringify(cursor) }
       : { kind: "link", text: page.href };
     return { place, seen, read: undefined };
-  }
-
-  #urlOf(place: PageCursor): URL {
-    return requestFor(place, this.options, { since: undefined, nowMs: 0 }).url;
   }
 }
 

@@ -7,6 +7,7 @@ import { SourceRun, testContext, withFolder } from "../../../steps/fixtures_test
 import { formatLevel, levelOf, nextLevel } from "./since.ts";
 import { openSource } from "../../../engine/catalog/mod.ts";
 import { Job, rows, serve } from "./fixtures_test.ts";
+import { shortDigestOf } from "./poll_position.ts";
 import { POLL } from "./source.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { ON_NODE } from "../../../steps/step.ts";
@@ -156,19 +157,27 @@ Deno.test("deleted items that move new ones to an earlier page get a warning", a
   assert.match((await job.run()).warnings, /if items were deleted, new ones can be missed/);
 });
 
-Deno.test("a position of version 1 resumes, and is written until all nodes know version 2", async () => {
-  let count = 0;
+Deno.test("a position of version 1 resumes", async () => {
+  const count = 7;
   await using api = serve((query) => {
     const from = Number(query.get("c"));
     const next = from + 2 < count ? from + 2 : null;
     return { data: rows(from + 1, Math.min(count, from + 2)), next, link: next && `?c=${next}` };
   });
-  for (const paging of [{ next: "link" }, { cursor: { field: "next", parameter: "c" } }]) {
-    const job = new Job({ url: api.url, items: "data", ...paging }, { featureVersion: () => 3 });
+  const pagings = [
+    [{ next: "link" }, [["link"], null, null, null]],
+    [{ cursor: { field: "next", parameter: "c" } }, [null, ["next"], null, "c"]],
+  ] as const;
+  for (const [paging, names] of pagings) {
+    const job = new Job({ url: api.url, items: "data", ...paging });
+    // As 0.3.0 stored it after item 5. The checksum of the options depends on the port.
+    const options = [new URL(api.url).origin, "/api", [], [["data"], ...names]];
+    const head = `[1,"${
+      shortDigestOf(JSON.stringify(options))
+    }",["","",["c=4"]],1,"b0PcDtKmtY53YuRY"]\n`;
+    const position = Buffer.concat([Buffer.from(head), Buffer.from("6OmHaBI2", "base64")]);
+    job.point = { sequence: 1_799_143_984_184_005n, position };
     const startOf = () => Buffer.from(job.point!.position).toString().slice(0, 6);
-    count = 5;
-    assert.deepEqual([await job.ids(), startOf().slice(0, 3)], [ids(1, 5), "[1,"]);
-    [count, job.context] = [7, {}];
     assert.deepEqual([await job.ids(), startOf(), await job.ids()], [[6, 7], '{"v":2', []]);
   }
 });
@@ -186,10 +195,10 @@ Deno.test("a position has no secret, and follows one that is replaced", async ()
   });
   const options = { url: { env: "URL" }, headers: { Authorization: { env: "AUTH" } } };
   const job = new Job({ ...options, items: "data", next: "next" });
-  const run = async (value: string, query = "", featureVersion = 4) => {
+  const run = async (value: string, query = "") => {
     token = value;
     const URL = api.url.replace("/api", `/bot${token}/items${query}`);
-    job.context = { env: { URL, AUTH: `Bearer ${token}h` }, featureVersion: () => featureVersion };
+    job.context = { env: { URL, AUTH: `Bearer ${token}h` } };
     const outcome = await job.run();
     const stored = Buffer.from(job.point!.position).toString();
     for (const form of [token, btoa(token)]) assert.ok(!stored.includes(form.slice(2, 12)), stored);
@@ -207,10 +216,6 @@ Deno.test("a position has no secret, and follows one that is replaced", async ()
   );
   assert.match(
     (await run("abc123def456ghi789", "?signed"))[1],
-    /a part of a secret and is not stored/,
-  );
-  assert.match(
-    (await run("abc123def456ghi789", "?old", 3))[1],
     /a part of a secret and is not stored/,
   );
 });

@@ -14,7 +14,7 @@ import { PollRun } from "./poll_run.ts";
 import { parsePollTemplate } from "./poll_template.ts";
 import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
-import { checkCsvOptions, newerFormat } from "../../../formats/options/format_options.ts";
+import { checkCsvOptions } from "../../../formats/options/format_options.ts";
 import type { Finding, PartitionRead, StepContext, Written } from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
 import { checkLogin } from "../login.ts";
@@ -25,12 +25,6 @@ const SECRET_FIELDS =
 
 export const POLL = source({
   name: "poll",
-  since: 3,
-  newerValues: (written) => [
-    ...newerFormat(written, 4),
-    ...templatesOf(written).filter(({ template }) => template.fixed !== template.source)
-      .map(({ path }) => ({ name: `${path} with \${…}`, since: 4 })),
-  ],
   summary: "Reads an HTTP API at an interval, page by page",
   details: POLL_DETAILS,
   example: `poll:

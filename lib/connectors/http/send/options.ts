@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { isJson } from "../../../model/record/mod.ts";
 import { checkExpression } from "../../../steps/options/check_expression.ts";
-import { checkOutput, outputOptions } from "../../../steps/options/output_options.ts";
+import { checkOutput, OUTPUT_OPTIONS } from "../../../steps/options/output_options.ts";
 import { readText } from "../../../steps/options/read_text.ts";
 import { jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
@@ -58,19 +58,16 @@ export const OPTIONS = z.strictObject({
       "`none` for a request per record, `json` for a JSON list of records, `lines` for JSON lines; or a file",
   }),
   body: BODY.optional().meta({
-    since: 6,
     description: "[Template](../log-stores.md#the-body) for the body of a request",
   }),
   response: RESPONSE.optional().meta({
-    since: 6,
     description: "[Rules](../log-stores.md#the-response) that read the result from a response",
   }),
   halve: z.boolean().optional().meta({
-    since: 6,
     description:
       "Whether a [refused batch](../log-stores.md#a-refused-batch) is sent again in halves; by default it is, with a warning",
   }),
-  ...outputOptions(4),
+  ...OUTPUT_OPTIONS,
 });
 
 export type Options = z.output<typeof OPTIONS>;

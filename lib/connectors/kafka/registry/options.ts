@@ -1,27 +1,24 @@
 /** The option `registry` of the Kafka source and sink. */
 import * as z from "zod";
-import { tlsOption } from "../../../steps/tls_option.ts";
-import { loginOptions, LOGINS_SINCE } from "../../../steps/login_options.ts";
+import { LOGIN_OPTIONS } from "../../../steps/login_options.ts";
 
 const ADDRESS_RULE = "must be the URL of the registry, such as http://registry:8081";
 const ADDRESS = z.string().refine((text) => /^https?:$/.test(URL.parse(text)?.protocol ?? ""), {
   error: ADDRESS_RULE,
 });
-const CLOUD_ID = z.string().regex(/^[!-~]+$/, { error: "must be an id without spaces" }).optional()
-  .meta({ since: 5 });
+const CLOUD_ID = z.string().regex(/^[!-~]+$/, { error: "must be an id without spaces" }).optional();
 const REFERENCES = z.array(
   z.strictObject({ name: z.string().min(1), subject: z.string().min(1), version: z.int().min(1) }),
-).optional().meta({ since: 5 });
+).optional();
 
 const CONNECTION = {
-  url: z.union([ADDRESS, z.array(ADDRESS.meta({ since: 5 })).min(1)], {
+  url: z.union([ADDRESS, z.array(ADDRESS).min(1)], {
     error: `${ADDRESS_RULE}, or a list of them`,
   }),
-  ...loginOptions(),
+  ...LOGIN_OPTIONS,
   token: z.string().regex(/^[!-~]+$/, { error: "must be a token without spaces" }).optional(),
   logicalCluster: CLOUD_ID,
   identityPool: CLOUD_ID,
-  tls: tlsOption({ switchSince: LOGINS_SINCE }),
   keys: z.boolean().optional(),
 };
 
@@ -43,6 +40,5 @@ export type ReadingOptions = z.output<typeof READING>;
 export type WritingOptions = z.output<typeof WRITING>;
 
 export const REGISTRY_META = {
-  since: 4,
   description: "[Schema registry](../kafka.md) for Avro, Protobuf and JSON Schema: `url` and more",
 } as const;

@@ -42,8 +42,11 @@ Deno.test("a set of GTIDs has what was added, in any order and after encoding", 
 });
 
 Deno.test("a position fits, and loses only its key and then its GTIDs", () => {
-  for (let round = 0; round < 200; round++) {
-    const sources = Array.from({ length: below(30) }, (_, i) => String(i).padStart(32, "0"));
+  for (let round = 0; round < 40; round++) {
+    const sources = Array.from(
+      { length: below(2) * below(2_000) },
+      (_, i) => String(i).padStart(32, "0"),
+    );
     const position: Position = {
       ...{
         server: 2 ** 32 - 1,
@@ -52,7 +55,9 @@ Deno.test("a position fits, and loses only its key and then its GTIDs", () => {
         listed: 2 ** 32 - 1,
         prepared: 2n ** 52n,
       },
-      gtids: sources.reduce((it, source) => it.with({ source, number: 7n }), GtidSet.parse("")!),
+      gtids: GtidSet.parse(
+        sources.map((it) => `${it.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")}:7`).join(),
+      )!,
       last: { lsn: 2n ** 52n, checksum: 2 ** 32 - 1, count: below(1e7) },
       aliases: Array.from(
         { length: below(11) },
@@ -61,11 +66,11 @@ Deno.test("a position fits, and loses only its key and then its GTIDs", () => {
       tables: [...new Set(Array.from({ length: below(140) }, () => below(2 ** 24)))].sort((a, b) =>
         a - b
       ),
-      copy: { table: "16777215 zzzzzzz", after: ["ä\n".repeat(below(200))] },
+      copy: { table: "16777215 zzzzzzz", after: ["ä\n".repeat(below(20_000))] },
       isRereading: true,
     };
-    const bytes = POSITION_FORMAT.encode(position, 4);
-    assert(bytes.length <= STEP_LIMITS.positionBytes);
+    const bytes = POSITION_FORMAT.encode(position);
+    assert(bytes.length <= STEP_LIMITS.changePositionBytes);
     const decoded = POSITION_FORMAT.decode(bytes)!;
     assert.deepEqual({ ...decoded, gtids: 0, copy: 0 }, { ...position, gtids: 0, copy: 0 });
     if (decoded.copy?.after.length) assert.deepEqual(decoded, position);

@@ -191,8 +191,7 @@ export class MysqlLog implements ChangeLog<Table, Position> {
     const wasRead = (oid: number): boolean =>
       stored.tables.includes(oid) || stored.copy?.table.startsWith(`${oid} `) === true;
     if (stored.hasGap || error.tables?.some(wasRead) === false) throw error;
-    const { progress, context } = this.ports.run;
-    progress?.mark(POSITION_FORMAT.encode({ ...stored, hasGap: true }, context.featureVersion?.()));
+    this.ports.run.progress?.mark(POSITION_FORMAT.encode({ ...stored, hasGap: true }));
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import type { Relation } from "../../../databases/changes/change_log.ts";
 import type { ReaderOptions as SharedOptions } from "../../../databases/changes/change_reader.ts";
 import type { TableName } from "../../../databases/changes/selection.ts";
 import { MirroredTables } from "../../../databases/changes/mirrored_tables.ts";
-import { positionLimit, type Run } from "../../../databases/changes/ports.ts";
+import type { Run } from "../../../databases/changes/ports.ts";
 import { RowFormat } from "../../../databases/changes/row_format.ts";
 import type { Database } from "../connection/database.ts";
 import type { Server } from "../connection/link.ts";
@@ -25,7 +25,7 @@ import {
 import { type Charset, fitsIn, type LoggedColumn, toLogged } from "./columns.ts";
 import type { Layout } from "./rows.ts";
 import { readCharsets } from "./server.ts";
-import { type Aliases, maxAliasesOf } from "./stable_ids.ts";
+import type { Aliases } from "./stable_ids.ts";
 import { readTableMap, type Writer } from "./table_map.ts";
 import type { ServerOptions } from "../../../steps/login_options.ts";
 
@@ -48,10 +48,6 @@ export class LoggedTables extends MirroredTables<Table, Catalog> {
     private readonly aliases: () => Aliases,
   ) {
     super({ tables: [], skipped: [], sequences: [], missingGrants: [] }, options.snapshot, run);
-  }
-
-  get maxAliases(): number {
-    return maxAliasesOf(positionLimit(this.run.context.featureVersion?.()));
   }
 
   fold(name: TableName): TableName {

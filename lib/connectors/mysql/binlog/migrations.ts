@@ -11,6 +11,7 @@ import type { Position } from "./position.ts";
 import {
   type Aliases,
   limit,
+  MAX_ALIASES,
   tableHash,
   withRenamedColumns,
   withRenamedTable,
@@ -58,7 +59,7 @@ export function planMigration(
     effect.kind !== "truncate" && namesOf(effect).some((it) => tables.isNear(it));
   if (!effects.some(isOurs)) return undefined;
   const all = tables.isComplete ? rename(effects, tables, aliases, seed) : aliases;
-  const renamed = limit(all, tables.maxAliases);
+  const renamed = limit(all, MAX_ALIASES);
   function* doubts(before: readonly Table[]): Generator<readonly [Table, Difference]> {
     const { tables: now } = tables.catalog;
     for (const table of now) if (renamed.dropped.includes(table.oid)) yield [table, ALTERED];

@@ -1,15 +1,12 @@
 /** The position of a `mysql_changes` source: a line of JSON, then the ids of the tables that were read. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import { packIds, unpackIds } from "../../../databases/changes/packed_ids.ts";
-import {
-  type LogPosition,
-  type PositionFormat,
-  positionLimit,
-} from "../../../databases/changes/ports.ts";
+import type { LogPosition, PositionFormat } from "../../../databases/changes/ports.ts";
 import { formatLsn } from "./events.ts";
 import { GtidSet } from "./gtids.ts";
-import { type Aliases, maxAliasesOf } from "./stable_ids.ts";
+import { type Aliases, MAX_ALIASES } from "./stable_ids.ts";
 
 export type Position = LogPosition & {
   /** Checksum of the id of the server whose log has `lsn` and the other places. */
@@ -52,7 +49,7 @@ const ALIAS_BYTES = 30;
 export const POSITION_FORMAT: PositionFormat<Position> = { encode, decode, formatLsn };
 
 /** What does not fit is left out: first the key, so that a restart reads its table again; then the GTIDs. */
-function encode(position: Position, featureVersion?: number): Uint8Array {
+function encode(position: Position): Uint8Array {
   const { server, run, lsn, gtids, last, prepared, aliases, listed, copy, isRereading, tables } =
     position;
   const start = last === undefined ? position.start : undefined;
@@ -63,11 +60,9 @@ function encode(position: Position, featureVersion?: number): Uint8Array {
     ...{ aliases, listed, copy, isRereading },
   });
   const bytes = Buffer.concat([Buffer.from(`${head}\n`), packIds(tables)]);
-  if (bytes.length <= positionLimit(featureVersion)) return bytes;
-  if (copy?.after.length) {
-    return encode({ ...position, copy: { ...copy, after: [] } }, featureVersion);
-  }
-  return gtids === undefined ? bytes : encode({ ...position, gtids: undefined }, featureVersion);
+  if (bytes.length <= STEP_LIMITS.changePositionBytes) return bytes;
+  if (copy?.after.length) return encode({ ...position, copy: { ...copy, after: [] } });
+  return gtids === undefined ? bytes : encode({ ...position, gtids: undefined });
 }
 
 function decode(position: Uint8Array): Position | undefined {
@@ -81,6 +76,7 @@ function decode(position: Uint8Array): Position | undefined {
   }
 }
 
-export function fitInPosition(tables: readonly number[], limit: number): boolean {
-  return HEAD_BYTES + ALIAS_BYTES * maxAliasesOf(limit) + packIds(tables).length <= limit;
+export function fitInPosition(tables: readonly number[]): boolean {
+  return HEAD_BYTES + ALIAS_BYTES * MAX_ALIASES + packIds(tables).length <=
+    STEP_LIMITS.changePositionBytes;
 }

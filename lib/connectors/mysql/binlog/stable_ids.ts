@@ -5,15 +5,14 @@
  */
 import { hash } from "node:crypto";
 import { crc32 } from "node:zlib";
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { TableName } from "../../../databases/changes/selection.ts";
 
 /** The hash of a table's name, that of a column's name or 0, and the id. The oldest come first. */
 export type Aliases = readonly (readonly [table: number, column: number, id: number])[];
 
-/** Of a position of `limitBytes`. An alias takes up to 30 bytes of it. */
-export function maxAliasesOf(limitBytes: number): number {
-  return Math.max(10, Math.floor(limitBytes / 128));
-}
+/** An alias takes up to 30 bytes of a position. */
+export const MAX_ALIASES: number = STEP_LIMITS.changePositionBytes / 128;
 
 export function tableHash({ schema, name }: TableName): number {
   return crc32(`${schema}\0${name}`) >>> 8;

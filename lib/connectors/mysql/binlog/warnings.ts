@@ -1,5 +1,5 @@
 /** What a source says about its server and tables. */
-import { positionLimit } from "../../../databases/changes/ports.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import { listNames } from "../../../databases/changes/selection.ts";
 import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Catalog, Table } from "./catalog.ts";
@@ -14,9 +14,9 @@ const REPLICA =
 export function warnOfLostGtids(
   position: Position,
   { hasGtids }: Settings,
-  { status, featureVersion }: SourceContext,
+  { status }: SourceContext,
 ): void {
-  const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position, featureVersion?.()));
+  const stored = POSITION_FORMAT.decode(POSITION_FORMAT.encode(position));
   status.report({
     kind: "warning",
     code: "database_setup",
@@ -41,10 +41,10 @@ export function checkCatalog(
   { tables, sequences, missingGrants }: Catalog,
   { logsCascades, hidesReplicated }: Settings,
   { hasSchema, isFiltered }: LogEnd,
-  { status, pipelineId, featureVersion }: SourceContext,
+  { status, pipelineId }: SourceContext,
 ): void {
-  const limit = positionLimit(featureVersion?.());
-  if (!fitInPosition(tables.map(({ oid }) => oid), limit)) {
+  const limit = STEP_LIMITS.changePositionBytes;
+  if (!fitInPosition(tables.map(({ oid }) => oid))) {
     throw new PermanentError(
       `${tables.length} tables exceed the ${limit} bytes of a position; divide them among several pipelines`,
     );

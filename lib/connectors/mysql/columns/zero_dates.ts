@@ -5,13 +5,11 @@ import type { NamedColumn } from "./result_columns.ts";
 export const ZERO_DATES_OPTION = z.union([z.enum(["keep", "null"]), z.null()], {
   error: "must be keep or null",
 }).default("keep").meta({
-  since: 5,
   description:
     "With `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
 });
 
 export const WHOLE_ZERO_DATES_OPTION = ZERO_DATES_OPTION.meta({
-  since: 6,
   description:
     "For a job: with `null`, a date such as `0000-00-00` or `2021-00-00` is null, except in the key",
 });

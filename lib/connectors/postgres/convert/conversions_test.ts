@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PostgresConversions } from "./conversions.ts";
-import { CONVERT_OPTION, findPatterns } from "./declarations.ts";
+import { CONVERT_OPTION } from "./declarations.ts";
 
 const TYPES = {
   bigint: { kind: "integer", bits: 64, isSigned: true },
@@ -138,5 +138,4 @@ Deno.test("a pattern is checked with the manifest, and needs a newer cluster", (
     assert.match(errorOf(pattern) ?? "", /a pattern has %Y, %m and %d/, pattern);
   }
   assert.match(errorOf("utf") ?? "", /must be one of seconds, .* or a pattern/);
-  assert.deepEqual(findPatterns({ a: "utf8", b: "%F" }), [{ name: "convert.b: %F", since: 8 }]);
 });

@@ -1,7 +1,6 @@
 /** The option `convert`, and the columns that its keys select. */
 import * as z from "zod";
 import { isNamedBy, type SourceColumn } from "../../../databases/sql/conversions.ts";
-import type { Feature } from "../../../steps/step.ts";
 import { parseTimePattern, PATTERN_RULE } from "./time_pattern.ts";
 
 const NAMES = [
@@ -25,8 +24,6 @@ const NAMES = [
 
 export type ConversionName = typeof NAMES[number];
 
-const PATTERNS_SINCE = 8;
-
 const CONVERSION = z.union([
   z.enum(NAMES),
   z.string().regex(/%/, { abort: true }).refine((it) => parseTimePattern(it) !== undefined, {
@@ -39,16 +36,9 @@ export const CONVERT_OPTION: z.ZodDefault<z.ZodType<Record<string, string>>> = z
   CONVERSION,
   { error: "must be a map, such as { jobs.duration: microseconds }" },
 ).default({}).meta({
-  since: 6,
   description:
     "[Conversions](../types.md#conversions) by `table.column`, which can have `*`, or by a type of the source",
 });
-
-/** For `newerValues`. */
-export function findPatterns(option: unknown): Feature[] {
-  return Object.entries(option ?? {}).filter(([, name]) => String(name).includes("%"))
-    .map(([key, name]) => ({ name: `convert.${key}: ${name}`, since: PATTERNS_SINCE }));
-}
 
 export type Declaration = {
   readonly key: string;

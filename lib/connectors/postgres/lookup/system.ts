@@ -6,13 +6,13 @@ import {
 } from "../../../transforms/lookup_systems/table_options.ts";
 import { SERVER_SETTINGS_OPTION } from "../../../steps/options/server_settings.ts";
 import { checkOptions, URL_OPTION } from "../connection/checks.ts";
-import { LOGIN_SECRETS, loginOptions, LOGINS_SINCE } from "../../../steps/login_options.ts";
+import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../../steps/login_options.ts";
 
 export const POSTGRES_LOOKUP: LookupSystem<ServerTableOptions> = {
   name: "postgres",
   options: tableOptions({
     url: URL_OPTION,
-    ...loginOptions(LOGINS_SINCE),
+    ...LOGIN_OPTIONS,
     serverSettings: SERVER_SETTINGS_OPTION,
   }).meta({
     description: "`url`, and `table` or `query` of [a database](#a-database) in PostgreSQL",

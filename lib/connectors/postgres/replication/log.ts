@@ -123,7 +123,7 @@ export class PostgresLog implements ChangeLog<Table, Position> {
   async checkCatalog(): Promise<void> {
     const { query, names, options, cursor, run } = this.ports;
     const { catalog } = this.tables;
-    checkTableCount(catalog, run.context);
+    checkTableCount(catalog);
     warnOfCatalog(catalog, names, options, run.context);
     if (this.#confirmedLsn === undefined) return;
     if (catalog.published === undefined) {

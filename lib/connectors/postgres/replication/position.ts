@@ -1,12 +1,9 @@
 /** The position of a `postgres_changes` source: a line of JSON, the ids of the tables that were read, their marks. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import { packIds, unpackIds } from "../../../databases/changes/packed_ids.ts";
-import {
-  type LogPosition,
-  type PositionFormat,
-  positionLimit,
-} from "../../../databases/changes/ports.ts";
+import type { LogPosition, PositionFormat } from "../../../databases/changes/ports.ts";
 import { shorten } from "./marks.ts";
 
 export type Position = LogPosition & {
@@ -38,14 +35,9 @@ const HEAD = z.object({
 const HEAD_BYTES = 224;
 /** Of version 2, with a key of ordinary length. */
 const LONG_HEAD_BYTES = 400;
-/** The first feature version that reads version 2. */
-const MARKS_VERSION = 4;
-/** The first one that reads version 3. */
-const DEFINED_VERSION = 5;
 
 type Packed = {
   readonly of: Position["marks"];
-  readonly limit: number;
   readonly ids: Uint8Array;
   readonly marks: Uint8Array;
 };
@@ -69,46 +61,45 @@ export function formatLsn(lsn: bigint): string {
 }
 
 /** A key that does not fit is left out: a restart reads its table again. */
-export function encodePosition(position: Position, featureVersion = Infinity): Uint8Array {
-  const { origin, run, lsn, within, listed, copy, tables, isRereading, witness, marks } = position;
-  const hasMarks = featureVersion >= MARKS_VERSION;
-  const defined = featureVersion >= DEFINED_VERSION ? position.defined : undefined;
-  const limit = positionLimit(featureVersion);
-  const { ids, marks: packedMarks } = packTables(tables, hasMarks ? marks : undefined, limit);
-  const head = JSON.stringify({
-    ...{
-      v: defined !== undefined ? 3 : hasMarks ? 2 : 1,
-      origin,
-      run,
-      lsn: formatLsn(lsn),
-      listed,
-    },
-    defined,
-    copy: hasMarks || !isRereading ? copy : undefined,
+export function encodePosition(position: Position): Uint8Array {
+  const { origin, run, lsn, within, listed, copy, tables, isRereading, witness, defined } =
+    position;
+  const { ids, marks } = packTables(tables, position.marks);
+  const place = {
+    origin,
+    run,
+    lsn: formatLsn(lsn),
+    listed,
     within: within && { lsn: formatLsn(within.lsn), count: within.count },
-    ...hasMarks && {
-      isRereading,
-      witness: witness && { lsn: formatLsn(witness.lsn), micros: String(witness.micros) },
-      ids: ids.length,
-    },
+  };
+  const head = JSON.stringify({
+    v: defined === undefined ? 2 : 3,
+    ...place,
+    defined,
+    copy,
+    isRereading,
+    witness: witness && { lsn: formatLsn(witness.lsn), micros: String(witness.micros) },
+    ids: ids.length,
   });
-  const bytes = Buffer.concat([Buffer.from(`${head}\n`), ids, packedMarks]);
-  if (bytes.length <= limit) return bytes;
-  if (!copy?.after.length) return hasMarks ? encodePosition(position, MARKS_VERSION - 1) : bytes;
-  return encodePosition({ ...position, copy: { ...copy, after: [] } }, featureVersion);
+  const bytes = Buffer.concat([Buffer.from(`${head}\n`), ids, marks]);
+  if (bytes.length <= STEP_LIMITS.changePositionBytes) return bytes;
+  if (copy?.after.length) return encodePosition({ ...position, copy: { ...copy, after: [] } });
+  // `fitInPosition` leaves room only for the head of version 1, which knows no second read.
+  const shortHead = JSON.stringify({ v: 1, ...place, copy: isRereading ? undefined : copy });
+  return Buffer.concat([Buffer.from(`${shortHead}\n`), ids]);
 }
 
 /** Most positions have the tables of the one before, and packing thousands takes milliseconds. */
-function packTables(tables: readonly number[], marks: Position["marks"], limit: number): Packed {
+function packTables(tables: readonly number[], marks: Position["marks"]): Packed {
   const known = PACKED.get(tables);
-  if (known !== undefined && known.of === marks && known.limit === limit) return known;
+  if (known !== undefined && known.of === marks) return known;
   const sorted = tables.toSorted((a, b) => a - b).map((oid) => marks?.get(oid) ?? "");
   const width = sorted.reduce(
     (min, it) => Math.min(min, it.length / 2),
-    markBytesOf(tables, limit),
+    markBytesOf(tables),
   );
   const hex = sorted.map((mark) => shorten(mark, width)).join("");
-  const packed = { of: marks, limit, ids: packIds(tables), marks: Buffer.from(hex, "hex") };
+  const packed = { of: marks, ids: packIds(tables), marks: Buffer.from(hex, "hex") };
   PACKED.set(tables, packed);
   return packed;
 }
@@ -132,11 +123,11 @@ export function decodePosition(position: Uint8Array): Position | undefined {
 }
 
 /** What a position has room for, per table. */
-export function markBytesOf(tables: readonly number[], limit: number): number {
-  const free = limit - LONG_HEAD_BYTES - packIds(tables).length;
+export function markBytesOf(tables: readonly number[]): number {
+  const free = STEP_LIMITS.changePositionBytes - LONG_HEAD_BYTES - packIds(tables).length;
   return [4, 2].find((bytes) => bytes * tables.length <= free) ?? 0;
 }
 
-export function fitInPosition(tables: readonly number[], limit: number): boolean {
-  return HEAD_BYTES + packIds(tables).length <= limit;
+export function fitInPosition(tables: readonly number[]): boolean {
+  return HEAD_BYTES + packIds(tables).length <= STEP_LIMITS.changePositionBytes;
 }

@@ -1,5 +1,5 @@
 /** What a source says about its tables before it reads them. */
-import { positionLimit } from "../../../databases/changes/ports.ts";
+import { STEP_LIMITS } from "../../../base/mod.ts";
 import { listNames } from "../../../databases/changes/selection.ts";
 import { PermanentError, type SourceContext } from "../../../steps/step.ts";
 import type { Names } from "./names.ts";
@@ -12,7 +12,7 @@ export function warnOfCatalog(
   { tables, skipped, omitted, isOwned }: Catalog,
   { publication, ownsPublication }: Names,
   { oldValues }: ReaderOptions,
-  { status, pipelineId, featureVersion }: SourceContext,
+  { status, pipelineId }: SourceContext,
 ): void {
   const warn = (key: string, has: (table: Table) => unknown, text: (names: string) => string) => {
     const names = listNames(tables.filter(has));
@@ -83,7 +83,7 @@ export function warnOfCatalog(
   const unmarked =
     `with ${tables.length} tables, a migration is missed if it runs while the source ` +
     `is stopped; then run \`verify ${pipelineId} --repair\`, or divide them among several pipelines`;
-  const markBytes = markBytesOf([...oids], positionLimit(featureVersion?.()));
+  const markBytes = markBytesOf([...oids]);
   status.report({
     kind: "warning",
     code: "database_setup",
@@ -92,9 +92,9 @@ export function warnOfCatalog(
   });
 }
 
-export function checkTableCount({ tables }: Catalog, { featureVersion }: SourceContext): void {
-  const limit = positionLimit(featureVersion?.());
-  if (fitInPosition(tables.map(({ oid }) => oid), limit)) return;
+export function checkTableCount({ tables }: Catalog): void {
+  const limit = STEP_LIMITS.changePositionBytes;
+  if (fitInPosition(tables.map(({ oid }) => oid))) return;
   throw new PermanentError(
     `${tables.length} tables exceed the ${limit} bytes of a position; divide them among several pipelines`,
   );

@@ -22,7 +22,7 @@ export function whyNotExactlyOnce(
     const kind = stageType === "source" ? kindOf(builtin) : undefined;
     if (kind === undefined) continue;
     const written = writtenOptions(kind, config);
-    if (kind.exactlyOnce?.since(written) !== undefined) continue;
+    if (kind.exactlyOnce !== undefined && !kind.exactlyOnce.renumbers?.(written)) continue;
     const what = kind.input(written) === "transient" ? "standard input" : `the source ${builtin}`;
     return `records of ${what} get new ids when they are read again, so a repeat cannot be ` +
       "recognized; use key instead";

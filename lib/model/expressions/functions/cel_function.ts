@@ -2,8 +2,8 @@ export type Overloads = Readonly<Record<string, (...args: never[]) => unknown>>;
 
 /** An entry of the function table, from which docs/expressions.md is generated. */
 export type CelFunction = {
-  /** The first feature version that has the function. */
-  readonly since: number;
+  /** The first feature version that has the function, if it is above 8. */
+  readonly since?: number;
   /** As the page shows it: `s.replace(old, new[, count])`. */
   readonly usage: string;
   readonly description: string;
@@ -14,10 +14,6 @@ export type CelFunction = {
    * function charges `METER` for any further work, before doing it.
    */
   readonly overloads?: Overloads;
-  /** Those that came after `since`, by feature version. */
-  readonly laterOverloads?: Readonly<Record<number, Overloads>>;
-  /** For arguments that older versions refuse. Those that are not literals are undefined. */
-  readonly sinceFor?: (literals: readonly unknown[], receiver: unknown) => number;
   /**
    * Throws for arguments that are wrong for every record. Those that are not literals are undefined, and a
    * receiver is left out.

@@ -14,7 +14,6 @@ const typeOf = (value: unknown): unknown => TYPES.get(kindOf(value));
 
 export const CONVERSIONS: FunctionGroup = {
   int: {
-    since: 1,
     usage: "int(x), uint(x)",
     description: "as an integer of 64 bits, without a fraction; a position or count from a " +
       "payload needs `int`",
@@ -27,11 +26,10 @@ export const CONVERSIONS: FunctionGroup = {
       "uint(int): uint": toUint,
       "uint(double): uint": (value: number) => toUint(truncate(value, -1, 2 ** 64)),
       "uint(string): uint": (text: string) => toUint(readInteger(text)),
+      "int(uint): int": ({ value }: UnsignedInt) => checkInt64(value),
     },
-    laterOverloads: { 3: { "int(uint): int": ({ value }: UnsignedInt) => checkInt64(value) } },
   },
   double: {
-    since: 1,
     usage: "double(x), string(x), bool(x), bytes(x)",
     description: "other conversions; bytes are UTF-8",
     example: ['double("2.50") * 2', "5"],
@@ -54,16 +52,13 @@ export const CONVERSIONS: FunctionGroup = {
     },
   },
   type: {
-    since: 1,
     usage: "type(x)",
     description: "its type, such as `string`, `bool`, `list`, `map` or `null_type`; " +
       "a number of a payload is a `double`, or an `int` above 2^53",
     example: ["type(record.json.id) == double", "true"],
-    overloads: { "type(dyn): type": typeOf },
-    laterOverloads: { 4: { "type(optional<dyn>): type": typeOf } },
+    overloads: { "type(dyn): type": typeOf, "type(optional<dyn>): type": typeOf },
   },
   dyn: {
-    since: 1,
     usage: "dyn(x)",
     description: "`x`, whose type is then checked for each record and not by `validate`",
     example: ["dyn(record.type) != null", "true"],

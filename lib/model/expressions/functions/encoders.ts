@@ -15,7 +15,6 @@ function warnOfCutTime(): void {
 
 export const ENCODERS: FunctionGroup = {
   toJson: {
-    since: 4,
     usage: "toJson(x), fromJson(s)",
     description: "a value as JSON text; the value of JSON text",
     example: ["toJson([record.json.id, record.json.note])", '"[7,null]"'],
@@ -25,7 +24,6 @@ export const ENCODERS: FunctionGroup = {
     },
   },
   urlDecode: {
-    since: 4,
     usage: "urlDecode(s), urlDecodePath(s)",
     description: "with the characters for `%XX` in UTF-8; `+` is a space, but not in a path",
     example: ['urlDecode("caf%C3%A9+au+lait")', '"café au lait"'],
@@ -35,14 +33,12 @@ export const ENCODERS: FunctionGroup = {
     },
   },
   urlEncode: {
-    since: 4,
     usage: "urlEncode(s)",
     description: "as one segment of a path, or one value of a query",
     example: ['urlEncode("a/b c")', '"a%2Fb%20c"'],
     overloads: { "urlEncode(string): string": toUrl },
   },
   "base64.encode": {
-    since: 3,
     usage: "base64.encode(bytes)",
     description: "as Base64; a string counts as its UTF-8",
     example: ['base64.encode(b"hello")', '"aGVsbG8="'],
@@ -52,14 +48,12 @@ export const ENCODERS: FunctionGroup = {
     },
   },
   "base64.decode": {
-    since: 3,
     usage: "base64.decode(s)",
     description: "the bytes; also without padding, and in the alphabet for URLs",
     example: ['string(base64.decode("aGVsbG8="))', '"hello"'],
     overloads: { "base64.decode(string): bytes": fromBase64 },
   },
   hex: {
-    since: 1,
     usage: "bytes.hex(), bytes.base64(), bytes.string(), bytes.json(), bytes.at(i)",
     description: "as hexadecimal digits, Base64 or UTF-8; the value of JSON; one byte",
     example: ['b"hi".hex()', '"6869"'],
@@ -76,14 +70,12 @@ export const ENCODERS: FunctionGroup = {
     },
   },
   sha256: {
-    since: 3,
     usage: "sha256(s)",
     description: "SHA-256 of a string or of bytes, as hexadecimal digits",
     example: ['sha256("abc").substring(0, 8)', '"ba7816bf"'],
     overloads: { "sha256(string): string": sha256, "sha256(bytes): string": sha256 },
   },
   uuid: {
-    since: 3,
     usage: "uuid([name])",
     description: "a UUID of the record, the same when it is repeated; another for each `name`",
     example: ['uuid() == uuid() && uuid() != uuid("trace")', "true"],

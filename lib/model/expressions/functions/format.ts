@@ -11,11 +11,6 @@ const CLAUSE = /%(?:([-0]?)(\d+))?(?:\.(\d+))?(.?)/gs;
 const MAX_PRECISION = 100;
 const RADIXES: Readonly<Record<string, number>> = { d: 10, x: 16, X: 16, o: 8, b: 2 };
 
-export function formatSince(pattern: unknown): number {
-  const clauses = typeof pattern === "string" ? [...pattern.matchAll(CLAUSE)] : [];
-  return clauses.some(([, , width]) => width !== undefined) ? 4 : 3;
-}
-
 export function format(pattern: string, values: List): string {
   let count = 0;
   const write = (clause: string, flag = "", width = "0", digits = "6", letter = ""): string => {

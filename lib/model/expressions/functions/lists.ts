@@ -10,33 +10,28 @@ import { checkPositions } from "./strings.ts";
 
 export const LISTS: FunctionGroup = {
   map: {
-    since: 1,
     usage: "list.map(x, e), list.filter(x, test)",
     description: "the results of `e` for all items `x`; the items that pass",
     example: ["[1, 2, 3].filter(n, n > 1).map(n, n * 2)", "[4,6]"],
   },
   exists: {
-    since: 1,
     usage: "list.exists(x, test), list.all(x, test), list.exists_one(x, test)",
     description: "whether any item passes, all do, exactly one does",
     example: ["[1, 2].exists(n, n > 1)", "true"],
   },
   transformList: {
-    since: 4,
     usage: "x.transformList(i, v, [test, ]e), x.transformMap(i, v, [test, ]e)",
     description: "the results of `e` for each position or key `i` with its value `v`; " +
       "`all`, `exists` and `existsOne` also take both",
     example: ['{"a": 1, "b": 2}.transformMap(k, v, v > 1, v * 10)', '{"b":20}'],
   },
   sum: {
-    since: 4,
     usage: "list.sum()",
     description: "the total of numbers or durations, 0 for an empty list; also `sum(list)`",
     example: ["[1, 2, 3.5].sum()", "6.5"],
     overloads: { "list.sum(): dyn": sum, "sum(list): dyn": sum },
   },
   min: {
-    since: 4,
     usage: "list.min(), list.max()",
     description: "the least or greatest number, string or time; fails for an empty list; " +
       "also `min(list)`, `max(list)`",
@@ -49,7 +44,6 @@ export const LISTS: FunctionGroup = {
     },
   },
   first: {
-    since: 3,
     usage: "list.first(), list.last()",
     description: "the first or last item, as an optional value",
     example: ['"a.b.c".split(".").last().orValue("")', '"c"'],
@@ -59,7 +53,6 @@ export const LISTS: FunctionGroup = {
     },
   },
   slice: {
-    since: 3,
     usage: "list.slice(start, end)",
     description: "the items from `start` to before `end`; fails beyond the end of the list",
     example: ["[1, 2, 3].slice(1, 3)", "[2,3]"],
@@ -73,7 +66,6 @@ export const LISTS: FunctionGroup = {
     check: checkPositions,
   },
   flatten: {
-    since: 3,
     usage: "list.flatten([depth])",
     description: "with the items of its lists in their place, one level by default",
     example: ["[[1], [2, [3]]].flatten()", "[1,2,[3]]"],
@@ -84,14 +76,12 @@ export const LISTS: FunctionGroup = {
     check: (depth: bigint = 0n) => countOf(depth),
   },
   distinct: {
-    since: 3,
     usage: "list.distinct()",
     description: "without repeated items",
     example: ["[1, 2, 1].distinct()", "[1,2]"],
     overloads: { "list.distinct(): list": distinct },
   },
   reverse: {
-    since: 3,
     usage: "list.reverse(), s.reverse()",
     description: "in reverse order",
     example: ["[1, 2].reverse()", "[2,1]"],
@@ -104,20 +94,17 @@ export const LISTS: FunctionGroup = {
     },
   },
   sort: {
-    since: 3,
     usage: "list.sort()",
     description: "numbers, strings, bools or times in ascending order",
     example: ["[10, 9, 2.5].sort()", "[2.5,9,10]"],
     overloads: { "list.sort(): list": (list: List) => sortByKeys(list, list) },
   },
   sortBy: {
-    since: 3,
     usage: "list.sortBy(x, key)",
     description: "in the order of the keys",
     example: ['["ccc", "a"].sortBy(s, size(s))', '["a","ccc"]'],
   },
   "lists.range": {
-    since: 3,
     usage: "lists.range(n)",
     description: "the integers from 0 to before `n`",
     example: ["lists.range(3)", "[0,1,2]"],

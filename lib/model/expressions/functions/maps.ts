@@ -10,7 +10,6 @@ const SHOWN_KEY_CHARS = 60;
 
 export const MAPS: FunctionGroup = {
   merge: {
-    since: 8,
     usage: "map.merge(other)",
     description:
       "the fields of both; a value of `other` replaces that of `map`, also if both are maps",
@@ -18,14 +17,12 @@ export const MAPS: FunctionGroup = {
     overloads: { "map.merge(map): map": merge },
   },
   transformKeys: {
-    since: 8,
     usage: "x.transformKeys(k, e)",
     description: "a map or list with `e` in place of each key `k`, at any depth; " +
       "fails if two keys of a map become equal",
     example: ['{"a.b": [{"c.d": 1}]}.transformKeys(k, k.replace(".", "_"))', '{"a_b":[{"c_d":1}]}'],
   },
   transformMapEntry: {
-    since: 8,
     usage: "x.transformMapEntry(i, v, [test, ]e)",
     description: "one map of the maps `e` for each position or key `i` with its value `v`; " +
       "fails if a key occurs twice",

@@ -74,7 +74,6 @@ function test(name: string, holds: (value: number) => boolean): Overloads {
 
 export const MATH: FunctionGroup = {
   round: {
-    since: 1,
     usage: "round(x[, digits])",
     description: "rounded to 0 to 15 decimal digits, halves away from zero",
     example: ["round(1.005, 2)", "1.01"],
@@ -87,7 +86,6 @@ export const MATH: FunctionGroup = {
     check: (_: unknown, digits: bigint = 0n) => round(0, Number(digits)),
   },
   "math.round": {
-    since: 3,
     usage: "math.round(x), math.ceil(x), math.floor(x), math.trunc(x)",
     description: "the nearest whole number; the next above, below, towards zero",
     example: ["math.floor(-1.5)", "-2"],
@@ -99,7 +97,6 @@ export const MATH: FunctionGroup = {
     },
   },
   "math.abs": {
-    since: 3,
     usage: "math.abs(x), math.sign(x)",
     description: "without its sign; -1, 0 or 1",
     example: ["math.abs(-3)", "3"],
@@ -109,21 +106,18 @@ export const MATH: FunctionGroup = {
     },
   },
   "math.greatest": {
-    since: 3,
     usage: "math.greatest(x, …)",
     description: `the largest of up to ${MAX_ARGUMENTS} numbers, or of a list`,
     example: ["math.greatest(1, 2.5, 2)", "2.5"],
     ...extreme("greatest", (a, b) => a > b),
   },
   "math.least": {
-    since: 3,
     usage: "math.least(x, …)",
     description: "the smallest",
     example: ["math.least([4, 2, 3])", "2"],
     ...extreme("least", (a, b) => a < b),
   },
   "math.sqrt": {
-    since: 3,
     usage: "math.sqrt(x)",
     description: "square root",
     example: ["math.sqrt(81)", "9"],
@@ -133,7 +127,6 @@ export const MATH: FunctionGroup = {
     ])),
   },
   "math.isNaN": {
-    since: 3,
     usage: "math.isNaN(x), math.isInf(x), math.isFinite(x)",
     description: "tests for results that JSON cannot represent",
     example: ["math.isNaN(math.sqrt(-1))", "true"],
@@ -144,7 +137,6 @@ export const MATH: FunctionGroup = {
     },
   },
   "math.bitAnd": {
-    since: 3,
     usage: "math.bitAnd(a, b), math.bitOr(a, b), math.bitXor(a, b), math.bitNot(a)",
     description: "operations on 64 bits",
     example: ["math.bitAnd(6, 3)", "2"],
@@ -153,17 +145,12 @@ export const MATH: FunctionGroup = {
       ...bitwise("bitOr", (a, b) => a | b),
       ...bitwise("bitXor", (a, b) => a ^ b),
       "math.bitNot(int): int": (value: bigint) => ~value,
-    },
-    laterOverloads: {
-      4: {
-        "math.bitNot(uint): uint": ({ value }: UnsignedInt) =>
-          new UnsignedInt(BigInt.asUintN(64, ~value)),
-        "math.bitNot(double): int": (value: number) => ~integerOf("bitNot", value),
-      },
+      "math.bitNot(uint): uint": ({ value }: UnsignedInt) =>
+        new UnsignedInt(BigInt.asUintN(64, ~value)),
+      "math.bitNot(double): int": (value: number) => ~integerOf("bitNot", value),
     },
   },
   "math.bitShiftLeft": {
-    since: 3,
     usage: "math.bitShiftLeft(a, n), math.bitShiftRight(a, n)",
     description: "shifted by `n` bits, filled with zeros",
     example: ["math.bitShiftLeft(1, 4)", "16"],

@@ -5,31 +5,26 @@ import type { FunctionGroup } from "./cel_function.ts";
 
 export const OPTIONALS: FunctionGroup = {
   has: {
-    since: 1,
     usage: "has(map.field)",
     description: "whether the field is there",
     example: ["has(record.json.coupon)", "false"],
   },
   orValue: {
-    since: 3,
     usage: "map.?field, list[?i], o.orValue(x)",
     description: "a value that may be missing; that value, or else `x`",
     example: ["record.json.?customer.?age.orValue(0)", "0"],
   },
   "[?]": {
-    since: 4,
     usage: "[?o], {?key: o}",
     description: "an item or field that is left out if `o` has no value",
     example: ['{?"id": record.json.?id, ?"tax": record.json.?tax}', '{"id":7}'],
   },
   or: {
-    since: 3,
     usage: "o.or(p)",
     description: "`o` if it has a value, or else `p`",
     example: ["record.json.?key.or(record.json.?id).orValue(0)", "7"],
   },
   hasValue: {
-    since: 3,
     usage: "o.hasValue(), o.value()",
     description: "whether it has a value; that value",
     example: ["record.json.?id.hasValue()", "true"],
@@ -39,13 +34,11 @@ export const OPTIONALS: FunctionGroup = {
     },
   },
   optMap: {
-    since: 3,
     usage: "o.optMap(x, e), o.optFlatMap(x, p)",
     description: "the result of `e`, or the optional `p`, for its value `x`",
     example: ["record.json.?id.optMap(n, n * 2).orValue(0)", "14"],
   },
   "optional.of": {
-    since: 3,
     usage: "optional.of(x), optional.none(), optional.ofNonZeroValue(x)",
     description:
       "make an optional; `ofNonZeroValue` makes an empty one of null, false, 0 and empty values",
@@ -58,7 +51,6 @@ export const OPTIONALS: FunctionGroup = {
     },
   },
   "cel.bind": {
-    since: 3,
     usage: "cel.bind(name, x, e)",
     description: "`e`, with `name` bound to `x`",
     example: ["cel.bind(n, record.json.id, n * n)", "49"],

@@ -20,7 +20,6 @@ export const PATTERN_ARGUMENTS: ReadonlyMap<string, number> = new Map([
 
 export const PATTERNS: FunctionGroup = {
   matches: {
-    since: 1,
     usage: "s.matches(pattern)",
     description: "whether the pattern matches a part of `s`",
     example: [String.raw`"A-17".matches(r"^[A-Z]-\d+$")`, "true"],
@@ -30,7 +29,6 @@ export const PATTERNS: FunctionGroup = {
     },
   },
   "regex.extract": {
-    since: 3,
     usage: "regex.extract(s, pattern)",
     description: "the first match, or its only group, as an optional value",
     example: [String.raw`regex.extract("id=17;", r"id=(\d+)").orValue("")`, '"17"'],
@@ -41,7 +39,6 @@ export const PATTERNS: FunctionGroup = {
     check: checkExtract,
   },
   "regex.extractAll": {
-    since: 3,
     usage: "regex.extractAll(s, pattern)",
     description: "the same for all matches, as a list",
     example: [String.raw`regex.extractAll("1 a 22", r"\d+")`, '["1","22"]'],
@@ -52,7 +49,6 @@ export const PATTERNS: FunctionGroup = {
     check: checkExtract,
   },
   "regex.replace": {
-    since: 3,
     usage: "regex.replace(s, pattern, new[, count])",
     description: "with `new` for all matches, or the first `count`; `\\1` is the first group",
     example: [String.raw`regex.replace("Doe, Jane", r"(\w+), (\w+)", r"\2 \1")`, '"Jane Doe"'],

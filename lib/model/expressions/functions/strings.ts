@@ -3,14 +3,13 @@ import { METER } from "../cel_meter.ts";
 import { type CelMap, isMap, keysOf, type List } from "../cel_values.ts";
 import { UNITS_PER_STEP } from "../record.ts";
 import type { FunctionGroup } from "./cel_function.ts";
-import { format, formatSince } from "./format.ts";
+import { format } from "./format.ts";
 
 const SURROGATE = /[\ud800-\udfff]/;
 const WHITE_SPACE = /\p{White_Space}/u;
 
 export const STRINGS: FunctionGroup = {
   lower: {
-    since: 3,
     usage: "s.lower()",
     description: "in lower case, for all of Unicode; also `lower(s)`",
     example: ['"ÄRGER".lower()', '"ärger"'],
@@ -20,7 +19,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   upper: {
-    since: 3,
     usage: "s.upper()",
     description: "in upper case; also `upper(s)`",
     example: ['"straße".upper()', '"STRASSE"'],
@@ -30,7 +28,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   lowerAscii: {
-    since: 1,
     usage: "s.lowerAscii(), s.upperAscii()",
     description: "the same as `lower` and `upper`",
     example: ['"Ab".lowerAscii()', '"ab"'],
@@ -40,14 +37,12 @@ export const STRINGS: FunctionGroup = {
     },
   },
   trim: {
-    since: 1,
     usage: "s.trim()",
     description: "without white space at its ends",
     example: ['" a b ".trim()', '"a b"'],
     overloads: { "string.trim(): string": trim },
   },
   padStart: {
-    since: 4,
     usage: "s.padStart(length[, fill]), s.padEnd(length[, fill])",
     description:
       "with spaces, or the character `fill`, before or after it up to `length` characters",
@@ -65,7 +60,6 @@ export const STRINGS: FunctionGroup = {
     check: checkFill,
   },
   contains: {
-    since: 1,
     usage: "s.contains(t), s.startsWith(t), s.endsWith(t)",
     description: "whether `t` is in `s`, at its start, at its end",
     example: ['"a@b".contains("@")', "true"],
@@ -76,7 +70,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   size: {
-    since: 1,
     usage: "size(s)",
     description: "number of characters, bytes, items or fields",
     example: ['size("añb")', "3"],
@@ -86,7 +79,6 @@ export const STRINGS: FunctionGroup = {
     ])),
   },
   charAt: {
-    since: 3,
     usage: "s.charAt(i)",
     description: "the character at a position, from 0",
     example: ['"abc".charAt(1)', '"b"'],
@@ -99,7 +91,6 @@ export const STRINGS: FunctionGroup = {
     check: checkPositions,
   },
   indexOf: {
-    since: 1,
     usage: "s.indexOf(t[, from])",
     description: "first position of `t`, or -1",
     example: ['"a-b-c".indexOf("-")', "1"],
@@ -111,7 +102,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   lastIndexOf: {
-    since: 1,
     usage: "s.lastIndexOf(t[, from])",
     description: "last position of `t`, or -1",
     example: ['"a-b-c".lastIndexOf("-")', "3"],
@@ -123,7 +113,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   substring: {
-    since: 1,
     usage: "s.substring(start[, end])",
     description: "the characters from `start` to before `end`; fails beyond the end of `s`",
     example: ['"2026-12-17".substring(0, 7)', '"2026-12"'],
@@ -138,7 +127,6 @@ export const STRINGS: FunctionGroup = {
     check: checkPositions,
   },
   replace: {
-    since: 3,
     usage: "s.replace(old, new[, count])",
     description: "with `new` for all occurrences of `old`, or the first `count`",
     example: ['"1 234 567".replace(" ", "")', '"1234567"'],
@@ -148,7 +136,6 @@ export const STRINGS: FunctionGroup = {
     },
   },
   split: {
-    since: 1,
     usage: "s.split(separator[, count])",
     description: "list of the parts, at most `count`",
     example: ['"a,b,c".split(",", 2)', '["a","b,c"]'],
@@ -158,24 +145,20 @@ export const STRINGS: FunctionGroup = {
     },
   },
   join: {
-    since: 1,
     usage: "list.join([separator])",
     description: "the strings of a list as one",
     example: ['["a", "b"].join("-")', '"a-b"'],
     overloads: { "list<string>.join(): string": join, "list<string>.join(string): string": join },
   },
   format: {
-    since: 3,
     usage: "s.format(list)",
     description:
       "`s` with the values for `%s`, `%d`, `%f`, `%.2f`, `%e`, `%x`, `%X`, `%o`, `%b`; " +
       "`%05d`, `%8s` and `%-8s` are padded",
     example: ['"%s: %.2f".format(["net", 2.5])', '"net: 2.50"'],
     overloads: { "string.format(list): string": format },
-    sinceFor: (_, pattern) => formatSince(pattern),
   },
   "strings.quote": {
-    since: 3,
     usage: "strings.quote(s)",
     description: "in quotes, with escapes",
     example: ['size(strings.quote("a\\n"))', "5"],

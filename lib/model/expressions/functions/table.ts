@@ -43,7 +43,6 @@ const NAMESPACE_TYPES: ReadonlyMap<string, string> = new Map([
 export const NAMESPACES: readonly string[] = [...NAMESPACE_TYPES.keys()];
 
 type Overload = {
-  readonly since: number;
   /** For the library. */
   readonly signature: string;
   /** With its namespace. */
@@ -55,11 +54,7 @@ type Overload = {
 };
 
 const OVERLOADS: readonly Overload[] = [...FUNCTIONS.values()]
-  .flatMap(({ since, overloads = {}, laterOverloads = {} }) => [
-    [since, overloads] as const,
-    ...Object.entries(laterOverloads),
-  ])
-  .flatMap(([since, overloads]) =>
+  .flatMap(({ overloads = {} }) =>
     Object.entries(overloads).map(([written, call]) => {
       const [, owner = "", name = "", list = ""] = /^(?:([^(]+)\.)?(\w+)\((.*)\):/.exec(written) ??
         [];
@@ -67,7 +62,6 @@ const OVERLOADS: readonly Overload[] = [...FUNCTIONS.values()]
       const isMethod = owner !== "" && namespace === undefined;
       const types = [...isMethod ? [owner] : [], ...list.split(", ").filter(Boolean)];
       return {
-        since: Number(since),
         signature: namespace === undefined ? written : written.replace(owner, namespace),
         name: namespace === undefined ? name : `${owner}.${name}`,
         isMethod,
@@ -87,15 +81,15 @@ export function callOf(node: ASTNode): readonly [string, readonly ASTNode[]] | u
   return [isNamespace ? `${receiver.args}.${name}` : name, args];
 }
 
-/** Declares the functions of a feature version that the library lacks. */
-export function declareFunctions(environment: Environment, featureVersion: number): void {
-  for (const [name, type] of featureVersion >= 3 ? [...NAMESPACE_TYPES].slice(1) : []) {
+/** Declares the functions that the library lacks. */
+export function declareFunctions(environment: Environment): void {
+  for (const [name, type] of [...NAMESPACE_TYPES].slice(1)) {
     const Namespace = class {};
     environment.registerType(type, Namespace).registerConstant(name, type, new Namespace());
   }
-  for (const { since, signature } of OVERLOADS) {
+  for (const { signature } of OVERLOADS) {
     try {
-      if (since <= featureVersion) environment.registerFunction(signature, () => undefined);
+      environment.registerFunction(signature, () => undefined);
     } catch (error) {
       if (!messageOf(error).includes("overlaps with existing overload")) throw error;
     }

@@ -72,7 +72,6 @@ const NANOS_PER_UNIT: Readonly<Record<string, bigint>> = {
 export const TIME_PARTS: readonly string[] = Object.keys(PARTS);
 
 const GETTERS: CelFunction = {
-  since: 1,
   usage: "t.getFullYear([zone]), t.getMonth([zone]), t.getDate([zone]), t.getDayOfWeek([zone]), " +
     "t.getHours([zone]), …",
   description: "parts of a time, in UTC by default; January and Sunday are 0",
@@ -84,36 +83,28 @@ const GETTERS: CelFunction = {
       return ["", "string"].map((type) => [`${TIMESTAMP}.${name}(${type}): int`, get]);
     }),
   ),
-  sinceFor: (literals) => literals.length > 0 ? 4 : 1,
   check: (zone = "UTC") => offsetsOf(zone),
 };
 
 export const TIMES: FunctionGroup = {
   now: {
-    since: 3,
     usage: "now()",
     description: "the time at which the step handles the record; later when it is repeated",
     example: ['now() > timestamp("2026-01-01T00:00:00Z")', "true"],
     overloads: { [`now(): ${TIMESTAMP}`]: () => new Time(Math.floor(nowMs())) },
   },
   timestamp: {
-    since: 1,
     usage: "timestamp(x)",
     description: "the time for ISO 8601, in UTC without an offset, or for seconds since 1970",
     example: ["timestamp(1797501600.5)", '"2026-12-17T10:00:00.500Z"'],
     overloads: {
       [`timestamp(string): ${TIMESTAMP}`]: fromText,
       [`timestamp(int): ${TIMESTAMP}`]: (seconds: bigint) => fromSeconds(Number(seconds)),
-    },
-    laterOverloads: {
-      3: {
-        [`timestamp(double): ${TIMESTAMP}`]: fromSeconds,
-        [`timestamp(${TIMESTAMP}): ${TIMESTAMP}`]: (time: Time) => time,
-      },
+      [`timestamp(double): ${TIMESTAMP}`]: fromSeconds,
+      [`timestamp(${TIMESTAMP}): ${TIMESTAMP}`]: (time: Time) => time,
     },
   },
   string: {
-    since: 3,
     usage: "string(t), int(t), double(t)",
     description: "a time as RFC 3339, as whole seconds since 1970, as seconds with a fraction",
     example: ['int(timestamp("2026-12-17T11:00:00+01:00"))', "1797501600"],
@@ -125,7 +116,6 @@ export const TIMES: FunctionGroup = {
     },
   },
   duration: {
-    since: 1,
     usage: "duration(s)",
     description:
       "a span in `d` (24 hours), `h`, `m`, `s` and `ms`, to add to a time or subtract from it",
@@ -135,12 +125,10 @@ export const TIMES: FunctionGroup = {
         METER.charge(DURATION_STEPS);
         return Duration.parse(text);
       },
+      [`duration(${DURATION}): ${DURATION}`]: (span: Duration) => span,
     },
-    laterOverloads: { 4: { [`duration(${DURATION}): ${DURATION}`]: (span: Duration) => span } },
-    sinceFor: ([text]) => typeof text === "string" && /d|^[-+]?0$/.test(text) ? 4 : 1,
   },
   "duration.getHours": {
-    since: 1,
     usage: "d.getHours(), d.getMinutes(), d.getSeconds(), d.getMilliseconds()",
     description: "all of a duration in that unit, without a fraction",
     example: ['duration("1d1h").getHours()', "25"],
@@ -153,7 +141,6 @@ export const TIMES: FunctionGroup = {
   },
   getFullYear: GETTERS,
   date: {
-    since: 4,
     usage: "date(t[, zone])",
     description: "the day of a time, or of what `timestamp` takes, as a string; that of a string " +
       "as it is written, unless it has an offset and `zone` is set",
@@ -162,7 +149,6 @@ export const TIMES: FunctionGroup = {
     check: (_: unknown, zone = "UTC") => offsetsOf(zone),
   },
   parseDate: {
-    since: 4,
     usage: "parseDate(s, pattern)",
     description: "the day in a text, as a string",
     example: ['parseDate("15.12.26", "%d.%m.%y")', '"2026-12-15"'],
@@ -170,7 +156,6 @@ export const TIMES: FunctionGroup = {
     check: (_: unknown, pattern = "%F") => readerOf(pattern),
   },
   formatTime: {
-    since: 3,
     usage: "formatTime(t, pattern[, zone])",
     description: "a time, or what `timestamp` takes, as text; in UTC by default",
     example: [
@@ -184,7 +169,6 @@ export const TIMES: FunctionGroup = {
     check: (_: unknown, pattern = "%F", zone = "UTC") => [formatOf(pattern), offsetsOf(zone)],
   },
   parseTime: {
-    since: 3,
     usage: "parseTime(s, pattern[, zone])",
     description: "the time in a text; `zone` counts if the text has no offset",
     example: [

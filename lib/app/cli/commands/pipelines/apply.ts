@@ -1,11 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
-import { ConveyorError, type Timers } from "../../../../base/mod.ts";
+import { ConveyorError } from "../../../../base/mod.ts";
 import type { CompiledPipeline } from "../../../../model/manifest/mod.ts";
-import {
-  type AppliedPipeline,
-  applyPipeline,
-  requireFeatures,
-} from "../../../../api/operations/mod.ts";
+import { type AppliedPipeline, applyPipeline } from "../../../../api/operations/mod.ts";
 import { CallError, type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
@@ -33,7 +29,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const results = await withClient(servers, io, async (client) => {
     const results: Result[] = [];
     for (const pipeline of pipelines) {
-      results.push(await apply(client, pipeline, dryRun, io.timers));
+      results.push(await apply(client, pipeline, dryRun));
     }
     return results;
   });
@@ -47,11 +43,9 @@ async function apply(
   client: ClusterClient,
   pipeline: CompiledPipeline,
   isDryRun: boolean,
-  timers: Timers,
 ): Promise<Result> {
   const { id } = pipeline.spec;
   try {
-    await requireFeatures(client, pipeline.spec, timers);
     const { action, changes, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
       isDryRun,
       listsObstacles: true,
