@@ -57,7 +57,7 @@ const REFERENCES = `## Options that steps share
 In \`dedupe\`, \`lookup\` and \`kafka\`, put a name with symbols into a list: \`key: ["Price ($)"]\`. A name with dots is a path, unless the
 record has a field with the whole name. An item with \`record.\` is an expression; beside it, write \`record.json["Price ($)"]\`.
 
-A list is an error for an option that takes one string. [Older spellings](../compatibility.md#older-spellings-of-options) keep working.
+A list is an error for an option that takes one string.
 
 ## Logins
 

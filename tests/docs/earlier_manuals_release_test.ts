@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "@std/path";
 import { Document, parseAllDocuments } from "yaml";
 import { ROOT } from "../../scripts/program.ts";
-import { RELEASE_0_6_0, RELEASE_0_7_0, RELEASE_0_8_0 } from "../cluster/released_program.ts";
+import { RELEASE_0_8_0 } from "../cluster/released_program.ts";
 import { programIn, runIn, runOn } from "../releases/release.ts";
 import { run } from "../support/commands.ts";
 import { needs } from "../support/needs/mod.ts";
@@ -12,25 +12,13 @@ import { TestNode, withTempDir } from "../support/nodes.ts";
 import { matches, stepsOf } from "./page.ts";
 import { Session } from "./session.ts";
 
-const COMMITS: Readonly<Record<string, string>> = {
-  "0.6.0": RELEASE_0_6_0,
-  "0.7.0": RELEASE_0_7_0,
-  "0.8.0": RELEASE_0_8_0,
-};
+const COMMITS: Readonly<Record<string, string>> = { "0.8.0": RELEASE_0_8_0 };
 
 /** Their commands need Docker or Kubernetes. */
 const PLATFORM_PAGES: readonly string[] = ["docs/kubernetes.md", "docs/container-logs.md"];
 
 /** By release and page: the exit codes of the commands that fail there, in their order. */
 const FAILURES: Readonly<Record<string, readonly number[]>> = {
-  "0.6.0 docs/copy.md": [1],
-  "0.6.0 docs/pipelines.md": [1],
-  "0.6.0 docs/services.md": [124],
-  "0.6.0 docs/testing.md": [1],
-  "0.7.0 docs/pipelines.md": [1],
-  "0.7.0 docs/replace.md": [1],
-  "0.7.0 docs/services.md": [124],
-  "0.7.0 docs/testing.md": [1],
   "0.8.0 docs/pipelines.md": [1],
   "0.8.0 docs/replace.md": [1],
   "0.8.0 docs/services.md": [124],

@@ -1,9 +1,10 @@
-// Pipelines that a release has stored with the options of feature version 8, and with both spellings of older ones.
+// Pipelines that a release has stored with the options of feature version 8, and with the old spellings of others.
 
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Program } from "../../scripts/program.ts";
-import { TestNode } from "../support/nodes.ts";
+import { GrpcClient } from "../support/grpc_client.ts";
+import { PROTOS, TestNode } from "../support/nodes.ts";
 import { applyTo, runOn } from "./release.ts";
 
 /** In the folder of a release. Those before 0.8.0 have none. */
@@ -74,12 +75,23 @@ export async function fillOptions(program: Program): Promise<void> {
   }
 }
 
-/** The stored pipelines must equal their manifests, which this version must accept. */
+/** The stored pipelines must equal their manifests, and be shown in their spelling. */
 export async function checkOptions(program: Program): Promise<void> {
   const node = await TestNode.start({ dataDir: "data", program });
   try {
     const lines = (await runOn(node, program, "apply", "-f", "pipelines.yaml")).trim().split("\n");
     for (const line of lines) assert.match(line, /^pipeline \w+ unchanged/);
+    const shown = await runOn(node, program, "get", "pipelines", "-o", "json");
+    assert.doesNotMatch(shown, /intervalMs|timeoutMs|sasl|"schema"|"types": "spark"/);
+    assert.match(shown, /"interval": "5m"/);
+    // A client that sends back what it has read changes nothing either.
+    using client = new GrpcClient(node.address);
+    const { ListPipelines, CreatePipeline, UpdatePipeline } = PROTOS.admin;
+    for (const config of (await client.call(ListPipelines, { include_disabled: true })).pipelines) {
+      assert.ok((await client.call(CreatePipeline, { config })).success, config.id);
+      const { version } = await client.call(UpdatePipeline, { pipeline_id: config.id, config });
+      assert.equal(Number(version), 1, config.id);
+    }
   } finally {
     await node.crash();
   }

@@ -1,20 +1,23 @@
+import { isDeepStrictEqual } from "node:util";
 import { ConveyorError } from "../../base/mod.ts";
 import type { GrpcCaller } from "../grpc/mod.ts";
 import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
-import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
-import { type EditEffect, findEditEffects, sourceOfChanges } from "../../engine/catalog/mod.ts";
+import type { CompiledPipeline } from "../../model/manifest/mod.ts";
+import {
+  type EditEffect,
+  findEditEffects,
+  sourceOfChanges,
+  toReplacement,
+} from "../../engine/catalog/mod.ts";
 import { describeEdits } from "./describe_edits.ts";
-import { diffPipelines } from "./pipeline_diff.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
 
 export type AppliedPipeline = {
   readonly action: "created" | "updated" | "unchanged";
   /** The version that was replaced; "0" if the pipeline is new. */
   readonly version: string;
-  /** One line per changed field of `PipelineConfig`. */
-  readonly changes: readonly string[];
-  /** The same in the words of the manifest. */
+  /** One line per change, in the words of the manifest. */
   readonly edits: readonly string[];
   readonly effects: readonly EditEffect[];
   /** Set if `listsObstacles` has found some. */
@@ -40,7 +43,7 @@ export async function applyPipeline(
   const { CreatePipeline, UpdatePipeline, GetPipeline } = admin;
   const current = await caller.call(GetPipeline, { pipeline_id: pipeline.spec.id });
   const stored = current.config === null ? undefined : parsePipelineConfig(current.config);
-  const spec = keepStageIds(pipeline, stored);
+  const spec = toReplacement(pipeline, stored);
   const { enabled } = pipeline.setsEnabled ? spec : current.config ?? spec;
   const config = toStoredPipeline(admin, { ...spec, enabled });
   const version = current.found ? current.status?.version ?? "0" : "0";
@@ -54,8 +57,8 @@ export async function applyPipeline(
     const found = obstaclesOf(await caller.call(CreatePipeline, request));
     return { action: "created", version, ...NO_CHANGES, ...found };
   }
-  const changes = diffPipelines(current.config, config);
-  const found = changes.length === 0 && !list_obstacles ? {} : obstaclesOf(
+  const isSame = isDeepStrictEqual(current.config, config);
+  const found = isSame && !list_obstacles ? {} : obstaclesOf(
     await caller.call(UpdatePipeline, {
       pipeline_id: config.id,
       ...request,
@@ -63,8 +66,7 @@ export async function applyPipeline(
       expected_version: version,
     }),
   );
-  if (changes.length === 0) return { action: "unchanged", version, ...NO_CHANGES, ...found };
-  const edits = describeEdits(current.config, config);
+  if (isSame) return { action: "unchanged", version, ...NO_CHANGES, ...found };
   const stages = Object.entries(current.status?.stage_statuses ?? {});
   const effects = stored === undefined ? [] : findEditEffects(stored, spec, {
     waitingCount: Number(current.status?.ledger?.waiting ?? 0),
@@ -74,8 +76,7 @@ export async function applyPipeline(
     ...found,
     action: "updated",
     version,
-    changes,
-    edits: edits.length > 0 ? edits : changes,
+    edits: describeEdits(current.config, config),
     effects: [
       ...effects.map(({ severity, message }) => ({ severity, message })),
       ...(current.status?.manifest_files ?? []).map(warnOfManifest),
@@ -90,7 +91,7 @@ function warnOfManifest(file: string): EditEffect {
   return { severity: "warning", message };
 }
 
-const NO_CHANGES = { changes: [], edits: [], effects: [] } as const;
+const NO_CHANGES = { edits: [], effects: [] } as const;
 
 /** Throws if the node has refused the pipeline. */
 function obstaclesOf(

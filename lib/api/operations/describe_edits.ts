@@ -20,7 +20,7 @@ export function describeEdits(
     transforms(old.steps, current.steps).join(", "),
     transforms(current.steps, old.steps).join(", "),
   ];
-  return [
+  const edits = [
     ...old.steps.filter((step) => !find(current.steps, step))
       .map(({ role, id, value }) => `${role} ${id}: removed ${formatValue(value)}`),
     ...current.steps.flatMap((step) => {
@@ -32,6 +32,8 @@ export function describeEdits(
     ...(oldOrder === newOrder ? [] : [`order of steps: ${oldOrder} → ${newOrder}`]),
     ...compare("", old.settings, current.settings),
   ];
+  // The gRPC interface has fields that no manifest can set.
+  return edits.length > 0 ? edits : compare("", before, after);
 }
 
 function compare(path: string, before: unknown, after: unknown): string[] {

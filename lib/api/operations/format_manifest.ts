@@ -4,15 +4,15 @@ import { tryParseJson } from "../../base/mod.ts";
 import { parseStageOptions } from "../grpc/pipelines/stage_options.ts";
 import { loadProtos } from "../grpc/rpc/protos.ts";
 import { changedOptions, nestValues } from "../../model/pipeline/mod.ts";
-import { findStep, MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
+import { findStep, keepSpellings, MANIFEST_STEPS } from "../../engine/catalog/mod.ts";
 import type { DeadLetter__Output } from "../../../proto/gen/conveyor_etl/router/DeadLetter.ts";
 import type { PipelineConfig__Output } from "../../../proto/gen/conveyor_etl/router/PipelineConfig.ts";
 import type { Stage__Output } from "../../../proto/gen/conveyor_etl/router/Stage.ts";
 import { formatYaml } from "./format_yaml.ts";
 import { loadManifests } from "../../model/manifest/mod.ts";
-import { diffPipelines } from "./pipeline_diff.ts";
+import { parsePipelineConfig } from "../grpc/pipelines/requests.ts";
 import { toStoredPipeline } from "./proto_pipeline.ts";
-import { aliasScopeOf, formatDuration, toCurrent, toStored } from "../../model/aliases/mod.ts";
+import { aliasScopeOf, formatDuration, toCurrent } from "../../model/aliases/mod.ts";
 
 export type Value = Readonly<Record<string, unknown>>;
 
@@ -35,8 +35,11 @@ export function formatManifest(config: PipelineConfig__Output): string | undefin
     [],
   );
   if (compiled === undefined || errors.length > 0) return undefined;
-  const stored = toStoredPipeline(loadProtos().admin, compiled.spec);
-  return diffPipelines(config, stored).length === 0 ? content : undefined;
+  // A node of 0.8.0 shows the spelling that it has stored.
+  const spec = keepSpellings(compiled.spec, parsePipelineConfig(config));
+  return isDeepStrictEqual(config, toStoredPipeline(loadProtos().admin, spec))
+    ? content
+    : undefined;
 }
 
 /** The parts of the manifest, with every step in place and without shorthands. */
@@ -196,15 +199,13 @@ function stageOptionsOf(stage: Stage__Output): Value {
   return Object.fromEntries(options.map(([name, value]) => [name, toCurrent(name, value)]));
 }
 
-/** The options of a built-in step in their current spelling, unless that would be stored differently. */
+/** The options of a built-in step in their current spelling. */
 function optionsOf(
   kind: string,
   { builtin, config }: Pick<Stage__Output, "builtin" | "config">,
 ): Value {
   const scope = aliasScopeOf({ role: kind.toLowerCase(), name: builtin });
-  const stored = valuesOf(config) ?? {};
-  const current = toCurrent(scope, stored);
-  return isDeepStrictEqual(toStored(scope, current), stored) ? current : stored;
+  return toCurrent(scope, valuesOf(config) ?? {});
 }
 
 /** Values that aren't strings are stored as JSON. */

@@ -90,13 +90,17 @@ spec: { source: { http: {} }, sink: { stdout: {} } }
 });
 
 Deno.test("the manifest of a stored pipeline has the current spellings", () => {
-  const manifest = formatManifest(store(`apiVersion: conveyor.etl/v1
+  const config = store(`apiVersion: conveyor.etl/v1
 kind: Pipeline
 metadata: { name: old }
 spec:
-  source: { poll: { url: "http://a", intervalMs: 300000 } }
-  sink: { file: { path: a.parquet, types: spark }, batch: { maxWaitMs: 1500 } }
-  retry: { backoffMs: 2000 }
-`));
+  source: { poll: { url: "http://a" } }
+  sink: { file: a.parquet, batch: { maxWait: 1500ms } }
+  retry: { backoff: 2s }
+`);
+  // As a node of 0.8.0 shows them.
+  config.stages[0]!.config.intervalMs = "300000";
+  config.stages[1]!.config.types = "spark";
+  const manifest = formatManifest(config);
   assert.match(manifest ?? "", /interval: 5m.*typeSet: spark.*maxWait: 1500ms.*backoff: 2s/s);
 });

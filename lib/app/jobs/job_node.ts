@@ -5,7 +5,7 @@ import { randomHex, systemClock, systemRng, systemTimers } from "../../base/syst
 import type { Config } from "../../base/config/mod.ts";
 import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import { Dispatcher, PipelineStatsReader, RecordRouter, SourceManager } from "../../engine/mod.ts";
-import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
+import type { CompiledPipeline } from "../../model/manifest/mod.ts";
 import {
   findGrowthLimits,
   freeMemoryForSteps,
@@ -23,7 +23,7 @@ import {
 } from "../../cluster/state/mod.ts";
 import { AllowedFiles, StandardInput } from "../../formats/mod.ts";
 import type { Mode } from "../../steps/mod.ts";
-import { Mirrors } from "../../engine/catalog/mod.ts";
+import { Mirrors, toReplacement } from "../../engine/catalog/mod.ts";
 import {
   createMemoryDir,
   type DataDir,
@@ -213,7 +213,7 @@ async function applyPipelines(
   const earlier = new Map<string, PipelineSpec>();
   const commands = await plane.read(({ pipelines }) => {
     for (const { spec } of pipelines.values()) earlier.set(spec.id, spec);
-    const specs = given.map((it) => keepStageIds(it, earlier.get(it.spec.id)));
+    const specs = given.map((it) => toReplacement(it, earlier.get(it.spec.id)));
     const others = [...pipelines.values()].filter(({ spec }) =>
       !specs.some(({ id }) => id === spec.id)
     );

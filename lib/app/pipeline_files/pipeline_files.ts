@@ -10,7 +10,6 @@ import {
 import {
   type CompiledPipeline,
   formatManifestError,
-  keepStageIds,
   loadManifests,
   type Manifests,
 } from "../../model/manifest/mod.ts";
@@ -21,6 +20,7 @@ import {
   findNewerFeature,
   findPathOwners,
   MANIFEST_STEPS,
+  toReplacement,
   validateForNodes,
   validateNode,
   validatePushPaths,
@@ -136,7 +136,7 @@ export class PipelineFiles {
     const fields = { pipeline: id, file: location.file };
     const change = await plane.read(({ pipelines }) => {
       const current = pipelines.get(id);
-      const spec = keepStageIds(pipeline, current?.spec);
+      const spec = toReplacement(pipeline, current?.spec);
       const { enabled } = setsEnabled ? spec : current?.spec ?? spec;
       const command: StoreCommand = current === undefined ? { type: "create_pipeline", spec } : {
         type: "update_pipeline",

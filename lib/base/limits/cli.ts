@@ -38,8 +38,6 @@ export const CLI_LIMITS = {
   pipelineStatuses: 100,
   /** Held or lost partitions that `describe` shows in its table. */
   listedPartitions: 100,
-  /** Payload bytes that `dead list` repeats as `record.payload`, which has one field per byte. */
-  repeatedPayloadBytes: 4 * 1_024 * 1_024,
   /** Time for a health check, including the connection. */
   probeTimeoutMs: 3_000,
   /** Bytes of one HTTP/2 frame that a health check accepts; the response has a dozen. */

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { hash } from "node:crypto";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
@@ -8,7 +7,6 @@ import { type OpenStep, openStep } from "../../engine/catalog/open_step.ts";
 import { fromStageConfig, toStageConfig } from "../../steps/options/stage_config.ts";
 import { RecordList, StepRecord } from "../../model/record/mod.ts";
 import { SPLIT } from "../../transforms/split.ts";
-import { idempotencyKey } from "./send/idempotency_key.ts";
 import { HTTP_SINK } from "./sink.ts";
 
 type Received = { readonly body: string; readonly headers: Headers };
@@ -68,16 +66,6 @@ Deno.test("records that cannot be distinguished have no key, the items of a list
     const keys = received.map(({ headers }) => headers.get("idempotency-key"));
     assert.deepEqual([keys[0], new Set(keys).size], [null, 4]);
   }));
-
-Deno.test("a record that 0.5.0 may have sent keeps the key of that version", () => {
-  const scope = { name: "", mayPredateContentKeys: () => true };
-  const keyOf = (...records: StepRecord[]) =>
-    idempotencyKey({ records, target: "", body: Uint8Array.of() }, scope);
-  assert.equal(keyOf(record(1, { sequence: 7 })), "orders/source/0/7");
-  assert.equal(keyOf(record(1, { sequence: 0, idempotencyKey: "k" })), "orders/source/0/0/6b");
-  const batchKey = hash("sha256", "orders/source/0/1\norders/source/0/2");
-  assert.equal(keyOf(record(1), record(2, { sequence: 2 })), batchKey);
-});
 
 Deno.test("a service that cannot serve is not the fault of a record", () =>
   withService({}, async (sink) => {

@@ -118,7 +118,7 @@ export class MongoSink implements Step {
     const { mode, keep, rng, requestScope, pipelineId } = this.context;
     const isOwnRun = startsAfresh(mode) || mode.job?.isReplay === true;
     const run = isOwnRun ? keep("run", () => rng.next()) : "";
-    return `${requestScope?.()?.name ?? pipelineId} ${run}`;
+    return `${requestScope?.() ?? pipelineId} ${run}`;
   }
 
   async #writeAll(all: readonly PlacedWrite[], call: Call, signal: AbortSignal): Promise<void> {

@@ -25,7 +25,7 @@ export class NatsSink implements Step {
     const rule = valueRuleOf(this.options);
     const targets = await inSlices(context, findTargets(records, subject, rule, context));
     const answers = new Answers(targets, subject);
-    const scope = context.requestScope?.()?.name ?? context.pipelineId;
+    const scope = context.requestScope?.() ?? context.pipelineId;
     const headers = new Headers(scope, this.options.headers);
     const writing = this.#link.call(
       signal,

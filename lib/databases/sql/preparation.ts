@@ -1,11 +1,10 @@
 /** Makes one table ready for rows: creates it, follows the definition of its source, and checks its columns. */
 import type { Advice } from "../../steps/advice.ts";
-import type { Warning } from "../../base/mod.ts";
 import type { Field, Shape } from "../../model/record/mod.ts";
 import { inAnyCase, lettersOf } from "../../steps/names.ts";
 import { isPartOfSourceName } from "../../steps/options/job_target.ts";
 import { PermanentError, type StepStatus } from "../../steps/step.ts";
-import type { MirrorAccess, MirrorSink } from "../../steps/capabilities/mirror_ports.ts";
+import type { MirrorSink } from "../../steps/capabilities/mirror_ports.ts";
 import { keyForNewTable } from "./changes.ts";
 import {
   findObjections,
@@ -55,7 +54,6 @@ type Target<C extends Column> = {
   readonly pipelineId: string;
   readonly status: StepStatus;
   readonly advice: Advice;
-  readonly mirrors: MirrorAccess | undefined;
   readonly session: Session<C>;
   readonly name: string;
   readonly isInSource: IsInSource;
@@ -136,7 +134,7 @@ export class Preparation<C extends Column> {
   }
 
   #checkMeanings(): void {
-    const { dialect: { conversions }, pipelineId, status, mirrors } = this.target;
+    const { dialect: { conversions }, status } = this.target;
     if (this.#shape === undefined) return;
     const { refusals, warnings } = findObjections(
       conversions,
@@ -144,7 +142,7 @@ export class Preparation<C extends Column> {
       this.#shape,
       this.#table,
     );
-    if (refusals.length > 0 && !mirrors?.isInherited(pipelineId)) {
+    if (refusals.length > 0) {
       throw new PermanentError(refusals.map(({ text }) => text).join("; also "));
     }
     // The plan of a job reports unused keys. A transform can add a field that the shape lacks.
@@ -157,8 +155,7 @@ export class Preparation<C extends Column> {
         text: `convert has ${key}, but that table has no such column`,
       });
     }
-    const tolerated = refusals.map((it): Warning => ({ ...it, code: "values_changed" }));
-    for (const message of [...tolerated, ...warnings]) {
+    for (const message of warnings) {
       status.report({ kind: "warning", key: message.text, ...message });
     }
   }

@@ -113,12 +113,10 @@ export class SqlTarget<C extends Column> {
   }
 
   newCells(widening: Widening<C> = this.newWidening()): CheckedCells<C> {
-    const isInherited = this.context.mirrors?.isInherited(this.context.pipelineId) === true;
     return new CheckedCells(
       this.dialect,
       this.options.create,
       widening,
-      isInherited,
       adviceOf(this.context.mode),
     );
   }

@@ -202,11 +202,6 @@ export class Mirrors implements MirrorAccess {
     };
   }
 
-  isInherited(pipelineId: string): boolean {
-    const pipeline = this.options.state().pipelines.get(pipelineId);
-    return pipeline !== undefined && pipeline.createdRevision === undefined;
-  }
-
   openTargetTables(pipelineId: string, signal: AbortSignal): TargetTables {
     return this.#openTargetTables(this.#mirror(pipelineId), signal);
   }

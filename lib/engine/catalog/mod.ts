@@ -26,6 +26,7 @@ export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
 export { MaskedColumns } from "./masked_columns.ts";
 export { findReplayWarning } from "./replay_warning.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
+export { inCurrentSpelling, keepSpellings, toReplacement } from "./stored_spellings.ts";
 export { findSinkKey, keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
 export { findStep, runsInPass, STEPS } from "./steps.ts";
 export { MANIFEST_STEPS } from "./manifest_steps.ts";

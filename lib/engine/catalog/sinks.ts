@@ -1,12 +1,7 @@
-import { aliasScopeOf, toCurrent } from "../../model/aliases/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
-import {
-  type ConfiguredStep,
-  fromStageConfig,
-  toStageConfig,
-  writtenOptions,
-} from "../../steps/mod.ts";
+import { type ConfiguredStep, writtenOptions } from "../../steps/mod.ts";
 import { findStep } from "./steps.ts";
+import { currentConfigOf } from "./stored_spellings.ts";
 
 /** The sinks of a pipeline, with the built-in one for its dead letters. Options have their current names. */
 export function sinksOf({ stages, deadLetter }: PipelineSpec): ConfiguredStep[] {
@@ -17,8 +12,7 @@ export function sinksOf({ stages, deadLetter }: PipelineSpec): ConfiguredStep[] 
 
 /** Returns a sink with the names of options that its traits know. */
 export function withCurrentNames({ builtin, config }: ConfiguredStep): ConfiguredStep {
-  const options = toCurrent(aliasScopeOf({ role: "sink", name: builtin }), fromStageConfig(config));
-  return { builtin, config: toStageConfig(options) };
+  return { builtin, config: currentConfigOf({ stageType: "sink", builtin, config }) };
 }
 
 /** Returns the columns by which a database updates rows; none for other sinks. */

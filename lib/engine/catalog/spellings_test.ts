@@ -4,17 +4,25 @@ import { loadManifests, type Manifests } from "../../model/manifest/mod.ts";
 import type { PipelineSpec, StageType } from "../../model/pipeline/mod.ts";
 import { transform } from "../../steps/fixtures_test.ts";
 import { resolveOptions, toStageConfig, type Written } from "../../steps/mod.ts";
-import { checkSteps, findNewerFeature, findStep, MANIFEST_STEPS } from "./mod.ts";
+import {
+  checkSteps,
+  findStep,
+  identitiesOf,
+  inCurrentSpelling,
+  MANIFEST_STEPS,
+  toReplacement,
+} from "./mod.ts";
 
 /** `part` replaces or adds fields of a valid `spec`. */
-function load(part: string): Manifests {
+function load(part: string, steps = MANIFEST_STEPS): Manifests {
+  const fields = parse(part);
   const content = JSON.stringify({
     apiVersion: "conveyor.etl/v1",
     kind: "Pipeline",
     metadata: { name: "p" },
-    spec: { source: { generate: {} }, sink: { stdout: {} }, ...parse(part) },
+    spec: { source: { generate: {} }, ...!fields.sinks && { sink: { stdout: {} } }, ...fields },
   });
-  return loadManifests([{ name: "p.yaml", content }], MANIFEST_STEPS);
+  return loadManifests([{ name: "p.yaml", content }], steps);
 }
 
 function compile(part: string): PipelineSpec {
@@ -40,71 +48,105 @@ const DEDUPE = "steps: [{ dedupe: { %, within: 1m } }]";
 const LOOKUP = 'steps: [{ lookup: { into: a, http: { %, url: "http://a/${record.json.id}" } } }]';
 const LOGIN = "username: me, password: { env: P }";
 
-Deno.test("both spellings give the same stored pipeline, which a node of 0.7.0 can run", () => {
+const S3 = "sink: { s3: { bucket: b, replace: true, % } }";
+
+/** Parts of a manifest, each with options that 0.8.0 stored, their current spelling, and the suggestion. */
+const RENAMED = [
+  [POLL, "intervalMs: 300000", "interval: 300s", "interval"],
+  [POLL, "timeoutMs: 1100", "timeout: 1.1s", "timeout"],
+  [
+    "source: { mysql: { url: mysql://u@a, table: t, % } }",
+    "intervalMs: 90000",
+    "interval: 1.5m",
+    "interval",
+  ],
+  [LOOKUP, "timeoutMs: 5000", "timeout: 5s", "timeout"],
+  [KAFKA, `sasl: { ${LOGIN} }`, LOGIN, "username, password, mechanism"],
+  [PARQUET, "schema: { a: string }", "types: { a: string }", "types"],
+  [PARQUET, "types: spark", "typeSet: spark", "typeSet"],
+  [S3, "key: a.csv", "object: a.csv", "object"],
+  [`dlq: { ${HTTP} }`, "timeoutMs: 1000", "timeout: 1s", "timeout"],
+] as const;
+
+/** Returns the pipeline with its options as they are written. */
+function storeAsWritten(part: string): PipelineSpec {
+  const toConfig = (_: StageType, __: string, options: unknown) =>
+    toStageConfig(options as Written);
+  const { pipelines, errors } = load(part, { ...MANIFEST_STEPS, toConfig });
+  assert.deepEqual(errors, [], part);
+  return pipelines[0]!.spec;
+}
+
+Deno.test("a manifest with an old spelling is refused with the current name", () => {
   const cases = [
-    [POLL, "intervalMs: 300000, timeoutMs: 1100", "interval: 5m, timeout: 1.1s"],
-    [
-      "source: { mysql: { url: mysql://u@a, table: t, % } }",
-      "intervalMs: 90000",
-      "interval: 1m30s",
-    ],
-    [FILE, "path: a.log", "path: [a.log]"],
-    [FILE, 'path: a*, exclude: ["[ab].gz"]', 'path: a*, exclude: "[ab].gz"'],
-    ["source: { postgres_changes: { url: postgres://a, % } }", "exclude: [a]", "exclude: a"],
-    [LOOKUP, "timeoutMs: 5000", "timeout: 5s"],
-    [DEDUPE, "key: record.json.id", "key: id"],
-    [DEDUPE, "key: record.json.id", "key: [id]"],
-    [DEDUPE, "key: [record.json.shop, record.json.id]", "key: [shop, id]"],
-    [KAFKA, `sasl: { ${LOGIN} }, key: record.json.id`, `${LOGIN}, key: [id]`],
-    [KAFKA, 'key: "[record.json.a, record.json.b]"', "key: [a, b]"],
-    [POSTGRES, "key: [id]", "key: id"],
-    ["sink: { mongodb: { url: mongodb://a/b, collection: c, % } }", "key: [id]", "key: id"],
-    [PARQUET, "schema: { a: string }, types: spark", "types: { a: string }, typeSet: spark"],
-    ["sink: { s3: { bucket: b, replace: true, % } }", "key: a.csv", "object: a.csv"],
-    ["sink: { stdout: {}, batch: { % } }", "maxWaitMs: 2000", "maxWait: 2s"],
-    ["retry: { % }", "backoffMs: 0, maxBackoffMs: 60000", "backoff: 0s, maxBackoff: 1m"],
-    ["dlq: { sink: { stdout: {} }, % }", "retryBackoffMs: 20", "retryBackoff: 20ms"],
-    [`dlq: { ${HTTP} }`, "timeoutMs: 1000", "timeout: 1s"],
-  ] as const;
-  for (const [part, old, current] of cases) {
-    const spec = compile(part.replace("%", current));
-    assert.deepEqual(spec, compile(part.replace("%", old)), current);
-    assert.equal(findNewerFeature(spec, 7), undefined, current);
+    ...RENAMED,
+    [POLL, "intervalMs: { env: MS }", "", "interval"],
+    ["retry: { % }", "backoffMs: 50", "", "backoff"],
+    ["retry: { % }", "maxBackoffMs: 50000", "", "maxBackoff"],
+    ["sink: { stdout: {}, batch: { % } }", "maxWaitMs: 2000", "", "maxWait"],
+  ];
+  for (const [part, old, , name] of cases) {
+    const errors = load(part.replace("%", old)).errors.map((it) => `${it.path}: ${it.message}`);
+    const expected = `\\.${old.split(":")[0]}: unknown (option|key); did you mean ${name}\\?$`;
+    assert.equal(errors.length, 1, `${old}: ${errors}`);
+    assert.match(errors.join(), new RegExp(expected));
   }
+});
+
+Deno.test("a stored step keeps its old spelling and its hashes until it is edited", () => {
+  for (const [part, old, current] of RENAMED) {
+    const stored = storeAsWritten(part.replace("%", old));
+    const [manifest] = load(part.replace("%", current)).pipelines;
+    assert.deepEqual(inCurrentSpelling(stored), manifest!.spec, old);
+    assert.deepEqual(toReplacement(manifest!, stored), stored, old);
+    const [edited] = load(`${part.replace("%", current)}\nmaxBufferedRecords: 5000`).pipelines;
+    assert.deepEqual(identitiesOf(toReplacement(edited!, stored)), identitiesOf(stored), old);
+  }
+  const stored = storeAsWritten(HTTP.replace("%", "timeoutMs: 5000"));
+  const [edited] = load(HTTP.replace("%", "timeout: 6s")).pipelines;
   assert.deepEqual(
-    compile(HTTP.replace("%", "timeout: 5s")),
-    withSink("http", { url: "http://a", timeoutMs: 5000 }),
+    toReplacement(edited!, stored),
+    withSink("http", { url: "http://a", timeout: "6s" }),
   );
 });
 
-Deno.test("what a node of 0.7.0 cannot read waits for its upgrade", () => {
-  const specs = [
-    compile(POLL.replace("%", "interval: { env: EVERY }")),
-    compile(FILE.replace("%", "path: [a, b]")),
-    compile(`${FILE.replace("%", "path: [a, b]")}\nnode: 1`),
-    compile(`${POLL.replace("%", LOGIN)}\nnode: 1`),
-    compile(POSTGRES.replace("%", "tls: true")),
-    compile(LOOKUP.replace("%", LOGIN)),
-    compile("sink: { http: { url: https://a, tls: true } }"),
-    withSink("http", { url: "http://a", timeout: "5s" }),
-    withSink("sqlite", { path: "a", table: "t", key: "id" }),
-  ];
-  for (const spec of specs) {
-    assert.match(findNewerFeature(spec, 7) ?? "", /upgrade them first/);
-    assert.equal(findNewerFeature(spec, 8), undefined);
-  }
-  const withMap = compile("sink: { http: { url: https://a, tls: { serverName: b } } }");
-  assert.equal(findNewerFeature(withMap, 7), undefined);
+Deno.test("stored sinks that differ only in an old option keep their ids in another order", () => {
+  const sinks = (...options: string[]) =>
+    `sinks: [${options.map((it) => `{ http: { url: "http://a", ${it} } }`)}]`;
+  const stored = storeAsWritten(sinks("timeoutMs: 1000", "timeoutMs: 2000"));
+  const { stages } = toReplacement(load(sinks("timeout: 2s", "timeout: 1s")).pipelines[0]!, stored);
+  assert.deepEqual(stages.slice(1), stored.stages.slice(1).reverse());
 });
 
-Deno.test("a reference under an old name keeps its meaning, and its value stays secret", async () => {
+Deno.test("shorthands and the names of the family give the same stored pipeline", () => {
+  const cases = [
+    [FILE, "path: a.log", "path: [a.log]"],
+    [FILE, 'path: a*, exclude: ["[ab].gz"]', 'path: a*, exclude: "[ab].gz"'],
+    ["source: { postgres_changes: { url: postgres://a, % } }", "exclude: [a]", "exclude: a"],
+    [POLL, "interval: 5m", "interval: 300s"],
+    [DEDUPE, "key: record.json.id", "key: id"],
+    [DEDUPE, "key: record.json.id", "key: [id]"],
+    [DEDUPE, "key: [record.json.shop, record.json.id]", "key: [shop, id]"],
+    [KAFKA, "key: record.json.id", "key: [id]"],
+    [KAFKA, 'key: "[record.json.a, record.json.b]"', "key: [a, b]"],
+    [POSTGRES, "key: [id]", "key: id"],
+    ["sink: { mongodb: { url: mongodb://a/b, collection: c, % } }", "key: [id]", "key: id"],
+    ["dlq: { sink: { stdout: {} }, % }", "retryBackoffMs: 20", "retryBackoff: 20ms"],
+    ["dlq: { sink: { stdout: {} }, % }", "maxRetryBackoffMs: 60000", "maxRetryBackoff: 1m"],
+  ] as const;
+  for (const [part, one, other] of cases) {
+    assert.deepEqual(compile(part.replace("%", other)), compile(part.replace("%", one)), other);
+  }
+});
+
+Deno.test("a stored reference under an old name keeps its meaning, and its value stays secret", async () => {
   const resolve = async (role: StageType, name: string, yaml: string, value: string) =>
     Object(await resolveOptions(findStep(role, name)!, parse(yaml), () => Promise.resolve(value)));
   const poll = "{ url: http://a, intervalMs: { env: A } }";
   assert.equal((await resolve("source", "poll", poll, "2500")).interval, 2_500);
   await assert.rejects(resolve("source", "poll", poll, "3"), /from 10ms to 7d$/);
   const kafka = "{ brokers: [a:1], topic: t, sasl: { env: A } }";
-  compile(`sink: { kafka: ${kafka} }`);
+  storeAsWritten(`sink: { kafka: ${kafka} }`);
   const login = '{"username":"me","password":"123"}';
   assert.equal((await resolve("sink", "kafka", kafka, login)).password, "123");
   for (const yaml of ["{ types: { env: A } }", "{ types: { env: A }, schema: { a: string } }"]) {
@@ -126,15 +168,17 @@ Deno.test("an error names the option and its rule", () => {
     [POLL, "interval: 0d", /got "0d"$/],
     [POLL, "interval: 720h", /got "720h"$/],
     [POSTGRES, 'key: ""', /key: must not be empty$/],
-    [POLL, "intervalMs: 5m", /intervalMs: must be a whole number .* write interval$/],
-    [POLL, "intervalMs: 50, interval: 1s", /intervalMs: is the older spelling of interval/],
-    ["retry: { % }", "backoffMs: 50, backoff: 1s", /backoffMs: is the older spelling of backoff/],
+    [
+      "dlq: { sink: { stdout: {} }, % }",
+      "retryBackoffMs: 50, retryBackoff: 1s",
+      /Ms: means the same as retryBackoff;/,
+    ],
     ["retry: { % }", "backoff: 100", /backoff: must be a time with its unit/],
     ["retry: { % }", "backoff: 1m", /backoff: must be at most maxBackoff \(10s\), got 1m$/],
     [PARQUET, "typeSet: hive", /typeSet: must be all or spark/],
     [KAFKA, "username: me", /password: is missing; username needs it$/],
-    [KAFKA, "sasl: { username: me, password: hunter2 }", /password: contains a secret/],
-    [KAFKA, "sasl: { user: me, password: hunter2 }", /sasl: must be a map with only username/],
+    [KAFKA, "username: me, password: hunter2", /password: contains a secret/],
+    [KAFKA, "sasl: { user: me, password: hunter2 }", /sasl: unknown option/],
     [POSTGRES, "password: hunter2", /password: contains a secret/],
     [POSTGRES, "tls: { insecure: maybe }", /tls.insecure: must be true or false/],
     [HTTP, "tls: true", /tls: has no effect, since the URL starts with http:/],
@@ -165,7 +209,6 @@ Deno.test("a list stays valid as a value of set, in quotes, and in a stored pipe
   assert.deepEqual(checkSteps(withSink("file", { path: ["a"] })), []);
   const stored = withSink("kafka", { brokers: ["a:1"], topic: "t", key: ["id"] });
   assert.match(checkSteps(stored)[0]?.message ?? "", /^is the same list for every message/);
-  assert.equal(findNewerFeature(stored, 7), undefined);
 });
 
 Deno.test("a key can name a field that is no identifier in CEL", async () => {

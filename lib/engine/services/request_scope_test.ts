@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { FEATURE_VERSION, ReplicatedState } from "../../cluster/state/mod.ts";
-import { record } from "../../steps/fixtures_test.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
 import { findRequestScope } from "./request_scope.ts";
 import { ON_NODE } from "../../steps/mod.ts";
@@ -24,9 +23,7 @@ Deno.test("a pipeline that is created again has another scope, and a job only wi
   const states = [stateWith("a", 10), stateWith("a", 20), stateWith("b", 30)];
   const wholeJob = { kind: "whole_job", job: {} } as const;
   for (const [mode, expected] of [[ON_NODE, [0, 1, 2]], [wholeJob, [0, 0, 2]]] as const) {
-    const scopes = states.map((state) => findRequestScope(state, "p", "sink", mode));
-    const names = scopes.map((scope) => scope?.name);
+    const names = states.map((state) => findRequestScope(state, "p", "sink", mode));
     assert.deepEqual(names.map((name) => names.indexOf(name)), expected);
-    assert.equal(scopes[0]?.mayPredateContentKeys(record(1)), false);
   }
 });

@@ -1,8 +1,8 @@
 /**
- * aliases: converts between the two spellings of an option.
+ * aliases: reads the old spellings in stored pipelines, and expands the shorthands of manifests.
  *
- * In:  the options of a step, or of `retry`, `dlq` or `batch`, in any spelling.
- * Out: the current spelling, for the code and for users; the older one, in which a pipeline is stored.
+ * In:  the options of a step, or of `dlq` or `batch`.
+ * Out: the current spelling; the form in which a new stage is stored.
  * Never: validates. A value that cannot be converted stays as it is, and its schema reports it.
  */
 export { formatDuration, parseDuration } from "../../base/mod.ts";
@@ -12,6 +12,5 @@ export {
   toKeyExpressions,
   toMessageKey,
 } from "./key_expression.ts";
-export { aliasScopeOf, explainOldName, findNewSpellings, toCurrent, toStored } from "./respell.ts";
-export { ALIASES, isOnePattern, SPELLINGS_SINCE } from "./table.ts";
-export { withOldSpellings } from "./old_schema.ts";
+export { aliasScopeOf, explainOldName, findOldNames, toCurrent, toStored } from "./respell.ts";
+export { ALIASES, isOnePattern } from "./table.ts";

@@ -1,40 +1,43 @@
-/** Every option that has an older spelling. A row is never removed: stored pipelines have it. */
+/** The options that can be written in several ways. */
 import { isMap } from "../../base/mod.ts";
 import {
   type Conversion,
   decode,
-  extended,
   milliseconds,
   renamed,
+  toUsualDuration,
   ungrouped,
 } from "./conversions.ts";
 import { toKeyExpression, toKeyExpressions, toMessageKey } from "./key_expression.ts";
 
-export type Alias = Conversion & {
+export type Scoped = {
   /** A role with a step, such as `sink http`, or a map of the manifest. A dot leads into an option. */
   readonly scopes: readonly string[];
 };
 
-/** The first feature version that reads the current spellings in a stored pipeline. */
-export const SPELLINGS_SINCE = 8;
+export type Alias = Conversion & Scoped;
+
+/** `toStored` gives equal values one form, since stages are compared and hashed by their text. */
+type Shorthand = Scoped & { readonly name: string; toStored(value: unknown): unknown };
 
 const FILE_WRITERS: readonly string[] = ["sink file", "sink s3", "sink http", "sink stdout"];
+const WITH_INTERVAL: readonly string[] = ["source poll", "source postgres", "source mysql"];
+const WITH_TIMEOUT: readonly string[] = [
+  "source poll",
+  "source download",
+  "sink http",
+  "transform lookup.http",
+];
 
-/** Rows are read from the first to the last, and written in reverse. */
+/** Rows are read from the first to the last. The row of a step is never removed: stored pipelines have it. */
 export const ALIASES: readonly Alias[] = [
-  { ...milliseconds("backoffMs", "backoff"), scopes: ["retry"] },
-  { ...milliseconds("maxBackoffMs", "maxBackoff"), scopes: ["retry"] },
+  // The family's manifests have these two names.
   { ...milliseconds("retryBackoffMs", "retryBackoff"), scopes: ["dlq"] },
   { ...milliseconds("maxRetryBackoffMs", "maxRetryBackoff"), scopes: ["dlq"] },
+  // A stage has this field, which is shown as in a manifest.
   { ...milliseconds("maxWaitMs", "maxWait"), scopes: ["batch"] },
-  {
-    ...milliseconds("intervalMs", "interval"),
-    scopes: ["source poll", "source postgres", "source mysql"],
-  },
-  {
-    ...milliseconds("timeoutMs", "timeout"),
-    scopes: ["source poll", "source download", "sink http", "transform lookup.http"],
-  },
+  { ...milliseconds("intervalMs", "interval"), scopes: WITH_INTERVAL },
+  { ...milliseconds("timeoutMs", "timeout"), scopes: WITH_TIMEOUT },
   {
     ...ungrouped("sasl", ["username", "password", "mechanism"]),
     scopes: ["source kafka", "sink kafka"],
@@ -47,24 +50,26 @@ export const ALIASES: readonly Alias[] = [
       isTypeSet(types) || (schema !== undefined && isReference(types))
         ? { typeSet: types }
         : undefined,
-    write: ({ typeSet }) => isTypeSet(typeSet) || isReference(typeSet) ? typeSet : undefined,
     scopes: FILE_WRITERS,
   },
+  { ...renamed("schema", "types"), scopes: FILE_WRITERS },
+];
+
+export const SHORTHANDS: readonly Shorthand[] = [
+  { name: "interval", toStored: toUsualDuration, scopes: WITH_INTERVAL },
+  { name: "timeout", toStored: toUsualDuration, scopes: WITH_TIMEOUT },
   {
-    ...renamed("schema", "types"),
-    isUsed: ({ types }) => isMap(decode(types)) && !isReference(types),
-    scopes: FILE_WRITERS,
-  },
-  {
-    ...extended("key", toList),
+    name: "key",
+    toStored: toList,
     scopes: ["sink postgres", "sink mysql", "sink sqlite", "sink mongodb"],
   },
-  { ...extended("key", toDedupeKey), scopes: ["transform dedupe"] },
-  { ...extended("key", toExpressions), scopes: ["transform lookup"] },
-  { ...extended("key", toMessageKey), scopes: ["sink kafka"] },
-  { ...extended("path", toOnlyItem), scopes: ["source file"] },
+  { name: "key", toStored: toDedupeKey, scopes: ["transform dedupe"] },
+  { name: "key", toStored: toExpressions, scopes: ["transform lookup"] },
+  { name: "key", toStored: toMessageKey, scopes: ["sink kafka"] },
+  { name: "path", toStored: toOnlyItem, scopes: ["source file"] },
   {
-    ...extended("exclude", (value) => isOnePattern(value) ? [value] : value),
+    name: "exclude",
+    toStored: (value) => isOnePattern(value) ? [value] : value,
     scopes: [
       "source file",
       "source postgres",

@@ -310,8 +310,8 @@ class PipelineCompiler {
     const configPath = [...base, builtin];
     const config = this.steps.toConfig(stageType, builtin, options ?? {});
     if ("errors" in config) {
-      for (const { option, message } of config.errors) {
-        const path = option === undefined ? configPath : [...configPath, option];
+      for (const { path: within, message } of config.errors) {
+        const path = [...configPath, ...within];
         this.errors.push({ ...document.locationOf(path), path: formatPath(path), message });
       }
       return undefined;

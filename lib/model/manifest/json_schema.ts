@@ -4,7 +4,6 @@ import * as z from "zod";
 import { describeBatch, type StageType } from "../pipeline/mod.ts";
 import { API_VERSIONS, KINDS, SCHEMAS } from "./schema.ts";
 import { PROCESSORS, STEP_SHAPES } from "./step_schema.ts";
-import { aliasScopeOf, withOldSpellings } from "../aliases/mod.ts";
 
 type Schema = { readonly [keyword: string]: unknown };
 type ObjectSchema = Schema & { readonly properties: Readonly<Record<string, Schema>> };
@@ -52,7 +51,7 @@ export function toManifestSchema(
       ...Object.fromEntries(steps.map(({ role, name, summary, example, schema }) => [
         `${role}.${name}`,
         {
-          ...withOldSpellings(aliasScopeOf({ role, name }), schema),
+          ...schema,
           description: summary,
           examples: [parse(example)[name]],
         },
@@ -86,7 +85,7 @@ function orName(schema: Schema): Schema {
 
 /** Transforms and sinks are validated by one schema; their place says which steps they can be. */
 function pipelineSchema(spec: ObjectSchema): Schema {
-  const { source, sources, steps, sink, sinks, retry, dlq } = spec.properties;
+  const { source, sources, steps, sink, sinks, dlq } = spec.properties;
   const { properties: ofDlq } = dlq as ObjectSchema;
   // Draft 7 ignores keywords beside `$ref`.
   const one = (role: StageType, { description }: Schema = {}): Schema => {
@@ -101,16 +100,26 @@ function pipelineSchema(spec: ObjectSchema): Schema {
       steps: { ...steps, items: refTo("transform") },
       sink: one("sink", sink),
       sinks: { ...sinks, items: refTo("sink") },
-      retry: withOldSpellings("retry", retry as Schema),
-      dlq: withOldSpellings("dlq", {
+      dlq: {
         ...dlq,
-        properties: { ...ofDlq, sink: one("sink", ofDlq.sink) },
-      }),
+        properties: {
+          ...ofDlq,
+          sink: one("sink", ofDlq.sink),
+          retryBackoffMs: inMilliseconds("retryBackoff"),
+          maxRetryBackoffMs: inMilliseconds("maxRetryBackoff"),
+        },
+      },
     },
     allOf: ["source", "sink"].map((key) =>
       exactlyOne([key, `${key}s`], `must have either ${key} or ${key}s`)
     ),
   };
+}
+
+/** The family's manifests have such options. */
+function inMilliseconds(name: string): Schema {
+  const description = `${name} as a number of milliseconds`;
+  return { type: "integer", minimum: 0, description, doNotSuggest: true };
 }
 
 function stepSchema(
@@ -128,9 +137,7 @@ function stepSchema(
       ...Object.fromEntries(names.map((name) => [name, refTo(`${role}.${name}`)])),
       ...options,
       ...options.batch &&
-        {
-          batch: { ...withOldSpellings("batch", options.batch), description: describeBatch(steps) },
-        },
+        { batch: { ...options.batch, description: describeBatch(steps) } },
     },
     ...exactlyOne(keys, `must name one built-in ${role}, service or ref`, canBeEmpty),
   };

@@ -26,12 +26,15 @@ export type ParseResult =
     readonly key: string | undefined;
   };
 
-/** What other tools call a key, for suggestions. */
+/** What other tools and earlier releases call a key, for suggestions. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ["size", "maxRecords"],
   ["wait", "maxWait"],
   ["rateLimit", "maxRecordsPerSecond"],
   ["attempts", "maxRetries"],
+  ["backoffMs", "backoff"],
+  ["maxBackoffMs", "maxBackoff"],
+  ["maxWaitMs", "maxWait"],
 ]);
 
 /** Identifies a manifest. */

@@ -97,7 +97,7 @@ const pipeline = z.strictObject({
       "Age of the oldest unfinished record, also in the source",
     ),
   }).optional().describe("Limits beyond which the pipeline has a problem"),
-  retry: withAliases("retry", retry).optional().describe("Retries of a record that fails"),
+  retry: retry.optional().describe("Retries of a record that fails"),
   dlq: withAliases("dlq", dlq).optional().describe(
     "Sends dead letters to a sink; without it, the node stores them",
   ),

@@ -1,8 +1,8 @@
 import type { FieldError } from "../../base/mod.ts";
 import type { PipelineSpec, StageType } from "../pipeline/mod.ts";
 
-/** An error without `option` concerns the whole step. */
-type OptionError = { readonly option?: string; readonly message: string };
+/** An error with an empty path concerns the whole step. */
+type OptionError = { readonly path: readonly string[]; readonly message: string };
 
 /** The built-in steps that manifests can use. */
 export interface StepCatalog {

@@ -18,7 +18,6 @@ import {
   name,
   stringMap,
   tls,
-  withAliases,
 } from "./values.ts";
 
 const config = z.record(z.string(), configValue).default({}).describe(
@@ -51,8 +50,8 @@ export type GivenOptions = {
 
 type OptionsShape = { [Name in keyof StageOptions]: z.ZodOptional<z.ZodType<GivenOptions[Name]>> };
 
-function schemaOf(name: string, option: StageOption | OptionField): z.ZodOptional {
-  if (option.kind === "group") return withAliases(name, groupSchema(option.fields)).optional();
+function schemaOf(option: StageOption | OptionField): z.ZodOptional {
+  if (option.kind === "group") return groupSchema(option.fields).optional();
   if (option.kind === "enum") return z.enum(option.values).optional();
   return (option.durationName ? duration(option.max) : integer(option.max)).optional();
 }
@@ -62,7 +61,7 @@ function groupSchema(fields: Readonly<Record<string, OptionField>>): z.ZodType {
   const entries = Object.entries(fields);
   const shape = entries.map((
     [name, field],
-  ) => [manifestNameOf(name, field), schemaOf(name, field)]);
+  ) => [manifestNameOf(name, field), schemaOf(field)]);
   return z.strictObject(Object.fromEntries(shape)).transform((given) =>
     Object.fromEntries(entries.map(([name, field]) => [name, given[manifestNameOf(name, field)]]))
   );
@@ -72,7 +71,7 @@ function shapeOf(isIncluded: (option: StageOption) => boolean): OptionsShape {
   const options = Object.entries<StageOption>(STAGE_OPTIONS).filter(([, o]) => isIncluded(o));
   const schemas = options.map((
     [name, option],
-  ) => [name, schemaOf(name, option).describe(option.description)]);
+  ) => [name, schemaOf(option).describe(option.description)]);
   return Object.fromEntries(schemas) as OptionsShape;
 }
 

@@ -31,7 +31,7 @@ export function duration(maxMs: number): z.ZodType<number, string> {
     .transform((text) => Math.round(parseDuration(text)));
 }
 
-/** Returns a schema that also accepts the older spellings of the map `scope`. */
+/** Returns a schema that also accepts the family's names in the map `scope`. */
 export function withAliases<Output>(scope: string, schema: z.ZodType<Output>): z.ZodType<Output> {
   return z.preprocess((given, context) => {
     const value = toCurrent(scope, given);

@@ -26,7 +26,6 @@ export type { Exposure, FindExposures, HiddenNames, TableColumns } from "./hides
 export type { Backlog, KeptKeys } from "./keys.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
-export type { RequestScope } from "./requests.ts";
 export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable, OpenSink } from "./target.ts";
 
 export type SourceCapabilities = {

@@ -296,8 +296,6 @@ export type ChangeSinks = {
 /** What a node lends the steps of a mirror. */
 export interface MirrorAccess {
   sinksOf(pipelineId: string): ChangeSinks;
-  /** Whether 0.5.0 or an earlier release stored the pipeline. A new refusal must not block it. */
-  isInherited(pipelineId: string): boolean;
   /** Returns a text that changes with every edit of the pipeline. */
   versionOf(pipelineId: string): string;
   /** Returns a test for the tables that the source excludes now; undefined if it has no such option. */

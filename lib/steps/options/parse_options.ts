@@ -123,7 +123,7 @@ function parse(kind: StepKind, given: unknown): Parsed {
   return decoded === value ? { ok: false, issues, value } : parse(kind, decoded);
 }
 
-/** An old name remains if its value is invalid, or is a reference that is converted once it is resolved. */
+/** The old name in a stored pipeline remains if its value is invalid, or is a reference that is converted once it is resolved. */
 function atOldNames(kind: StepKind, issue: z.core.$ZodIssue, value: unknown): z.core.$ZodIssue[] {
   if (issue.code !== "unrecognized_keys") return [issue];
   const scope = [aliasScopeOf(kind), ...issue.path].join(".");

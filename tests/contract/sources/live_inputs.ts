@@ -97,7 +97,7 @@ function startApis(stack: AsyncDisposableStack): LiveInputs {
     );
     const url = `http://127.0.0.1:${server.addr.port}/${search}`;
     return {
-      source: { poll: { url, items: "value", intervalMs: POLL_INTERVAL_MS, ...options } },
+      source: { poll: { url, items: "value", interval: `${POLL_INTERVAL_MS}ms`, ...options } },
       add: (id) => void ids.push(id),
     };
   };

@@ -62,7 +62,7 @@ async function startAllInputs(stack: AsyncDisposableStack, folder: string): Prom
     };
     await run("create table polled (id int primary key); create table logged (id int primary key)");
     inputs[name] = {
-      source: { [name]: { url, table: "polled", cursor: ["id"], intervalMs: 100 } },
+      source: { [name]: { url, table: "polled", cursor: ["id"], interval: "100ms" } },
       add: addTo("polled"),
     };
     inputs[`${name}-changes`] = {

@@ -55,7 +55,7 @@ const SOURCES: Record<string, Open<SourceSystem>> = {
       Promise.resolve(items.push(...ids.map((id) => id === "bad" ? tooLarge : payloadOf(id))));
     const failing = (isHanging: boolean) => failWith503(isHanging, (status) => fault = status);
     return Promise.resolve({
-      ...{ options: { url: `http://127.0.0.1:${server.addr.port}/`, intervalMs: 20 }, add },
+      ...{ options: { url: `http://127.0.0.1:${server.addr.port}/`, interval: "20ms" }, add },
       ...{ outage: failing(false), hang: failing(true), close: () => server.shutdown() },
     });
   },

@@ -41,7 +41,7 @@ Deno.test("a pause that exceeds the time limit of a call does not end it", async
     lines.push(...body.trimEnd().split("\n"));
     return new Response();
   });
-  const http = { url: `http://127.0.0.1:${server.addr.port}/`, batch: "lines", timeoutMs: 2_000 };
+  const http = { url: `http://127.0.0.1:${server.addr.port}/`, batch: "lines", timeout: "2000ms" };
   const payloads = PAYLOADS.slice(0, 9);
   await writeJob(folder.path, { http }, payloads);
   const job = start(folder.path, []);

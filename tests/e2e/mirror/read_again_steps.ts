@@ -7,7 +7,7 @@ import { until } from "../../support/until.ts";
 /** The sink gets 500 rows at a time, so it stops within a batch of the source. */
 const [COUNT, BLOCKED_ID, DEAD_COUNT] = [1_500, 900, 15];
 const SOURCES = {
-  postgres: { table: "t", cursor: ["id"], intervalMs: 100 },
+  postgres: { table: "t", cursor: ["id"], interval: "100ms" },
   postgres_changes: { tables: ["t"], snapshot: false },
 };
 

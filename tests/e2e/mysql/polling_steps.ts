@@ -20,7 +20,7 @@ export async function testPolling(t: Deno.TestContext, server: TestMysql): Promi
     notice.kind === "warning" ? void (notice.text && warnings.push(notice.text)) : report(notice);
   const context = testContext({ status, mode: ON_NODE });
   const open = (options: object, from?: ResumePoint) =>
-    new SourceRun(openSource(MYSQL_SOURCE, { url, intervalMs: 100, ...options }, context), {
+    new SourceRun(openSource(MYSQL_SOURCE, { url, interval: "100ms", ...options }, context), {
       from,
     });
   const read = (options: object, from?: ResumePoint) =>

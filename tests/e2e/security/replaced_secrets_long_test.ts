@@ -33,7 +33,9 @@ Deno.test(
       await replace("u0");
       const specs = {
         rows: {
-          source: { postgres: { url, table: "a", cursor: ["id"], follow: true, intervalMs: 100 } },
+          source: {
+            postgres: { url, table: "a", cursor: ["id"], follow: true, interval: "100ms" },
+          },
         },
         changes: { source: { postgres_changes: { url, tables: ["a"] } } },
         posts: { source: { http: { token } }, sink: { postgres: { url, table: "b" } } },

@@ -52,7 +52,6 @@ export class SimulatedPipeline {
 
   readonly mirrors: MirrorAccess = {
     sinksOf: () => ({ hasReplica: true, hasLog: false, hasPlainFiles: false }),
-    isInherited: () => false,
     versionOf: () => "",
     exclusionOf: () => undefined,
     isReplayed: () => false,

@@ -15,6 +15,8 @@ import {
   findNewerFeature,
   findPathOwners,
   hasPushPath,
+  inCurrentSpelling,
+  keepSpellings,
   validateForNodes,
   validateNode,
   validatePushPaths,
@@ -155,7 +157,7 @@ function addQueries(
       manifest_files: [...manifestFiles],
       node_ids: [...nodeIds],
     };
-    return { found: true, config: toPipelineConfig(withoutPasswords(pipeline.spec)), status };
+    return { found: true, config: toShownConfig(pipeline.spec), status };
   });
 
   methods.unaryChunked(ListPipelines, async (request, call) => {
@@ -173,10 +175,20 @@ function addQueries(
       pipelines,
       (slice) =>
         encodeResponse(ListPipelines, {
-          pipelines: slice.map(({ spec }) => toPipelineConfig(withoutPasswords(spec))),
+          pipelines: slice.map(({ spec }) => toShownConfig(spec)),
         }),
     );
   });
+}
+
+function toShownConfig(spec: PipelineSpec): ReturnType<typeof toPipelineConfig> {
+  return toPipelineConfig(inCurrentSpelling(withoutPasswords(spec)));
+}
+
+/** A client sends the spelling that it was shown, which can differ from the stored one. */
+function withStoredSpellings(command: StoreCommand, { pipelines }: ReplicatedState): StoreCommand {
+  if (command.type === "set_pipeline_enabled") return command;
+  return { ...command, spec: keepSpellings(command.spec, pipelines.get(command.spec.id)?.spec) };
 }
 
 /**
@@ -185,11 +197,14 @@ function addQueries(
  */
 export async function storePipeline(
   { plane }: HandlerContext,
-  command: StoreCommand,
+  given: StoreCommand,
   call: Call,
 ): Promise<number> {
-  const unchanged = await plane.read(
-    ({ pipelines }: ReplicatedState) => findUnchanged(pipelines, command),
+  const [command, unchanged] = await plane.read(
+    (state: ReplicatedState) => {
+      const command = withStoredSpellings(given, state);
+      return [command, findUnchanged(state.pipelines, command)] as const;
+    },
     { consistency: "linearizable", signal: call.signal },
   );
   if (unchanged !== undefined) return unchanged.version;
@@ -229,16 +244,18 @@ const [FEATURE_WAIT_MS, FEATURE_POLL_MS] = [2_500, 50];
 /** Returns the version that `command` would result in. Throws the error with which it would fail. */
 async function validateOnly(
   { plane }: HandlerContext,
-  command: Exclude<StoreCommand, SetPipelineEnabled>,
+  given: Exclude<StoreCommand, SetPipelineEnabled>,
   call: Call,
 ): Promise<number> {
   const [refusal, unchanged, existing] = await plane.read(
-    ({ pipelines }: ReplicatedState) =>
-      [
-        checkPipelineCommand(pipelines, command),
-        findUnchanged(pipelines, command),
-        pipelines.get(command.spec.id),
-      ] as const,
+    (state: ReplicatedState) => {
+      const command = withStoredSpellings(given, state);
+      return [
+        checkPipelineCommand(state.pipelines, command),
+        findUnchanged(state.pipelines, command),
+        state.pipelines.get(given.spec.id),
+      ] as const;
+    },
     { consistency: "linearizable", signal: call.signal },
   );
   if (refusal !== undefined) throw new ConveyorError(refusal.code, refusal.message);

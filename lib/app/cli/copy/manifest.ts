@@ -12,7 +12,6 @@ import { UsageError } from "../errors.ts";
 import { explainFor } from "./locations.ts";
 import { type Naming, planMasks } from "./masks.ts";
 import { type CopyRequest, hasSeveralTables } from "./request.ts";
-import { aliasScopeOf, toCurrent } from "../../../model/aliases/mod.ts";
 
 type Options = WrittenStep["options"];
 
@@ -60,8 +59,7 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   try {
     const sink = target.stepFor(table, existingFor(origin, target, request), request.write);
     const isCsv = merge(sink.options, request.write).format === "csv";
-    const own = toCurrent(aliasScopeOf({ role: "sink", name: sink.name }), request.write);
-    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, own);
+    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, request.write);
     return { source, transforms, sink: { name: sink.name, options: written } };
   } catch (error) {
     throw explainFor("TO", error);
@@ -69,13 +67,12 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
 }
 
 export function manifestOf({ source, transforms, sink }: CopySteps): unknown {
-  const read = toCurrent(aliasScopeOf({ role: "source", name: source.name }), source.options);
   return {
     apiVersion: "conveyor.etl/v1",
     kind: "Pipeline",
     metadata: { name: "copy" },
     spec: {
-      source: { id: "from", [source.name]: read },
+      source: { id: "from", [source.name]: source.options },
       ...transforms.length > 0 &&
         { steps: transforms.map(({ name, options }) => ({ [name]: options })) },
       sink: { id: "to", [sink.name]: sink.options },

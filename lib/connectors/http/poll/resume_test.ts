@@ -165,13 +165,13 @@ Deno.test("a position of version 1 resumes", async () => {
     return { data: rows(from + 1, Math.min(count, from + 2)), next, link: next && `?c=${next}` };
   });
   const pagings = [
-    [{ next: "link" }, [["link"], null, null, null]],
-    [{ cursor: { field: "next", parameter: "c" } }, [null, ["next"], null, "c"]],
+    [{ next: "link" }, ["link", null, null, null]],
+    [{ cursor: { field: "next", parameter: "c" } }, [null, "next", null, "c"]],
   ] as const;
   for (const [paging, names] of pagings) {
     const job = new Job({ url: api.url, items: "data", ...paging });
     // As 0.3.0 stored it after item 5. The checksum of the options depends on the port.
-    const options = [new URL(api.url).origin, "/api", [], [["data"], ...names]];
+    const options = [new URL(api.url).origin, "/api", [], ["data", ...names]];
     const head = `[1,"${
       shortDigestOf(JSON.stringify(options))
     }",["","",["c=4"]],1,"b0PcDtKmtY53YuRY"]\n`;

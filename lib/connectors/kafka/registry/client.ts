@@ -164,9 +164,8 @@ export class RegistryClient {
   }
 
   #clientFor({ origin: url }: URL): HttpClient {
-    // Stored pipelines rely on public authorities beside `registry.tls.ca`.
     const client = this.#clients.get(url) ??
-      new HttpClient({ url, tls: this.options.tls, tlsPath: "registry.tls", keepsDefaults: true });
+      new HttpClient({ url, tls: this.options.tls, tlsPath: "registry.tls" });
     this.#clients.set(url, client);
     return client;
   }

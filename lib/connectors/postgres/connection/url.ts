@@ -56,13 +56,11 @@ const OPTIONS = new Map([
   ["ssl_min_protocol_version", undefined],
 ]);
 
-/** They tune a client: libpq, or in the last lines the one of earlier releases. */
+/** They only tune libpq. */
 const IGNORED = new Set(
   `keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout client_encoding
   fallback_application_name sslcompression sslsni sslcertmode ssl_max_protocol_version krbsrvname
-  gsslib gssdelegation load_balance_hosts min_protocol_version max_protocol_version
-  max idle_timeout max_lifetime max_pipeline backoff keep_alive prepare debug fetch_types
-  publications`.split(/\s+/),
+  gsslib gssdelegation load_balance_hosts min_protocol_version max_protocol_version`.split(/\s+/),
 );
 
 const UNSUPPORTED =

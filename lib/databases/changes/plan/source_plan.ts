@@ -65,9 +65,8 @@ export class SourcePlan<T extends LoggedTable> {
   }
 
   async #findFirstObstacles(mirror: PlannedMirror): Promise<readonly Obstacle[]> {
-    const { mirrors, pipelineId } = this.run.context;
     // Without a first read, the changes during a block would be lost.
-    const mayBlock = this.options.snapshot && !mirrors?.isInherited(pipelineId);
+    const mayBlock = this.options.snapshot;
     // A sink that cannot be reached reports that itself. Only `refuse` has to wait for it.
     const found = mayBlock ? await findObstacles(mirror).catch(() => undefined) : undefined;
     if (found !== undefined || mirror.targetRows !== "refuse") return found ?? [];

@@ -36,12 +36,10 @@ export class CheckedCells<C extends Column> implements Cells<C> {
   readonly skipped: Map<string, number> = new Map();
   readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
 
-  /** `isInherited`: an earlier release has stored the pipeline, so a new refusal must not stop it. */
   constructor(
     private readonly dialect: Dialect<C>,
     private readonly creates: boolean,
     private readonly widening: Widening<C>,
-    private readonly isInherited: boolean,
     private readonly advice: Advice,
   ) {}
 
@@ -250,9 +248,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     }
     return (json) => {
       if (!isBareCount(json)) return;
-      const remedy = "name the unit in the sink's convert";
-      if (!this.isInherited) throw invalidValue(place.name, json, `has no unit; ${remedy}`);
-      this.#note("values_adapted", place, json, "read as seconds", remedy);
+      throw invalidValue(place.name, json, "has no unit; name the unit in the sink's convert");
     };
   }
 

@@ -28,17 +28,17 @@ async function applyManifest(
   for (const pipeline of pipelines) {
     const pipeline_id = pipeline.spec.id;
     try {
-      const { action, version, changes: lines, edits, effects } = await applyPipeline(
+      const { action, version, edits, effects } = await applyPipeline(
         grpc,
         pipeline,
         optionsOf(pipeline_id),
       );
-      const result = { pipeline_id, action, version: Number(version), changes: [...lines] };
+      const result = { pipeline_id, action, version: Number(version) };
       changes.push({ ...result, edits: [...edits], effects: [...effects], error: "" });
     } catch (error) {
       if (!(error instanceof ConveyorError)) throw error;
       const { message } = error;
-      const nothing = { changes: [], edits: [], effects: [] };
+      const nothing = { edits: [], effects: [] };
       changes.push({ pipeline_id, action: "failed", version: 0, ...nothing, error: message });
     }
   }

@@ -13,7 +13,6 @@ export const pipelineChange = z.object({
   pipeline_id: z.string(),
   action: z.enum(["created", "updated", "unchanged", "failed"]),
   version: count.describe("Version that the change is based on; 0 for a new pipeline"),
-  changes: z.array(z.string()).describe("One line per changed field of the gRPC interface"),
   edits: z.array(z.string()).describe("One line per change, in the words of the manifest"),
   effects: z.array(z.object({ severity: z.enum(["note", "warning"]), message: z.string() }))
     .describe("What happens to waiting records, dead letters and offsets"),

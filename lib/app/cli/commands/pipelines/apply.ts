@@ -16,7 +16,7 @@ type Result = Outcome & Pick<AppliedPipeline, "obstacles">;
 type Outcome =
   | { readonly pipeline_id: string; readonly action: "created" | "unchanged" }
   | { readonly pipeline_id: string; readonly action: "updated" }
-    & Pick<AppliedPipeline, "changes" | "edits" | "effects">
+    & Pick<AppliedPipeline, "edits" | "effects">
   | { readonly pipeline_id: string; readonly action: "failed"; readonly error: string };
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
@@ -46,13 +46,13 @@ async function apply(
 ): Promise<Result> {
   const { id } = pipeline.spec;
   try {
-    const { action, changes, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
+    const { action, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
       isDryRun,
       listsObstacles: true,
     });
     const found = obstacles && { obstacles };
     return action === "updated"
-      ? { pipeline_id: id, action, changes, edits, effects, ...found }
+      ? { pipeline_id: id, action, edits, effects, ...found }
       : { pipeline_id: id, action, ...found };
   } catch (error) {
     if (!(error instanceof CommandError || error instanceof ConveyorError)) throw error;

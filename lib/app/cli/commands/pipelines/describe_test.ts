@@ -81,7 +81,7 @@ Deno.test("describe shows the options of stages, and retries without a dead-lett
     {
       "a.yaml": `${MANIFESTS["services.yaml"]}  parallelism: 8
   ordering: none
-  batch: {maxRecords: 500, maxWaitMs: 50}
+  batch: {maxRecords: 500, maxWait: 50ms}
   maxRecordsPerSecond: 1000
 ---
 apiVersion: conveyor.etl/v1
@@ -116,7 +116,7 @@ rejected   maxRecordsPerSecond   1000
         const text = await Deno.readTextFile(`${dir}/a.yaml`);
         await Deno.writeTextFile(
           `${dir}/a.yaml`,
-          text.replace("maxWaitMs: 50", "maxWaitMs: 60").replace("whenFull: dead_letter", ""),
+          text.replace("maxWait: 50ms", "maxWait: 60ms").replace("whenFull: dead_letter", ""),
         );
         assert.equal(
           (await runOnServer("apply", "-f", dir)).out,

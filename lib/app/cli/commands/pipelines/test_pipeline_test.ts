@@ -131,7 +131,7 @@ Deno.test("test warns of a column of a sink that no record has", async () => {
   const spec = `  source: { generate: {} }
   sinks:
     - file: { path: out.csv, format: csv, columns: [id, emial, address.zip] }
-    - file: { path: out.parquet, schema: { ID: int64 } }
+    - file: { path: out.parquet, types: { ID: int64 } }
     - sqlite: { path: out.db, table: t, key: [idd] }`;
   const { err } = await runOn(spec, "a.jsonl", '{"id":1,"email":"a","address":{"zip":"1"}}\n');
   assert.deepEqual(err.match(/^warning: .*/gm), [

@@ -17,7 +17,7 @@ import { Search } from "../../dead_letters/search.ts";
 import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
 import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
 import { CommandError, EXIT, UsageError } from "../../errors.ts";
-import { formatCount, formatTime, toPlainData } from "../../output/format.ts";
+import { formatCount, formatTime } from "../../output/format.ts";
 import type { Io } from "../../io.ts";
 import { printResult } from "../../output/output.ts";
 import { formatTable } from "../../output/table.ts";
@@ -98,7 +98,8 @@ async function list(
   }
   await checkFound(client, selection, records.length);
   const ids = formatDeadLetterIds(records);
-  const data = invocation.output === "table" ? [] : listData(records, ids, invocation);
+  const { output } = invocation;
+  const data = output === "table" ? [] : records.map((it, i) => deadLetterData(it, output, ids[i]));
   const { search } = selection;
   const empty = search === undefined ? "no dead letters" : "no dead letter matches";
   printResult(
@@ -112,24 +113,6 @@ async function list(
     throw new CommandError(`the list may be incomplete: ${failure.message}`);
   }
   return EXIT.ok;
-}
-
-/** `record` is for programs that were written against version 0.1.0. */
-function listData(
-  letters: readonly DeadRecord__Output[],
-  ids: readonly string[],
-  { output }: Invocation,
-): unknown[] {
-  let bytes = 0;
-  return letters.map((letter, i) => {
-    const { record } = letter;
-    bytes += record?.payload.length ?? 0;
-    const payload = bytes <= CLI_LIMITS.repeatedPayloadBytes ? record?.payload : null;
-    return {
-      ...deadLetterData(letter, output, ids[i]),
-      record: toPlainData(record && { ...record, payload }),
-    };
-  });
 }
 
 function formatList(
