@@ -20,7 +20,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
   const url = { env: "DATABASE_URL" };
   const follow = (options: object, from?: SourceRun) =>
     new SourceRun(
-      openSource(POSTGRES_SOURCE, { url, intervalMs: 100, ...options }, context),
+      openSource(POSTGRES_SOURCE, { url, interval: "100ms", ...options }, context),
       { from: from?.resumeAfter(-1) },
     );
   const read = (options: object) =>
@@ -133,7 +133,7 @@ async function runSteps(test: Deno.TestContext): Promise<void> {
       clock,
       mode: ON_NODE,
     });
-    const source = openSource(POSTGRES_SOURCE, { url, intervalMs: 100, ...options }, own);
+    const source = openSource(POSTGRES_SOURCE, { url, interval: "100ms", ...options }, own);
     const run = new SourceRun(source, { from });
     const shows = (pattern: RegExp) =>
       until(`${pattern}`, () => {

@@ -62,7 +62,8 @@ Deno.test("a name has one type in all steps", () => {
 Deno.test("a duration has its unit in the value, not in the name", () => {
   const schemas = JSON.stringify(
     [STEPS.map(annotatedSchema), toManifestSchema([], {})],
-    (_, it) => it?.deprecated ? undefined : it,
+    // The names of the family are not suggested.
+    (_, it) => it?.doNotSuggest ? undefined : it,
   );
   assert.deepEqual(schemas.match(/\b[a-z]\w*(Ms|Millis|Secs|Seconds|Minutes)\b/g), null);
   for (const { scope, options } of GROUPS) {

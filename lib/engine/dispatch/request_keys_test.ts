@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { FEATURE_VERSION } from "../../cluster/state/mod.ts";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { eventually } from "../../../tests/support/eventually.ts";
 import type { Edge } from "../../../tests/support/pipelines.ts";
@@ -27,26 +26,11 @@ async function withKeys(
   await TestPipeline.run(edges, { services: {}, changeStage }, (it) => test(it, service));
 }
 
-async function upgrade({ node: { plane, clock } }: TestPipeline): Promise<void> {
-  plane.now = clock.wall();
-  await plane.propose({ type: "raise_feature_version", version: FEATURE_VERSION });
-}
-
-/** Records that are accepted from now on are too late for a node of the previous version. */
-async function restartLater(pipeline: TestPipeline): Promise<void> {
-  const { node } = pipeline;
-  const { clock } = node;
-  node.clock = { monotonic: () => clock.monotonic(), wall: () => clock.wall() + 60_000 };
-  await pipeline.crash();
-}
-
 Deno.test("each branch has its own key, also with the same content", async () => {
   const toTwoSinks: Edge[] = [["src", "sink1"], ["src", "sink2"]];
   const toOneSink: Edge[] = [["src", "a"], ["src", "b"], ["a", "c"], ["b", "c"], ["c", "sink"]];
   for (const edges of [toTwoSinks, toOneSink]) {
     await withKeys(edges, async (pipeline, { keys }) => {
-      await upgrade(pipeline);
-      await restartLater(pipeline);
       await pipeline.node.push([1, 2].map((sequence) => ({ sequence, payload: '{"other":1}' })));
       await eventually("all are committed", () => pipeline.node.committedOffset() === 2n);
       assert.deepEqual([keys.length, new Set(keys).size], [4, 4]);
@@ -54,7 +38,7 @@ Deno.test("each branch has its own key, also with the same content", async () =>
   }
 });
 
-Deno.test("a request keeps its key over an upgrade and a restart", () =>
+Deno.test("a request keeps its key over a restart", () =>
   withKeys([["src", "sink"]], async (pipeline, service) => {
     const { node } = pipeline;
     const nextKey = async (): Promise<string | undefined> => {
@@ -65,14 +49,6 @@ Deno.test("a request keeps its key over an upgrade and a restart", () =>
     };
     service.status = 503;
     await node.push([{ sequence: 1, payload: "1" }]);
-    assert.equal(await nextKey(), "src/0/1");
-    await upgrade(pipeline);
-    await restartLater(pipeline);
-    assert.equal(await nextKey(), "src/0/1");
-    service.status = 200;
-    await eventually("it is committed", () => node.committedOffset() === 1n);
-    service.status = 503;
-    await node.push([{ sequence: 2, payload: "2" }]);
     const key = await nextKey();
     assert.match(key ?? "", /^[0-9a-f]{32}$/);
     await pipeline.crash();

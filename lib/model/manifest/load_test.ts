@@ -113,11 +113,11 @@ Deno.test("the dead-letter sink can be built in, and its options are checked", (
 Deno.test("retries can be set without a dead-letter sink", () => {
   const retryOf = (spec: string) => load(SERVICES, pipeline(CHAIN + spec)).pipelines[0]?.spec;
   const stored = { serviceName: "", endpoint: undefined, keep: false };
-  assert.deepEqual(retryOf("  retry: {backoffMs: 5}")?.deadLetter, {
+  assert.deepEqual(retryOf("  retry: {backoff: 5ms}")?.deadLetter, {
     ...stored,
     ...{ maxRetries: 3, initialBackoff: 5, maxBackoff: 10_000 },
   });
-  const both = "  retry: {maxRetries: 0, maxBackoffMs: 200}\n  dlq: {sink: rejected, keep: true}";
+  const both = "  retry: {maxRetries: 0, maxBackoff: 200ms}\n  dlq: {sink: rejected, keep: true}";
   assert.deepEqual(retryOf(both)?.deadLetter, {
     serviceName: "rejected",
     endpoint: { host: "rejected", port: 7001, useTls: false },
@@ -129,13 +129,13 @@ Deno.test("retries can be set without a dead-letter sink", () => {
 Deno.test("stages have options for batches, order, parallelism and rate, pipelines for the buffer", () => {
   const options = `  parallelism: 8
   ordering: none
-  batch: {maxRecords: 10000, maxWaitMs: 60000}
+  batch: {maxRecords: 10000, maxWait: 60000ms}
   maxRecordsPerSecond: 1000000
 `;
   const yaml = [
     service("Source", "orders", "  parallelism: 4096\n"),
     service("Transform", "mask", options),
-    service("Sink", "warehouse", "  batch: {maxWaitMs: 5}\n"),
+    service("Sink", "warehouse", "  batch: {maxWait: 5ms}\n"),
     pipeline(
       "  source: orders\n  steps: [mask]\n  sink: warehouse\n" +
         "  maxBufferedRecords: 1000000000\n  whenFull: dead_letter",
@@ -419,7 +419,7 @@ spec:
     service(
       "Sink",
       "s",
-      "  parallelism: 4097\n  ordering: key\n  batch: {maxRecords: 10001, maxWaitMs: 60001}\n" +
+      "  parallelism: 4097\n  ordering: key\n  batch: {maxRecords: 10001, maxWait: 60001ms}\n" +
         "  maxRecordsPerSecond: 1000001",
     ),
     [
@@ -530,7 +530,7 @@ const INVALID_PIPELINES: Readonly<
     ],
   ],
   "an initial backoff above its maximum": [
-    `${CHAIN}  retry: {backoffMs: 20000}`,
+    `${CHAIN}  retry: {backoff: 20000ms}`,
     ["b.yaml:9: spec.retry.backoff: must be at most maxBackoff (10s), got 20s"],
   ],
   "retries in dlq and retry": [

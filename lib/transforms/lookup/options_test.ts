@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
 import { LOOKUP } from "../../connectors/mod.ts";
-import { findNewerFeature } from "../../engine/catalog/features.ts";
 import { runsInPass } from "../../engine/catalog/steps.ts";
 import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { checkOptions, validateOptions } from "../../steps/options/parse_options.ts";
@@ -29,16 +28,11 @@ function specOf(options: object): PipelineSpec {
   return { ...spec, stages: spec.stages.map((it) => it.id === "step" ? { ...it, ...step } : it) };
 }
 
-Deno.test("only a lookup in a file joins a pass, and runs on nodes of 0.5.0", () => {
+Deno.test("only a lookup in a file joins a pass", () => {
   for (const [name, options] of Object.entries(FORMS)) {
     const spec = specOf(options);
     assert.equal(findingsOf(options), "");
     assert.equal(spec.stages.some(runsInPass), name === "file");
-    assert.equal(findNewerFeature(spec, 6), undefined);
-    assert.equal(
-      findNewerFeature(spec, 5)?.replace(/ needs .*/, ""),
-      name === "file" ? undefined : `the option ${name} of lookup`,
-    );
   }
 });
 

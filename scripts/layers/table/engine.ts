@@ -150,6 +150,7 @@ export const ENGINE: Layers = {
       "base/config",
       "model/aliases",
       "model/expressions",
+      "model/manifest",
       "model/pipeline",
       "model/record",
       "steps",

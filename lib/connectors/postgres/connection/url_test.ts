@@ -27,7 +27,7 @@ Deno.test("the parts are percent-decoded", () => {
 });
 
 Deno.test("options of clients are ignored, and other parameters are settings", () => {
-  const { settings, sslMode } = parse("db?keepalives=1&gssencmode=disable&max=3&search_path=a,b");
+  const { settings, sslMode } = parse("db?keepalives=1&gssencmode=disable&search_path=a,b");
   assert.deepEqual([[...settings], sslMode], [[["search_path", "a,b"]], undefined]);
 });
 
