@@ -96,7 +96,6 @@ function regexFormat(regex: string): Format {
 }
 
 const item = z.union(listForms({})).transform(({ format }) => format);
-/** The key `format` is older than its items. */
 const list = z.array(item).min(1).max(MAX_FORMATS);
 
 const rule = z.union([

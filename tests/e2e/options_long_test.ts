@@ -72,9 +72,12 @@ Deno.test("a job without a data directory fails if an item of its list matches n
   assert.match(err, /typo matches no file/);
 });
 
-Deno.test("copy takes older spellings, and prints the current ones", async () => {
+Deno.test("copy prints its options, and refuses old spellings with the current name", async () => {
   await using folder = await jobFolder();
-  const flags = ["--read=timeoutMs=5000", "--write=types=spark", "--print"];
-  const { out, err } = await copy(folder.path, ["http://a/a.csv", "s3://b/a.parquet", ...flags]);
+  const print = (...flags: string[]) =>
+    copy(folder.path, ["http://a/a.csv", "s3://b/a.parquet", ...flags, "--print"]);
+  const { out, err } = await print("--read=timeout=5s", "--write=typeSet=spark");
   assert.match(out, /timeout: 5s.*object: a.parquet.*typeSet: spark/s, err);
+  assert.match((await print("--read=timeoutMs=5000")).err, /timeoutMs: .* did you mean timeout\?/);
+  assert.match((await print("--write=types=spark")).err, /types: .* did you mean typeSet\?/);
 });

@@ -27,8 +27,6 @@ type Dependencies = {
 };
 
 const LISTED_DEAD_LETTERS = 20;
-/** The first feature version whose sinks note the keys that change. */
-const JOURNAL_SINCE = 7;
 
 /** Three methods, so that the audit log tells which has run. */
 export function addCutover(methods: MethodRegistrar, dependencies: Dependencies): void {
@@ -86,8 +84,7 @@ function pipelineOf(
         ? undefined
         : `a dead letter of table ${[...tables].join(", ")} waits`;
     },
-    async history(): Promise<string | undefined> {
-      if (context.plane.localState.featureVersion < JOURNAL_SINCE) return undefined;
+    async history(): Promise<string> {
       const { ledger } = await context.progress.report(pipelineId);
       return [context.mirrors?.versionOf(pipelineId), ledger?.dead, ledger?.filtered].join();
     },

@@ -14,18 +14,13 @@ const MAX_KEYS = 500_000;
 
 /** Returns the pipeline's history. From then on, the target has each change, or the journal has its key. */
 export async function startJournal(move: Move): Promise<string> {
-  const refuse = (problem: string) =>
-    new CutoverRefused([`${problem}, or leave out --incremental`]);
   const history = await move.pipeline.history();
-  if (history === undefined) {
-    throw refuse("an older node cannot note the changes; upgrade all nodes");
-  }
   move.report("starting to note the rows that change");
   await move.destination.journal.start().catch((error: unknown) => {
     if (!(error instanceof StatementError)) throw error;
-    throw refuse(
-      `cannot note the changes in the target: ${error.message}; grant the role \`create\` on its schema`,
-    );
+    throw new CutoverRefused([
+      `cannot note the changes in the target: ${error.message}; grant the role \`create\` on its schema, or leave out --incremental`,
+    ]);
   });
   await move.catchUp(move.tables.slice(-1).map(({ sqlName }) => sqlName));
   return history;

@@ -32,11 +32,8 @@ export interface MovingPipeline {
   offset(): bigint | undefined;
   /** Resolves with the table of the next change that it sees. It can miss some. */
   nextChange(signal: AbortSignal): Promise<string>;
-  /**
-   * Returns a text that changes when the pipeline is edited, or a record ends before the sink has written it.
-   * Undefined while a node can run a sink that keeps no journal.
-   */
-  history(): Promise<string | undefined>;
+  /** Returns a text that changes when the pipeline is edited, or a record ends before the sink has written it. */
+  history(): Promise<string>;
   /** Compares all tables; of those in `keys`, only these rows. */
   verify(signal: AbortSignal, keys?: ChangedKeys): Promise<readonly Comparison[]>;
   /** `repairs`: the rows that differ are sent again. */

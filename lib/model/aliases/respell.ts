@@ -7,7 +7,7 @@ import { type Alias, ALIASES, type Scoped, SHORTHANDS } from "./table.ts";
 type Row<Entry> = { readonly entry: Entry; readonly scope: string; readonly within?: string };
 
 /** An option of a step in a spelling that manifests no longer have, and the option to use. */
-export type OldName = { readonly path: readonly string[]; readonly name: string };
+type OldName = { readonly path: readonly string[]; readonly name: string };
 
 const ALIAS_ROWS = groupByScope(ALIASES);
 const SHORTHAND_ROWS = groupByScope(SHORTHANDS);

@@ -26,7 +26,7 @@ const config = z.record(z.string(), configValue).default({}).describe(
 
 const grpc = z.strictObject({
   endpoint: endpoint().describe("Address of the service, as host:port"),
-  proto: z.string().optional().describe("Ignored; accepted for older manifests"),
+  proto: z.string().optional().describe("Ignored; accepted for the family's manifests"),
   tls: tls().default(false).describe("Whether to connect with TLS"),
 });
 

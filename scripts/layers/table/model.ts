@@ -17,7 +17,7 @@ export const MODEL: Layers = {
     packages: ["node:crypto"],
   }),
   "model/aliases": pure({
-    purpose: "The older spellings of options, in which pipelines are stored",
+    purpose: "Old spellings in stored pipelines, and shorthands of options",
     folders: ["base"],
   }),
   "model/manifest": pure({
