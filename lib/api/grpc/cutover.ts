@@ -27,7 +27,6 @@ type Dependencies = {
 };
 
 const LISTED_DEAD_LETTERS = 20;
-/** The first feature version whose sinks note the keys that change. */
 
 /** Three methods, so that the audit log tells which has run. */
 export function addCutover(methods: MethodRegistrar, dependencies: Dependencies): void {
@@ -85,7 +84,7 @@ function pipelineOf(
         ? undefined
         : `a dead letter of table ${[...tables].join(", ")} waits`;
     },
-    async history(): Promise<string | undefined> {
+    async history(): Promise<string> {
       const { ledger } = await context.progress.report(pipelineId);
       return [context.mirrors?.versionOf(pipelineId), ledger?.dead, ledger?.filtered].join();
     },

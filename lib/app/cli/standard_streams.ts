@@ -1,6 +1,6 @@
 /** The file argument `-`: standard input or output. */
 import { concatBytes, decodeText, EncodingError } from "../../base/mod.ts";
-import { UsageError } from "./errors.ts";
+import { CommandError, UsageError } from "./errors.ts";
 import { COMMAND_FLAGS, type FlagName } from "./flags.ts";
 import type { Io } from "./io.ts";
 

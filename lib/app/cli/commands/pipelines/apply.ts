@@ -1,11 +1,7 @@
 import { status as Code } from "@grpc/grpc-js";
-import { ConveyorError, type Timers } from "../../../../base/mod.ts";
+import { ConveyorError } from "../../../../base/mod.ts";
 import type { CompiledPipeline } from "../../../../model/manifest/mod.ts";
-import {
-  type AppliedPipeline,
-  applyPipeline,
-  requireFeatures,
-} from "../../../../api/operations/mod.ts";
+import { type AppliedPipeline, applyPipeline } from "../../../../api/operations/mod.ts";
 import { CallError, type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
 import { CommandError, EXIT } from "../../errors.ts";
@@ -20,7 +16,7 @@ type Result = Outcome & Pick<AppliedPipeline, "obstacles">;
 type Outcome =
   | { readonly pipeline_id: string; readonly action: "created" | "unchanged" }
   | { readonly pipeline_id: string; readonly action: "updated" }
-    & Pick<AppliedPipeline, "changes" | "edits" | "effects">
+    & Pick<AppliedPipeline, "edits" | "effects">
   | { readonly pipeline_id: string; readonly action: "failed"; readonly error: string };
 
 export async function run(invocation: Invocation, io: Io): Promise<number> {
@@ -33,7 +29,7 @@ export async function run(invocation: Invocation, io: Io): Promise<number> {
   const results = await withClient(servers, io, async (client) => {
     const results: Result[] = [];
     for (const pipeline of pipelines) {
-      results.push(await apply(client, pipeline, dryRun, io.timers));
+      results.push(await apply(client, pipeline, dryRun));
     }
     return results;
   });
@@ -47,18 +43,16 @@ async function apply(
   client: ClusterClient,
   pipeline: CompiledPipeline,
   isDryRun: boolean,
-  timers: Timers,
 ): Promise<Result> {
   const { id } = pipeline.spec;
   try {
-    await requireFeatures(client, pipeline.spec, timers);
-    const { action, changes, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
+    const { action, edits, effects, obstacles } = await applyPipeline(client, pipeline, {
       isDryRun,
       listsObstacles: true,
     });
     const found = obstacles && { obstacles };
     return action === "updated"
-      ? { pipeline_id: id, action, changes, edits, effects, ...found }
+      ? { pipeline_id: id, action, edits, effects, ...found }
       : { pipeline_id: id, action, ...found };
   } catch (error) {
     if (!(error instanceof CommandError || error instanceof ConveyorError)) throw error;
