@@ -98,7 +98,9 @@ export async function startInputs(
       "file": { node: 1, source: { file: join(folder, "part-*.jsonl") } },
       "followed-file": { node: 2, source: { file: { path: log, follow: true } } },
       "http": { source: { http: {} } },
-      "poll": { source: { poll: { url: `http://127.0.0.1:${api.addr.port}/`, intervalMs: 500 } } },
+      "poll": {
+        source: { poll: { url: `http://127.0.0.1:${api.addr.port}/`, interval: "500ms" } },
+      },
       "kafka": { source: { kafka: { brokers: [broker], topic } } },
       "postgres": { source: { postgres: { url: server.url, table: "t" } } },
       "postgres-changes": { source: { postgres_changes: { url: server.url, tables: ["t"] } } },

@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { join } from "@std/path";
 import type { DeadLetter, Pipeline } from "../../lib/api/http/api/contract.ts";
+import type { Program } from "../../scripts/program.ts";
+import { runIn } from "../releases/release.ts";
 import { type ClusterNode, withNodes } from "../support/cluster.ts";
-import { until } from "../support/until.ts";
+import { retry, until } from "../support/until.ts";
 import { manifestOf, partitionOf, startInputs } from "./growing_inputs.ts";
 import {
   checkOut,
@@ -40,11 +42,23 @@ const COUNT = 3 * STEP;
 const BAD = [3, 13];
 const LAST_BEFORE_OUTAGE = 15;
 
+/** Runs a command of a release, since those of this version need nodes of 0.8.0. */
+function runOn(node: ClusterNode, program: Program, ...args: string[]): ReturnType<typeof runIn> {
+  return runIn(program, ...args, "--server", node.addresses.grpc);
+}
+
+function retryOn(...args: Parameters<typeof runOn>): Promise<void> {
+  return retry(`${args.slice(2)}`, async () => {
+    const { code, stderr } = await runOn(...args);
+    assert.equal(code, 0, stderr);
+  });
+}
+
 /** What an operator waits for before the stop. */
-async function waitForCopies(via: ClusterNode): Promise<void> {
+async function waitForCopies(via: ClusterNode, program: Program): Promise<void> {
   let last = "";
   await until("the status allows a stop", async () => {
-    const { code, stdout } = await cli(via, "status");
+    const { code, stdout } = await runOn(via, program, "status");
     last = stdout;
     const isHealthy = code === 0 && /^Health: +healthy$/m.test(stdout);
     return (isHealthy && !/on one disk|may wait on/.test(stdout)) || undefined;
@@ -83,8 +97,14 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
     const names = Object.keys(inputs.specs);
     const released = await checkOut(join(cluster.dir, "released"), release.commit);
     await Promise.all(cluster.nodes.map((node) => node.start({ program: released })));
-    await applyManifest(cluster, manifestOf(inputs, receiver));
     const first = cluster.node(1);
+    const manifest = join(cluster.dir, "pipelines.yaml");
+    const oldSpelling = manifestOf(inputs, receiver).replace(
+      '"interval":"500ms"',
+      '"intervalMs":500',
+    );
+    await Deno.writeTextFile(manifest, oldSpelling);
+    await retryOn(first, released, "apply", "-f", manifest);
     let size = 0;
     await inputs.growTo(size += STEP, first);
     for (const name of names) await pipelineWhen(first, name, (it) => it.dead_letters > 0);
@@ -95,12 +115,12 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
       await pipelineWhen(first, name, (it) => it.backlog > 0);
     }
 
-    await waitForCopies(first);
+    await waitForCopies(first, released);
     assert.equal((await first.status())?.feature_version, release.featureVersion);
 
     // The files are pinned to the nodes 1 and 2.
     const [behind, last, leader] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    await retryCli(first, "cluster", "transfer", `${leader.id}`);
+    await retryOn(first, released, "cluster", "transfer", `${leader.id}`);
     await stopWithUnequalLogs({ behind, last, leader });
     await Promise.all([behind.restart(), last.restart()]);
     await cluster.leader([behind, last]);
