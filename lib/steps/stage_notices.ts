@@ -16,8 +16,8 @@ export type Wait = {
 
 export type InputProgress = { readonly readBytes: number; readonly totalBytes: number | undefined };
 
-/** Stores a notice of vanished input. Resolves with false if the cluster cannot store notices yet. */
-export type StoreNotice = (key: string, message: string) => Promise<boolean>;
+/** Stores a notice of vanished input. */
+export type StoreNotice = (key: string, message: string) => Promise<void>;
 
 export type NoticeListener = {
   /** Called for each new warning. */
@@ -107,7 +107,7 @@ export class StageNotices implements StepStatus {
   }
 
   async #store(key: string, text: string): Promise<void> {
-    if (await this.listener.store?.(key, text)) return;
+    if (this.listener.store !== undefined) return await this.listener.store(key, text);
     this.#setProblem(`vanished ${key}`, { code: "input_vanished", text, isEvent: true });
   }
 

@@ -17,16 +17,7 @@ import {
   RELEASE_0_7_0,
 } from "./released_program.ts";
 import { expectUpgraded, stopWithUnequalLogs } from "./stopped_voters.ts";
-import {
-  applyManifest,
-  cli,
-  pipelineWhen,
-  range,
-  Receiver,
-  remove,
-  request,
-  retryCli,
-} from "./webhooks.ts";
+import { cli, pipelineWhen, range, Receiver, remove, request } from "./webhooks.ts";
 
 /** `canRepeat`: a source that moves reads its waiting records again. */
 type Release = {

@@ -22,7 +22,7 @@ export class StoppingSource {
     const status = new StageNotices(systemClock, {
       store(_key, message) {
         reports.push(message);
-        return Promise.resolve(true);
+        return Promise.resolve();
       },
     });
     const points = this.#points;

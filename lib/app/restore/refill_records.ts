@@ -61,7 +61,7 @@ async function whyNoCopies(stores: StateStores): Promise<string | undefined> {
     return "is the only voter of its cluster, and workers have no copies to refill it from";
   }
   if (rulesOf(applyUncommitted(recovered).featureVersion).hasPresences) return undefined;
-  return "cannot be refilled before all nodes are upgraded; leave it stopped, and replace it";
+  return "is from 0.3.0 or earlier, and cannot be refilled; leave it stopped, and replace it";
 }
 
 async function moveRecordFiles(path: string): Promise<string> {

@@ -132,7 +132,6 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
   ],
   isBulk: true,
   files: { isLocal: true, outputPath: samplePath },
-  // A node of 0.4.0 accepts `replace`, and blocks.
   whyJobOnly: ({ format, replace, requireEmpty }) =>
     whyWholeNeedsJob({ replace: format === "xlsx" && replace, requireEmpty }),
   target: {

@@ -178,13 +178,10 @@ export class OwnerDriver implements Copier, Roles {
 
   /** This node has dead letters that `protect` has not seen. */
   onLettersChanged(): void {
-    const { placement: { isOn, isPossible }, start, epochs, holders } = this.options;
+    const { placement: { isOn }, start, epochs } = this.options;
     const { letters } = this.#handlers;
     if (!start.isRunning) return;
-    // Nodes that do not know copies must get no request.
-    if (isPossible || holders.all.length === 0) {
-      this.#step({ type: "letters_changed", last: isOn ? letters.last : 0n, wantsCopies: isOn });
-    }
+    this.#step({ type: "letters_changed", last: isOn ? letters.last : 0n, wantsCopies: isOn });
     if (isOn) return;
     this.#step({ type: "passed", lane: "letters", log: NEW_LETTERS, upTo: ALL.last });
     epochs.releaseOffsets();

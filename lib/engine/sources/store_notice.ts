@@ -17,7 +17,7 @@ export async function storeNotice(
   { plane, logger, pipelineId, stageId, signal }: NoticeOrigin,
   key: string,
   message: string,
-): Promise<boolean> {
+): Promise<void> {
   const { result } = await plane.propose({
     type: "add_notice",
     pipelineId,
@@ -27,5 +27,4 @@ export async function storeNotice(
     message: message.slice(0, NOTICE_LIMITS.messageLength).toWellFormed(),
   }, { signal });
   if (result.changed) logger.warn(message, { pipeline: pipelineId, stage: stageId });
-  return true;
 }

@@ -151,7 +151,7 @@ export function decodeWatermarks(value: Uint8Array): PendingWatermark[] {
   });
 }
 
-/** Only older versions read the epoch. */
+/** The stored format has the epoch, which nothing reads. */
 export type AcceptedPosition = SourcePosition & { readonly epoch: Revision };
 
 export function encodePosition({ epoch, sequence, bytes }: AcceptedPosition): Uint8Array {

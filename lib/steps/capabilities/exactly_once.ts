@@ -37,7 +37,7 @@ export interface ClusterMemory {
   lastWrite(): string | undefined;
   /** Records the latest write. `toText` is called only when the text is saved. */
   noteWrite(toText: () => string): void;
-  /** Returns a key that changes with the sink's target, but not with its id. Undefined until all nodes know it. */
+  /** Returns a key that changes with the sink's target, but not with its id. Undefined once an edit has removed the sink. */
   sinkKey(): string | undefined;
   /** Returns the id of another sink of the pipeline that has this key. */
   findOtherSink(key: string): string | undefined;

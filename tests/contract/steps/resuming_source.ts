@@ -40,7 +40,7 @@ export class ResumingSource implements AsyncDisposable {
     const status = this.#status = new StageNotices(systemClock, {
       store: (key, text) => {
         this.notices.set(key, text);
-        return Promise.resolve(true);
+        return Promise.resolve();
       },
     });
     const push: Push = (records) => {

@@ -68,7 +68,7 @@ export class SourceHost {
       store: (key, text) => {
         abort.signal.throwIfAborted();
         this.notices.set(key, toReport(text));
-        return Promise.resolve(true);
+        return Promise.resolve();
       },
     });
     const context = testContext({

@@ -140,7 +140,6 @@ export function parseDeleteCheckpoint(request: DeleteCheckpointRequest__Output):
   return { type: "delete_checkpoint", serviceId: request.service_id, ...fence };
 }
 
-/** A command without a fence lacks the field, so that older versions can read it. */
 function parseFence(errors: RequestErrors, registrationId: string): { registrationId?: string } {
   checkName(errors, "registration_id", registrationId);
   return registrationId === "" ? {} : { registrationId };

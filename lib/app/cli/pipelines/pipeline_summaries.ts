@@ -32,19 +32,15 @@ export function toSummaryData(summary: Summary | undefined): SummaryData {
   if (summary === undefined) return {};
   return {
     problems: summary.problems.map(fromWireProblem).map(toProblemJson),
-    lag_ms: lagOf(summary),
+    lag_ms: Number(summary.lag_ms),
     last_record_at: summary.last_record_at && formatTime(summary.last_record_at),
   };
 }
 
 /** "" below a second. */
 export function formatSummaryLag(summary: Summary): string {
-  return lagOf(summary) < 1_000 ? "" : formatAge(lagOf(summary));
-}
-
-/** Nodes before 0.8.0 know only the age of the backlog. */
-function lagOf({ lag_ms, oldest_waiting_ms }: Summary): number {
-  return Math.max(Number(lag_ms), Number(oldest_waiting_ms));
+  const lagMs = Number(summary.lag_ms);
+  return lagMs < 1_000 ? "" : formatAge(lagMs);
 }
 
 /** The worst problem and the codes of the others; without any, the last error. */
@@ -55,8 +51,7 @@ export function formatWorstProblem(summary: Summary): string {
     const codes = [...new Set(others.map(({ code }) => code))];
     return `${worst.code}: ${text}${codes.length === 0 ? "" : ` (also ${codes.join(", ")})`}`;
   }
-  // Nodes before 0.8.0 list no problems.
-  const error = summary.blocked ?? summary.last_error;
+  const error = summary.last_error;
   if (error === null) return "";
   const past = summary.last_error_is_past ? "past: " : "";
   return `${past}${error.stage_id} failed at ${formatTime(error.time)}: ${truncate(error.message)}`;

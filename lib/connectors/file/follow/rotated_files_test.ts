@@ -53,7 +53,7 @@ class Logs {
       onWarning: warn,
       store: (_key, message) => {
         this.notices.add(message.replaceAll(`${this.folder}/`, ""));
-        return Promise.resolve(true);
+        return Promise.resolve();
       },
     });
     const context = testContext({

@@ -225,7 +225,7 @@ export class Progress<C extends Column> {
   #listOf(
     { sourceId, partition, input }: Omit<Numbering, "generation">,
     kind: readonly string[] = [],
-    schema: string = this.#memory.sinkKey() === undefined ? "" : this.#schema,
+    schema: string = this.#schema,
   ): string {
     const { source: written } = this.options.table;
     const pipeline = [this.context.pipelineId, this.#memory.createdAt];

@@ -46,7 +46,7 @@ export class Witnesses {
   /** With those of other nodes. */
   readAll(): Witness[] {
     this.#merge();
-    if (this.#saved?.isBehind && this.memory.sinkKey() !== undefined) this.#save();
+    if (this.#saved?.isBehind) this.#save();
     return [...this.#all.values()];
   }
 
@@ -74,8 +74,6 @@ export class Witnesses {
   #save(): void {
     this.memory.noteWrite(() => {
       this.#merge();
-      const { generation: _, ...older } = this.#last as Witness;
-      if (this.memory.sinkKey() === undefined) return JSON.stringify(older);
       return JSON.stringify({ ...this.#last, others: [...this.#all.values()].slice(0, -1) });
     });
   }

@@ -16,7 +16,7 @@ export interface ListSourcesResponse {
    */
   "revision"?: number | string | Long;
   /**
-   * `name` of the request. Empty from nodes up to 0.4.0, which list all sources.
+   * `name` of the request.
    */
   "name"?: string;
 }
@@ -35,7 +35,7 @@ export interface ListSourcesResponse__Output {
    */
   "revision": string;
   /**
-   * `name` of the request. Empty from nodes up to 0.4.0, which list all sources.
+   * `name` of the request.
    */
   "name": string;
 }

@@ -3,8 +3,7 @@
 export interface CutoverRequest {
   "pipeline_id"?: string;
   /**
-   * Anything missing that is not accepted is a problem. A node of 0.5.0 ignores this field, so first call PlanCutover,
-   * and check that its result has schema_origin.
+   * Anything missing that is not accepted is a problem.
    */
   "strict"?: boolean;
   /**
@@ -16,8 +15,7 @@ export interface CutoverRequest {
    */
   "incremental"?: boolean;
   /**
-   * The tables that the user has created are not altered. A node of 0.7.0 ignores this field, so first call PlanCutover,
-   * and check that its result has keeps_schema.
+   * The tables that the user has created are not altered.
    */
   "keep_schema"?: boolean;
 }
@@ -25,8 +23,7 @@ export interface CutoverRequest {
 export interface CutoverRequest__Output {
   "pipeline_id": string;
   /**
-   * Anything missing that is not accepted is a problem. A node of 0.5.0 ignores this field, so first call PlanCutover,
-   * and check that its result has schema_origin.
+   * Anything missing that is not accepted is a problem.
    */
   "strict": boolean;
   /**
@@ -38,8 +35,7 @@ export interface CutoverRequest__Output {
    */
   "incremental": boolean;
   /**
-   * The tables that the user has created are not altered. A node of 0.7.0 ignores this field, so first call PlanCutover,
-   * and check that its result has keeps_schema.
+   * The tables that the user has created are not altered.
    */
   "keep_schema": boolean;
 }

@@ -56,7 +56,7 @@ export interface CutoverResult {
    */
   "notes"?: (string)[];
   /**
-   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were, and from a node of 0.6.0.
+   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were.
    */
   "compared"?: string;
   /**
@@ -112,7 +112,7 @@ export interface CutoverResult__Output {
    */
   "notes": (string)[];
   /**
-   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were, and from a node of 0.6.0.
+   * "all" rows were compared, or the "changes" since PrepareCutover. Empty if none were.
    */
   "compared": string;
   /**

@@ -50,12 +50,10 @@ export interface NodeStatus {
   "dead_letters"?: number | string | Long;
   /**
    * The node's share of the work: its partitions, without those that have ended or are disabled.
-   * Not set for a node before version 0.7.0.
    */
   "partitions_active"?: number;
   /**
    * The part of the last 20 seconds in which the node's main thread was busy, from 0 to 1.
-   * Not set while the cluster has a node of version 0.7.0 or older.
    */
   "load"?: number | string;
   /**
@@ -106,12 +104,10 @@ export interface NodeStatus__Output {
   "dead_letters": string;
   /**
    * The node's share of the work: its partitions, without those that have ended or are disabled.
-   * Not set for a node before version 0.7.0.
    */
   "partitions_active"?: number;
   /**
    * The part of the last 20 seconds in which the node's main thread was busy, from 0 to 1.
-   * Not set while the cluster has a node of version 0.7.0 or older.
    */
   "load"?: number;
   /**

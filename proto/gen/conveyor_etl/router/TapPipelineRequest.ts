@@ -12,7 +12,7 @@ export interface TapPipelineRequest {
   "records_per_second"?: number;
   /**
    * CEL expression. Only records for which it is true, as the source has read them or as they enter
-   * `stage_id`. Nodes up to 0.3.0 ignore it; their events lack `search`.
+   * `stage_id`.
    */
   "where"?: string;
 }
@@ -29,7 +29,7 @@ export interface TapPipelineRequest__Output {
   "records_per_second": number;
   /**
    * CEL expression. Only records for which it is true, as the source has read them or as they enter
-   * `stage_id`. Nodes up to 0.3.0 ignore it; their events lack `search`.
+   * `stage_id`.
    */
   "where": string;
 }
