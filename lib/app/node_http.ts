@@ -46,8 +46,11 @@ export async function startHttp(
     const { node, grpc, clusterRecords } = components;
     const started = node !== undefined && grpc !== undefined && {
       hasLeader: () => node.stats().raft.hasLeader,
-      readLinearizable: (signal: AbortSignal) =>
-        node.controlPlane.read(() => undefined, { consistency: "linearizable", signal }),
+      async readLinearizable(signal: AbortSignal): Promise<void> {
+        await node.controlPlane.read(() => undefined, { consistency: "linearizable", signal });
+        // A rolling restart from a release before 0.8.0 then halts at its first node.
+        await node.controlPlane.versionGate.pass(signal);
+      },
       ...(needsCopies && clusterRecords && {
         findCopyProblem: () => clusterRecords.copyRecovery.findProblem(),
       }),

@@ -18,13 +18,15 @@ export type EncodingChoice = {
 };
 
 const HEAD_BYTES = 1_024;
+const NEWLINE = 0x0a;
 const MARKS: readonly (readonly [hex: string, encoding: string])[] = [
   ["efbbbf", "utf-8"],
   ["fffe", "utf-16le"],
   ["feff", "utf-16be"],
 ];
-/** Two Latin characters in UTF-16. */
-const UTF16_START = /^(?:(?<little>(?:[^\0]\0){2})|(?:\0[^\0]){2})/;
+/** Two characters of an alphabet from Latin to Arabic in UTF-16. Byte 1 is a delimiter of CSV. */
+// deno-lint-ignore no-control-regex -- these are the high bytes of those alphabets
+const UTF16_START = /^(?:(?<little>(?:[^\0][\0\x02-\x06]){2})|(?:[\0\x02-\x06][^\0]){2})/;
 /** In other scripts, only the line break has a NUL. A crash leaves longer runs of NULs in a log. */
 const UTF16_FIRST_LINE = /^[^\n]*(?:\n\0(?!\0)|[^\0]\0\n)/;
 
@@ -68,6 +70,9 @@ function refuseUnmarkedUtf16(head: Uint8Array, chosen: string, { encoding }: Enc
   const isUtf16 = chosen.startsWith("utf-16");
   // The option is the way to read other text that starts with NULs.
   if (encoding !== undefined && !isUtf16) return;
+  if (encoding === undefined && isUtf16 && !head.includes(0) && head.includes(NEWLINE)) {
+    throw new EncodingError(`is not ${chosen.toUpperCase()}, although its charset says so`);
+  }
   const chars = String.fromCharCode(...head.subarray(0, HEAD_BYTES));
   const start = UTF16_START.exec(chars);
   const line = start !== null || isUtf16 ? null : UTF16_FIRST_LINE.exec(chars);

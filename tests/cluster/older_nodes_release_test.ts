@@ -6,7 +6,7 @@ import { FEATURE_VERSION, WORKING_VERSION } from "../../lib/cluster/state/mod.ts
 import { type ClusterNode, PROTOS, withNodes } from "../support/cluster.ts";
 import { retry } from "../support/until.ts";
 import { checkOut, RELEASE_0_2_0, RELEASE_0_7_0 } from "./released_program.ts";
-import { applyPipelines, cli, post, range, Receiver } from "./webhooks.ts";
+import { applyPipelines, cli, post, range, Receiver, request } from "./webhooks.ts";
 
 const ADVICE = /stop all nodes and start them with the new version, or upgrade to 0\.8\.0 first/;
 const OFFSET = { source_id: "clicks", partition: 0, offset: 1 };
@@ -38,6 +38,9 @@ for (const [release, commit] of [["0.2.0", RELEASE_0_2_0], ["0.7.0", RELEASE_0_7
       await retry("it has the problem", async () => {
         assert.match((await cli(first, "get", "problems")).stdout, /upgrade_incomplete/);
       });
+      assert.match((await request(first, "/readyz")).text, /node 3 must be upgraded/);
+      assert.match((await cli(first, "status")).stdout, /^Health: +unhealthy$/m);
+      assert.match((await cli(old, "doctor")).stderr, /needs a stop of all nodes/);
       await retry("a new node leads, and refuses the old one", async () => {
         await old.client.call(PROTOS.admin.TransferLeadership, { node_id: first.id });
         await assert.rejects(commitOn(old), ADVICE);

@@ -42,7 +42,8 @@ export async function checkOut(dir: string, release: string): Promise<Program> {
     "-o",
     archive,
     release,
-    "main.ts",
+    // 0.1.0 has a second file beside `main.ts`.
+    ":(glob)*.ts",
     "lib",
     "proto",
     "config",

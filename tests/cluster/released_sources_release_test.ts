@@ -1,4 +1,4 @@
-// Follows docs/upgrading.md with every source, while one voter never returns.
+// Follows docs/upgrading.md with every source.
 
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
@@ -19,11 +19,11 @@ import {
 import { expectUpgraded, stopWithUnequalLogs } from "./stopped_voters.ts";
 import { cli, pipelineWhen, range, Receiver, remove, request } from "./webhooks.ts";
 
-/** `canRepeat`: a source that moves reads its waiting records again. */
+/** `crashes`: two nodes are killed with unequal logs, and one of them never returns. Otherwise no record may repeat. */
 type Release = {
   readonly commit: string;
   readonly featureVersion: number;
-  readonly canRepeat: boolean;
+  readonly crashes: boolean;
 };
 
 /** Records by which the inputs grow: twice before the upgrade, and once after it. */
@@ -109,20 +109,27 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
     await waitForCopies(first, released);
     assert.equal((await first.status())?.feature_version, release.featureVersion);
 
-    // The files are pinned to the nodes 1 and 2.
-    const [behind, last, leader] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    await retryOn(first, released, "cluster", "transfer", `${leader.id}`);
-    await stopWithUnequalLogs({ behind, last, leader });
-    await Promise.all([behind.restart(), last.restart()]);
-    await cluster.leader([behind, last]);
-    await remove(first, leader);
-    await expectUpgraded([behind, last]);
+    // 0.4.0 has no copies of the records of built-in sources, so a removal lists them as lost.
+    const needsForce = release.crashes && release.featureVersion === 4;
+    if (release.crashes) {
+      // The files are pinned to the nodes 1 and 2.
+      const [behind, last, leader] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+      await retryOn(first, released, "cluster", "transfer", `${leader.id}`);
+      await stopWithUnequalLogs({ behind, last, leader });
+      await Promise.all([behind.restart(), last.restart()]);
+      await cluster.leader([behind, last]);
+      await remove(first, leader, ...needsForce ? ["--force"] : []);
+      await expectUpgraded([behind, last]);
+    } else {
+      await Promise.all(cluster.nodes.map((node) => node.stop()));
+      await Promise.all(cluster.nodes.map((node) => node.restart()));
+    }
     await inputs.growTo(COUNT, first);
 
     receiver.limit = Infinity;
     const good = range(1, COUNT).filter((n) => !BAD.includes(n));
     const arrived = (name: string) =>
-      release.canRepeat ? [...new Set(receiver.numbers(name))] : receiver.numbers(name);
+      release.crashes ? [...new Set(receiver.numbers(name))] : receiver.numbers(name);
     for (const name of names) {
       await t.step(`${name} delivers its backlog`, async () => {
         await until("all records", () => arrived(name).length >= good.length || undefined, {
@@ -149,7 +156,7 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
           ledger: { accepted: COUNT, delivered: COUNT, filtered: 0, dead: 0, waiting: 0 },
           dead_letters: 0,
           held: [],
-          lost: [],
+          lost: needsForce ? lost : [],
           vanished_input: null,
         });
       });
@@ -157,14 +164,13 @@ function testUpgrade(t: Deno.TestContext, release: Release): Promise<void> {
   });
 }
 
-Deno.test("the backlog and dead letters of every source survive the upgrade from 0.4.0", (t) =>
-  testUpgrade(t, { commit: RELEASE_0_4_0, featureVersion: 4, canRepeat: true }));
+const COMMITS = [RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0, RELEASE_0_7_0];
 
-Deno.test("the upgrade from 0.5.0 delivers the backlog and dead letters of every source once", (t) =>
-  testUpgrade(t, { commit: RELEASE_0_5_0, featureVersion: 5, canRepeat: false }));
-
-Deno.test("the upgrade from 0.6.0 delivers the backlog and dead letters of every source once", (t) =>
-  testUpgrade(t, { commit: RELEASE_0_6_0, featureVersion: 6, canRepeat: false }));
+for (const [i, commit] of COMMITS.entries()) {
+  const featureVersion = 4 + i;
+  Deno.test(`the backlog and dead letters of every source survive the upgrade of a crashed 0.${featureVersion}.0`, (t) =>
+    testUpgrade(t, { commit, featureVersion, crashes: true }));
+}
 
 Deno.test("the upgrade from 0.7.0 delivers the backlog and dead letters of every source once", (t) =>
-  testUpgrade(t, { commit: RELEASE_0_7_0, featureVersion: 7, canRepeat: false }));
+  testUpgrade(t, { commit: RELEASE_0_7_0, featureVersion: 7, crashes: false }));

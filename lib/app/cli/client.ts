@@ -326,6 +326,9 @@ export function canRetry({ code, metadata }: Status): boolean {
 }
 
 export function detailsOf({ code, details, metadata }: Status): string {
+  if (code === Code.UNIMPLEMENTED && details.startsWith("The server does not implement")) {
+    return `${details}; commands need nodes of 0.8.0 or later`;
+  }
   // grpc-js also reports CANCELLED if the connection is lost during a call.
   const isOutcomeUnknown = code === Code.CANCELLED || code === Code.DEADLINE_EXCEEDED ||
     metadata.get(OUTCOME_TRAILER).length > 0;

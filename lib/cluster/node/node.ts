@@ -3,11 +3,18 @@ import {
   integerBetween,
   type Millis,
   NODE_LIMITS,
+  type NodeId,
   type Revision,
   type Rng,
 } from "../../base/mod.ts";
 import { type Member, RaftCore, startedMembers } from "../raft/mod.ts";
-import { type Command, encodeCommand, type EventHistory, getStateBytes } from "../state/mod.ts";
+import {
+  type Command,
+  encodeCommand,
+  type EventHistory,
+  getStateBytes,
+  WORKING_VERSION,
+} from "../state/mod.ts";
 import { dataLossAdvice } from "../storage/mod.ts";
 import type { ClusterTransport } from "../transport/mod.ts";
 import { Applier } from "./consensus/applier.ts";
@@ -154,6 +161,7 @@ export class Node {
       timers,
       logger: options.logger,
       catchUp: (signal) => this.#readBarrier.wait(signal),
+      findOldMembers: () => this.#findOldMembers(),
     });
     const managerOptions = {
       applier: this.#applier,
@@ -328,6 +336,15 @@ export class Node {
       manager.stop();
       manager.start();
     }
+  }
+
+  async #findOldMembers(): Promise<NodeId[]> {
+    const { nodeId } = this.#options.stores.identity.get();
+    const others = this.members().map(({ id }) => id).filter((id) => id !== nodeId);
+    const versions = await Promise.all(
+      others.map((id) => this.controlPlane.askFeatureVersion(id).catch(() => WORKING_VERSION)),
+    );
+    return others.filter((_, i) => versions[i]! < WORKING_VERSION);
   }
 
   /** Behind the gate, a leader only raises the feature version and admits members. Leases and timeouts start later. */

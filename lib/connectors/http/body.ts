@@ -7,12 +7,13 @@ import {
   decodeText,
   type EncodingChoice,
   EncodingError,
+  encodingOfMark,
   mapYielding,
   RECORD_LIMITS,
   type Work,
 } from "../../base/mod.ts";
 import { readBodyRecords } from "../../formats/body.ts";
-import { unpackBytes } from "../../formats/compression.ts";
+import { compressionOfBytes, unpackBytes } from "../../formats/compression.ts";
 import { FileError } from "../../formats/file_text.ts";
 import { JSON_FORMATS } from "../../formats/formats.ts";
 import type { FileRecord } from "../../formats/input.ts";
@@ -100,6 +101,10 @@ export async function readAsFile(
   };
   const isJson = JSON_FORMATS.includes(options.format);
   const { encoding, charset } = chooseEncoding(bytes, isJson ? "" : contentType, options.encoding);
+  // The reader would take the charset for the user's choice, and accept any even number of bytes.
+  if (/^utf-16/i.test(charset ?? "") && compressionOfBytes(bytes) === undefined) {
+    toUtf8(bytes, { charset });
+  }
   const read = { ...options, encoding: encoding ?? charset };
   await readBodyRecords(bytes, read, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
     .catch((error: unknown) => {
@@ -121,7 +126,7 @@ export function* splitBody(
   const choice = chooseEncoding(bytes, contentType, encoding);
   const isText = (choice.encoding ?? choice.charset) !== undefined || TEXT_TYPE.test(type) ||
     MARKED_JSON.test(bytes.subarray(0, 4).toHex());
-  const body = isText ? toUtf8(bytes, choice) : bytes;
+  const body = isText ? withoutMark(toUtf8(bytes, choice)) : bytes;
   const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString()
     .replace(/^\ufeff/, "");
   const trimmed = text.trim();
@@ -168,6 +173,10 @@ export function toUtf8(body: Uint8Array, choice: EncodingChoice): Uint8Array {
   } catch (error) {
     throw toRequestError(error);
   }
+}
+
+function withoutMark(utf8: Uint8Array): Uint8Array {
+  return encodingOfMark(utf8) === "utf-8" ? utf8.subarray(3) : utf8;
 }
 
 /** Returns other errors than EncodingError as they are. */

@@ -120,6 +120,7 @@ async function findObstacle(
   const { placement } = records.copies;
   const { leaderId } = await plane.status();
   if (leaderId === undefined) return "the cluster has no leader, so no second disk can be used";
+  if (!plane.versionGate.isOpen) return plane.versionGate.createRefusal().message;
   const stored = { sourceId: placement.sourceOfUnnumbered(sourceId), partition };
   const { owner = records.nodeId } = getOwnership(plane.localState, stored);
   const reason = owner === records.nodeId

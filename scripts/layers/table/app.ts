@@ -90,6 +90,7 @@ export const APP: Layers = {
       "model/record",
       "model/values",
       "cluster/backup",
+      "cluster/state",
       "cluster/storage",
       "steps",
       "formats",

@@ -53,7 +53,9 @@ export function addClusterStatus(
         ...toUsage(usage.find(({ nodeId }) => nodeId === member.nodeId)),
         partitions_owned: ownedCounts.get(member.nodeId) ?? 0,
       })),
-      health: clusterHealth(status),
+      health: plane.versionGate.problems.length > 0
+        ? "CLUSTER_HEALTH_UNHEALTHY"
+        : clusterHealth(status),
       revision: status.appliedIndex,
       version,
       cluster_id: status.clusterId ?? "",

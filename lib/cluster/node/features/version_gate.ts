@@ -2,11 +2,12 @@ import {
   ConveyorError,
   createProblem,
   type Millis,
+  type NodeId,
   type Problem,
   type Timers,
   WAIT_LIMITS,
 } from "../../../base/mod.ts";
-import { waitFor } from "../../../base/wait.ts";
+import { unlessAborted } from "../../../base/wait.ts";
 import { type ReplicatedState, WORKING_VERSION } from "../../state/mod.ts";
 import type { NodeLogger } from "../logger.ts";
 
@@ -16,10 +17,14 @@ export type VersionGateOptions = {
   readonly logger: Pick<NodeLogger, "warn">;
   /** Resolves when the state is current. Fails without a leader. */
   readonly catchUp: (signal?: AbortSignal) => Promise<unknown>;
+  /** Asks the other members, and returns those that support less than `WORKING_VERSION`. */
+  readonly findOldMembers: () => Promise<readonly NodeId[]>;
 };
 
 /** Longer than the leader waits for the version of a silent member. */
 const OPENING_MS: Millis = 2 * WAIT_LIMITS.leaderMs;
+/** After a refusal, callers need not wait that long to learn the reason. */
+const RECHECK_MS: Millis = 1_000;
 const REMEDY = "stop all nodes and start them with the new version, or upgrade to 0.8.0 first";
 
 /**
@@ -29,6 +34,7 @@ const REMEDY = "stop all nodes and start them with the new version, or upgrade t
 export class VersionGate {
   readonly #waiters = new Set<() => void>();
   #hasTimedOut = false;
+  #oldMembers: readonly NodeId[] = [];
 
   constructor(private readonly options: VersionGateOptions) {}
 
@@ -46,13 +52,14 @@ export class VersionGate {
     const { timers, catchUp } = this.options;
     if (!this.isOpen) await catchUp(signal);
     if (this.isOpen) return;
-    const onTimeout = (): ConveyorError => this.#onTimeout();
-    let waiter = (): void => {};
-    await waitFor<void>(
-      { timers, timeoutMs: OPENING_MS, onTimeout, signal },
-      ({ resolve }) => void this.#waiters.add(waiter = resolve),
-      () => this.#waiters.delete(waiter),
-    );
+    const opened = Promise.withResolvers<void>();
+    const cancel = timers.after(this.#hasTimedOut ? RECHECK_MS : OPENING_MS, opened.resolve);
+    this.#waiters.add(opened.resolve);
+    await (signal ? unlessAborted(opened.promise, signal) : opened.promise);
+    this.#waiters.delete(opened.resolve);
+    cancel();
+    if (this.isOpen) return;
+    throw signal?.aborted ? this.createRefusal() : await this.#onTimeout();
   }
 
   /** Call when the state reaches `WORKING_VERSION`. */
@@ -62,14 +69,15 @@ export class VersionGate {
 
   createRefusal(): ConveyorError {
     const { featureVersion } = this.options.applier.state;
-    return new ConveyorError(
-      "unavailable",
-      `the cluster has feature version ${featureVersion}, and stays below ${WORKING_VERSION} while a node ` +
-        `older than 0.8.0 runs; ${REMEDY}`,
-    );
+    const cause = this.#oldMembers.length === 0
+      ? "its leader has not raised it yet; if a node is older than 0.8.0,"
+      : `node ${this.#oldMembers.join(" and node ")} must be upgraded:`;
+    const message = `the cluster has feature version ${featureVersion}, and ${cause} ${REMEDY}`;
+    return new ConveyorError("unavailable", message);
   }
 
-  #onTimeout(): ConveyorError {
+  async #onTimeout(): Promise<ConveyorError> {
+    this.#oldMembers = await this.options.findOldMembers();
     const error = this.createRefusal();
     if (!this.#hasTimedOut) this.options.logger.warn(error.message);
     this.#hasTimedOut = true;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualTime } from "../../../../tests/support/virtual_time.ts";
-import { ConveyorError } from "../../../base/mod.ts";
+import { ConveyorError, nodeId } from "../../../base/mod.ts";
 import { VersionGate } from "./version_gate.ts";
 
 function createGate(featureVersion: number, catchUp = () => Promise.resolve()) {
@@ -8,7 +8,14 @@ function createGate(featureVersion: number, catchUp = () => Promise.resolve()) {
   const time = new VirtualTime();
   const warnings: string[] = [];
   const logger = { warn: (message: string) => void warnings.push(message) };
-  const gate = new VersionGate({ applier: { state }, timers: time, logger, catchUp });
+  const findOldMembers = () => Promise.resolve([nodeId(3)]);
+  const gate = new VersionGate({
+    applier: { state },
+    timers: time,
+    logger,
+    catchUp,
+    findOldMembers,
+  });
   return { state, time, warnings, gate };
 }
 
@@ -27,7 +34,7 @@ Deno.test("a gate that stays closed refuses with the steps of the upgrade, and w
   const { state, time, warnings, gate } = createGate(7);
   const refusal = {
     code: "unavailable",
-    message: /version 7.*stop all nodes.*upgrade to 0\.8\.0 first/,
+    message: /version 7, and node 3 must be upgraded: stop all nodes.*upgrade to 0\.8\.0 first/,
   };
   const refused = [assert.rejects(gate.pass(), refusal), assert.rejects(gate.pass(), refusal)];
   await time.advance(10_000);

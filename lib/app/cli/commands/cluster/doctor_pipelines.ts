@@ -3,12 +3,14 @@ import { mapConcurrently } from "../../../../base/concurrency.ts";
 import { systemRng } from "../../../../base/system.ts";
 import { silentLogger } from "../../../../base/telemetry/mod.ts";
 import { parsePipelineConfig } from "../../../../api/grpc/pipelines/requests.ts";
+import { loadProtos } from "../../../../api/grpc/rpc/protos.ts";
+import { WORKING_VERSION } from "../../../../cluster/state/mod.ts";
 import { type Inspection, inspectPipeline } from "../../../../engine/catalog/mod.ts";
 import { AllowedFiles } from "../../../../formats/mod.ts";
 import { ON_NODE } from "../../../../steps/mod.ts";
-import { withClient } from "../../client.ts";
+import { type ClusterClient, withClient } from "../../client.ts";
 import type { Invocation } from "../../command.ts";
-import { EXIT, UsageError } from "../../errors.ts";
+import { CommandError, EXIT, UsageError } from "../../errors.ts";
 import type { Io } from "../../io.ts";
 import { readConfig } from "../../jobs/job_config.ts";
 import { escapeControlCharacters, formatCount } from "../../output/format.ts";
@@ -37,7 +39,10 @@ export async function checkPipelines(invocation: Invocation, io: Io): Promise<nu
     rng: systemRng,
     logger: silentLogger(),
   };
-  const configs = await withClient(invocation.servers, io, listPipelines);
+  const configs = await withClient(invocation.servers, io, async (client) => {
+    await requireRollingUpgrade(client);
+    return await listPipelines(client);
+  });
   const all = await mapConcurrently(PIPELINES_AT_ONCE, configs, async (config) => {
     const spec = parsePipelineConfig(config);
     const inspection = spec === undefined ? UNREADABLE : await inspectPipeline(spec, context);
@@ -47,6 +52,14 @@ export async function checkPipelines(invocation: Invocation, io: Io): Promise<nu
   const data = { checked: all.length, pipelines: listed.map(toJson) };
   printResult(io, invocation, data, () => formatReport(listed, all.length));
   return listed.length === 0 ? EXIT.ok : EXIT.failure;
+}
+
+async function requireRollingUpgrade(client: ClusterClient): Promise<void> {
+  const { feature_version: version } = await client.call(loadProtos().admin.GetClusterStatus, {});
+  if (version >= WORKING_VERSION) return;
+  throw new CommandError(
+    `the cluster has feature version ${version}, so its upgrade needs a stop of all nodes; see "help upgrading"`,
+  );
 }
 
 function blocks({ verdicts }: Inspection): boolean {
