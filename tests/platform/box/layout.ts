@@ -4,8 +4,8 @@ import manifest from "../../../deno.json" with { type: "json" };
 import { ROOT } from "../../../scripts/program.ts";
 import { toolPath } from "../../support/needs/tool_path.ts";
 
-/** The commit of 0.7.0. */
-export const LAST_RELEASE = "079193b";
+/** The commit of 0.8.0. */
+export const LAST_RELEASE = "8810612";
 
 export const TOOLS = {
   debian: toolPath("platform", "debian"),

@@ -4,7 +4,6 @@ import { isMap, isPair, isScalar, isSeq, parseAllDocuments, visit } from "yaml";
 export type Schema = {
   readonly $ref?: string;
   readonly description?: string;
-  readonly deprecated?: boolean;
   readonly default?: unknown;
   readonly type?: string | readonly string[];
   readonly enum?: readonly unknown[];
@@ -55,7 +54,7 @@ export function suggest(root: Schema, text: string, from: number, to: number): S
     return [...new Set(values.map(String))].map((label) => ({ label, apply: label, info: "" }));
   }
   const fields = new Map(schemas.flatMap(({ properties = {} }) => Object.entries(properties)));
-  const offered = [...fields].filter(([name, it]) => !keys.includes(name) && !it.deprecated);
+  const offered = [...fields].filter(([name]) => !keys.includes(name));
   return offered.map(([label, field]) => {
     const parts = expand(root, field);
     const description = parts.find((one) => one.description)?.description ?? "";
@@ -96,7 +95,7 @@ function childOf(schema: Schema, key: string | number): Schema | undefined {
 
 /** The schema, with all that it refers to or combines. */
 function expand(root: Schema, schema: Schema | undefined): Schema[] {
-  if (schema === undefined || schema.deprecated) return [];
+  if (schema === undefined) return [];
   const { $ref, anyOf = [], oneOf = [], allOf = [] } = schema;
   const target = $ref === undefined ? undefined : root.definitions?.[$ref.split("/").at(-1) ?? ""];
   return [schema, ...[target, ...anyOf, ...oneOf, ...allOf].flatMap((one) => expand(root, one))];
