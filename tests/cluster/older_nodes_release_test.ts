@@ -11,6 +11,11 @@ import { applyPipelines, cli, post, range, Receiver, request } from "./webhooks.
 const ADVICE = /stop all nodes and start them with the new version, or upgrade to 0\.8\.0 first/;
 const OFFSET = { source_id: "clicks", partition: 0, offset: 1 };
 
+async function expectRefusal({ client }: ClusterNode): Promise<void> {
+  const answer = await client.tryCall(PROTOS.checkpoint.CommitOffset, OFFSET);
+  assert.match(JSON.stringify(answer), ADVICE);
+}
+
 function expectVersion(node: ClusterNode, version: number): Promise<void> {
   return retry(
     `feature version ${version}`,
@@ -32,9 +37,7 @@ for (const [release, commit] of [["0.2.0", RELEASE_0_2_0], ["0.7.0", RELEASE_0_7
         await node.restart();
       }
 
-      const commitOn = (node: ClusterNode) =>
-        node.client.call(PROTOS.checkpoint.CommitOffset, OFFSET);
-      await retry("a new node refuses", () => assert.rejects(commitOn(first), ADVICE));
+      await retry("a new node refuses", () => expectRefusal(first));
       await retry("it has the problem", async () => {
         assert.match((await cli(first, "get", "problems")).stdout, /upgrade_incomplete/);
       });
@@ -43,12 +46,12 @@ for (const [release, commit] of [["0.2.0", RELEASE_0_2_0], ["0.7.0", RELEASE_0_7
       assert.match((await cli(old, "doctor")).stderr, /needs a stop of all nodes/);
       await retry("a new node leads, and refuses the old one", async () => {
         await old.client.call(PROTOS.admin.TransferLeadership, { node_id: first.id });
-        await assert.rejects(commitOn(old), ADVICE);
+        await expectRefusal(old);
       });
 
       await old.stop();
       await expectVersion(first, WORKING_VERSION);
-      await retry("a commit", () => commitOn(first));
+      await first.client.call(PROTOS.checkpoint.CommitOffset, OFFSET);
       old.spawn({ program, peers: null });
       assert.equal((await old.waitForExit()).code, 1);
       assert.match(old.process.describe(), /use a newer version of the program/);

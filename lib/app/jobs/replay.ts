@@ -94,15 +94,16 @@ export class Replay {
     group: readonly RejectedRecord[],
   ): Promise<void> {
     const { store, records } = this.node;
+    const { ledger } = records.buffer.backlog(pipelineId);
     const deadLetters = group.map(({ record: payload, place }) => {
       const { sourceId, partition } = new StepRecord(payload);
       const info = encodeDeadLetterInfo({
         ...{ error: "the pipeline was full", attempts: 0, failedAt: 0 },
         ...{ sourceId, partition, sequence: "0", place },
+        createdRevision: ledger.createdRevision,
       });
       return { pipelineId, stageId, position: store.nextDeadLetterPosition(), info, payload };
     });
-    const { ledger } = records.buffer.backlog(pipelineId);
     ledger.accept(group.length);
     ledger.settle(STATUS.dead, group.length);
     ledger.remove(STATUS.dead, group.length);
