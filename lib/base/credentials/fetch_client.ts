@@ -18,7 +18,8 @@ function createClient(caCerts: string[]): Deno.HttpClient {
 }
 
 function isUsable(pem: string): boolean {
-  using client = tryCreateClient([pem]);
+  const client = tryCreateClient([pem]);
+  client?.close();
   return client !== undefined;
 }
 
