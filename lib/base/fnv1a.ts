@@ -10,7 +10,7 @@ export function fnv1a(text: string, seed: number = FNV_BASIS): number {
   return hash;
 }
 
-/** As `fnv1a`, for bytes. */
+/** Returns the FNV-1a hash of bytes. */
 export function fnv1aOfBytes(bytes: Uint8Array, seed: number = FNV_BASIS): number {
   let hash = seed | 0;
   for (const byte of bytes) hash = Math.imul(hash ^ byte, PRIME);

@@ -93,7 +93,7 @@ export const STAGE_FIGURES = {
 type Table = typeof STAGE_FIGURES;
 export type FigureName = keyof Table;
 
-/** Those that a stage can lack. */
+/** The figures that a stage can lack. */
 type Optional = "skipped" | "retainedBytes" | "cacheHits" | "cacheMisses";
 
 export type StageFigures =

@@ -17,7 +17,7 @@ export type AppliedPipeline = {
   readonly action: "created" | "updated" | "unchanged";
   /** The version that was replaced; "0" if the pipeline is new. */
   readonly version: string;
-  /** One line per change, in the words of the manifest. */
+  /** The changes to the stored pipeline, one per line, in the words of the manifest. */
   readonly edits: readonly string[];
   readonly effects: readonly EditEffect[];
   /** Set if `listsObstacles` has found some. */

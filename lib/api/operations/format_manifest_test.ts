@@ -98,7 +98,7 @@ spec:
   sink: { file: a.parquet, batch: { maxWait: 1500ms } }
   retry: { backoff: 2s }
 `);
-  // As a node of 0.8.0 shows them.
+  // A node of 0.8.0 shows these options in their old spelling.
   config.stages[0]!.config.intervalMs = "300000";
   config.stages[1]!.config.types = "spark";
   const manifest = formatManifest(config);

@@ -13,7 +13,7 @@ export type StageProgress = StageFigures & {
   readonly blockedSince?: Millis | undefined;
   /** Records sent on, by next stage. */
   readonly recordsSent?: Readonly<Record<string, number>> | undefined;
-  /** Of its built-in step. */
+  /** The warnings of the stage's built-in step. */
   readonly warnings?: readonly string[] | undefined;
   /** Its built-in source has read its input to the end. */
   readonly isFinished?: boolean | undefined;

@@ -56,7 +56,7 @@ export class LateWrites {
     return awaited.promise;
   }
 
-  /** As `secure`, for the selected runs. */
+  /** Calls `secure` for each selected run. */
   async secureAll(isSelected: (entry: Entry) => boolean): Promise<void> {
     const entries = this.#storable().filter(isSelected);
     await Promise.all(entries.toArray().map(({ run }) => this.secure(run)));

@@ -136,7 +136,7 @@ export type ResetPartitionOffset = PartitionEpoch & {
 export type ForgetNode = {
   readonly type: "forget_node";
   readonly nodeId: NodeId;
-  /** Those that have started; from feature version 3 on. */
+  /** The members that have started. Entries before feature version 3 lack this field. */
   readonly members?: readonly NodeId[];
   /** The node never started, so it holds no copies. From feature version 5 on, and only with `members`. */
   readonly isUnstarted?: boolean;

@@ -170,7 +170,7 @@ Deno.test("a position of version 1 resumes", async () => {
   ] as const;
   for (const [paging, names] of pagings) {
     const job = new Job({ url: api.url, items: "data", ...paging });
-    // As 0.3.0 stored it after item 5. The checksum of the options depends on the port.
+    // This is the position that 0.3.0 stored after item 5. The checksum of the options depends on the port.
     const options = [new URL(api.url).origin, "/api", [], ["data", ...names]];
     const head = `[1,"${
       shortDigestOf(JSON.stringify(options))

@@ -56,7 +56,7 @@ const OPTIONS = new Map([
   ["ssl_min_protocol_version", undefined],
 ]);
 
-/** They only tune libpq. */
+/** Parameters of a URL that only tune libpq, and have no effect here. */
 const IGNORED = new Set(
   `keepalives keepalives_idle keepalives_interval keepalives_count tcp_user_timeout client_encoding
   fallback_application_name sslcompression sslsni sslcertmode ssl_max_protocol_version krbsrvname
