@@ -18,7 +18,6 @@ export type EncodingChoice = {
 };
 
 const HEAD_BYTES = 1_024;
-const NEWLINE = 0x0a;
 const MARKS: readonly (readonly [hex: string, encoding: string])[] = [
   ["efbbbf", "utf-8"],
   ["fffe", "utf-16le"],
@@ -70,9 +69,6 @@ function refuseUnmarkedUtf16(head: Uint8Array, chosen: string, { encoding }: Enc
   const isUtf16 = chosen.startsWith("utf-16");
   // The option is the way to read other text that starts with NULs.
   if (encoding !== undefined && !isUtf16) return;
-  if (encoding === undefined && isUtf16 && !head.includes(0) && head.includes(NEWLINE)) {
-    throw new EncodingError(`is not ${chosen.toUpperCase()}, although its charset says so`);
-  }
   const chars = String.fromCharCode(...head.subarray(0, HEAD_BYTES));
   const start = UTF16_START.exec(chars);
   const line = start !== null || isUtf16 ? null : UTF16_FIRST_LINE.exec(chars);

@@ -13,7 +13,7 @@ import {
   type Work,
 } from "../../base/mod.ts";
 import { readBodyRecords } from "../../formats/body.ts";
-import { compressionOfBytes, unpackBytes } from "../../formats/compression.ts";
+import { unpackBytes } from "../../formats/compression.ts";
 import { FileError } from "../../formats/file_text.ts";
 import { JSON_FORMATS } from "../../formats/formats.ts";
 import type { FileRecord } from "../../formats/input.ts";
@@ -25,7 +25,7 @@ import {
 } from "../../model/record/mod.ts";
 import type { Slices } from "../../steps/in_slices.ts";
 import { isEncoding } from "../../steps/options/schema.ts";
-import { charsetOf } from "./charset.ts";
+import { charsetOf, findCharsetConflict } from "./charset.ts";
 import { HTTP_STEP_LIMITS } from "./limits.ts";
 import { linesOf } from "./text_lines.ts";
 
@@ -101,10 +101,6 @@ export async function readAsFile(
   };
   const isJson = JSON_FORMATS.includes(options.format);
   const { encoding, charset } = chooseEncoding(bytes, isJson ? "" : contentType, options.encoding);
-  // The reader would take the charset for the user's choice, and accept any even number of bytes.
-  if (/^utf-16/i.test(charset ?? "") && compressionOfBytes(bytes) === undefined) {
-    toUtf8(bytes, { charset });
-  }
   const read = { ...options, encoding: encoding ?? charset };
   await readBodyRecords(bytes, read, HTTP_STEP_LIMITS.sourceRequestBytes, slices, add)
     .catch((error: unknown) => {
@@ -152,7 +148,7 @@ export function checkCount(recordCount: number): void {
   throw new RequestError(413, `the request has more than ${batchRecords} records`);
 }
 
-/** Throws RequestError if the stated charset counts, and is unknown. */
+/** Throws RequestError if the stated charset counts, and is unknown or contradicts the body. */
 export function chooseEncoding(
   body: Uint8Array,
   contentType: string,
@@ -160,8 +156,15 @@ export function chooseEncoding(
 ): EncodingChoice {
   if (encoding !== undefined) return { encoding };
   const charset = charsetOf(contentType, body);
-  if (charset === undefined || isEncoding(charset)) return { charset };
-  throw new RequestError(415, `the charset ${charset} is not supported; ${ENCODING_REMEDY}`);
+  if (charset !== undefined && !isEncoding(charset)) {
+    throw new RequestError(415, `the charset ${charset} is not supported; ${ENCODING_REMEDY}`);
+  }
+  const conflict = findCharsetConflict(charset, body);
+  if (conflict === undefined) return { charset };
+  throw new RequestError(
+    400,
+    `the body ${conflict}; correct Content-Type, or set encoding in the http source`,
+  );
 }
 
 /** Returns `body` itself if it is UTF-8. Throws RequestError. */

@@ -20,6 +20,14 @@ Deno.test("a text that is stated as ASCII is read as UTF-8", () => {
   assert.throws(() => split(Buffer.from("éa", "latin1"), type), /is not valid UTF-8.*encoding/);
 });
 
+Deno.test("UTF-8 that is stated as Latin-1 is refused, and Latin-1 is read", () => {
+  const type = "text/plain; charset=ISO-8859-1";
+  assert.throws(() => split(Buffer.from("Café"), type), /looks like UTF-8.*set encoding/);
+  assert.deepEqual(split(Buffer.from("Café", "latin1"), type), ["Café"]);
+  assert.deepEqual(split(Buffer.from("\ufeffCafé"), type), ["Café"]);
+  assert.deepEqual(split(Buffer.from("Cafe"), type), ["Cafe"]);
+});
+
 Deno.test("UTF-16 without a mark is refused in other alphabets too", () => {
   for (const text of ["Привет, мир", "Γειά σου", "שלום עולם"]) {
     const body = Buffer.from(text, "utf16le");
@@ -38,6 +46,6 @@ Deno.test("CSV in UTF-8 that is stated as UTF-16 is refused", async () => {
       { format: "csv" } as never,
       slices as never,
     ),
-    { status: 400, message: /is not UTF-16LE, although its charset says so.*encoding/ },
+    { status: 400, message: /looks like UTF-8, but its charset is utf-16.*encoding/ },
   );
 });

@@ -43,7 +43,7 @@ import { outlineOf } from "./page_outline.ts";
 import { linesOf } from "../text_lines.ts";
 import type { PollOptions } from "./poll_options.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
-import { charsetOf } from "../charset.ts";
+import { charsetOf, findCharsetConflict } from "../charset.ts";
 
 export type Item = {
   /** As it is written. */
@@ -105,8 +105,7 @@ export async function unpackPage(
     const isGeneric = FORMATS[format].kind === "blocks" || format === "text";
     if (!isGeneric || bytes.length === 0) return { ...response, bytes };
     const records: Item[] = [];
-    const encoding = options.encoding ??
-      charsetOf(response.headers.get("content-type") ?? "", bytes);
+    const encoding = options.encoding ?? readCharset(response, bytes);
     await readBodyRecords(
       bytes,
       { ...options, encoding },
@@ -199,9 +198,18 @@ function freeIfLarge({ buffer, length }: Buffer): void {
   if (isOwn) (buffer as ArrayBuffer).transfer(0);
 }
 
-function decode({ bytes, url }: PageResponse, type: string, { encoding, format }: Options): string {
+/** Returns the charset that the response states for `bytes`. Throws PageError if they contradict it. */
+function readCharset({ headers, url }: PageResponse, bytes: Uint8Array): string | undefined {
+  const charset = charsetOf(headers.get("content-type") ?? "", bytes);
+  const conflict = findCharsetConflict(charset, bytes);
+  if (conflict === undefined) return charset;
+  throw new PageError(`the response of ${url.host} ${conflict}; set encoding`, "none");
+}
+
+function decode(response: PageResponse, type: string, { encoding, format }: Options): string {
+  const { bytes, url } = response;
   const isJson = JSON_FORMATS.includes(format ?? formatOfContentType(type) ?? "json");
-  const charset = isJson ? undefined : charsetOf(type, bytes);
+  const charset = isJson || encoding !== undefined ? undefined : readCharset(response, bytes);
   try {
     const decoder = decoderFor(bytes, { encoding, charset });
     // A decoder makes a copy in between.

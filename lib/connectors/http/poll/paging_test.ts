@@ -84,6 +84,11 @@ Deno.test("CSV and JSON lines are items, and a bad row is a dead letter", async 
   assert.deepEqual(tsv.payloads, ['{"id":"ä","b":""}']);
   const text = await runWith(as("text/plain; charset=iso-8859-1", latin), { format: "text" });
   assert.match(text.payloads.join(), /ä/);
+  const misstated = as("text/csv; charset=iso-8859-1", "id\nä\n");
+  for (const options of [{}, { format: "text" }]) {
+    assert.match((await runWith(misstated, options)).failure, /looks like UTF-8.*set encoding/);
+  }
+  assert.deepEqual((await runWith(misstated, { encoding: "utf-8" })).ids, ["ä"]);
   const json = Uint8Array.from('[{"id":"\xe4"}]', (it) => it.charCodeAt(0));
   for (const type of ["application/json; charset=latin1", "text/html; charset=latin1"]) {
     assert.deepEqual((await runWith(as(type, '[{"id":"ä"}]'))).ids, ["ä"]);
