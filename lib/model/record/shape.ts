@@ -73,16 +73,27 @@ export type Shape = {
   readonly [NULL_ROWS]?: ReadonlyMap<string, string>;
   /** The kinds of the nested times that `parse` has made, by path. Only top-level fields get a type. */
   readonly [NESTED_TIMES]?: ReadonlyMap<string, string>;
+  /** The paths at or below which an expression has put the result of a division. Their notes are empty. */
+  readonly [QUOTIENTS]?: ReadonlyMap<string, string>;
 };
 
 /** A symbol keeps its field out of a stored shape. */
 export const NULL_ROWS: unique symbol = Symbol("null rows");
 export const NESTED_TIMES: unique symbol = Symbol("nested times");
+export const QUOTIENTS: unique symbol = Symbol("quotients");
+
+/** A quotient has no exact digits to keep, so a float column takes the nearest float. */
+export function isQuotient(shape: Shape | undefined, path: string): boolean {
+  for (const quotient of shape?.[QUOTIENTS]?.keys() ?? []) {
+    if (quotient === "" || `${path}.`.startsWith(`${quotient}.`)) return true;
+  }
+  return false;
+}
 
 /** Adds what `source` notes at or below the path `from` to `target`, at the path `to`. The payload has the path "". */
 export function withCopiedNotes(target: Shape, source: Shape, from: string, to: string): Shape {
   let result = target;
-  for (const kind of [NULL_ROWS, NESTED_TIMES] as const) {
+  for (const kind of [NULL_ROWS, NESTED_TIMES, QUOTIENTS] as const) {
     for (const [path, note] of source[kind] ?? []) {
       if (from !== "" && !`${path}.`.startsWith(`${from}.`)) continue;
       const rest = from === "" ? path : path.slice(from.length + 1);
