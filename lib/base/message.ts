@@ -11,6 +11,8 @@ export type MessageCause =
   | "target_is_referred"
   /** A value is no date or time in a format that the sink reads. */
   | "unknown_date_format"
+  /** A column would round or cut a value. */
+  | "inexact_value"
   /** The content is above a limit once it is unpacked. */
   | "unpacked_too_large"
   /** A topic or table does not exist. */

@@ -27,8 +27,11 @@ export type Advice = {
   readonly maskOrClear: (column: string) => string;
   /** Makes a source read all its input again. */
   readonly startAgain: string;
-  /** Replaces a remedy that names a step which converts values. */
-  readonly convertValues?: string;
+  /** Makes the source or a step read the text of a field. Undefined if only a query could. */
+  readonly readAs: (field: string, notation: "number" | "json" | "base64") => string | undefined;
+  /** Declares a conversion of a SQL sink for `TABLE.COLUMN`. */
+  readonly declare: (column: string, conversion: string) => string;
+  readonly setInSink: (option: string, value: string) => string;
   /** For a target that has data, although it must be empty. */
   readonly useFilledTarget?: string;
 };
@@ -54,6 +57,12 @@ export const STEP_ADVICE: Advice = {
   hideOrIgnore: (field) => `correct the name, or add ${field} to the step or to its \`ignore\``,
   maskOrClear: (column) => `add ${column} to \`columns\` or to \`clearColumns\``,
   startAgain: "delete the source's offsets",
+  readAs: (field, notation) =>
+    notation === "base64"
+      ? `add the step \`set: { ${field}: '"\\\\x" + base64.decode(record.json.${field}).hex()' }\``
+      : `add the step \`parse: { ${field}: ${notation} }\``,
+  declare: (column, conversion) => `give the sink \`convert: { ${column}: ${conversion} }\``,
+  setInSink: (option, value) => `give the sink \`${option}: ${value}\``,
 };
 
 const JOB_ADVICE: Advice = { ...STEP_ADVICE, startAgain: 'run "once --from-start"' };

@@ -94,7 +94,7 @@ export const COPY_FLAGS = {
     name: "convert",
     value: "COLUMN=NAME",
     isRepeatable: true,
-    help: "Conversion for PostgreSQL, such as jobs.duration=microseconds; can be repeated",
+    help: "Conversion for a database, such as orders.total=round; can be repeated",
   },
   read: {
     name: "read",

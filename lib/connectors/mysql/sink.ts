@@ -34,14 +34,15 @@ stored as JSON. With a \`key\`, a record that is repeated changes nothing, and f
 their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. A batch has the same result as
 writing its records one by one.
 
-Values are stored unchanged, whatever the server's settings. These records are dead letters:
+Values are stored unchanged, whatever the server's settings. These records are dead letters, unless a
+[conversion](../types.md#conversions) allows the change:
 
 - A value that its column would round, cut, pad or replace: 1.5 for an \`int\`, milliseconds for a \`datetime\`, an emoji for
   \`utf8mb3\`, a space at the end of a \`char\`, a number of 20 digits in \`json\`.
 - A record that collides in a unique index with a row that has another key. Keys are compared exactly: with a collation
   that ignores case, \`"A"\` does not replace \`"a"\`.
 
-Times are in ISO 8601 and stored in UTC; one without an offset is stored as it is. \`true\` and \`false\` are 1 and 0. A binary
+Times are in ISO 8601. A \`datetime\` gets one with an offset in UTC, and any other as it is. \`true\` and \`false\` are 1 and 0. A binary
 column takes \`"\\\\x00ff"\` as hex. A field for a generated column is ignored. \`null\` is SQL null, also in a JSON column,
 unless that column is \`not null\` or a database has given JSON null.
 

@@ -3,12 +3,14 @@ import { withDestination } from "./cutover/destination.ts";
 import { type Options, POSTGRES, PostgresConnection } from "./write/dialect.ts";
 import { SqlSink } from "../../databases/sql/sink.ts";
 import { Loads } from "./write/loads.ts";
+import { withJobSettings } from "../../steps/options/server_settings.ts";
 import type { SinkContext, SinkMethods, Step } from "../../steps/step.ts";
 
 export function openSink(
-  options: Options & { readonly convert: Record<string, string> },
+  written: Options & { readonly convert: Record<string, string> },
   context: SinkContext,
 ): Step & SinkMethods {
+  const options = withJobSettings(written, context);
   const loads = context.keep("loads", () => new Loads());
   const connect = () => new PostgresConnection(options, context, loads);
   const cutover: SinkMethods<"cutover"> = {

@@ -10,7 +10,7 @@ import {
   sqlCapabilities,
   tableOptions,
 } from "../../databases/sql/options.ts";
-import { CONVERT_OPTION } from "./convert/declarations.ts";
+import { CONVERT_OPTION, newerConversions } from "./convert/option.ts";
 import { NAME_RULES } from "./write/table.ts";
 import { LOGIN_OPTIONS, LOGIN_SECRETS } from "../../steps/login_options.ts";
 
@@ -40,9 +40,8 @@ With a \`key\`, a record that is repeated changes nothing, and fields that a rec
 their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. A batch has the same result as writing its
 records one by one.
 
-- A time with an offset is converted to UTC for a column without a time zone.
-- A column with a precision, such as \`numeric(10, 2)\` or \`real\`, rounds to it, with a warning. [Types](../types.md) has the rules
-  for values that do not fit, and for empty cells.
+- A value that its column would round or cut, such as 1.2345 for \`numeric(9,2)\`, is a dead letter. [Types](../types.md) has
+  the rules, and the conversions that allow it.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
   is inserted, which advances its sequence only with \`sequences\`.
 - A record whose row a trigger or rule skips counts as delivered, since that may have stored it elsewhere. A warning counts these.
@@ -80,6 +79,7 @@ ${CHANGE_DETAILS}
     }),
     ...checkTemplate("table", table),
   ],
+  newerValues: ({ convert }) => newerConversions(convert),
   isBulk: true,
   ...sqlCapabilities(NAME_RULES),
   cutover: true,

@@ -43,7 +43,7 @@ Deno.test("the postgres sink on a server", async (test) => {
         { id: 1, status: "paid", note: "y" },
         { id: 3, status: "a" },
         { id: "3", status: "b" },
-        { id: "03", status: "c" },
+        { id: "3.0", status: "c" },
       ]);
       const expected = ["1,paid,y", "2,new,x", "3,c,"].map((it) => `(${it}${more && ","})`);
       assert.deepEqual(await rows(), expected);

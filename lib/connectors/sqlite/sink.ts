@@ -30,8 +30,8 @@ order. A field for a generated column is ignored. A record whose row \`raise(ign
 counts as delivered, with a warning.
 
 Numbers keep their digits. A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made
-the column. In an \`integer\` or \`numeric\` column of yours, it is a dead letter. A \`real\` column rounds, with a
-[warning](../types.md#what-a-sink-does-with-a-value), unless it is in the key. In a key, \`1\` and \`"1"\` are the same.
+the column. In a column of yours for numbers, it is a dead letter, unless a [conversion](../types.md#conversions) allows
+rounding. In a key, \`1\` and \`"1"\` are the same.
 
 A missing table or column blocks the stage, as do [other errors](README.md#errors-and-warnings) that every record gets. A row
 without a \`not null\` column that is new to the sink waits until a later row succeeds.

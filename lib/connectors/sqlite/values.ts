@@ -32,14 +32,14 @@ export function valuesOf(column: SqliteColumn): ColumnValues {
       };
     case "numeric": {
       const type = { kind: "integer", bits: 64, isSigned: true } as const;
-      return { type, holds: meaningOf(column.type), rounds: false, hasEmptyString: false };
+      return { type, holds: meaningOf(column.type), rounds: false, round, hasEmptyString: false };
     }
     case "text":
       return { type: undefined, holds: "text", rounds: false, hasEmptyString: true };
     case "none": {
       // A created column without a type is for numbers.
       const holds = isCreated && column.type === "" ? "number" : "other";
-      return { type: undefined, holds, rounds: false, hasEmptyString: !isCreated, storesAsText };
+      return { type: undefined, holds, rounds: false, hasEmptyString: !isCreated, round };
     }
   }
 }
@@ -51,9 +51,10 @@ function meaningOf(type: string): ColumnValues["holds"] {
   return /int|num|dec|money/.test(type) ? "number" : "other";
 }
 
-/** A float holds every number of 15 digits. */
-function storesAsText(json: string): boolean {
-  return json.length > 15 && /^-?\d/.test(json) && toExact(json) === undefined;
+/** Returns the nearest float for a number that is neither one nor an integer of 64 bits. */
+function round(json: string): string {
+  const isInexact = /^-?\d/.test(json) && toExact(json) === undefined;
+  return isInexact && Number.isFinite(Number(json)) ? `${Number(json)}` : json;
 }
 
 /** Throws WriteError if the column cannot hold the value. */
@@ -71,14 +72,14 @@ export function toValue(json: string, column: SqliteColumn): Value {
     case '"': {
       const text = parseString(json, column.name);
       const isConverted = column.affinity === "numeric" || column.affinity === "real";
-      return isConverted && parseDecimal(text) ? toNumber(text, column) : text;
+      return isConverted && parseDecimal(text) ? numberOfText(text, column) : text;
     }
     default:
       return toNumber(json, column);
   }
 }
 
-/** For the strings that are bytes, or times from another SQLite database. */
+/** For the strings that are bytes, infinite floats, or times from another SQLite database. */
 export function fromField(
   value: Value,
   field: Field | undefined,
@@ -87,6 +88,9 @@ export function fromField(
 ): Value {
   if (field === undefined || typeof value !== "string") return value;
   const { type, native, literal } = field;
+  if (type.kind === "float" && affinity !== "text" && /^-?Infinity$/.test(value)) {
+    return Number(value);
+  }
   if (type.kind === "bytes" && blobs && affinity !== "text") {
     // The driver binds null for an empty array that has no memory.
     const bytes = Buffer.from(type.encoding === "hex" ? value.slice(2) : value, type.encoding);
@@ -103,6 +107,18 @@ export function twinOf(value: Value): Value {
   return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value) ? toExact(value) ?? value : value;
 }
 
+/** A column with a type such as `uuid` or `string` converts numbers too, and would make 100000 of the id 1e5. */
+function numberOfText(text: string, column: SqliteColumn): Value {
+  const value = toNumber(text, column);
+  const isForNumbers = column.affinity === "real" || meaningOf(column.type) === "number";
+  if (isForNumbers || `${value}` === text) return value;
+  throw invalidValue(
+    column.name,
+    JSON.stringify(text),
+    `would become ${value}; make the column \`text\``,
+  );
+}
+
 function toNumber(text: string, { name, affinity, isKey }: SqliteColumn): Value {
   if (affinity === "text") return text;
   if (affinity === "none") return toExact(text) ?? text;
@@ -110,11 +126,9 @@ function toNumber(text: string, { name, affinity, isKey }: SqliteColumn): Value 
   const integer = affinity === "numeric" ? toInteger(text) : undefined;
   if (integer !== undefined) return integer;
   if (isSameNumber(text, String(float))) return float;
-  // Rounding must not merge two keys.
-  if (!isKey && Number.isFinite(float) && float !== 0) {
-    if (affinity === "real" || isExactFloat(text, 64)) return float;
-  }
-  throw invalidValue(name, text, "would be rounded; make the column `text`");
+  // Two notations of one float must not merge two keys.
+  if (!isKey && isExactFloat(text, 64)) return float;
+  throw invalidValue(name, text, "would be rounded to a float", "inexact_value");
 }
 
 /** Undefined for integers of more than 64 bits, and for what a float would round. */

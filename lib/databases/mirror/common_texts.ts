@@ -21,7 +21,7 @@ export function findCommonTexts(
   typeName: string,
   column: TargetColumn,
 ): TextPair | undefined {
-  if (type === undefined) return undefined;
+  if (type === undefined || column.change !== undefined) return undefined;
   if (column.conversion !== undefined) return textsOfConverted(type, column);
   const other = column.type;
   switch (type.kind) {

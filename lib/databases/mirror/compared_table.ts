@@ -113,7 +113,8 @@ function isConverted({ column, isSameType, type }: Pair): boolean {
   const isRetyped = type !== undefined && column.type !== undefined &&
     (type.kind !== column.type.kind || type.kind === "decimal") && type.kind !== "object" &&
     type.kind !== "list";
-  return column.conversion !== undefined || (!isSameType && (isRetyped || column.hasOtherZone));
+  return column.conversion !== undefined || column.change !== undefined ||
+    (!isSameType && (isRetyped || column.hasOtherZone));
 }
 
 function isJsonInBoth({ type, column }: Pair): boolean {
@@ -163,7 +164,9 @@ export class ComparedTable {
       wrapped: new Set(wrapped.map((it) => it.column.name)),
       texts: new Map(hashed.map(({ column, texts }) => [column.name, texts.other])),
     };
-    this.isPlain = pairs.every(({ rule }) => rule.ofSource === rule.ofCopy);
+    this.isPlain = pairs.every(({ rule, column }) =>
+      rule.ofSource === rule.ofCopy && column.change === undefined
+    );
   }
 
   /** Whether both servers can sum hashes of the rows, although their types differ. */
@@ -210,6 +213,10 @@ export class ComparedTable {
   async #formsOfSource(rows: readonly string[]): Promise<(string | null)[][]> {
     const values = rows.map(valuesOf);
     for (const [at, { column, rule }] of this.pairs.entries()) {
+      const { change } = column;
+      if (change !== undefined) {
+        for (const row of values) row[at] = change(row[at]?.trim() ?? "null");
+      }
       if (!rule.needsParser || values.length === 0) continue;
       const texts = values.map((it) => it[at] ?? "null");
       const parsed = await this.copy.read(async (it) =>
@@ -230,7 +237,9 @@ export class ComparedTable {
   #formsOf(values: readonly string[], side: "ofSource" | "ofCopy"): (string | null)[] {
     return this.pairs.map(({ rule }, at) => {
       const json = values[at]?.trim() ?? "null";
-      return json === "null" ? null : rule[side](json);
+      const isNull = json === "null" ||
+        (rule.hasNullAsText && side === "ofCopy" && json === '"null"');
+      return isNull ? null : rule[side](json);
     });
   }
 }

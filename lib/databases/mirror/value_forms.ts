@@ -27,6 +27,8 @@ export type ValueRule = {
   readonly ofCopy: Form;
   /** Only the copy's database knows the notation, as for an address, so it first parses the source's text. */
   readonly needsParser: boolean;
+  /** The copy has JSON null as the text `null`, and the source's reader gives no value for it. */
+  readonly hasNullAsText?: boolean;
 };
 
 const MIDNIGHT = { seconds: 0, fraction: "" };
@@ -66,9 +68,16 @@ export function ruleFor(source: FieldType | undefined, column: TargetColumn): Va
   if (source === undefined) return both(formOf(type));
   if (source.kind === "string") return ruleForText(column);
   if (NESTED.includes(source.kind)) {
-    return both(type !== undefined && NESTED.includes(type.kind) ? canonicalJson : jsonOrText);
+    const isNested = type !== undefined && NESTED.includes(type.kind);
+    return isNested ? both(canonicalJson) : { ...both(jsonOrText), hasNullAsText: true };
   }
-  if (source.kind === "float" && type?.kind === "float") return both(signed(formOf(source)));
+  if (source.kind === "float" && type?.kind === "float") {
+    const form = formOf(column.change === undefined ? source : type);
+    return both(column.lacksNegativeZero ? form : signed(form));
+  }
+  if (NUMBERS.includes(source.kind) && type?.kind === "float" && column.change !== undefined) {
+    return both(formOf(type));
+  }
   const isText = type?.kind === "string" || column.typeName.endsWith("text");
   if (NUMBERS.includes(source.kind) && isText) return ruleForNumberAsText(source);
   const isTime = type?.kind === "date" || type?.kind === "time" || type?.kind === "timestamp";

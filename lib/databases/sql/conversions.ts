@@ -32,11 +32,10 @@ export type Treatment =
   }
   /** The sink has created the column before its conversion was declared. Values stay plain until it is altered. */
   | { readonly kind: "pending"; readonly conversion: ColumnConversion; readonly message: Message }
-  /** Values would change their meaning. Unless that `isCertain`, a warning suffices. */
+  /** Values would change their meaning. */
   | {
     readonly kind: "refused";
     readonly message: Message;
-    readonly isCertain: boolean;
     readonly shortcut?: Shortcut | undefined;
   }
   /** The types are no safe pair, but some values can arrive. They stay plain, with a warning. */
@@ -110,7 +109,7 @@ export function findObjections<C extends Column>(
     const treatment = column && conversions.treat(source, column, table.isCreated(column));
     if (treatment === undefined || !("message" in treatment)) continue;
     const { text } = treatment.message;
-    if (treatment.kind === "refused" && treatment.isCertain) {
+    if (treatment.kind === "refused") {
       found.refusals.push(treatment.message);
       found.obstacles.push({ text, stops: "records", shortcut: treatment.shortcut });
       continue;

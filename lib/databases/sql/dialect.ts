@@ -1,6 +1,7 @@
 /** What a database gives the SQL sink. `C` is its description of a column. */
 import { messageOf } from "../../base/mod.ts";
 import type { Field, FieldType, Lines, RecordList } from "../../model/record/mod.ts";
+import type { Fit } from "../../model/values/mod.ts";
 import type { FiringKeys, RowReader } from "../../steps/capabilities/mirror_ports.ts";
 import type { ExistingColumn, TableRules } from "../../steps/plan/facts.ts";
 import {
@@ -31,7 +32,13 @@ export type Alteration =
   | { readonly kind: "renameTable"; readonly to: string }
   | { readonly kind: "add"; readonly columns: readonly NewColumn[] }
   | { readonly kind: "rename"; readonly name: string; readonly to: string }
-  | { readonly kind: "retype"; readonly name: string; readonly type: string }
+  | {
+    readonly kind: "retype";
+    readonly name: string;
+    readonly type: string;
+    /** Set if the column is widened for this JSON. Its rows keep their values, in the notation of that one. */
+    readonly widenedFor?: string;
+  }
   | { readonly kind: "clear" }
   | { readonly kind: "allowNull"; readonly name: string }
   | { readonly kind: "drop"; readonly name: string }
@@ -47,11 +54,13 @@ export type ColumnValues = {
   readonly hasOtherZone?: boolean;
   /** Whether strings that differ only in their letter case are equal. */
   readonly ignoresCase?: boolean | undefined;
-  /** Returns true for a number that the column stores as text. */
-  readonly storesAsText?: ((json: string) => boolean) | undefined;
+  /** In place of the fit of `type`, for a column that has other limits. */
+  readonly fit?: ((json: string) => Fit) | undefined;
+  /** Returns the nearest value that the column stores, if `type` does not tell it. */
+  readonly round?: ((json: string) => string) | undefined;
   /** It only has the digits of `type`, and would mean something else as a wider one. */
   readonly isSpecial?: boolean;
-  /** Of a string. Spaces beyond it are cut, and in a special type all characters. */
+  /** Of a string. Spaces beyond it are cut. */
   readonly maxChars?: number | undefined;
   /** Whether it rounds or cuts another value. Otherwise that is refused, or stored as it is. */
   readonly rounds: boolean;
@@ -59,6 +68,8 @@ export type ColumnValues = {
   readonly hasEmptyString: boolean;
   /** The column takes a number without a unit for seconds. */
   readonly readsSeconds?: boolean;
+  /** Set if its values have a zone, and the server reads those without one in another zone than UTC. */
+  readonly serverZone?: string | undefined;
   /** It stores -0.0 as 0. */
   readonly lacksNegativeZero?: boolean;
   /** It stores the bounds of an array that has them in its `literal`. */
@@ -108,6 +119,10 @@ export type Dialect<C extends Column> = ColumnRules & {
   readonly guessedTypes: Readonly<Record<ValueType, string>>;
   readonly valuesOf: (column: C) => ColumnValues;
   readonly conversions?: Conversions<C>;
+  /** The type that a created column needs for a value that no wider `FieldType` describes. */
+  readonly otherTypeFor?: (column: C, json: string) => string | undefined;
+  /** Returns the advice that makes the sink and its comparisons use this time zone. */
+  readonly stateZone?: (zone: string) => string;
   /** Whether a database has several schemas of tables. */
   readonly hasSchemas?: boolean;
   /** Whether the column would change values of the field without an error. */

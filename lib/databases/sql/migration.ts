@@ -112,6 +112,8 @@ export type Migration<C extends Column> = {
   readonly dialect: Pick<Dialect<C>, "normalize" | "rounds" | "convertsValues">;
   readonly table: Table<C>;
   readonly shape: Shape;
+  /** Whether the user has allowed the column of a field to round its values. */
+  readonly mayRound?: (field: Field) => boolean;
   /** For the fields of `shape`. */
   readonly types: readonly string[];
   /** What the table was last migrated to. */
@@ -157,7 +159,8 @@ export function planMigration<C extends Column>(migration: Migration<C>): Altera
     const isRespelled = isRetyped && !convertsValues && key.includes(normalize(field.name)) &&
       field.type.kind !== "integer" && field.type.kind !== "string";
     if (mayClear && isRespelled) changes.push({ kind: "clear" });
-    if (column.type !== type && (follows || rounds(column, field))) {
+    const isTooCoarse = rounds(column, field) && !migration.mayRound?.(field);
+    if (column.type !== type && (follows || isTooCoarse)) {
       changes.push({ kind: "retype", name: field.name, type });
     }
     return [];

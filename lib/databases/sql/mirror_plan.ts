@@ -7,6 +7,7 @@ import type {
 } from "../../steps/capabilities/mirror_ports.ts";
 import { planLoad } from "../../steps/plan/plan_load.ts";
 import { findObjections, type Route, routeOf, sourceColumnsOf } from "./conversions.ts";
+import { roundedFields } from "./declarations.ts";
 import type { Alteration, Dialect, Session } from "./dialect.ts";
 import { TargetReader } from "./job/target_facts.ts";
 import { asRead, inTableCase, planMigration } from "./migration.ts";
@@ -85,6 +86,7 @@ async function planAlterations<C extends Column>(
     table: table.table,
     types,
     options,
+    mayRound: roundedFields(options.convert, routeOf(sent.metadata, name)),
     ...inTableCase(shape, undefined, table),
   });
   if (changes.length > 0) obstacles.push({ text: describe(changes), stops: "records" });

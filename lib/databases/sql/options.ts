@@ -10,6 +10,8 @@ import type { Config, Finding, ReplicaOptions, SinkKind } from "../../steps/step
 import { template, TEMPLATE_DETAILS } from "../../steps/options/template.ts";
 import type { TargetRules } from "../../steps/options/value_rule.ts";
 import { keyNames } from "../../steps/options/schema.ts";
+import type { ServerSettings } from "../../steps/options/server_settings.ts";
+import { ALLOWED_CHANGES, CONVERT_DESCRIPTION, convertOption } from "./declarations.ts";
 
 export function tableOptions(tableDescription: string): typeof OTHERS & {
   readonly table: ReturnType<typeof template>;
@@ -17,7 +19,7 @@ export function tableOptions(tableDescription: string): typeof OTHERS & {
   return { table: template().meta({ description: tableDescription }), ...OTHERS };
 }
 
-export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>>;
+export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>> & ServerSettings;
 
 const OTHERS = {
   key: keyNames(z.string().min(1)).meta({
@@ -31,6 +33,10 @@ const OTHERS = {
   createKey: z.boolean().default(false).meta({
     description:
       "Whether `create` gives a table the primary key of its source, if there is no `key`",
+  }),
+  convert: convertOption(z.enum(ALLOWED_CHANGES)).optional().meta({
+    description: CONVERT_DESCRIPTION,
+    since: 9,
   }),
   ...wholeOptions("the rows of the table"),
   trustTriggers: z.boolean().default(false).meta({

@@ -13,6 +13,7 @@ import {
   sourceColumnOf,
   sourceColumnsOf,
 } from "./conversions.ts";
+import { roundedFields } from "./declarations.ts";
 import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
@@ -192,7 +193,8 @@ export class Preparation<C extends Column> {
       const types = await typesFor(dialect, session, this.#route, shape, this.#table);
       const { table } = this.#table;
       const spelled = inTableCase(shape, before, this.#table);
-      const migration = { dialect, table, types, options, ...spelled };
+      const mayRound = roundedFields(options.convert, this.#route);
+      const migration = { dialect, table, types, options, mayRound, ...spelled };
       const plan = planMigration(migration);
       const meanwhile = dialect.commitsAlterations && before && unsettled(before, shape, plan);
       if (meanwhile && note !== undefined) {

@@ -13,6 +13,8 @@ import type {
   TargetTablePlan,
 } from "../../steps/capabilities/mirror_ports.ts";
 import { type Route, routeOf, sourceColumnsOf, type Treatment } from "./conversions.ts";
+import { type Change, declaredChange } from "./allowed_changes.ts";
+import { declaredFor } from "./declarations.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { planTargetTable } from "./mirror_plan.ts";
 import type { SqlOptions } from "./options.ts";
@@ -122,8 +124,13 @@ export class SqlReplica<C extends Column> implements Replica {
         : "conversion" in treatment
         ? treatment.conversion
         : undefined;
+      const change = column && declaredChange(
+        declaredFor(this.options.convert, source),
+        this.dialect.valuesOf(column),
+        table.key.includes(column.name) || shape.key.includes(source.name),
+      );
       return [source.name, {
-        column: column && this.#toColumn(column, treatment),
+        column: column && this.#toColumn(column, treatment, change),
         conversion,
       }] as const;
     });
@@ -137,13 +144,15 @@ export class SqlReplica<C extends Column> implements Replica {
     };
   }
 
-  #toColumn(column: C, treatment: Treatment | undefined): TargetColumn {
-    const { type, isSpecial, hasOtherZone } = this.dialect.valuesOf(column);
+  #toColumn(column: C, treatment: Treatment | undefined, change?: Change): TargetColumn {
+    const { type, isSpecial, hasOtherZone, lacksNegativeZero } = this.dialect.valuesOf(column);
     return {
       name: column.name,
       typeName: column.type,
       type: isSpecial ? undefined : type,
       hasOtherZone: hasOtherZone === true,
+      lacksNegativeZero,
+      change,
       conversion: treatment?.kind === "converted" ? treatment.conversion : undefined,
       problem: treatment?.kind === "refused" ? treatment.message.text : undefined,
     };

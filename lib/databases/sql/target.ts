@@ -113,12 +113,9 @@ export class SqlTarget<C extends Column> {
   }
 
   newCells(widening: Widening<C> = this.newWidening()): CheckedCells<C> {
-    return new CheckedCells(
-      this.dialect,
-      this.options.create,
-      widening,
-      adviceOf(this.context.mode),
-    );
+    const { dialect, options, context, job } = this;
+    const rules = { options, advice: adviceOf(context.mode), syncs: job?.syncs === true };
+    return new CheckedCells(dialect, widening, rules);
   }
 
   /** See `Tables.prepare`. */

@@ -1,6 +1,7 @@
 /** What all SQL sinks do with a value that its column does not have exactly. */
 import assert from "node:assert/strict";
 import { systemClock } from "../../base/system.ts";
+import { NO_SHAPE, QUOTIENTS } from "../../model/record/mod.ts";
 import {
   call,
   recordWithLiterals,
@@ -50,7 +51,7 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
 
   await t.step("a created column is widened, in one call or in a later one", async () => {
     const first: Given = [
-      '{"id":1,"p":1.25,"f":0.5,"n":1,"d":"2026-03-01"}',
+      '{"id":1,"p":1.25,"f":52.520008,"n":1,"d":"2026-03-01"}',
       { id: "int32", p: "decimal(9,2)", f: "float", n: "int32", d: "date" },
     ];
     const second: Given = [
@@ -62,36 +63,31 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
       await reset();
       const { errors, warnings } = await write({ create: true }, ...calls);
       assert.deepEqual(errors, []);
-      const expected = {
-        mysql: /^column "f" .* widened to double/,
-        postgres: /^$/,
-        sqlite: /^1 value was stored as text in column "n"/,
-      };
-      assert.match(warnings.join(), expected[dialect as keyof typeof expected]);
+      assert.deepEqual(warnings, []);
       const digits = async (name: string) =>
         (await column(name)).map((it) => it.replace(/(\.\d*?)0*$/, "$1").replace(/\.$/, ""));
       assert.deepEqual(await digits("p"), ["1.25", "1.2345", "0.123456789"]);
-      assert.deepEqual(await digits("f"), ["0.5", "52.5200066123", "1"]);
+      assert.deepEqual(await digits("f"), ["52.520008", "52.5200066123", "1"]);
       assert.deepEqual(await digits("n"), ["1", "9007199254740993", "123456789012345678901234.5"]);
       assert.match((await column("d")).join(), /^2026-03-01.*,2026-03-02.12:30:00/);
     }
   });
 
   await t.step("a column of nanoseconds is a timestamp until a value has them", async () => {
-    await reset();
-    const at = (id: number, time: string): Given => [
-      `{"id":${id},"at":"2026-03-01T12:00:00.${time}Z"}`,
-      { id: "int32", at: "timestamp(9)" },
-    ];
-    assert.deepEqual(await write({ create: true }, [at(1, "5")]), NONE);
-    if (dialect !== "sqlite") assert.match((await column("at")).join(), /^2026-03-01 12:00:00.5/);
-    const { warnings, ...rest } = await write({ create: true }, [at(2, "123456789")]);
-    assert.deepEqual({ ...NONE, ...rest }, NONE);
-    assert.match(
-      `${warnings}`,
-      dialect === "sqlite" ? /^$/ : /^column "at" of table v became text for/,
-    );
-    assert.match((await column("at")).join(), /12:00:00.5.*,2026-03-01T12:00:00.123456789Z$/);
+    for (const types of [{ id: "int32", at: "timestamp(9)" }, undefined]) {
+      await reset();
+      const at = (id: number, fraction: string): Given => {
+        const payload = `{"id":${id},"at":"2026-03-01T12:00:00${fraction}Z"}`;
+        return types ? [payload, types] : [payload];
+      };
+      assert.deepEqual(await write({ create: true }, [at(0, ""), at(1, ".5")]), NONE);
+      if (dialect !== "sqlite") assert.match((await column("at")).join(), /^2026-03-01 12:00:00/);
+      assert.deepEqual(await write({ create: true }, [at(2, ".123456789")]), NONE);
+      assert.deepEqual(
+        await column("at"),
+        ["", ".5", ".123456789"].map((it) => `2026-03-01T12:00:00${it}Z`),
+      );
+    }
   });
 
   await t.step("known types make a table also for rows with only nulls", async () => {
@@ -103,32 +99,46 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     assert.deepEqual(await run("select count(*) from v"), ["1"]);
   });
 
-  await t.step(
-    "a column of the user's is never altered, and changes no value in silence",
-    async () => {
-      await reset(
-        `id int primary key, p ${dialect === "sqlite" ? "real" : "decimal(9,2)"}, zip int`,
-      );
-      const long = dialect === "sqlite" ? "1.23900000000000000001" : "1.239";
-      const rows = [long, "2.5", long].map((
-        p,
-        id,
-      ): Given => [`{"id":${id},"p":${p},"zip":"01067"}`]);
-      const { errors, warnings } = await write({ create: true }, rows.slice(0, 2), rows.slice(2));
-      const codes = dialect === "mysql" ? "1 value was" : "3 values were";
-      assert.match(
-        warnings.at(-1) ?? "",
-        new RegExp(`^${codes} stored without a leading 0 .* "zip"`),
-      );
-      if (dialect === "mysql") return assert.match(errors.join(), /^field "p": 1.239 .*,field "p"/);
-      assert.deepEqual(errors, []);
-      assert.match(
-        warnings[0] ?? "",
-        /^2 values were rounded to .* column "p" of table v, such as 1.239/,
-      );
-      assert.equal((await column("p"))[0], dialect === "sqlite" ? "1.239" : "1.24");
-    },
-  );
+  await t.step("a column of the user's changes a value only with a conversion", async () => {
+    const long = dialect === "sqlite" ? "1.23900000000000000001" : "1.239";
+    await reset(`id int primary key, p ${dialect === "sqlite" ? "real" : "decimal(9,2)"}, zip int`);
+    const rows: Given[] = [[`{"id":1,"p":${long}}`], ['{"id":2,"zip":"01067"}'], [
+      '{"id":3,"p":2.25,"zip":"10115"}',
+    ]];
+    const { errors, warnings } = await write({ create: true }, rows);
+    assert.deepEqual([errors.length, warnings], [2, []]);
+    assert.match(errors[0] ?? "", /^field "p": 1.239.* `convert: { v.p: round }`$/);
+    assert.match(errors[1] ?? "", /^field "zip": "01067" .* `parse: { zip: number }`$/);
+    assert.deepEqual(await column("p"), ["2.25"]);
+    assert.deepEqual(await write({ convert: { "v.p": "round", zip: "number" } }, rows), NONE);
+    assert.equal((await column("p"))[0], dialect === "sqlite" ? "1.239" : "1.24");
+    assert.equal((await column("zip"))[1], "1067");
+  });
+
+  await t.step("a key is never rounded", async () => {
+    await reset(`id ${dialect === "sqlite" ? "real" : "decimal(9,2)"} primary key`);
+    const rows: Given[] = [['{"id":1.25}'], ['{"id":1.25000000000000000001}']];
+    const { errors } = await write({ convert: { "*.*": "round" } }, rows);
+    assert.match(errors.join(), /^field "id": 1.25000000000000000001 (?!.*convert)/);
+  });
+
+  await t.step("a quotient becomes the nearest float, and no other number does", async () => {
+    await reset("id int primary key, f double precision, g double precision, p decimal(9,2)");
+    const third = `0.${"3".repeat(34)}`;
+    const quotients = new Map([["f", ""], ["p", ""], ["q", ""], ["j.a", ""]]);
+    const records = ["f", "g", "p", "q", "j"].map((name, id) =>
+      typedRecord(`{"id":${id},"${name}":${name === "j" ? `{"a":${third}}` : third}}`)
+    );
+    for (const it of records) it.adoptShape({ ...NO_SHAPE, [QUOTIENTS]: quotients });
+    const options = { ...system.options, table: "v", create: true };
+    await withSink(kind, options, testContext({ folder }), async (sink) => {
+      const results = (await call(sink, records)).map((it) => it.slice(0, 9));
+      const ofDecimal = dialect === "sqlite" ? "done" : 'field "p"';
+      assert.deepEqual(results, ["done", 'field "g"', ofDecimal, "done", "done"]);
+    });
+    assert.deepEqual(await run("select id from v where f = 0.3333333333333333"), ["0"]);
+    assert.deepEqual(await run("select id from v where q between 0.33 and 0.34"), ["3"]);
+  });
 
   await t.step("a code is no value of a created column of numbers", async () => {
     await reset();
@@ -151,11 +161,8 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
       ["1"],
     );
     await reset("id varchar(9) primary key");
-    const { warnings } = await write({}, [['{"id":""}'], ['{"id":""}']]);
-    assert.match(
-      warnings.join(),
-      /^2 values were empty in column "id" of table v, .* in the key/,
-    );
+    assert.match((await write({}, [['{"id":""}']])).errors.join(), /is empty.* v.id: none/);
+    assert.deepEqual(await write({ convert: { "v.id": "none" } }, [['{"id":""}']]), NONE);
   });
 
   await t.step("an empty cell is null in a created column of numbers too", async () => {
@@ -202,32 +209,76 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     );
   });
 
-  await t.step("JSON null, array bounds and -0 are stored, or counted", async () => {
+  await t.step("JSON null is stored, and array bounds are stored or refused", async () => {
     await reset();
-    const status = new StageNotices(systemClock);
-    const options = { ...system.options, table: "v", create: true };
-    await withSink(kind, options, testContext({ status, folder }), async (sink) => {
-      assert.deepEqual(await call(sink, [recordWithLiterals()]), ["done"]);
-    });
-    const changed = status.warnings.map((it) => /^1 value was .* column "(.)"/.exec(it)?.[1]);
+    const send = async (convert: object): Promise<string> => {
+      const options = { ...system.options, table: "v", create: true, convert };
+      let result = "";
+      await withSink(kind, options, testContext({ folder }), async (sink) => {
+        result = (await call(sink, [recordWithLiterals()])).join();
+      });
+      return result;
+    };
+    if (dialect !== "postgres") {
+      assert.match(await send({}), /^field "a": \[0:1\]=\{1,2\} has bounds.* v.a: round/);
+    }
+    assert.equal(await send(dialect === "postgres" ? {} : { a: "round" }), "done");
     const isMariaDb = dialect === "mysql" && /MariaDB/.test((await run("select version()")).join());
-    const lost = { postgres: "", mysql: isMariaDb ? "a,f" : "a", sqlite: "a,f,j" }[dialect];
-    assert.equal(changed.sort().join(), lost);
     if (dialect !== "sqlite" && !isMariaDb) {
       assert.deepEqual(await run("select concat(f) from v"), ["-0"]);
     }
-    if (dialect !== "sqlite") assert.deepEqual(await column("j"), ["null"]);
+    assert.deepEqual(await column("j"), ["null"]);
     if (dialect === "postgres") assert.deepEqual(await column("a"), ["[0:1]={1,2}"]);
   });
 
-  if (dialect === "sqlite") return;
-  await t.step("base64 without a type is not stored as its text in silence", async () => {
+  await t.step("an infinite float is stored, or a dead letter until `finite` is set", async () => {
+    await reset();
+    const rows: Given[] = [['{"id":1,"f":"Infinity"}', { id: "int32", f: "double" }]];
+    const { errors } = await write({ create: true }, rows);
+    if (dialect !== "mysql") {
+      return assert.deepEqual(await run("select id from v where f > 1e308 and f / 2 > 1e308"), [
+        "1",
+      ]);
+    }
+    assert.match(errors.join(), /^field "f": "Infinity" .* v.f: finite }` to store null$/);
+    assert.deepEqual(await write({ create: true, convert: { f: "finite" } }, rows), NONE);
+    assert.deepEqual(await run("select id from v where f is null"), ["1"]);
+  });
+
+  if (dialect === "sqlite") {
+    await t.step("a column with an unknown type makes no number of an id", async () => {
+      await reset("id int primary key, u uuid");
+      const { errors } = await write({}, [['{"id":1,"u":"12e3"}'], ['{"id":2,"u":"12"}']]);
+      assert.match(errors.join(), /^field "u": "12e3" would become 12000; [^,]*$/);
+    });
+    return;
+  }
+  await t.step("text that can be base64 needs a conversion for bytes", async () => {
     await reset(`id int primary key, b ${dialect === "mysql" ? "blob" : "bytea"}`);
-    const rows = ["AP8=", "word", "\\x00ff"].map((b, id): Given => [JSON.stringify({ id, b })]);
-    assert.match(
-      (await write({}, rows)).warnings.join(),
-      /^1 value was stored as the bytes of their text in column "b" .*"AP8=".*base64.decode/,
-    );
+    const rows = ["AP8=", "a word", "\\x00ff"].map((b, id): Given => [JSON.stringify({ id, b })]);
+    const { errors } = await write({}, rows);
+    assert.equal(errors.length, 1);
+    assert.match(errors.join(), /^field "b": "AP8=" .*base64.decode.* v.b: bytes/);
+    assert.deepEqual(await write({ convert: { "v.b": "bytes" } }, rows.slice(0, 1)), NONE);
+    assert.deepEqual(await run("select length(b) from v order by id"), ["4", "6", "2"]);
+  });
+
+  await t.step("a time keeps its digits, unless it may be rounded", async () => {
+    const [timestamp, float] = dialect === "mysql"
+      ? ["datetime", "float"]
+      : ["timestamp(0)", "real"];
+    await reset(`id int primary key, d date, t ${timestamp}, f ${float}, n int`);
+    const rows = [
+      '"d":"2026-03-01 23:30:00"',
+      '"t":"2026-12-31 23:59:59.7"',
+      '"f":16777217',
+      '"n":-2.5',
+    ].map((field, id): Given => [`{"id":${id},${field}}`]);
+    const { errors } = await write({}, rows);
+    assert.deepEqual(errors.map((it) => /v\.(.): round/.exec(it)?.[1]), [..."dtfn"]);
+    assert.deepEqual(await write({ convert: { "*.*": "round" } }, rows), NONE);
+    const isRounded = "d = '2026-03-01' or t = '2027-01-01' or f = 16777216 or n = -3";
+    assert.deepEqual(await run(`select count(*) from v where ${isRounded}`), ["4"]);
   });
 
   await t.step("a date with dots is a dead letter that names parse", async () => {
@@ -241,43 +292,69 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     ]);
   });
 
-  await t.step("text that is JSON does not become a JSON string in silence", async () => {
+  await t.step("text that is JSON needs a conversion for a JSON column", async () => {
     await reset("id int primary key, j json");
     const rows = ['{"a": 1}', "[sic]"].map((j, id): Given => [JSON.stringify({ id, j })]);
-    assert.match(
-      (await write({}, rows)).warnings.join(),
-      /^1 value was stored as JSON strings in column "j"/,
-    );
+    assert.match((await write({}, rows)).errors.join(), /^field "j": .* is JSON in text; [^[]*$/);
+    assert.deepEqual(await write({ convert: { j: "json_or_string" } }, rows), NONE);
+    assert.deepEqual(await column("j"), ['{"a": 1}', '"[sic]"']);
   });
 
   if (dialect !== "postgres") return;
-  await t.step("the server reads a date with slashes, and the sink warns", async () => {
+  await t.step("a date with slashes is a dead letter if it has two meanings", async () => {
     await reset("id int primary key, d date");
-    const dates = ["03/04/2026", "12/25/2026", "2026-05-06T12:00:00"];
-    const { warnings } = await write({}, dates.map((d, id) => [JSON.stringify({ id, d })]));
-    assert.deepEqual(await column("d"), ["2026-03-04", "2026-12-25", "2026-05-06"]);
-    assert.match(warnings[1] ?? "", /^1 value was read month first in column "d" .*"03\/04\/2026"/);
-    assert.match(warnings[0] ?? "", /^1 value was rounded to date in column "d"/);
+    const dates = ["03/04/2026", "12/25/2026"];
+    const { errors } = await write({}, dates.map((d, id) => [JSON.stringify({ id, d })]));
+    assert.deepEqual(await column("d"), ["2026-12-25"]);
+    assert.match(errors.join(), /^field "d": "03\/04\/2026" would be read month first.*parse/);
   });
 
-  await t.step("a domain, an array, an interval and a length do not round in silence", async () => {
+  await t.step("no other type of PostgreSQL rounds, cuts or guesses", async () => {
     await run("create domain price as numeric(9,2)");
-    await reset(
-      'id int primary key, a price, b numeric(3,1)[], c interval(0), d varchar(2), e money, f "char", g time',
-    );
-    const { warnings } = await write({}, [[
-      '{"id":1,"a":1.239,"b":[1.25],"c":"00:00:01.5","d":"ab ","e":"1.239","f":"abc","g":"2026-03-01 12:00"}',
-    ]]);
-    assert.deepEqual(warnings.map((it) => /^1 value was .* column "(.)"/.exec(it)?.[1]), [
-      ..."abcdefg",
-    ]);
+    const cases = [
+      ["price", "1.239", "1.23"],
+      ["numeric(3,1)[]", "[1.25]", "[1.5]"],
+      ["interval(0)", '"00:00:01.5"', '"00:00:01"'],
+      ["interval", "1500", '"1500 s"'],
+      ["interval hour to minute", '"01:02:03"', '"01:02:00"'],
+      ["interval day", '"1 day 2 hours"', '"1 year 2 days"'],
+      ["interval year", '"1 year 2 mons"', '"2 years"'],
+      ["varchar(2)", '"ab "', '"ab"'],
+      ["money", '"1.239"', "1.23"],
+      ["money", '"$1,000.239"', '"$1,000.23"'],
+      ['"char"', '"é"', '"a"'],
+      ["name", `"${"é".repeat(32)}"`, `"${"e".repeat(63)}"`],
+      ["time", '"2026-03-01 12:00"', '"24:00:00"'],
+      ["tsrange", '"[2026-03-01 12:00:00.1234567,)"', '"[2026-03-01 12:00:00.123456,)"'],
+      ["daterange", '"[2026-03-01 12:00,)"', '"[2026-03-01 00:00:00,)"'],
+    ];
+    await reset(`id int primary key, ${cases.map(([type], i) => `c${i} ${type}`)}`);
+    const rowsOf = (at: number) => cases.map((it, i): Given => [`{"id":${i},"c${i}":${it[at]}}`]);
+    const { errors } = await write({}, rowsOf(1));
+    assert.deepEqual(errors.map((it) => it.split('"')[1]), cases.map((_, i) => `c${i}`));
+    assert.deepEqual(await write({}, rowsOf(2)), NONE);
   });
 
   await t.step("a created interval does not become a time of day", async () => {
     await reset("id int primary key, c interval(0)");
     await run("comment on column v.c is 'Created for the field c'");
-    const { warnings } = await write({ create: true }, [['{"id":1,"c":"00:00:01.5"}']]);
-    assert.match(warnings.join(), /^1 value was rounded to interval\(0\)/);
+    const { errors } = await write({ create: true }, [['{"id":1,"c":"00:00:01.5"}']]);
+    assert.match(errors.join(), /would be rounded to interval\(0\)/);
+  });
+
+  await t.step("a created time becomes an interval for more than a day", async () => {
+    await reset();
+    const times = ["12:00:00", "838:59:59", "-00:00:01"];
+    const rows = times.map((
+      c,
+      id,
+    ): Given => [JSON.stringify({ id, c }), { id: "int32", c: "time" }]);
+    assert.deepEqual(await write({ create: true }, rows.slice(0, 1), rows.slice(1)), NONE);
+    assert.deepEqual(await run("select extract(epoch from c)::int from v order by id"), [
+      "43200",
+      "3020399",
+      "-1",
+    ]);
   });
 
   await t.step(
@@ -294,21 +371,18 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
           await call(sink, [typedRecord('{"id":2,"p":1.2345}')]);
         },
       );
-      assert.deepEqual(await column("p"), ["1.25", "1.23"]);
+      assert.deepEqual(await column("p"), ["1.25"]);
     },
   );
 
-  await t.step("a column that a view uses goes on rounding, with warnings", async () => {
+  await t.step("a column that a view uses refuses what it would round", async () => {
     await reset();
     await write({ create: true }, [['{"id":1,"p":1.25}', { id: "int32", p: "decimal(9,2)" }]]);
     await run("create view w as select p from v");
     const later: Given = ['{"id":2,"p":1.2345}'];
     const { errors, warnings } = await write({ create: true }, [later], [later]);
-    assert.deepEqual(errors, []);
-    assert.match(
-      warnings.join("\n"),
-      /^2 values were rounded.*\ncolumn "p" of table v cannot be widened to numeric: .*view/,
-    );
+    assert.equal(errors.filter((it) => /would be rounded/.test(it)).length, 2);
+    assert.match(warnings.join(), /^column "p" of table v cannot be widened to numeric: .*view/);
     await run("drop view w");
   });
 }

@@ -10,8 +10,17 @@ export class NarrowColumn extends RepeatWrite {}
 
 /** Of times in SQL. A finer one needs a column of text. */
 const SQL_TIME_DIGITS = 6;
+/** Of the finest time that a source has. */
+const NANOSECOND_DIGITS = 9;
 
-type Demand = { readonly table: string; readonly column: string; readonly type: FieldType };
+type Demand = {
+  readonly table: string;
+  readonly column: string;
+  /** A string is a type of the database. */
+  readonly type: FieldType | string;
+  /** The value that needs it. */
+  readonly json: string;
+};
 
 /** For all attempts to write the same rows. */
 export class Widening<C extends Column> {
@@ -31,12 +40,12 @@ export class Widening<C extends Column> {
   /** Throws NarrowColumn, unless no type of the database would help. */
   demand(table: string, column: C, field: Field | undefined, json: string): void {
     const { type: current, maxChars, rounds } = this.dialect.valuesOf(column);
-    const type = maxChars === undefined ? current && widerType(current, field, json) : current;
+    const wider = maxChars === undefined ? current && widerType(current, field, json) : current;
     // A database that refuses to round would still do so when it alters the column.
-    if (type === undefined || (!rounds && current?.kind === "float" && type.kind !== "float")) {
-      return;
-    }
-    const demand = { table, column: column.name, type };
+    const isPossible = rounds || current?.kind !== "float" || wider?.kind === "float";
+    const type = this.dialect.otherTypeFor?.(column, json) ?? (isPossible ? wider : undefined);
+    if (type === undefined) return;
+    const demand = { table, column: column.name, type, json };
     const id = idOf(demand);
     if (this.#demands.delete(id)) this.impossible.add(id);
     if (this.impossible.has(id)) return;
@@ -57,50 +66,31 @@ export class Widening<C extends Column> {
     let shape = await read();
     for (const demand of demands) {
       const column = shape.find(demand.column);
-      const current = column && this.dialect.valuesOf(column).type;
-      const wide = current && widen(current, demand.type);
       // The user can have taken the column over since the table was last read.
-      if (column === undefined || wide === undefined || !shape.isCreated(column)) continue;
-      const [type = ""] = await session.typesOf([{ name, type: wide, isNullable: true }]);
-      const isNeeded = wide !== current || wide.kind === "string";
-      if (!isNeeded || type === column.type) continue;
-      await session.alter(name, shape.table, { kind: "retype", name: column.name, type }, false)
+      if (column === undefined || !shape.isCreated(column)) continue;
+      const type = await this.#typeFor(session, column, demand);
+      if (type === column.type) continue;
+      const retype = { kind: "retype", name: column.name, type, widenedFor: demand.json } as const;
+      await session.alter(name, shape.table, retype, false)
         .catch((error: unknown) => this.#giveUp(demand, type, error));
       const fields = { pipeline: this.context.pipelineId, table: name, column: column.name, type };
       this.context.logger.info("widening a column", fields);
-      const { type: old, rounds } = this.dialect.valuesOf(column);
-      if (old?.kind === "float" && !rounds) {
-        this.context.status.report({
-          kind: "warning",
-          code: "values_changed",
-          isEvent: true,
-          key: `widened ${idOf(demand)}`,
-          text:
-            `column "${column.name}" of table ${name} was widened to ${type}, where an earlier 0.1 ` +
-            "shows as 0.10000000149011612; to correct such rows, load them again",
-        });
-      }
-      if (
-        old?.kind === "timestamp" && wide.kind === "timestamp" && wide.precision > SQL_TIME_DIGITS
-      ) {
-        await this.#warnOfNotation(session, demand);
-      }
       shape = await read();
     }
   }
 
-  /** The database has converted the earlier times to text in its own notation. */
-  async #warnOfNotation(session: Session<C>, demand: Demand): Promise<void> {
-    const earlier = await session.findValue(demand.table, demand.column);
-    if (earlier === null) return;
-    this.context.status.report({
-      kind: "warning",
-      code: "values_adapted",
-      key: `widened ${idOf(demand)}`,
-      text: `column "${demand.column}" of table ${demand.table} became text for a time with ` +
-        "nanoseconds; earlier rows have a space before the time, and later ones a T, so equal times " +
-        "can differ; to get one notation, load the rows again",
-    });
+  /** Returns the column's own type if that suffices, or no other would. */
+  async #typeFor(session: Session<C>, column: C, { type }: Demand): Promise<string> {
+    if (typeof type === "string") return type;
+    const current = this.dialect.valuesOf(column).type;
+    const wide = current && widen(current, type);
+    if (wide === undefined || (wide === current && wide.kind !== "string")) return column.type;
+    const [name = ""] = await session.typesOf([{
+      name: column.name,
+      type: wide,
+      isNullable: true,
+    }]);
+    return name;
   }
 
   #giveUp(demand: Demand, type: string, error: unknown): never {
@@ -131,7 +121,7 @@ export function narrowed(field: Field): Field {
 }
 
 function idOf({ table, column, type }: Demand): string {
-  return JSON.stringify([table, column, typeName(type)]);
+  return JSON.stringify([table, column, typeof type === "string" ? type : typeName(type)]);
 }
 
 /** That of the source if it helps. Otherwise one that is seldom widened again, since that rewrites the table. */
@@ -165,7 +155,7 @@ function guessesFor(current: FieldType, json: string): FieldType[] {
     }
     case "time":
     case "timestamp":
-      return [{ ...current, precision: SQL_TIME_DIGITS }];
+      return [SQL_TIME_DIGITS, NANOSECOND_DIGITS].map((precision) => ({ ...current, precision }));
     case "list":
       return guessesFor(current.items, json).map((items) => ({ kind: "list", items }));
     default:

@@ -3,7 +3,7 @@
  *
  * In:  a `FieldType`, and JSON text or a `Value`; a `Notation` for what differs between systems.
  * Out: the exact value or none; its JSON text; how a value fits a type; a type that holds two others.
- * Never: changes a value, except that a fraction becomes the nearest float, which `fitOf` reports.
+ * Never: changes a value, except that a fraction becomes the nearest float, which `fitOf` reports, and in `roundTo`.
  */
 export * from "./bytes.ts";
 export { dateOf, daysOf } from "./calendar.ts";
@@ -13,6 +13,7 @@ export * from "./floats.ts";
 export * from "./notation.ts";
 export * from "./parse.ts";
 export * from "./print.ts";
+export * from "./round.ts";
 export * from "./times.ts";
 export * from "./type_names.ts";
 export * from "./usual_bytes.ts";

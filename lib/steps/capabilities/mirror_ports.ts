@@ -213,6 +213,10 @@ export type TargetColumn = {
   readonly type: FieldType | undefined;
   /** A time without a zone is not taken for UTC. */
   readonly hasOtherZone: boolean;
+  /** It stores -0.0 as 0. */
+  readonly lacksNegativeZero?: boolean | undefined;
+  /** What the user has allowed the sink to do with a value of the source. It takes and returns JSON. */
+  readonly change?: ((json: string) => string) | undefined;
   /** The conversion that its values have had. */
   readonly conversion: ColumnConversion | undefined;
   /** Why the column may give the source's values another meaning. */

@@ -125,8 +125,6 @@ export type ExistingColumn = {
   readonly type: FieldType | undefined;
   /** `time` means dates and timestamps. */
   readonly holds: Family | "text" | "json" | "list" | "other";
-  /** Set if a time without a zone is not taken for UTC. */
-  readonly hasOtherZone?: boolean | undefined;
   /** Whether a sink has created it. Only such a column gets another type. */
   readonly isCreated: boolean;
   /** True if it is known to have only nulls. */

@@ -1,5 +1,5 @@
 /** Decides what a column gets. The type of the target comes before the one that was detected. */
-import type { Warning } from "../../base/mod.ts";
+import type { Message, Warning } from "../../base/mod.ts";
 import type { FieldType } from "../../model/record/mod.ts";
 import { shortTypeName } from "../../model/values/mod.ts";
 import type { NamedColumn } from "./column_names.ts";
@@ -57,11 +57,8 @@ function planText(
 ): Decision<ColumnPlan> {
   const { findings, type } = named;
   if (findings === undefined) {
-    const warnings = [
-      ...findPadding(named, column, place),
-      ...findOutdatedText(named, column, place),
-    ];
-    return { value: plan, warnings };
+    const refusals = findPadding(named, column, place);
+    return { value: plan, refusals, warnings: findOutdatedText(named, column, place) };
   }
   if (familyOf(type) === undefined) return { value: plan };
   const where = describe(column, place);
@@ -118,8 +115,8 @@ function planTyped(
     const text = `${where} is not text, and in the input ${doubt.text}`;
     return { value: plan, refusals: [{ ...doubt, text }] };
   }
-  const warnings = findZoneChange(named, column, place);
-  return { value: withParsing(plan, named, family, place), warnings };
+  const refusals = findZoneChange(named, column, place);
+  return { value: withParsing(plan, named, family, place), refusals };
 }
 
 function withParsing(
@@ -137,28 +134,24 @@ function withParsing(
   return { ...plan, conversion };
 }
 
+/** The column of a database differs from the one that was created for it only after a migration. Its rows would mix both meanings. */
 function findZoneChange(
   { source, type }: NamedColumn,
   column: ExistingColumn,
   place: ColumnPlace,
-): Warning[] {
+): Message[] {
   const own = column.type;
   const isMoment = type.kind === "timestamp" || type.kind === "date";
-  if (own?.kind !== "timestamp" || !isMoment) return [];
-  // The column of a database differs from the one that was created for it only after a migration.
+  if (own?.kind !== "timestamp" || !isMoment || place.rules.mode === "replace") return [];
   const isOutdated = column.isCreated && (!own.hasZone || place.widensToText);
-  if (source.native && !isOutdated) return [];
+  if (!source.native || !isOutdated) return [];
   if (own.hasZone === (type.kind === "timestamp" && type.hasZone)) return [];
   // Such a database has times with a zone in a column without one by design.
   if (!own.hasZone && !place.rules.database?.hasZones) return [];
-  const zone = column.hasOtherZone ? "the zone in the URL" : "UTC";
   const change = own.hasZone
-    ? `has a time zone, so times without one are taken for ${zone}`
-    : `has no time zone, so times with one are converted to ${zone}`;
-  return [{
-    code: source.native ? "values_changed" : "values_adapted",
-    text: `${describe(column, place)} ${change}${source.native ? `; ${FOLLOW_TYPE}` : ""}`,
-  }];
+    ? "has a time zone, but its source has none"
+    : "has no time zone, but its source has one";
+  return [{ text: `${describe(column, place)} ${change}; ${FOLLOW_TYPE}` }];
 }
 
 /** A column that was created as `char(n)` keeps padding its values after the source has stopped that. */
@@ -166,15 +159,13 @@ function findPadding(
   { source: { native } }: NamedColumn,
   column: ExistingColumn,
   place: ColumnPlace,
-): Warning[] {
+): Message[] {
+  // A replacement gives the column the type of its source.
+  if (place.rules.mode === "replace") return [];
   const isOutdated = column.isCreated && column.typeName.startsWith("character(") &&
     /^(text|character varying)/.test(native?.name ?? "");
-  return isOutdated
-    ? [{
-      code: "values_changed",
-      text: `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}`,
-    }]
-    : [];
+  const text = `${describe(column, place)} pads its values with spaces; ${FOLLOW_TYPE}`;
+  return isOutdated ? [{ text }] : [];
 }
 
 /** A column that was created as text takes the values of any later type, but sorts them as text. */
@@ -193,7 +184,7 @@ function findOutdatedText(
   const text = `${
     describe(column, place)
   } is text, but its source is ${native.name}; ${FOLLOW_TYPE}`;
-  return [{ code: "values_changed", text }];
+  return [{ code: "type_doubtful", text }];
 }
 
 function isTyped({ source }: NamedColumn): boolean {

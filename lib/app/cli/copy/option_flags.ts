@@ -69,7 +69,7 @@ export function hasOption(steps: CopySteps, role: Role, name: string): boolean {
 }
 
 /** The result can be pasted into a shell. */
-function withValue(flag: string, value: string): string {
+export function withValue(flag: string, value: string): string {
   const word = /^[\w./=,+-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`;
   return `${flag}${value.startsWith("-") ? "=" : " "}${escapeControlCharacters(word)}`;
 }

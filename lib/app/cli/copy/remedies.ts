@@ -1,14 +1,16 @@
 /** The remedies for a user of `copy`, who has flags but no steps. */
 import type { Advice } from "../../../steps/mod.ts";
 import type { CopySteps } from "./manifest.ts";
-import { hasOption } from "./option_flags.ts";
+import { hasOption, withValue } from "./option_flags.ts";
+
+const TYPES = { number: "decimal", json: "json", base64: "bytes" } as const;
 
 const FOR_DATABASE = {
   readDates: "convert other formats with --query",
   dropFields: "choose fewer with --query",
   renameField: "rename it with --query",
   changeField: "rename it with --query",
-  convertValues: "to change that, convert them with --query",
+  readAs: (): undefined => undefined,
 } as const;
 
 const FOR_FILES = {
@@ -16,7 +18,8 @@ const FOR_FILES = {
   dropFields: "split the input",
   renameField: "rename it in the file",
   changeField: "rename it in the file",
-  convertValues: "to change that, convert them with --type COLUMN=TYPE",
+  readAs: (field: string, notation: keyof typeof TYPES): string =>
+    `add ${withValue("--type", `${field}=${TYPES[notation]}`)}`,
 } as const;
 
 export function adviceFor(steps: CopySteps): Advice {
@@ -41,6 +44,8 @@ export function adviceFor(steps: CopySteps): Advice {
     hideOrIgnore: (field) =>
       `correct the name, or add --mask ${field}=stars or --mask ${field}=ignore`,
     maskOrClear: (column) => `add --mask ${column}=stars or --mask ${column}=clear`,
+    declare: (column, conversion) => `add ${withValue("--convert", `${column}=${conversion}`)}`,
+    setInSink: (option, value) => `add --write ${option}=${value}`,
     startAgain: "add --from-start",
     useFilledTarget: options.format === "xlsx" || options.format === "json"
       ? "add --replace, or give TO another name"

@@ -1,6 +1,7 @@
 /** The types of MySQL, and those of fields. */
 import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { ColumnValues } from "../../../databases/sql/dialect.ts";
+import { roundNumbers } from "./json_numbers.ts";
 import type { Server } from "../connection/link.ts";
 
 export type Family =
@@ -25,6 +26,8 @@ export type Family =
 export type MysqlType = {
   /** The session that reads or writes it is not in UTC. */
   readonly isInZone?: boolean;
+  /** The name of the server's time zone, for a sink. Undefined if that is UTC. */
+  readonly serverZone?: string | undefined;
   /** As in a column definition, without a display width, character set or collation. */
   readonly type: string;
   /** Its first word. */
@@ -110,7 +113,9 @@ export function toField(name: string, type: MysqlType, isNullable: boolean, id?:
 }
 
 /** A value that would be rounded is refused. */
-export function valuesOf(column: MysqlType & { readonly collation?: string | null }): ColumnValues {
+export function valuesOf(
+  column: MysqlType & { readonly collation?: string | null; readonly isBinaryJson?: boolean },
+): ColumnValues {
   const { family, size, labels } = column;
   const isText = ["string", "set", "bytes", "json"].includes(family);
   return {
@@ -119,6 +124,8 @@ export function valuesOf(column: MysqlType & { readonly collation?: string | nul
     maxChars: family === "string" ? size : undefined,
     ignoresCase: column.collation?.endsWith("_ci"),
     rounds: false,
+    round: column.isBinaryJson ? roundNumbers : undefined,
+    serverZone: family === "timestamp" ? column.serverZone : undefined,
     hasEmptyString: isText || labels.includes(""),
     lacksNegativeZero: (family === "float" || family === "double") && !holdsNegativeZero(column),
   };

@@ -11,9 +11,11 @@ import {
   splitTime,
   toUtc,
 } from "../../../model/values/mod.ts";
+import { fitOfColumn } from "../../../databases/sql/allowed_changes.ts";
 import { invalidValue, parseString } from "../../../databases/sql/rows.ts";
 import { quoteText } from "../connection/quote.ts";
-import { hasCollation, holdsNegativeZero, type MysqlType } from "./types.ts";
+import { findInexactNumber } from "./json_numbers.ts";
+import { hasCollation, holdsNegativeZero, type MysqlType, valuesOf } from "./types.ts";
 
 export type Target = MysqlType & {
   readonly name: string;
@@ -23,7 +25,6 @@ export type Target = MysqlType & {
 
 const PLAIN_INTEGER = /^(0|-?[1-9]\d{0,19})$/;
 const PLAIN_FRACTION = /^-?(0|[1-9]\d{0,19})\.\d{0,29}[1-9]$/;
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Of a decimal: more are out of range, whatever their exponent. */
 const MAX_DIGITS = 65;
 const OUT_OF_RANGE = "9999-12-31 00:00:00";
@@ -43,8 +44,9 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   const result = convert(text, column, given);
   if (result !== undefined) return result;
   const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
-  const problem = `is not a value that ${column.type} holds exactly; change the column's type`;
-  throw invalidValue(name, json, problem, isOtherFormat ? "unknown_date_format" : undefined);
+  const isInexact = fitOfColumn(valuesOf(column))?.(json) === "rounded";
+  const cause = isOtherFormat ? "unknown_date_format" : isInexact ? "inexact_value" : undefined;
+  throw invalidValue(name, json, `is not a value that ${column.type} holds exactly`, cause);
 }
 
 /** `toText` drops the sign of a zero, since a key finds its row with either. */
@@ -196,19 +198,8 @@ function toHex(text: string, given: FieldType | undefined): string | undefined {
   return ((isHex ? parseBytes(text) : undefined) ?? Buffer.from(text)).toHex();
 }
 
-/** MySQL keeps integers of 64 bits, and makes doubles of all other numbers. */
 function checkNumbers(json: string, { name }: Target): string {
-  if (!/[\d.]{16}|\d[eE]/.test(json)) return json;
-  for (const [token] of json.matchAll(STRING_OR_NUMBER)) {
-    if (token[0] === '"') continue;
-    const integer = /^-?\d+$/.test(token) ? BigInt(token) : undefined;
-    if (integer !== undefined && integer >= -(2n ** 63n) && integer < 2n ** 64n) continue;
-    if (isExactFloat(token, 64)) continue;
-    throw invalidValue(
-      name,
-      token,
-      "would be rounded in a json column; make the column `longtext`",
-    );
-  }
-  return json;
+  const inexact = findInexactNumber(json);
+  if (inexact === undefined) return json;
+  throw invalidValue(name, inexact, "would be rounded in a json column", "inexact_value");
 }

@@ -1,5 +1,6 @@
 import { type Alteration, cannotAlter, type NewColumn } from "../../../databases/sql/dialect.ts";
 import type { Table } from "../../../databases/sql/table_shape.ts";
+import { lacksZone } from "../../../databases/sql/write/value_checks.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { Client } from "../connection/database.ts";
 import { errorNumber, isLasting, messageOf, MISFITS } from "../connection/errors.ts";
@@ -13,6 +14,8 @@ const DOES_NOT_FIT = [...MISFITS, 1048, 1062, 1138, 4025];
 const TOO_WIDE = [1117, 1118];
 /** An index has 3,072 bytes, and a character four. */
 const [KEY_CHARS, ALL_KEY_CHARS] = [255, 640];
+/** The digits that the shortest text of a float can need. */
+const FLOAT_DIGITS = [6, 7, 8, 9];
 
 /** For a sink. It compares strings by their bytes, and a space at the end counts. */
 export function collationOf({ server }: Client): string {
@@ -101,6 +104,29 @@ export function keyType(type: string, keyCount: number): string {
   return /^(\w*text|json)$/.test(type) ? `varchar(${chars})` : type;
 }
 
+/** For a widened column. MySQL gives the float 0.1 as the double 0.10000000149011612, and a time its own notation. */
+function restoreValues(
+  name: string,
+  { columns }: Table<MysqlColumn>,
+  { name: field, type, widenedFor }: Extract<Alteration, { kind: "retype" }>,
+): string | undefined {
+  if (widenedFor === undefined) return undefined;
+  const column = quoteName(field);
+  const update = `update ${quoteTable(name)} set ${column} =`;
+  const { family } = columns.find((it) => it.name === field) ?? {};
+  if (family === "float" && type === "double") {
+    const shorter = FLOAT_DIGITS.map((digits) => {
+      const value = `round(${column}, ${digits - 1} - floor(log10(abs(${column}))))`;
+      return `when cast(${value} as float) = cast(${column} as float) then ${value}`;
+    });
+    return `${update} case ${shorter.join(" ")} else ${column} end where ${column} <> 0`;
+  }
+  if (family !== "datetime" || type !== "longtext") return undefined;
+  const trimmed =
+    `if(locate('.', ${column}), trim(trailing '.' from trim(trailing '0' from ${column})), ${column})`;
+  return `${update} concat(replace(${trimmed}, ' ', 'T'), '${lacksZone(widenedFor) ? "" : "Z"}')`;
+}
+
 /** Commits the open transaction. */
 export async function alter(
   client: Client,
@@ -121,6 +147,10 @@ export async function alter(
       }
       await run(alteration);
     });
+    const update = alteration.kind === "retype"
+      ? restoreValues(name, table, alteration)
+      : undefined;
+    if (update !== undefined) await client.execute(update);
   } catch (error) {
     const [number, isNew] = [
       errorNumber(error),

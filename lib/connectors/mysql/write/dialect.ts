@@ -206,9 +206,10 @@ class MysqlSession implements Session<MysqlColumn> {
         text: warning,
       });
     }
-    const isInZone = this.options.serverSettings === true && this.client.server.zone !== undefined;
-    if (table === known || !isInZone) return table;
-    return { ...table, columns: table.columns.map((it) => ({ ...it, isInZone })) };
+    const serverZone = this.client.server.zone?.name;
+    if (table === known || serverZone === undefined) return table;
+    const isInZone = this.options.serverSettings === true;
+    return { ...table, columns: table.columns.map((it) => ({ ...it, isInZone, serverZone })) };
   }
 
   async attempt<T>(body: (session: Session<MysqlColumn>) => Promise<T>): Promise<T> {

@@ -1,8 +1,11 @@
 /** The values of a row as the literals of a statement. */
 import type { Cell, RowCells } from "../../../databases/sql/dialect.ts";
 import { invalidValue, type Row } from "../../../databases/sql/rows.ts";
+import { lacksZone } from "../../../databases/sql/write/value_checks.ts";
+import { stringOf } from "../../../model/record/mod.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import type { MysqlColumn } from "../columns/table.ts";
+import { quoteText } from "../connection/quote.ts";
 import { isNegativeZero, toLiteral, toText } from "../columns/write_values.ts";
 
 /** A value does not fit its column, so no row has it. */
@@ -47,7 +50,10 @@ export function literalOf(
 ): string {
   if (json === "null") return nullOf(row, column, cell?.name ?? column.name);
   try {
-    const text = toText(withoutPadding(json, column, cell), column, cell?.field?.type);
+    const value = cell?.isJsonText ? stringOf(json) : withoutPadding(json, column, cell);
+    const text = toText(value, column, cell?.field?.type);
+    // The server reads it in the zone of the session.
+    if (column.isInZone && column.family === "timestamp" && lacksZone(json)) return quoteText(text);
     return toLiteral(isNegativeZero(json, column) ? "-0" : text, column);
   } catch (error) {
     throw error instanceof WriteError ? new Misfit(error.data, "record") : error;

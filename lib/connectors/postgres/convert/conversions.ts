@@ -5,17 +5,19 @@ import type { ColumnConversion } from "../../../steps/capabilities/mirror_ports.
 import { quoteName, quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Conversions, SourceColumn, Treatment } from "../../../databases/sql/conversions.ts";
 import { invalidValue } from "../../../databases/sql/rows.ts";
-import { type Declaration, parseDeclarations } from "./declarations.ts";
+import { type Declaration, parseDeclarations } from "../../../databases/sql/declarations.ts";
 import { doubtOf } from "./doubts.ts";
 import {
   BYTES_OR_HEX,
   familyOf,
   JSON_OR_STRING,
+  JSON_TEXT,
   JSON_WITHOUT_NUL,
   type Kind,
   KINDS,
   TIME_DIGITS,
 } from "./kinds.ts";
+import { isShared } from "./option.ts";
 import { patternKind } from "./pattern_kind.ts";
 import { type ColumnType, groupOf, isSafePair } from "./safe_pairs.ts";
 import { parseTimePattern } from "./time_pattern.ts";
@@ -39,17 +41,18 @@ export class PostgresConversions implements Conversions<TypedColumn> {
   }
 
   forNewColumn(source: SourceColumn): ColumnConversion | undefined {
-    const { name = "none" } = this.#declarations.find((it) =>
-      it.selects(source) &&
-      (it.name === "none" || takes(kindOf(it.name, source), source, it.isExact))
-    ) ?? {};
+    const { name = "none" } =
+      this.#declarations.find((it) =>
+        it.selects(source) && !isShared(it.name) &&
+        (it.name === "none" || takes(kindOf(it.name, source), source, it.isExact))
+      ) ?? {};
     return name === "none" ? undefined : describe(name, kindOf(name, source));
   }
 
   treat(source: SourceColumn, column: TypedColumn, isCreated: boolean): Treatment {
     if (column.isGenerated) return PLAIN;
     for (const { key, name, isExact, selects } of this.#declarations) {
-      if (!selects(source)) continue;
+      if (!selects(source) || isShared(name)) continue;
       if (name === "none") return PLAIN;
       const kind = kindOf(name, source);
       // The source would not find such a key again, and its row would count as deleted.
@@ -64,9 +67,11 @@ export class PostgresConversions implements Conversions<TypedColumn> {
       const text = `convert has ${key}: ${name}, which makes ${kind.type} of ${
         kind.from === "bytes" ? kind.from : `a ${kind.from}`
       }, but ${describePair(source, column)}; correct the conversion, or the type of the column`;
-      return { kind: "refused", message: { text }, isCertain: true };
+      return { kind: "refused", message: { text } };
     }
-    return treatUndeclared(source, column, isCreated);
+    const keepsInvalid = this.#declarations
+      .some((it) => it.name === "json_or_string" && it.selects(source));
+    return treatUndeclared(source, column, isCreated, keepsInvalid ? JSON_OR_STRING : JSON_TEXT);
   }
 
   findMisspelled(sources: readonly SourceColumn[]): string[] {
@@ -81,7 +86,13 @@ export class PostgresConversions implements Conversions<TypedColumn> {
   }
 }
 
-function treatUndeclared(source: SourceColumn, column: TypedColumn, isCreated: boolean): Treatment {
+/** `ofJson`: the conversion of text for a JSON column. */
+function treatUndeclared(
+  source: SourceColumn,
+  column: TypedColumn,
+  isCreated: boolean,
+  ofJson: Kind,
+): Treatment {
   const { field, isStored } = source;
   if (field === undefined) return PLAIN;
   const { type, native } = field;
@@ -90,7 +101,7 @@ function treatUndeclared(source: SourceColumn, column: TypedColumn, isCreated: b
   if (from === "string") {
     // The text of a file can have any notation, also that of a `tsvector`.
     if (!isStored) return PLAIN;
-    if (fits(JSON_OR_STRING, column)) return converted("json", JSON_OR_STRING, column);
+    if (fits(ofJson, column)) return converted("json", ofJson, column);
     if (fits(BYTES_OR_HEX, column)) return converted("bytes", BYTES_OR_HEX, column);
   }
   const group = groupOf(column);
@@ -106,7 +117,7 @@ function treatUndeclared(source: SourceColumn, column: TypedColumn, isCreated: b
     options: choices === undefined ? [] : [["convert", `${key}=CONVERSION`]],
   };
   const shortcut = native && doubt.shortcut?.(native.name);
-  if (isWrong === undefined) return { kind: "refused", message, isCertain: isStored, shortcut };
+  if (isWrong === undefined) return { kind: "refused", message, shortcut };
   // The sink adapts its own columns to their fields.
   if (!isStored || isCreated) return PLAIN;
   return { kind: "doubtful", message, remedy, isWrong, shortcut };
@@ -154,7 +165,9 @@ function converted(name: string, kind: Kind, { baseType, modifier }: TypedColumn
     convert(json, field) {
       const result = kind.convert(json, digits);
       if (result !== undefined) return result;
-      throw invalidValue(field, json, `is not ${kind.wants}, which the conversion ${name} needs`);
+      const problem = `is not ${kind.wants}, which the conversion ${name} needs`;
+      const other = kind.givesJsonText ? "; json_or_string stores such text as a string" : "";
+      throw invalidValue(field, json, problem + other);
     },
   };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PostgresConversions } from "./conversions.ts";
-import { CONVERT_OPTION } from "./declarations.ts";
+import { CONVERT_OPTION } from "./option.ts";
 
 const TYPES = {
   bigint: { kind: "integer", bits: 64, isSigned: true },

@@ -17,7 +17,7 @@ import {
   withoutNul,
 } from "../../../model/values/mod.ts";
 import type { ColumnConversion } from "../../../steps/capabilities/mirror_ports.ts";
-import type { ConversionName } from "./declarations.ts";
+import type { ConversionName } from "./option.ts";
 
 /** What a source or a column has. */
 export type Family = "number" | "string" | "bytes" | "other";
@@ -133,7 +133,7 @@ const JSON_KIND = {
   type: "jsonb",
 } as const;
 
-const JSON_TEXT: Kind = {
+export const JSON_TEXT: Kind = {
   ...JSON_KIND,
   wants: "valid JSON",
   givesJsonText: true,
@@ -146,7 +146,7 @@ const JSON_TEXT: Kind = {
   compares: "json",
 };
 
-/** The conversion of undeclared text for a JSON column. Text that is no JSON becomes a string. */
+/** Text that is no JSON becomes a string. */
 export const JSON_OR_STRING: Kind = {
   ...JSON_TEXT,
   convert: (json, digits) => JSON_TEXT.convert(json, digits) ?? quoteString(json),

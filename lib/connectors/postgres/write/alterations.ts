@@ -37,7 +37,9 @@ export function statementOf(
       return `${alter} rename column ${quoteName(alteration.name)} to ${quoteName(alteration.to)}`;
     case "retype": {
       const [column, { type }] = [quoteName(alteration.name), alteration];
-      return `${alter} alter column ${column} type ${type} using ${column}::text::${type}`;
+      return `${alter} alter column ${column} type ${type} using ${
+        valueOf(table, alteration)
+      }::${type}`;
     }
     case "clear":
       return `delete from ${quoteTable(name)}`;
@@ -55,6 +57,19 @@ export function statementOf(
       return rest;
     }
   }
+}
+
+/** The text of a value for its new type. A time that becomes text gets the notation of records. */
+function valueOf(
+  { columns }: Table<PostgresColumn>,
+  { name, type, widenedFor }: Extract<Alteration, { kind: "retype" }>,
+): string {
+  const column = quoteName(name);
+  const { baseType = "" } = columns.find((it) => it.name === name) ?? {};
+  if (widenedFor === undefined || type !== "text" || !baseType.startsWith("timestamp")) {
+    return `${column}::text`;
+  }
+  return `regexp_replace(to_json(${column}) #>> '{}', '[+]00:00$', 'Z')`;
 }
 
 export async function alter(

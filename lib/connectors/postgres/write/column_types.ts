@@ -3,12 +3,12 @@ import type { Field, FieldType } from "../../../model/record/mod.ts";
 import type { ColumnValues } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 import { builtInType } from "../read/fields.ts";
+import { notationOf } from "./money.ts";
+import { specialFitOf } from "./special_fits.ts";
 import type { PostgresColumn } from "./table.ts";
 
 const MAX_TIME_DIGITS = 6;
 const MAX_PRECISION = 1_000;
-/** `char` is the internal type of one byte. */
-const FIXED_LENGTHS: ReadonlyMap<string, number> = new Map([["char", 1], ["name", 63]]);
 
 /** The native type of a field if this database has it. */
 export async function typesOf(query: Query, fields: readonly Field[]): Promise<string[]> {
@@ -67,15 +67,18 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
   const item = itemTypeOf(column);
   const hasDate = item?.kind === "date" || item?.kind === "timestamp" ||
     /^(date|ts|tstz)(multi)?range$/.test(baseType);
+  const hasZone = /^(timestamptz|timetz|tstz(multi)?range)$/.test(baseType);
   const hasLength = /^(varchar|bpchar)$/.test(baseType) && modifier >= 0 && !isArray;
   return {
     type: item && isArray ? { kind: "list", items: item } : item,
     // Such as an enum, whose labels can look like numbers.
     holds: item === undefined && !isArray && !column.isComposite ? "text" : undefined,
     hasOtherZone: !column.isInUtc,
+    serverZone: hasZone && column.serverZone !== "" ? column.serverZone : undefined,
     ignoresCase: baseType === "citext",
     isSpecial: /^(money|timetz|interval|char|name)$/.test(baseType),
-    maxChars: hasLength ? modifier - 4 : isArray ? undefined : FIXED_LENGTHS.get(baseType),
+    maxChars: hasLength ? modifier - 4 : undefined,
+    fit: specialFitOf(column),
     // `char` ignores spaces at the end.
     rounds: item?.kind !== "integer" && baseType !== "bpchar",
     hasEmptyString,
@@ -85,13 +88,15 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
   };
 }
 
-function itemTypeOf({ baseId, baseType, modifier }: PostgresColumn): FieldType | undefined {
+function itemTypeOf(
+  { baseId, baseType, modifier, moneySample }: PostgresColumn,
+): FieldType | undefined {
   switch (baseType) {
     case "varchar":
     case "bpchar":
       return { kind: "string" };
     case "money":
-      return { kind: "decimal", precision: 19, scale: 2 };
+      return { kind: "decimal", precision: 19, scale: notationOf(moneySample ?? "").scale };
     case "timetz":
       return { kind: "time", precision: modifier < 0 ? MAX_TIME_DIGITS : modifier };
     case "interval":

@@ -27,19 +27,19 @@ const DOCUMENTS = [...TEXTS, "[]", '{"a":\t"x",\n"a": null}', json`{"a":"\\\n"}`
 /** By type: JSON that it takes. */
 const VALUES: Readonly<Record<string, readonly string[]>> = {
   "text": [...TEXTS, `"${"long é ".repeat(99)}"`],
-  "varchar(3)": ['"ab"', '"abc   "', '""', "12"],
+  "varchar(3)": ['"ab"', '"ab "', '""', "12"],
   "char(3)": ['"a"', '"abc  "'],
-  "smallint": ["1", '"-2"', "1.0", "1e2", '""', '"007"', '" 3 "'],
+  "smallint": ["1", '"-2"', "1.0", "1e2", '""', '" 3 "'],
   "bigint": ["9223372036854775807", "-0"],
-  "numeric(5, 2)": ["1.005", '"NaN"', "-0.001", "1e-9", '"+1"'],
-  "real": ["0.1", "-0", "1.23456789", '"Infinity"'],
+  "numeric(5, 2)": ["1.05", '"NaN"', "-0.00", "1e-2", '"1"'],
+  "real": ["0.1", "-0", "1.2345679", '"Infinity"'],
   "float8": ["0.30000000000000004", "1e308", "5e-324"],
   "boolean": ["true", "false", '"no"', "1"],
-  "date": ['"2026-03-01"', '"03/04/2026"', '"infinity"', '"0044-03-15 BC"', '"2026-03-01T10:00"'],
-  "timestamp(3)": ['"2026-03-29T02:30:00"', '"2026-03-01 10:00:00.1235Z"', '"2026-03-01"'],
-  "timestamptz": ['"2026-03-29T02:30:00"', '"2026-03-01T10:00:00.1234567+05:30"', '"-infinity"'],
+  "date": ['"2026-03-01"', '"04/04/2026"', '"infinity"', '"0044-03-15 BC"', '"2026-03-01T00:00"'],
+  "timestamp(3)": ['"2026-03-29T02:30:00"', '"2026-03-01 10:00:00.123Z"', '"2026-03-01"'],
+  "timestamptz": ['"2026-03-29T02:30:00"', '"2026-03-01T10:00:00.123456+05:30"', '"-infinity"'],
   "time": ['"24:00"', '"10:00:00.5"'],
-  "interval": ['"1 year -2 days 03:00"', '"P1DT2H"', "5"],
+  "interval": ['"1 year -2 days 03:00"', '"P1DT2H"', "0"],
   "uuid": ['"C0000000-0000-0000-0000-00000000000A"', '""'],
   "bytea": [json`"\\x00095c0aff"`, json`"a\\\\b"`, '""', '"é"'],
   "json": DOCUMENTS,
@@ -49,7 +49,7 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   "positive": ["1", '"2"'],
   "hstore": [json`{"a\\": "\"\t", "b": null}`, '"a=>1"'],
   "xml": [json`"<a>\n</a>"`, '"text"'],
-  "money": ["1.005", '"$2.00"'],
+  "money": ["1.05", '"$2.00"'],
   "int[]": ["[1, null]", "[[1], [2]]", '"[0:1]={1,2}"', "[]"],
   "text[]": [json`["a\tb", "\\N", "NULL", "\"", null]`],
   "jsonb[]": ['[{"a": 1}, "x"]'],
@@ -60,6 +60,7 @@ const STRAYS = [
   ...[json`"\u0000"`, json`{"a":"\u0000"}`, json`"\ud83d"`, json`"\\ud83d\ude00"`, '"😀"', '"now"'],
   ...[json`"\ud83d\ude00"`, json`"\u00e9\u0009"`, json`["\u20ac"]`, '"a\tb"', json`"\q"`, "[1,]"],
   ...['"2026-03-01T10:00:00+02:00"', '"10:00+02"', '"1.2.2026"', "99999", "-1", "1.5", "01"],
+  ...['"abc   "', '"007"', '"+1"', "1.005", "1.23456789", '"03/04/2026"', '"10:00:00.1234567"'],
 ];
 export const TYPES: readonly string[] = Object.keys(VALUES);
 export const ALL_VALUES: readonly string[] = [...new Set([Object.values(VALUES), STRAYS].flat(2))];
@@ -113,7 +114,11 @@ export async function writeInCalls(
   afterCall?: () => Promise<unknown>,
 ): Promise<Written> {
   const status = new StageNotices(systemClock);
-  const sink = openStep(POSTGRES_SINK, { table: "t", ...options }, testContext({ status }));
+  const sink = openStep(
+    POSTGRES_SINK,
+    { table: "t", serverSettings: false, ...options },
+    testContext({ status }),
+  );
   const positions = [...records.indexes.keys()];
   const results: string[] = [];
   try {
@@ -185,7 +190,7 @@ export async function compareRecords(target: TestTarget, rounds: number): Promis
       payloads[payloads.length - 1] = payloadOf(pick(rng, [1, '"2"', 999, 999]), values);
     }
     const records = RecordList.of(payloads.map((it) => record(it)));
-    const options = { key: pick(rng, [[], ["id"]]) };
+    const options = { key: pick(rng, [[], ["id"]]), serverSettings: round % 3 !== 0 };
     const copiedCount = await compare(target, columnsFor(types), options, records);
     if (isClean) assert.equal(copiedCount, records.length, `round ${round}: ${types}`);
   }

@@ -47,18 +47,13 @@ const IN_UTC: ReadonlyMap<string, RegExp> = new Map([
   ["time", /^"\d\d:\d\d(?::\d\d(?:\.\d{1,6})?)?"$/],
 ]);
 
-/** Without an offset, these would be read in the zone of the session. */
-const WITH_OFFSET =
-  /^"(?:\d{4}-\d\d-\d\d[T ])?\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::\d\d)?)"$/;
-
 export function copyStatement(table: string, columns: readonly PostgresColumn[]): string {
   return `copy ${quoteTable(table)} (${columns.map(({ name }) => quoteName(name))}) from stdin`;
 }
 
 /** Whether `encodeLines` can write the column. The server makes arrays and composite values of JSON. */
 export function canEncode(column: PostgresColumn): boolean {
-  const isRange = column.needsUtc && !column.baseType.startsWith("time");
-  return isPlain(column) && !column.isArray && !column.isComposite && !column.isLiteral && !isRange;
+  return isPlain(column) && !column.isArray && !column.isComposite && !column.isLiteral;
 }
 
 /** Whether the column reads the text that PostgreSQL has written for the field as the same value. */
@@ -158,7 +153,7 @@ export function planColumn(
     index: layout?.indexOf(name) ?? -1,
     ofString: cell && converterFor(column, cell),
     ofOther: cell && converterFor(column, { ...cell, check }),
-    pattern: IN_UTC.get(column.baseType) ?? (column.needsUtc ? WITH_OFFSET : undefined),
+    pattern: IN_UTC.get(column.baseType),
     takesJson: /^jsonb?$/.test(column.baseType) && !cell?.isJsonText,
     column,
   };

@@ -37,14 +37,14 @@ Deno.test("COPY has the result of the ordinary statement", async (t) => {
   });
 
   await t.step(
-    "lines are taken back if the table was altered, so that rounding is reported",
+    "lines are taken back if the table was altered, so that no value is rounded",
     async () => {
       await reset(`create table t (n numeric, ${VIA});
       create table u as select 0.25 as n from generate_series(1, 200)`);
       const alter = () => run("alter table t alter n type numeric(2, 1)");
-      const { warnings } = await writeInCalls({ url }, await readLines(url, "u"), 100, alter);
-      assert.match(warnings.join(), /^100 values were rounded/);
-      assert.deepEqual(await ways(), ["copy,200"]);
+      const { results } = await writeInCalls({ url }, await readLines(url, "u"), 100, alter);
+      assert.equal(results.filter((it) => /would be rounded/.test(it)).length, 100);
+      assert.deepEqual(await ways(), ["copy,100"]);
     },
   );
 

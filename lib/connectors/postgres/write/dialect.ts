@@ -35,6 +35,7 @@ import { ReplacedTables } from "./replaced_tables.ts";
 import { advanceSequences, findUnsetSequences } from "./sequences.ts";
 import { PostgresRows } from "../read/row_reader.ts";
 import { PostgresSession, type SessionParts } from "./session.ts";
+import { isDuration } from "./special_fits.ts";
 import { planLines } from "./statements.ts";
 import { NAME_RULES, type PostgresColumn } from "./table.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
@@ -53,6 +54,9 @@ export const POSTGRES: Dialect<PostgresColumn> = {
     json: "jsonb",
   },
   valuesOf,
+  otherTypeFor: ({ baseType, isArray }, json) =>
+    baseType === "time" && !isArray && isDuration(json) ? "interval" : undefined,
+  stateZone: (zone) => `add ?TimeZone=${zone} to its URL`,
   hasSchemas: true,
   rounds,
   convertsValues: true,

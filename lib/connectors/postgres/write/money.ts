@@ -37,7 +37,7 @@ export function moneyConverterFor(
   };
 }
 
-function notationOf(sample: string): { readonly mark: string; readonly scale: number } {
+export function notationOf(sample: string): { readonly mark: string; readonly scale: number } {
   const [, mark = ".", zeros = ""] = /0(\D)(0+)/.exec(sample) ?? [];
   return { mark, scale: zeros.length };
 }

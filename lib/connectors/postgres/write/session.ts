@@ -17,7 +17,7 @@ import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
 import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { alter, attempt } from "./alterations.ts";
 import { typesOf } from "./column_types.ts";
@@ -204,11 +204,23 @@ export class PostgresSession implements Session<PostgresColumn> {
     // The changes of a log go to rows that exist.
     const loads = rows[0]?.isChange && rows[0].record.transaction ? undefined : this.parts.loads;
     if (loads !== undefined) await loads.inspect(this.query, tables, rows);
-    await this.#run(
-      tables,
-      planStatements(rows, { deletes, tables, cells, loads, isEmpty: false }),
-      cells,
-    );
+    const statements = planStatements(rows, { deletes, tables, cells, loads, isEmpty: false });
+    await this.#run(tables, statements, cells).catch(async (error: unknown) => {
+      const isInexact = error instanceof WriteError && error.data.cause === "inexact_value";
+      if (isInexact && rows.length === 1) await this.#awaitMigrations(tables, rows, cells);
+      throw error;
+    });
+  }
+
+  /** A migration that is under way can widen the column that has refused a value. Throws if it has. */
+  async #awaitMigrations(
+    tables: Shapes,
+    rows: readonly Row[],
+    cells: Cells<PostgresColumn>,
+  ): Promise<void> {
+    await this.rehearse(tables, rows, cells).catch((error: unknown) => {
+      if (error instanceof StepUnavailableError) throw error;
+    });
   }
 
   async writeIfUnchanged(

@@ -26,11 +26,11 @@ export type PostgresColumn = Column & {
   readonly hasEmptyString: boolean;
   /** The session reads 03/04/2026 as 3 April. */
   readonly isDayFirst: boolean;
-  /** Values without a zone are taken for UTC. Otherwise the URL names their zone. */
+  /** Values with an offset become UTC in a column without a zone. Otherwise the URL names the zone. */
   readonly isInUtc: boolean;
   /** The zone that other clients get; empty if that is UTC. */
   readonly serverZone: string;
-  /** The session is in that zone, and would read this column's values in it. */
+  /** The session is in that zone, and would convert values with an offset to it, since the column has no zone. */
   readonly needsUtc: boolean;
   /** A default or trigger may fill it with the local time. */
   readonly takesLocalTime: boolean;
@@ -130,7 +130,7 @@ const COLUMNS = `
     base.kind = 'e' as "isEnum",
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
     current_setting('TimeZone') in ('UTC', ${SERVER_ZONE}) as "isInUtc", ${SERVER_ZONE} as "serverZone",
-    current_setting('TimeZone') = ${SERVER_ZONE} and (base.name ~ '^time' or base.kind in ('c', 'r', 'm')) as "needsUtc",
+    current_setting('TimeZone') = ${SERVER_ZONE} and base.name in ('timestamp', 'time') as "needsUtc",
     base.name <> 'timestamptz' and (
       ${COLUMN_DEFAULT} ~* '^(?!.*time ?zone( ''|[(])).*(now[(]|current_(date|time)|localtime|_timestamp[(])'
       or (base.name in ('timestamp', 'date', 'time') and not $2::boolean and exists (

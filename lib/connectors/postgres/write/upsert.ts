@@ -114,16 +114,20 @@ export function deleteStatement(
 
 /** The items of `$1` as `r`. Numbered names cannot collide with the name of the position. */
 function recordsOf(columns: readonly PostgresColumn[]): string {
+  const zone = columns.find(({ needsUtc }) => needsUtc)?.serverZone;
+  const typeOf = (column: PostgresColumn): string =>
+    zone !== undefined && isReadLater(column) ? "json" : readAs(column).type;
   const parse = (json: string): string =>
     `rows from (json_to_recordset(${json}) as (${
-      columns.map((column) => `${quoteName(column.name)} ${readAs(column).type}`).join(", ")
+      columns.map((column) => `${quoteName(column.name)} ${typeOf(column)}`).join(", ")
     })) with ordinality r (${columns.map((_, i) => `c${i}`).join(", ")}, position)`;
-  const zone = columns.find(({ needsUtc }) => needsUtc)?.serverZone;
   if (zone === undefined) return parse("$1::json");
-  // Values are read in UTC, while defaults and triggers run in the zone of the session. So the statement enters UTC
-  // for its input, and returns once it has counted all converted items, which the first row waits for.
+  // An offset becomes UTC in a column without a zone, while all else runs in the zone of the session. So the statement
+  // enters UTC for its input, and returns once it has counted all converted items, which the first row waits for.
   const inUtc = "case when set_config('TimeZone', 'UTC', true) is not null then $1::json end";
-  const values = columns.map((column, i) => `${readAs(column).value(`r.c${i}`)} as c${i}`);
+  const values = columns.map((column, i) =>
+    isReadLater(column) ? `r.c${i}` : `${readAs(column).value(`r.c${i}`)} as c${i}`
+  );
   return `(with "record.items" as (select ${values.join(", ")}, position from ${parse(inUtc)})
     select * from "record.items"
     where (select set_config('TimeZone', ${
@@ -131,12 +135,23 @@ function recordsOf(columns: readonly PostgresColumn[]): string {
   }, count(*) >= 0) from "record.items") is not null) r`;
 }
 
+/** Whether the column can have times with a zone, which the zone of the session completes. */
+function isReadLater({ baseType, isComposite }: PostgresColumn): boolean {
+  return isComposite || /^(timestamptz|timetz|tstz(multi)?range)$/.test(baseType);
+}
+
 /** The value of a column in `recordsOf(columns)`. */
 function valueAt(columns: readonly PostgresColumn[], index: number): string {
-  const isConverted = columns.some(({ needsUtc }) => needsUtc);
-  return isConverted
-    ? `r.c${index}`
-    : readAs(columns[index] as PostgresColumn).value(`r.c${index}`);
+  const column = columns[index] as PostgresColumn;
+  const { type, value } = readAs(column);
+  const item = `r.c${index}`;
+  if (!columns.some(({ needsUtc }) => needsUtc)) return value(item);
+  if (!isReadLater(column)) return item;
+  return value(
+    column.isArray || column.isComposite
+      ? `(select v from json_to_record(json_build_object('v', ${item})) as "record.value" (v ${type}))`
+      : `(${item} #>> '{}')::${type}`,
+  );
 }
 
 /** The type as which a field is read, and the expression that makes the column's value of it. */

@@ -130,6 +130,8 @@ function planAlterations<C extends Column>(
     const stored = types.map((it) =>
       key.includes(name) ? dialect.keyTypeOf?.(it, key.length) ?? it : it
     );
+    const isForDurations = field.type.kind === "time" && dialect.valuesOf(column).readsSeconds;
+    if (isForDurations) continue;
     if (!stored.includes(column.type)) alterations.push({ kind: "retype", name, type: types[0] });
   }
   // A step can add the field of a column that the shape lacks.

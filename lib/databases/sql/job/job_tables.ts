@@ -72,7 +72,7 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly status: StepStatus,
     private readonly advice: Advice,
     keys: RepeatedKeys | undefined,
-    private readonly syncs: boolean,
+    readonly syncs: boolean,
   ) {
     this.#keys = keys;
     this.proof = new ReplaceProof(options, dialect.normalize, status);

@@ -160,7 +160,7 @@ export class TargetReader<C extends Column> {
     const fields = [...input?.surveys?.keys() ?? []];
     const columns: ExistingColumn[] = [];
     for (const column of table.columns) {
-      const { type, holds = holdsOf(type), hasOtherZone } = dialect.valuesOf(column);
+      const { type, holds = holdsOf(type) } = dialect.valuesOf(column);
       const isCreated = shape.isCreated(column);
       const field = isCreated && holds === "text" ? inAnyCase(fields, column.name) : undefined;
       // Only for these columns do their values change the plan.
@@ -173,7 +173,6 @@ export class TargetReader<C extends Column> {
         typeName: column.type,
         type,
         holds: hasTimes ? "time" : holds,
-        hasOtherZone,
         isCreated,
         isEmpty: value === null,
       });

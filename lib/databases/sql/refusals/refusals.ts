@@ -1,11 +1,11 @@
 /** A database names the column of a refused value, or the value, or neither. Our message names both. */
-import { adviceOf } from "../../../steps/advice.ts";
+import { type Advice, adviceOf } from "../../../steps/advice.ts";
 import { Buffer } from "node:buffer";
 import { textOf } from "../../../model/values/mod.ts";
 import { shortValue } from "../../../steps/changed_values.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
-import { fitOfColumn } from "../write/cells.ts";
+import { fitOfColumn, isNotFinite } from "../allowed_changes.ts";
 import { routeOf, sourceColumnOf, type Treatment } from "../conversions.ts";
 import type { ColumnValues, Dialect } from "../dialect.ts";
 import { asRead } from "../migration.ts";
@@ -48,23 +48,23 @@ export function explainRefusal<C extends Column>(
   dialect: Dialect<C>,
   { status, pipelineId, mode }: StepContext,
 ): Error {
-  const { row, table, thrown, error: { data } } = refused;
-  const { readDates } = adviceOf(mode);
-  const error = data.cause === "unknown_date_format"
-    ? new WriteError({ text: `${data.text}; ${readDates}`, subject: data.subject }, "record")
-    : refused.error;
+  const { row, table, thrown } = refused;
+  const advice = adviceOf(mode);
+  const { error } = refused;
   if (error.cause === "load" || error.cause === "transient") return error;
   const cell = table && error.cause === "record" ? findCell(error, row, table, dialect) : undefined;
   const hasField = cell === undefined || error.data.subject !== undefined;
   const problem = hasField
     ? error.message
     : `${error.message}; field "${cell.name}" is ${shortValue(cell.json)}`;
+  const allowance = cell && table && allowanceFor(refused, cell, table, advice);
   const fields = row.shape === undefined ? [] : asRead(row.shape).fields;
   // A repeated change can conflict with a newer row for ever, and a transform can make any value.
   const isAsRead = row.names.every((name) => fields.some((it) => it.name === name));
   if (row.isChange && isAsRead && !dialect.isConflict(thrown)) {
     const key = Buffer.from(row.record.key).toString();
-    const remedy = remedyOf(refused, cell, dialect);
+    const general = remedyOf(refused, cell, dialect);
+    const remedy = allowance === undefined ? general : `${general}, or ${allowance}`;
     return new RefusedChange(
       `table ${row.table} refuses a change: ${problem}${
         key && `, in the row ${shortValue(key)}`
@@ -89,13 +89,40 @@ export function explainRefusal<C extends Column>(
     // The input of a job ends, so its last rows cannot wait for a later one.
     return new WriteError(error.message, mode.job === undefined ? "target" : "unknown");
   }
-  if (hasField) return error;
+  if (cell === undefined) return error;
+  const subject = error.data.subject;
+  if (allowance !== undefined) {
+    const text = `${problem}; give the column a type that holds it, or ${allowance}`;
+    return new WriteError({ text, subject }, "record");
+  }
   if (isZeroDate(row, cell)) {
     const text = `${problem}; to read zero dates as null, give the source \`zeroDates: null\``;
     return new WriteError({ text, options: [["zeroDates", "null"]] }, "record");
   }
-  const remedy = cell.values.dateOrder === undefined ? "" : `; ${readDates}`;
-  return new WriteError(`${problem}${remedy}`, "record");
+  const isOtherFormat = hasField
+    ? error.data.cause === "unknown_date_format"
+    : cell.values.dateOrder !== undefined;
+  if (hasField && !isOtherFormat) return error;
+  const text = isOtherFormat ? `${problem}; ${advice.readDates}` : problem;
+  return new WriteError({ text, subject }, "record");
+}
+
+/** Returns the advice to allow the change that the column would make. A key is never rounded. */
+function allowanceFor<C extends Column>(
+  { row, error }: Refused<C>,
+  { column, name, json, values }: Cell<C>,
+  table: TableShape<C>,
+  advice: Advice,
+): string | undefined {
+  if (table.key.includes(column.name)) return undefined;
+  const key = `${row.table}.${name}`;
+  if (isNotFinite(json) && !values.hasEmptyString) {
+    return `${advice.declare(key, "finite")} to store null`;
+  }
+  const { cause, subject } = error.data;
+  const isInexact = cause === "inexact_value" ||
+    (subject === undefined && !values.round && fitOfColumn(values)?.(json) === "rounded");
+  return isInexact ? advice.declare(key, "round") : undefined;
 }
 
 /** Only MySQL gives such a value the type of a date. */

@@ -1,46 +1,55 @@
-/** The value that a row has for each column. No database changes one without a warning. */
-import { type Field, isJson, type JsonObject } from "../../../model/record/mod.ts";
-import { type Fit, fitOf, isBareCount, isCode, textOf, widen } from "../../../model/values/mod.ts";
+/** The value that a row has for each column. A value that its column would change is refused. */
+import { type Field, isJson, type JsonObject, quoteString } from "../../../model/record/mod.ts";
+import { textOf, widen } from "../../../model/values/mod.ts";
 import type { Advice } from "../../../steps/advice.ts";
-import {
-  type ChangeCode,
-  ChangedValues,
-  lossOf,
-  shortValue,
-} from "../../../steps/changed_values.ts";
+import { lossOf } from "../../../steps/changed_values.ts";
+import { type Change, declaredChange, fitOfColumn, quotientChange } from "../allowed_changes.ts";
 import { routeOf, sourceColumnOf, type Treatment } from "../conversions.ts";
+import { declaredFor } from "../declarations.ts";
 import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "../dialect.ts";
+import type { SqlOptions } from "../options.ts";
 import { invalidValue, isSame, type Row } from "../rows.ts";
 import type { Column, TableShape } from "../table_shape.ts";
 import type { Widening } from "../widening.ts";
+import {
+  type Check,
+  checkBase64,
+  checkCode,
+  checkDate,
+  type CheckedColumn,
+  checkJsonText,
+  checkLiteral,
+  checkUnit,
+  checkZone,
+} from "./value_checks.ts";
 
-type Place<C extends Column> = {
+type Place<C extends Column> = CheckedColumn & {
   readonly row: Row;
   readonly table: TableShape<C>;
   readonly column: C;
-  readonly name: string;
-  readonly field: Field | undefined;
 };
 
-type Check = (json: string) => void;
+export type CellRules = {
+  readonly options: SqlOptions;
+  readonly advice: Advice;
+  /** The job compares the rows of the target with those of its source. */
+  readonly syncs: boolean;
+};
+
+type Checked = Pick<Cell, "check" | "isForOddStrings" | "isJsonText">;
 
 const NO_CHECK = { check: undefined, isForOddStrings: false } as const;
-/** A date whose year comes last, also as the first date of a range or an array. */
-const YEAR_LAST = /^(?:"[\s{[(\\",]*|\[")(\d\d?)([./-])\s?(\d\d?)\2\s?\d{2,4}\b/;
 
 /** For one attempt to write rows. */
 export class CheckedCells<C extends Column> implements Cells<C> {
-  /** They count if the attempt is committed. */
-  readonly changed: ChangedValues = new ChangedValues();
   /** By table. */
   readonly skipped: Map<string, number> = new Map();
   readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
 
   constructor(
     private readonly dialect: Dialect<C>,
-    private readonly creates: boolean,
     private readonly widening: Widening<C>,
-    private readonly advice: Advice,
+    private readonly rules: CellRules,
   ) {}
 
   of(row: Row, table: TableShape<C>): RowCells<C> {
@@ -50,19 +59,25 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (isLike) return last.cells;
     const fields = new Map(row.shape?.fields.map((it) => [it.name, it]));
     const cells = new Map<C, Cell>();
-    const { conversions } = this.dialect;
+    const { dialect, rules: { options, advice } } = this;
     const route = routeOf(row.record.metadata, row.table);
     for (const [column, name] of table.fieldsOf(row)) {
       const field = fields.get(name);
-      const place = { row, table, column, name, field };
-      const treatment = conversions
-        ?.treat(sourceColumnOf(route, row.shape, name, field), column, table.isCreated(column));
-      cells.set(
+      const source = sourceColumnOf(route, row.shape, name, field);
+      const treatment = dialect.conversions?.treat(source, column, table.isCreated(column));
+      const checked = treatment?.kind === "converted" ? converted(name, treatment) : this.#checkOf({
+        row,
+        table,
         column,
-        treatment?.kind === "converted"
-          ? this.#convertedCell(place, treatment)
-          : { name, field, ...this.#checkOf(place) },
-      );
+        name,
+        field,
+        advice,
+        isStored: source.isStored,
+        values: dialect.valuesOf(column),
+        declared: declaredFor(options.convert, source),
+        declare: (conversion) => advice.declare(`${row.table}.${name}`, conversion),
+      });
+      cells.set(column, { name, field, ...checked });
     }
     this.#last.set(table, { row, cells });
     return cells;
@@ -72,251 +87,127 @@ export class CheckedCells<C extends Column> implements Cells<C> {
     if (count > 0) this.skipped.set(table, (this.skipped.get(table) ?? 0) + count);
   }
 
-  #convertedCell(
-    place: Place<C>,
-    { convert, givesJsonText }: Extract<Treatment, { kind: "converted" }>,
-  ): Cell {
-    const { name, field } = place;
-    const check = (json: string): string => {
-      if (json === "null") return json;
-      const result = convert(json, name);
-      if (givesJsonText && result !== json && !isJson(textOf(json) ?? "")) {
-        this.#note(
-          "values_adapted",
-          place,
-          json,
-          "kept as JSON strings",
-          "they are not valid JSON",
-        );
-      }
-      return result;
-    };
-    return { name, field, check, isForOddStrings: false, isJsonText: givesJsonText };
-  }
-
-  #checkOf(place: Place<C>): Pick<Cell, "check" | "isForOddStrings"> {
-    const { row, table, column, name, field } = place;
+  #checkOf(place: Place<C>): Checked {
+    const { row, table, column, name, field, values, declared } = place;
     if (column.isGenerated) return NO_CHECK;
-    const values = this.dialect.valuesOf(column);
-    const checkCode = this.#checkCode(place, values);
-    const checks = row.op !== "upsert" ? [] : [
-      checkCode,
-      this.#checkDate(place, values),
-      this.#checkJson(place, values),
-      this.#checkBytes(place, values),
-      this.#checkUnit(place, values),
-      this.#checkZero(place, values),
-      this.#checkDigits(place, values),
-      this.#checkFit(place, values),
-    ].filter((it) => it !== undefined);
-    const checkLoss = row.op === "upsert" ? this.#checkLoss(place, values) : undefined;
+    const asText = jsonAsText(place) ?? textAsJson(place);
+    if (asText !== undefined) return asText;
     const isKey = table.key.includes(column.name);
-    // A source with types has its own null.
-    const mayBeEmpty = field === undefined && (isKey || !values.hasEmptyString);
-    if (checks.length === 0 && !mayBeEmpty && !checkLoss) return NO_CHECK;
-    const check = (json: string): string => {
-      checkLoss?.(json);
-      if (json === "null") return json;
-      if (mayBeEmpty && json === '""') {
-        if (values.hasEmptyString) {
-          this.#note(
-            "values_changed",
-            place,
-            json,
-            "empty",
-            "it is in the key, so their records replace each other",
-          );
-          return json;
-        }
-        if (isKey) throw invalidValue(name, json, "is empty, but its column is in the key");
-        return "null";
-      }
+    const change = declaredChange(declared, values, isKey);
+    const ofQuotient = isKey ? undefined : quotientChange(row.shape, name, values);
+    const ofCode = checkCode(place);
+    const ofLiteral = checkLiteral(place);
+    const checks = [
+      ofCode,
+      checkDate(place),
+      checkJsonText(place),
+      checkBase64(place),
+      checkUnit(place),
+      this.#checkZone(place),
+      this.#checkFit(place, isKey),
+    ].filter((it) => it !== undefined);
+    const ofEmpty = field === undefined ? emptyCellOf(place, isKey) : undefined;
+    const isForAll = change !== undefined || ofQuotient !== undefined || ofLiteral !== undefined;
+    if (checks.length === 0 && ofEmpty === undefined && !isForAll) return NO_CHECK;
+    const check = (given: string): string => {
+      ofLiteral?.(given);
+      if (given === "null") return given;
+      if (ofEmpty !== undefined && given === '""') return ofEmpty(given);
+      const nearest = ofQuotient === undefined ? given : ofQuotient(given);
+      const json = change === undefined ? nearest : change(nearest);
       for (const check of checks) check(json);
       return json;
     };
-    return { check, isForOddStrings: !checkLoss && checks.every((it) => it === checkCode) };
+    return { check, isForOddStrings: !isForAll && checks.every((it) => it === ofCode) };
   }
 
-  #checkCode(place: Place<C>, { type }: ColumnValues): Check | undefined {
-    const { table, column, name, field } = place;
-    const isNumeric = type?.kind === "integer" || type?.kind === "decimal" ||
-      type?.kind === "float";
-    if (!isNumeric || (field?.type.kind ?? "string") !== "string") return undefined;
-    const isGuessed = this.creates && (type.kind === "decimal" || table.isCreated(column));
-    return (json) => {
-      if (!isCode(json)) return;
-      const remedy = "make the column `text`";
-      if (isGuessed) {
-        throw invalidValue(name, json, `would lose its first character as a number; ${remedy}`);
-      }
-      this.#note(
-        "values_changed",
-        place,
-        json,
-        "stored without a leading 0 or +",
-        `if they are codes, ${remedy}`,
-      );
-    };
+  /** A comparison reads the target in UTC, and the earlier rows of a stored pipeline are in UTC. */
+  #checkZone(place: Place<C>): Check | undefined {
+    const { dialect, rules: { options: { serverSettings }, syncs } } = this;
+    const isCompared = syncs || place.row.isChange;
+    if (serverSettings === false || (serverSettings && !isCompared)) return undefined;
+    const toUtc = `for UTC, ${place.advice.setInSink("serverSettings", "false")}`;
+    const toServer = isCompared
+      ? dialect.stateZone?.(place.values.serverZone ?? "")
+      : place.advice.setInSink("serverSettings", "true");
+    return checkZone(place, toServer ? `${toUtc}; for that zone, ${toServer}` : toUtc);
   }
 
-  #checkDate(place: Place<C>, { dateOrder }: ColumnValues): Check | undefined {
-    if (dateOrder === undefined || (place.field?.type.kind ?? "string") !== "string") {
-      return undefined;
-    }
-    return (json) => {
-      const match = json[5] === "-" && json[8] === "-" && json[3] !== "-"
-        ? null
-        : YEAR_LAST.exec(json);
-      if (match === null) return;
-      const [, first, mark, second] = match;
-      const remedy = (day: string) => {
-        const format = json.includes(":") ? `timestamp: "${day} %H:%M"` : `date: "${day}"`;
-        return `name the format, as in \`parse: { ${place.name}: { ${format} } }\``;
-      };
-      if (mark === "." && dateOrder === "month first") {
-        throw invalidValue(place.name, json, `would be read month first; ${this.advice.readDates}`);
-      }
-      const isAmbiguous = Number(first) <= 12 && Number(second) <= 12 &&
-        Number(first) !== Number(second);
-      if (mark === "." || !isAmbiguous) return;
-      this.#note(
-        "values_adapted",
-        place,
-        json,
-        `read ${dateOrder}`,
-        this.advice.convertValues ?? remedy(`%d${mark}%m${mark}%Y`),
-      );
-    };
-  }
-
-  #checkJson(place: Place<C>, { type }: ColumnValues): Check | undefined {
-    if (type?.kind !== "json" || (place.field?.type.kind ?? "string") !== "string") {
-      return undefined;
-    }
-    const remedy = `to store their content, add \`parse: { ${place.name}: json }\``;
-    return (json) => {
-      if (!/^"\s*[[{]/.test(json)) return;
-      if (isJson(textOf(json) ?? "")) {
-        this.#note(
-          "values_adapted",
-          place,
-          json,
-          "stored as JSON strings",
-          this.advice.convertValues ?? remedy,
-        );
-      } else if (/^"\s*\[?\{\s*\\"/.test(json)) {
-        this.#note(
-          "values_adapted",
-          place,
-          json,
-          "kept as JSON strings",
-          "they start as JSON does, but are not valid",
-        );
-      }
-    };
-  }
-
-  #checkLoss(place: Place<C>, { type, hasBounds }: ColumnValues): Check | undefined {
-    const loss = place.field && lossOf(place.field);
-    if (loss === undefined || (loss.kind === "null" ? type?.kind === "json" : hasBounds)) {
-      return undefined;
-    }
-    return (json) => this.#note("values_changed", place, json, loss.change, loss.remedy);
-  }
-
-  #checkBytes(place: Place<C>, { type }: ColumnValues): Check | undefined {
-    if (type?.kind !== "bytes" || (place.field?.type.kind ?? "string") !== "string") {
-      return undefined;
-    }
-    const expression = `"\\\\x" + base64.decode(record.json.${place.name}).hex()`;
-    const remedy = `if they are base64, add \`set: { ${place.name}: '${expression}' }\``;
-    return (json) => {
-      if (!isLikeBase64(json)) return;
-      this.#note(
-        "values_adapted",
-        place,
-        json,
-        "stored as the bytes of their text",
-        this.advice.convertValues ?? remedy,
-      );
-    };
-  }
-
-  #checkUnit(place: Place<C>, { readsSeconds }: ColumnValues): Check | undefined {
-    if (!readsSeconds || place.field?.type.kind !== "string" || !place.field.native) {
-      return undefined;
-    }
-    return (json) => {
-      if (!isBareCount(json)) return;
-      throw invalidValue(place.name, json, "has no unit; name the unit in the sink's convert");
-    };
-  }
-
-  #checkZero(place: Place<C>, { lacksNegativeZero }: ColumnValues): Check | undefined {
-    if (!lacksNegativeZero) return undefined;
-    return (json) => {
-      if (json[0] !== "-" || json[1] !== "0" || Number(json) !== 0) return;
-      this.#note(
-        "values_adapted",
-        place,
-        json,
-        "stored without the sign of zero",
-        "to keep it, make the column `text`",
-      );
-    };
-  }
-
-  #checkDigits(place: Place<C>, { storesAsText }: ColumnValues): Check | undefined {
-    const kind = place.field?.type.kind ?? "decimal";
-    if (storesAsText === undefined || (kind !== "decimal" && kind !== "integer")) return undefined;
-    const remedy =
-      "they keep their digits, but compare and sort after all numbers; to round them, " +
-      "make the column `real`";
-    return (json) => {
-      if (storesAsText(json)) this.#note("values_adapted", place, json, "stored as text", remedy);
-    };
-  }
-
-  #checkFit(place: Place<C>, values: ColumnValues): Check | undefined {
-    const { row, table, column, field } = place;
+  #checkFit(place: Place<C>, isKey: boolean): Check | undefined {
+    const { row, table, column, name, field, values, declared } = place;
     const fit = fitOfColumn(values);
-    if (fit === undefined || isKnownToFit(field, values)) return undefined;
+    if (fit === undefined || isKnownToFit(field, column, values)) return undefined;
     // A mirror follows the definition of its source.
     const isMirrored = row.shape?.table !== undefined && field !== undefined && !field.isDerived;
-    const mayWiden = this.creates && !isMirrored && !values.isSpecial && table.isCreated(column);
-    if (!mayWiden && !values.rounds) return undefined;
-    const change = `${values.maxChars === undefined ? "rounded" : "cut"} to ${column.type}`;
+    const mayWiden = this.rules.options.create && row.op === "upsert" && !isMirrored &&
+      !values.isSpecial && table.isCreated(column);
+    // The database rounds what `declaredChange` could not read.
+    const refuses = values.rounds && (isKey || !declared.has("round"));
+    if (!mayWiden && !refuses) return undefined;
+    const problem = `would be ${
+      values.maxChars === undefined ? "rounded" : "cut"
+    } to ${column.type}`;
     return (json) => {
       const found = fit(json);
       if (found === "exact") return;
       if (mayWiden) this.widening.demand(row.table, column, field, json);
-      if (found === "tooLarge" || !values.rounds) return;
-      this.#note(
-        "values_changed",
-        place,
-        json,
-        change,
-        "to keep them, widen the column, and read the source from its start",
-      );
+      if (found === "rounded" && refuses) throw invalidValue(name, json, problem, "inexact_value");
     };
-  }
-
-  #note(
-    code: ChangeCode,
-    { row, column }: Place<C>,
-    json: string,
-    change: string,
-    remedy: string,
-  ): void {
-    const place = `${change} in column "${column.name}" of table ${row.table}`;
-    this.changed.note(code, place, () => `${place}, such as ${shortValue(json)}; ${remedy}`);
   }
 }
 
-/** A short word has only such characters too. */
-function isLikeBase64(json: string): boolean {
-  return json.length % 4 === 2 && (json.endsWith('="') || json.length > 16) &&
-    /^"[A-Za-z\d+/]+={0,2}"$/.test(json);
+function converted(
+  name: string,
+  { convert, givesJsonText }: Extract<Treatment, { kind: "converted" }>,
+): Checked {
+  const check = (json: string): string => json === "null" ? json : convert(json, name);
+  return { check, isForOddStrings: false, isJsonText: givesJsonText };
+}
+
+/** CSV has an empty cell for null. A source with types has its own null. */
+function emptyCellOf<C extends Column>(
+  { name, table, values, declared, declare }: Place<C>,
+  isKey: boolean,
+): Change | undefined {
+  if (!isKey) return values.hasEmptyString ? undefined : () => "null";
+  if (values.hasEmptyString && (table.key.length > 1 || declared.has("none"))) return undefined;
+  const remedy = values.hasEmptyString ? `; if that is a key too, ${declare("none")}` : "";
+  return (json) => {
+    throw invalidValue(name, json, `is empty, but its column is in the key${remedy}`);
+  };
+}
+
+/** A column of text has JSON null as `null`. One that was created for JSON has all values in that notation. */
+function jsonAsText<C extends Column>(place: Place<C>): Checked | undefined {
+  const { field, values, table, column, isStored } = place;
+  const isText = values.type?.kind === "string" || values.holds === "text";
+  if (field?.type.kind !== "json" || !isText) return undefined;
+  if (lossOf(field)?.kind === "null") return { check: () => '"null"', isForOddStrings: false };
+  if (!isStored || field.native === undefined || !table.isCreated(column)) return undefined;
+  return {
+    check: (json) => /^["tf]/.test(json) ? quoteString(json) : json,
+    isForOddStrings: false,
+  };
+}
+
+/** A database without a type for JSON has it in text. */
+function textAsJson<C extends Column>(place: Place<C>): Checked | undefined {
+  const { name, field, values, isStored, declared, declare } = place;
+  const isText = (field?.type.kind ?? "string") === "string";
+  const isKept = declared.has("json_string") || declared.has("none");
+  const keepsInvalid = declared.has("json_or_string");
+  if (values.type?.kind !== "json" || !isText || isKept || !(isStored || keepsInvalid)) {
+    return undefined;
+  }
+  const check = (json: string): string => {
+    if (json === "null") return json;
+    const text = textOf(json) ?? "";
+    if (isJson(text)) return quoteString(text);
+    if (keepsInvalid) return quoteString(json);
+    const remedy = `to store such text as a JSON string, ${declare("json_or_string")}`;
+    throw invalidValue(name, json, `is not valid JSON; ${remedy}`);
+  };
+  return { check, isForOddStrings: false, isJsonText: true };
 }
 
 /** False if no string in the JSON is empty or a code. */
@@ -331,23 +222,11 @@ export function valueIn(object: JsonObject, cell: Cell | undefined): string {
   return cell.check === undefined ? json : cell.check(json);
 }
 
-export function fitOfColumn(values: ColumnValues): ((json: string) => Fit) | undefined {
-  const { type, maxChars, isSpecial } = values;
-  if (maxChars === undefined) return type && fitOf(type);
-  return (json) => {
-    if (json.length <= maxChars) return "exact";
-    const excess = Array.from(textOf(json) ?? "").slice(maxChars);
-    return excess.length === 0
-      ? "exact"
-      : isSpecial || excess.every((it) => it === " ")
-      ? "rounded"
-      : "tooLarge";
-  };
-}
-
-/** A time can have more digits than its type says, unless it comes from a database. */
-function isKnownToFit(field: Field | undefined, { type, maxChars }: ColumnValues): boolean {
-  if (field === undefined || type === undefined || maxChars !== undefined) return false;
+/** A time can have more digits than its type says, unless it comes from a database. One of MySQL can exceed a day. */
+function isKnownToFit(field: Field | undefined, column: Column, values: ColumnValues): boolean {
+  const { type, maxChars, fit } = values;
+  if (field?.native?.name === column.type) return true;
+  if (field === undefined || type === undefined || maxChars !== undefined || fit) return false;
   const isCertain = field.native !== undefined || !field.type.kind.startsWith("time");
   return isCertain && widen(type, field.type) === type;
 }

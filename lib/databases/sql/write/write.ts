@@ -5,7 +5,6 @@ import { type Bulk, placeCells } from "./bulk.ts";
 import type { CheckedCells } from "./cells.ts";
 import { RepeatWrite, type Session } from "../dialect.ts";
 import type { Admitted } from "../exactly_once/progress.ts";
-import { warnOfTimes } from "./guessed_times.ts";
 import { toLoadSession } from "../job/load_table.ts";
 import type { Known } from "../preparation.ts";
 import type { Row } from "../rows.ts";
@@ -223,20 +222,14 @@ export class Write<C extends Column> {
     throw target.explain(row, table, thrown, error);
   }
 
-  #onCommitted({ changed, skipped }: CheckedCells<C>): void {
+  #onCommitted({ skipped }: CheckedCells<C>): void {
     const { dialect, context, job, tables: { known } } = this.target;
     for (const { onCommitted } of this.#admitted) onCommitted();
     this.#onLoaded?.();
-    changed.report(context.status);
     countSkippedRows(skipped, context.status);
     for (const table of skipped.keys()) job?.proof.noteSkipped(table);
     for (const [name, value] of this.#prepared) {
-      const entry = known.get(name);
-      const isSame = entry.value?.shape === value.shape &&
-        entry.value.definition === value.definition;
-      entry.value = value;
-      const row = isSame ? undefined : this.#rows.findLast(({ table }) => table === name);
-      if (row !== undefined) warnOfTimes(row, value.shape, dialect, context);
+      known.get(name).value = value;
     }
     if (this.#prepared.size === 0) return;
     known.warnOfOverflow(context.status, "table", "tables", dialect.costOfTable);
