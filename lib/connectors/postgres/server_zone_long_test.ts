@@ -3,7 +3,9 @@ import postgres from "postgres";
 import { writeInJob } from "../../../tests/support/job_writes.ts";
 import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
 import { readInJob } from "../../databases/tables/fixtures_test.ts";
-import { readAll, testContext } from "../../steps/fixtures_test.ts";
+import { systemClock } from "../../base/system.ts";
+import { call, readAll, record, testContext, withSink } from "../../steps/fixtures_test.ts";
+import { StageNotices } from "../../steps/stage_notices.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 
@@ -31,7 +33,7 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
   const read = async (more: object) =>
     (await readInJob(POSTGRES_SOURCE, { ...options, ...more })).payloads;
 
-  await t.step("defaults get the zone, and values are converted as in UTC", async () => {
+  await t.step("defaults and times without a zone get the zone, as with psql", async () => {
     const rowsOf = (count: number, suffix: string) =>
       Array.from(
         { length: count },
@@ -40,19 +42,42 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
     const withRange = rowsOf(4, "").map((it) => ({ ...it, span: `[${it.at},)` }));
     // 200 rows are enough for `COPY`.
     for (const rows of [rowsOf(200, ""), rowsOf(200, "Z"), withRange]) {
+      const zone = rows[0]?.at.endsWith("Z") ? "UTC" : "America/Los_Angeles";
       for (const more of [{}, { key: ["id"] }, { replace: true }]) {
         await run("truncate t");
         await writeInJob(POSTGRES_SINK, { ...options, table: "t", ...more }, rows);
         assert.deepEqual(
-          await run(`select distinct at = plain, to_json(plain)::text, zone from t
-            where span is null or lower(span) = at order by 2`),
+          await run(`select distinct at = plain at time zone '${zone}', to_json(plain)::text, zone
+            from t where span is null or lower(span) = at order by 2`),
           TIMES.map((time) => `true,"${time}",America/Los_Angeles`),
         );
       }
     }
   });
 
+  await t.step("a node does not choose the zone of a time without one", async () => {
+    const write = async (more: object) => {
+      const records = [record({ id: 7, at: TIMES[0] })];
+      await withSink(POSTGRES_SINK, { url, table: "t", ...more }, testContext(), async (sink) => {
+        await call(sink, records);
+      });
+    };
+    await run("truncate t");
+    await assert.rejects(
+      write({}),
+      /has no time zone, .* or in America\/Los_Angeles.*serverSettings/,
+    );
+    await write({ serverSettings: false });
+    assert.deepEqual(await run(`select at = '${TIMES[0]}Z' from t`), ["true"]);
+  });
+
   await t.step("queries and views get the zone, and times stay in UTC", async () => {
+    await run("truncate t");
+    await writeInJob(
+      POSTGRES_SINK,
+      { ...options, table: "t" },
+      TIMES.map((it, id) => ({ id, at: `${it}Z` })),
+    );
     const first = `{"id":0,"day":"2026-03-01","at":"${TIMES[0]}+00:00"}`;
     assert.deepEqual(await read({ query: "select * from days where at < '2026-03-02'" }), [first]);
     assert.ok((await read({ table: "days" })).includes(first));
@@ -74,9 +99,10 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
     assert.match(view.payloads[0] ?? "", /"day":"2026-03-02"/);
     assert.match(String(view.warnings), /days runs in UTC, but in America\/Los_Angeles/);
     assert.deepEqual((await readInJob(POSTGRES_SOURCE, { url, table: "t" })).warnings, []);
-    assert.match(
-      String(await writeInJob(POSTGRES_SINK, { url, table: "t" }, [{ id: 9 }])),
-      /"loaded" .* runs in UTC/,
-    );
+    const status = new StageNotices(systemClock);
+    await withSink(POSTGRES_SINK, { url, table: "t" }, testContext({ status }), async (sink) => {
+      await call(sink, [record({ id: 9 })]);
+    });
+    assert.match(String(status.warnings), /"loaded" .* runs in UTC/);
   });
 });

@@ -17,13 +17,15 @@ export const SHORT_CONVERSION_CASES: Cases = {
       insert into t values (1, 90, 'Main_Page', '{"a": 1}'), (2, 0, '', 'null'), (3, 1, 'x', 'no JSON')`);
     await m.to(`create table t (id int primary key, took interval, title text, data jsonb,
       twice int generated always as (id + id) stored)`);
-    await m.apply({}, { create: false, convert: { "t.took": "seconds", bytea: "utf8" } });
+    const convert = { "t.took": "seconds", bytea: "utf8" };
+    await m.apply({}, { create: false, convert });
+    await m.says(/"no JSON" is not valid JSON.*json_or_string/);
+    await m.apply({}, { create: false, convert: { ...convert, "t.data": "json_or_string" } });
     await waitFor(m, "select took::text, title, jsonb_typeof(data) from t order by id", [
       "00:01:30,Main_Page,object",
       "00:00:00,,null",
       "00:00:01,x,string",
     ]);
-    await m.says(/kept as JSON strings in column "data"/);
     await assertEqual(m);
     await plant(m, "title", "'\\x4d61696e5f50616765'");
     await plant(m, "data", `to_jsonb('{"a": 1}'::text)`);

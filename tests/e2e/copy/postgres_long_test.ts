@@ -11,20 +11,15 @@ Deno.test("a job replaces the rows of a PostgreSQL table", async (t) => {
   await testPlans(t, target);
 
   await t.step(
-    "an exported array loads again, and guessed dates and zones are reported",
+    "an exported array loads again, and dates are not guessed",
     async () => {
-      const csv = 'ids,days,span,at\n"[1,2]",{03/04/2026},"[03/04/2026,)",2026-03-01\n';
+      const csv = 'ids,days,span\n"[1,2]",,\n[3],{03/04/2026},\n[4],,"[03/04/2026,)"\n';
       await using folder = await jobFolder({ "nested.csv": csv });
-      await target.run(
-        "create table nested (ids int[], days date[], span daterange, at timestamptz)",
-      );
-      const { err } = await copy(folder.path, ["nested.csv", target.location]);
-      assert.deepEqual(await target.run("select ids::text from nested"), ["{1,2}"]);
-      assert.equal(err.match(/read month first in column "(days|span)"/g)?.length, 2, err);
-      assert.match(
-        err,
-        /"at" of table nested has a time zone, so times without one are taken for UTC/,
-      );
+      await target.run("create table nested (ids int[], days date[], span daterange)");
+      const { code, err } = await copy(folder.path, ["nested.csv", target.location]);
+      assert.deepEqual([code, await target.run("select ids::text from nested")], [3, ["{1,2}"]]);
+      assert.match(err, /field "days": .* would be read month first/);
+      assert.match(err, /field "span": .* would be read month first/);
       assert.doesNotMatch(err, /parse/);
     },
   );
@@ -152,8 +147,7 @@ Deno.test("the database does not guess what the types of a file have left open",
   const refused = await copy(folder.path, ["t.csv", target.location]);
   assert.equal(refused.code, 1);
   assert.match(refused.err, /column "day" of table t is not text, .* set dateOrder/);
-  const { err } = await copy(folder.path, ["t.csv", target.location, "--read", "dateOrder=dmy"]);
-  assert.match(err, /column "at" of table t has no time zone, so times with one are converted/);
+  await copy(folder.path, ["t.csv", target.location, "--read", "dateOrder=dmy"]);
   assert.deepEqual(await target.run("select t::text from t"), [
     '(2026-04-03,"2026-03-04 08:00:00")',
   ]);

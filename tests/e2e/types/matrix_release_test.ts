@@ -2,8 +2,6 @@
 // writes them, and reads them back.
 
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
-import { Consumer, Producer } from "@platformatic/kafka";
 import { join } from "@std/path";
 import postgres from "postgres";
 import { TYPE_ROWS } from "../../../scripts/docs/type_table.ts";
@@ -13,7 +11,6 @@ import { TestMysql } from "../../support/mysql/start.ts";
 import { needs } from "../../support/needs/mod.ts";
 import { withTempDir } from "../../support/nodes.ts";
 import { createDatabase, createTopics } from "../../support/shared_servers.ts";
-import { until } from "../../support/until.ts";
 import {
   encodeProtobuf,
   protobufSchema,
@@ -21,6 +18,7 @@ import {
   runProtobuf,
   writeFiles,
 } from "./python_clients.ts";
+import { consume, createTable, fromHex, mysqlHexOf, produce } from "./servers.ts";
 import { type Cell, createRows, isFinite, NAMES, normalize } from "./values.ts";
 
 const SOURCES = ["postgres", "mysql", "parquet", "avro", "protobuf"] as const;
@@ -127,7 +125,9 @@ Deno.test("every type goes from every source to every sink", async (t) => {
           ] as Cell[][],
         );
         const inMysql = await mysql.run(
-          `select ${NAMES.map(mysqlHexOf)} from ${table.table} order by id`,
+          `select ${
+            NAMES.map((it, i) => mysqlHexOf(it, TYPE_ROWS[i]!.inMysql))
+          } from ${table.table} order by id`,
         );
         check("mysql", inMysql.map((row) => row.split(",").map(fromHex)), rows.filter(isFinite));
         check("sqlite", await readRows(folder, "sqlite", { path: `${from}.db` }));
@@ -164,66 +164,3 @@ Deno.test("every type goes from every source to every sink", async (t) => {
     });
   });
 });
-
-function createTable(dialect: "postgres" | "mysql", rows: readonly Cell[][]): string {
-  const literalOf = (cell: Cell, i: number) => {
-    const { type } = TYPE_ROWS[i]!;
-    if (cell === null) return "null";
-    if (type.kind === "boolean") return cell;
-    const hasNanos = type.kind === "timestamp" && type.precision > 6;
-    const text = (hasNanos ? `${cell.replace(" ", "T")}Z` : cell).replaceAll("'", "''");
-    if (dialect === "postgres") {
-      return `'${type.kind === "list" ? `{${text.slice(1, -1)}}` : text}'`;
-    }
-    return type.kind === "bytes" ? `x'${text.slice(2)}'` : `'${text.replaceAll("\\", "\\\\")}'`;
-  };
-  const columns = TYPE_ROWS.map((row, i) =>
-    `${NAMES[i]} ${dialect === "mysql" ? row.inMysql : row.inPostgres}`
-  );
-  const options = dialect === "mysql" ? "character set utf8mb4" : "";
-  return `create table source (id int primary key, ${columns}) ${options};
-    insert into source values ${rows.map((row, id) => `(${id}, ${row.map(literalOf)})`)}`;
-}
-
-/** The text of a value in hex, since the client joins those of a row by commas. */
-function mysqlHexOf(name: string, i: number): string {
-  const { kind } = TYPE_ROWS[i]!.type;
-  const value = kind === "bytes"
-    ? `concat('\\\\x', lower(hex(${name})))`
-    : kind === "float"
-    ? `${name} + 0e0`
-    : name;
-  return `hex(convert(${value} using utf8mb4))`;
-}
-
-function fromHex(hex: string): Cell {
-  return hex === "" ? null : Buffer.from(hex, "hex").toString();
-}
-
-async function produce(broker: string, topic: string, schemaId: number, bodies: readonly Buffer[]) {
-  const producer = new Producer({ clientId: "test", bootstrapBrokers: [broker] });
-  const header = Buffer.of(0, 0, 0, 0, schemaId, 0);
-  const messages = bodies.map((body) => ({ topic, value: Buffer.concat([header, body]) }));
-  await until("a leader", () => producer.send({ messages }).catch(() => undefined))
-    .finally(() => producer.close());
-}
-
-/** In hex. */
-async function consume(broker: string, topic: string, count: number): Promise<string[]> {
-  const consumer = new Consumer({ clientId: "test", groupId: topic, bootstrapBrokers: [broker] });
-  const found: string[] = [];
-  try {
-    const options = {
-      topics: [topic] as string[],
-      mode: "earliest",
-      autocommit: false,
-      maxWaitTime: 50,
-    } as const;
-    for await (const { value } of await consumer.consume(options)) {
-      if (found.push(value.toString("hex")) === count) break;
-    }
-    return found;
-  } finally {
-    await consumer.close(true);
-  }
-}

@@ -206,6 +206,20 @@ export async function runProtobuf(
   return JSON.parse(new TextDecoder().decode(stdout));
 }
 
+/** The cells of the first sheet, as openpyxl reads them. */
+export async function readWorkbook(folder: string, path: string): Promise<Cell[][]> {
+  await writeGiven(folder, { path });
+  const script = String.raw`
+import openpyxl
+header, *rows = openpyxl.load_workbook(given['path']).active.values
+finish([dict(zip(header, row)).get(name) for name in names] for row in rows)
+`;
+  const options = { args: ["-c", COMMON + script], cwd: folder };
+  const { success, stdout, stderr } = await new Deno.Command("/usr/bin/python3", options).output();
+  assert.ok(success, new TextDecoder().decode(stderr));
+  return JSON.parse(new TextDecoder().decode(stdout));
+}
+
 async function run(folder: string, script: string, given: object): Promise<Cell[][]> {
   await writeGiven(folder, given);
   return JSON.parse(await python(folder, COMMON + script));

@@ -26,6 +26,16 @@ export function createRows(seed: number): Cell[][] {
   return Array.from({ length: ROW_COUNT }, (_, row) => columns.map((it) => it[row] as Cell));
 }
 
+/** Each row has one value, so that its dead letter hides no other: the edges of its type, and three seeded ones. */
+export function createSparseRows(seed: number): Cell[][] {
+  const dense = createRows(seed);
+  return TYPE_ROWS.flatMap(({ type }, at) => {
+    const rows = dense.slice(1, edgesOf(type).length + 4);
+    return (type.kind === "float" ? [...rows, ...dense.slice(-2)] : rows)
+      .map((row) => row.map((cell, i) => i === at ? cell : null));
+  });
+}
+
 export function isFinite(row: readonly Cell[]): boolean {
   return !row.includes("NaN") && !row.includes("-Infinity");
 }

@@ -213,6 +213,11 @@ bin/pip install --quiet --only-binary=:all: --requirement requirements.txt`,
       existsSync("/usr/share/redmine/Gemfile") &&
       await succeeds("/usr/bin/ruby", "-rmysql2", "-rpg", "-e", ""),
   },
+  openpyxl: {
+    description: "Debian's Python with openpyxl",
+    debian: ["python3-openpyxl"],
+    isMet: () => succeeds("/usr/bin/python3", "-c", "import openpyxl"),
+  },
   spreadsheets: {
     description: "LibreOffice Calc and openpyxl",
     isForRelease: true,

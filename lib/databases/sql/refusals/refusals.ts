@@ -210,6 +210,7 @@ export function findCell<C extends Column>(
     cells.find(({ column }) => isNamed(column.name)) ??
     typed.filter(hasValue).find(hasType) ?? typed.find(hasValue) ??
     cells.find(({ json, values }) => fitOfColumn(values)?.(json) === "tooLarge") ??
+    typed.find(({ json }) => isNotFinite(json) && message.includes("infinite")) ??
     cells.find(({ json }) => json.includes("\\u0000") && message.includes("\\u0000")) ??
     only(cells.filter(hasType)) ??
     (message.includes("datatype mismatch") ? only(cells.filter(isKey)) : undefined);
