@@ -96,10 +96,11 @@ Deno.test("a dry run creates no database, and shows what an existing file refuse
   assert.deepEqual(names.sort(), ["in.csv", "old.csv"]);
 });
 
-Deno.test("SQLite reports a number that it stores as text", async () => {
+Deno.test("SQLite keeps the digits of a number that a float would round", async () => {
   await using folder = await jobFolder({ "in.csv": "p\n0.10000000000000001\n2.5\n" });
-  const { err } = await copy(folder.path, ["in.csv", "to.db"]);
-  assert.match(err, /1 value was stored as text in column "p"/);
+  assert.equal((await copy(folder.path, ["in.csv", "to.db"])).code, 0);
+  const { out } = await copy(folder.path, ["to.db", "-", "--table", "in"]);
+  assert.match(out, /0\.10000000000000001.*\n.*2\.5/);
 });
 
 Deno.test("names that differ only in their case get a column each in SQLite", async () => {

@@ -7,6 +7,7 @@ import { numbers, type Open, openPair } from "./pair.ts";
 export async function testSync(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
   await testChanges(t, from, to);
   await testSchemas(t, from, to);
+  await testConversions(t, from, to);
 }
 
 export async function testChanges(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
@@ -46,6 +47,34 @@ export async function testChanges(t: Deno.TestContext, from: Open, to: Open): Pr
       assert.match(second.out, /copy: 10 accepted: 10 delivered/);
       await pair.assertEqual("select id, note, total from a", "select * from b", "select * from c");
       assert.deepEqual((await sync()).lines, ["4 tables are equal"]);
+    },
+  );
+}
+
+async function testConversions(t: Deno.TestContext, from: Open, to: Open): Promise<void> {
+  await t.step(
+    "a column changes values only with a conversion, which the comparison expects",
+    async () => {
+      await using pair = await openPair(from, to);
+      const { source, target, sync } = pair;
+      await source.run(
+        `create table t (id int primary key, p decimal(9,4), f decimal(30,20), zip text);
+      insert into t values (1, 1.2345, 0.12345678901234567891, '01067'), (2, 2.5, 0.5, '10115')`,
+      );
+      await target.run(
+        "create table t (id int primary key, p decimal(9,2), f double precision, zip int)",
+      );
+      assert.match((await sync(3)).err, /field "p": "?1.2345.* --convert t.p=round/);
+      assert.deepEqual(await target.run("select * from t"), []);
+      const flags = ["--convert", "*.*=round", "--convert", "t.zip=number"];
+      await sync(0, ...flags);
+      assert.deepEqual(await target.run("select p, zip from t order by id"), [
+        "1.23,1067",
+        "2.50,10115",
+      ]);
+      assert.deepEqual((await sync(0, ...flags)).lines, ["1 table is equal"]);
+      await target.run("update t set p = 1.24 where id = 1");
+      assert.notDeepEqual((await sync(0, ...flags)).lines, ["1 table is equal"]);
     },
   );
 }

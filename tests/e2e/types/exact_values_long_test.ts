@@ -81,7 +81,10 @@ Deno.test("a value arrives exactly, or its record is a dead letter", async (t) =
             read: () => readRows(folder, format, { path: `${from}.${format}` }),
           })),
           {
-            sink: { id: "excel", file: { path: `${from}.xlsx`, format: "xlsx", requireEmpty: true } },
+            sink: {
+              id: "excel",
+              file: { path: `${from}.xlsx`, format: "xlsx", requireEmpty: true },
+            },
             read: () => readWorkbook(folder, `${from}.xlsx`),
             hasMilliseconds: true,
           },

@@ -45,7 +45,7 @@ export async function produce(
   topic: string,
   schemaId: number,
   bodies: readonly Buffer[],
-) {
+): Promise<void> {
   const producer = new Producer({ clientId: "test", bootstrapBrokers: [broker] });
   const header = Buffer.of(0, 0, 0, 0, schemaId, 0);
   const messages = bodies.map((body) => ({ topic, value: Buffer.concat([header, body]) }));
