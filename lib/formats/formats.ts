@@ -106,9 +106,9 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     },
     output: {
       ...{ extension: ".parquet", contentType: "application/vnd.apache.parquet", isBinary: true },
-      async load(options, notices) {
+      async load(options, missing) {
         const { ParquetEncoder } = await import("./parquet/write.ts");
-        return (shape) => new ParquetEncoder(options, shape, notices);
+        return (shape) => new ParquetEncoder(options, shape, missing);
       },
     },
   },

@@ -1,8 +1,8 @@
 /** Writes whole files and bodies, in two passes: a header or schema needs all records. */
 import { Buffer } from "node:buffer";
-import { NO_BYTES } from "../base/mod.ts";
 import {
   CellRows,
+  quoteString,
   RecordError,
   RecordList,
   type Shape,
@@ -10,7 +10,8 @@ import {
   toJsonLines,
 } from "../model/record/mod.ts";
 import type { DeclaredTypes } from "../model/values/mod.ts";
-import type { OutputNotices } from "../steps/changed_values.ts";
+import { literalsOf } from "../steps/changed_values.ts";
+import type { MissingFields } from "../steps/missing_fields.ts";
 import { finish } from "../steps/in_slices.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";
 import { checkCsvRows, writeCsvRows } from "./csv/csv_cell_output.ts";
@@ -30,8 +31,11 @@ export type Parts = AsyncIterable<Part> | Iterable<Part>;
 
 /** Writes the files of one target. What it has learned of the fields carries over to the next file. */
 export interface Encoder {
-  /** The first pass. Throws RecordError or InvalidJsonError if the format cannot have the record. */
-  accept(record: StepRecord): void;
+  /**
+   * The first pass. Throws RecordError or InvalidJsonError if the format cannot have the record. The second pass has no
+   * shapes, so this returns a line in place of the payload if the shape decides how a value is written.
+   */
+  accept(record: StepRecord): string | undefined;
   /** Accepts all rows. Returns false, and changes nothing, if they must be accepted as records. */
   acceptCells?(rows: CellRows): boolean;
   /** Of the columns of a file that is encoded now, by their paths. */
@@ -49,14 +53,14 @@ export type FormatOutput = {
   readonly contentType: string;
   /** It compresses its own blocks, and stores the types of the source. */
   readonly isBinary: boolean;
-  load(options: OutputOptions, notices: OutputNotices): Promise<CreateEncoder>;
+  load(options: OutputOptions, missing: MissingFields): Promise<CreateEncoder>;
 };
 
 export const JSON_LINES_OUTPUT: FormatOutput = {
   ...{ extension: ".jsonl", contentType: "application/x-ndjson", isBinary: false },
   load: (options) =>
     Promise.resolve(() => ({
-      accept() {},
+      accept: () => undefined,
       acceptCells: () => true,
       encode: (parts) => compress(toLines(parts), options),
     })),
@@ -64,8 +68,8 @@ export const JSON_LINES_OUTPUT: FormatOutput = {
 
 export const CSV_OUTPUT: FormatOutput = {
   ...{ extension: ".csv", contentType: "text/csv", isBinary: false },
-  load: (options, notices) =>
-    Promise.resolve((shape) => new CsvEncoder(new CsvOutput(options, notices), options, shape)),
+  load: (options, missing) =>
+    Promise.resolve((shape) => new CsvEncoder(new CsvOutput(options, missing), options, shape)),
 };
 
 /** The compression around a text format. */
@@ -105,8 +109,6 @@ export function splitLines(part: Buffer): string[] {
   return lines;
 }
 
-const BLANK = new StepRecord(NO_BYTES);
-
 class CsvEncoder implements Encoder {
   #columns: readonly string[];
 
@@ -118,18 +120,33 @@ class CsvEncoder implements Encoder {
     this.#columns = options.columns ?? [];
   }
 
-  accept(record: StepRecord): void {
+  accept(record: StepRecord): string | undefined {
     const { columns, results: [result] } = finish(
       this.csv.toRows(RecordList.of([record]), this.#columns),
     );
-    if (result?.kind === "failed") throw new RecordError(result.error);
+    if (result?.kind === "failed") {
+      throw new RecordError({ text: result.error, options: result.options });
+    }
     this.#columns = columns;
+    const literals = literalsOf(record.shape);
+    if (literals === undefined) return undefined;
+    const { names, values } = record.object;
+    const members = names.map((name, i) =>
+      `${quoteString(name)}:${literals.get(name) ?? values[i]}`
+    );
+    return `{${members.join()}}`;
   }
 
   acceptCells(rows: CellRows): boolean {
     const layout = this.csv.layoutOf(rows, this.#columns);
-    if (layout !== undefined) checkCsvRows(rows, layout);
-    return layout !== undefined;
+    if (layout === undefined) return false;
+    try {
+      checkCsvRows(rows, layout);
+      return true;
+    } catch (error) {
+      if (error instanceof RecordError) return false;
+      throw error;
+    }
   }
 
   encode(parts: Parts): AsyncIterable<Uint8Array> {
@@ -139,7 +156,7 @@ class CsvEncoder implements Encoder {
   }
 
   async *#toRows(parts: Parts, columns: readonly string[]): AsyncGenerator<Buffer> {
-    const csv = new CsvOutput(this.options);
+    const csv = this.csv.forAccepted();
     if (columns.length > 0) yield Buffer.from(csv.headerOf(columns));
     for await (const part of parts) {
       const layout = part instanceof CellRows ? csv.layoutOf(part, columns) : undefined;
@@ -148,7 +165,7 @@ class CsvEncoder implements Encoder {
         continue;
       }
       const lines = splitLines(part instanceof CellRows ? toJsonLines(part).written : part);
-      const records = lines.map((line) => BLANK.withPayload(line));
+      const records = lines.map((line) => StepRecord.ofText(line));
       yield finish(csv.toRows(RecordList.of(records), columns)).rows;
     }
   }

@@ -1,12 +1,17 @@
 /** Counts the values that a step has changed or left unparsed. A sink changes none without a warning. */
 import type { Message, Warning } from "../base/mod.ts";
-import { cachedByShape, type Field, type Shape } from "../model/record/mod.ts";
-import { MissingFields } from "./missing_fields.ts";
+import {
+  cachedByShape,
+  type Field,
+  quoteString,
+  RecordError,
+  type Shape,
+} from "../model/record/mod.ts";
 import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
 
-export type ChangeCode = "values_changed" | "values_adapted" | "text_unparsed";
+export type ChangeCode = "values_changed" | "values_adapted" | "text_unparsed" | "type_doubtful";
 
 export class ChangedValues {
   readonly #counts = new Map<string, Warning & { count: number }>();
@@ -32,29 +37,6 @@ export class ChangedValues {
   }
 }
 
-/** What a format notices while it writes records. */
-export class OutputNotices extends MissingFields {
-  readonly changed: ChangedValues = new ChangedValues();
-  #lastShape: Shape | undefined;
-  #losses: readonly Loss[] = [];
-
-  /** Call it for each record that is written. `columns`: the fields that are; all by default. */
-  noteLosses(shape: Shape | undefined, columns?: ReadonlyMap<string, unknown>): void {
-    if (shape !== this.#lastShape) this.#losses = shape === undefined ? [] : lossesIn(shape);
-    this.#lastShape = shape;
-    for (const { name, change, remedy } of this.#losses) {
-      if (columns?.has(name) === false) continue;
-      const place = `${change} in column ${JSON.stringify(name)}`;
-      this.changed.note("values_changed", place, () => `${place}; ${remedy}`);
-    }
-  }
-
-  override report(status: StepStatus): void {
-    super.report(status);
-    this.changed.report(status);
-  }
-}
-
 /** What the value of a record lacks in JSON, and only its `literal` has. */
 export type Loss = {
   readonly kind: "null" | "bounds";
@@ -73,7 +55,38 @@ export function lossOf({ name, type, literal }: Field): Loss | undefined {
   return { kind: "bounds", name, change: "stored without their array bounds", remedy };
 }
 
-const lossesIn = cachedByShape(({ fields }) => fields.flatMap((field) => lossOf(field) ?? []));
+const lossesIn = cachedByShape(({ fields }) => fields.filter((it) => lossOf(it) !== undefined));
+
+const literalsIn = cachedByShape((shape): ReadonlyMap<string, string> | undefined => {
+  const entries = lossesIn(shape).map(({ name, literal = "" }) =>
+    [name, quoteString(literal.trim())] as const
+  );
+  return entries.length === 0 ? undefined : new Map(entries);
+});
+
+/** For a format with cells of text: the values that the payload lacks, as JSON strings by field. */
+export function literalsOf(shape: Shape | undefined): ReadonlyMap<string, string> | undefined {
+  return shape && literalsIn(shape);
+}
+
+/** Throws RecordError if a value has a loss of these kinds. `target`: such as `Parquet`. */
+export function refuseLosses(
+  shape: Shape | undefined,
+  kinds: readonly Loss["kind"][],
+  target: string,
+): void {
+  if (shape === undefined) return;
+  for (const field of lossesIn(shape)) {
+    const { kind } = lossOf(field) as Loss;
+    if (!kinds.includes(kind)) continue;
+    const problem = kind === "null"
+      ? `is JSON null, which would become no value in ${target}`
+      : `is ${shortValue(field.literal ?? "")}, and ${target} has no array bounds`;
+    throw new RecordError(
+      `column ${JSON.stringify(field.name)} ${problem}; read it as text with a query`,
+    );
+  }
+}
 
 /** For a message. */
 export function shortValue(json: string): string {

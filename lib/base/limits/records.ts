@@ -8,8 +8,10 @@ export const RECORD_LIMITS = {
   postEndMs: 2_000,
   /** Records that a pipeline can always have waiting, although other pipelines have filled the node. */
   leastPipelineRoom: 100,
-  /** Bytes per encoded record. */
+  /** Bytes per encoded record. From a built-in source, a value of bytes counts without its hex or base64. */
   recordBytes: 8 * MIB,
+  /** Bytes per record with that notation. It leaves room in `payloadBytes` for a shape and a position. */
+  textBytes: 16 * MIB - 128 * KIB,
   /** Bytes per record with the fields that the router adds, and per transform output. */
   payloadBytes: 16 * MIB,
   /** Free space in the database of records or of the log from which a start shrinks it. */

@@ -4,7 +4,6 @@ import { gunzipSync } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { systemClock } from "../../base/system.ts";
 import type { StepRecord } from "../../model/record/mod.ts";
-import { ChangedValues } from "../../steps/changed_values.ts";
 import {
   call,
   record,
@@ -136,7 +135,7 @@ Deno.test("input past a limit of Excel leaves the old file", async () => {
   );
   assert.match(refused.error, /^column "v" has 32768 characters in row 3 .* write CSV or Parquet$/);
   assert.deepEqual(refused.files.map(String), ["old"]);
-  const sheet = new Sheet("wide", new ChangedValues());
+  const sheet = new Sheet("wide");
   sheet.addColumns(Array.from({ length: sheetColumns }, (_, i) => `c${i}`));
   assert.match(sheet.head, /<dimension ref="A1:XFD1"/);
   assert.throws(() => sheet.addColumns(["more"]), /more than 16384 columns/);

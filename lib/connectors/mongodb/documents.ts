@@ -12,14 +12,18 @@ import {
 } from "../../model/record/mod.ts";
 import {
   floatText,
+  hasQuotients,
+  isExactFloat,
+  isQuotientAt,
   isSameNumber,
   parseBytes,
   parseInteger,
   parseTime,
   parseUuid,
   textOf,
+  withNearestFloats,
 } from "../../model/values/mod.ts";
-import { type ChangeCode, type ChangedValues, shortValue } from "../../steps/changed_values.ts";
+import { type ChangedValues, refuseLosses, shortValue } from "../../steps/changed_values.ts";
 import { isWrapperName, NOT_FINITE, unwrap } from "./extended_json.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 
@@ -39,19 +43,16 @@ export class Documents {
   /** The top-level field that is being converted. */
   #name = "";
 
-  constructor(private readonly key: readonly string[], private readonly changed: ChangedValues) {}
+  constructor(private readonly key: readonly string[], private readonly strings: ChangedValues) {}
 
   /** A nested time stays a string: a replayed dead letter would lack its type, and so mix two types in a field. */
   fromPayload(json: string, shape: Shape | undefined): Fields {
-    const document = this.toDocument(json, shape?.fields);
+    refuseLosses(shape, ["bounds"], "MongoDB");
+    const document = this.toDocument(withDoubleQuotients(json, shape), shape?.fields);
     for (const path of shape?.[NESTED_TIMES]?.keys() ?? []) {
       if (!hasStringAt(document, path.split("."))) continue;
       this.#name = path;
-      this.#note(
-        "values_adapted",
-        "stored as strings",
-        "since parse types only top-level fields; move it there before parse",
-      );
+      this.#noteString("since parse types only top-level fields; move it there before parse");
     }
     return document;
   }
@@ -119,7 +120,7 @@ export class Documents {
   }
 
   #fromNumber(json: string, type: FieldType | undefined): unknown {
-    if (type?.kind === "float") return new Double(Number(json));
+    if (type?.kind === "float" && isExactFloat(json, 64)) return new Double(Number(json));
     if (type?.kind === "decimal" && type.start === undefined) return this.#toDecimal(json);
     if (!INTEGER.test(json)) {
       const float = Number(json);
@@ -138,7 +139,7 @@ export class Documents {
       throw this.#refuse(
         `is ${
           shortValue(text)
-        }, which does not fit into the 34 digits of a decimal; make it a string`,
+        }, which does not fit into the 34 digits of a decimal; use round() in a set step, or make it a string`,
       );
     }
   }
@@ -173,31 +174,31 @@ export class Documents {
     if (this.key.includes(this.#name)) {
       throw this.#refuse("is in the key, and a date has only milliseconds; make it a string");
     }
-    this.#note(
-      "values_changed",
-      "cut to milliseconds",
-      `such as ${text}; to keep all digits, make it a string`,
-    );
     return date;
   }
 
   #keep(text: string, { kind }: FieldType): string {
-    this.#note(
-      "values_adapted",
-      "stored as strings",
-      `since MongoDB has no ${kind} ${shortValue(text)}`,
-    );
+    this.#noteString(`since MongoDB has no ${kind} ${shortValue(text)}`);
     return text;
   }
 
-  #note(code: ChangeCode, change: string, details: string): void {
-    const place = `${change} in the field ${formatValue(this.#name)}`;
-    this.changed.note(code, place, () => `${place}, ${details}`);
+  /** Such a value is exact, but a query for its type does not find it. */
+  #noteString(details: string): void {
+    const place = `stored as strings in the field ${formatValue(this.#name)}`;
+    this.strings.note("type_doubtful", place, () => `${place}, ${details}`);
   }
 
   #refuse(problem: string): RecordError {
     return new RecordError(`the field ${formatValue(this.#name)} ${problem}`);
   }
+}
+
+function withDoubleQuotients(json: string, shape: Shape | undefined): string {
+  if (!hasQuotients(shape)) return json;
+  return withNearestFloats(
+    json,
+    (number, path) => isQuotientAt(shape, path.join("."), number) ? 64 : undefined,
+  );
 }
 
 export function hasStringAt(value: unknown, path: readonly string[]): boolean {

@@ -52,7 +52,7 @@ function checkTtl(collection: string, documents: readonly Fields[], field: strin
   if (count === 0) return [];
   return [{
     kind: "count",
-    code: "values_adapted",
+    code: "type_doubtful",
     key: `ttl ${collection} ${field}`,
     unit: "value",
     count,

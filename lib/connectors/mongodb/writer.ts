@@ -1,7 +1,7 @@
 import type { Collection, Db } from "mongodb";
 import { messageOf, STEP_LIMITS } from "../../base/mod.ts";
 import { InvalidJsonError, RecordError, type RecordList } from "../../model/record/mod.ts";
-import { OutputNotices } from "../../steps/changed_values.ts";
+import { ChangedValues } from "../../steps/changed_values.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";
 import { findTargets } from "../../steps/options/template.ts";
 import { Answers } from "../../steps/servers/answers.ts";
@@ -33,7 +33,8 @@ type PlacedWrite = Write & { readonly position: number };
 /** The records of one call. */
 type Call = {
   readonly answers: Answers;
-  readonly notices: OutputNotices;
+  /** Counts the typed values that are stored as strings. */
+  readonly strings: ChangedValues;
   /** The claims of the inserts, by position. */
   readonly claims: Map<number, Claim>;
   /** Whether the open write is one whose retry stores nothing twice. */
@@ -61,8 +62,8 @@ export class MongoSink implements Step {
       findTargets(records, collection, PART_OF_NAME, context),
     );
     const answers = new Answers(targets, collection);
-    const notices = new OutputNotices();
-    const call: Call = { answers, notices, claims: new Map(), isRetrySafe: false };
+    const strings = new ChangedValues();
+    const call: Call = { answers, strings, claims: new Map(), isRetrySafe: false };
     try {
       const writes = await inSlices(context, this.#toWrites(records, call));
       const writing = this.#writeAll(writes, call, signal).catch((error) => {
@@ -75,7 +76,7 @@ export class MongoSink implements Step {
       for (const [position, claim] of call.claims) {
         if (answers.results[position] !== DONE) claim.release();
       }
-      if (answers.results.includes(DONE)) notices.changed.report(context.status);
+      if (answers.results.includes(DONE)) strings.report(context.status);
     }
   }
 
@@ -87,9 +88,9 @@ export class MongoSink implements Step {
     return this.#link.close();
   }
 
-  *#toWrites(records: RecordList, { answers, notices, claims }: Call): Work<PlacedWrite[]> {
+  *#toWrites(records: RecordList, { answers, strings, claims }: Call): Work<PlacedWrite[]> {
     const { options } = this;
-    const documents = new Documents(options.key, notices.changed);
+    const documents = new Documents(options.key, strings);
     const scope = this.#findScope();
     const writes: PlacedWrite[] = [];
     this.#ids.forgetOldest();
@@ -104,7 +105,6 @@ export class MongoSink implements Step {
           ? toKeyedWrite(record, options, documents)
           : toInsert(record, claim, documents);
         writes.push({ ...write, position });
-        notices.noteLosses(record.shape);
       } catch (error) {
         if (!(error instanceof RecordError || error instanceof InvalidJsonError)) throw error;
         answers.results[position] = rejected(error.message);

@@ -234,7 +234,7 @@ class Session {
         selectOf: (list) => `select ${list} from ${from}`,
       };
       // The select list gives the same times if this returns the session to UTC.
-      await avoidRepeatedHours(client, result, status);
+      await avoidRepeatedHours(client, result);
     }
     const select = `select ${listOf(columns)} ${clausesOf({ from }, scan)}`;
     for await (const rows of (subject ? scanner : this.plain).stream(select)) yield { rows };

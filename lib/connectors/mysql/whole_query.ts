@@ -34,7 +34,7 @@ export async function startQuery(
     : `select * from (${text}) t order by ${cursor.map(quoteName)}`;
   const isInZone = await applyServerSettings(client, options, "the query", status);
   const inUtc = isInZone
-    ? await toUtcQuery(client, { text: select, isOrdered: isOrdered || cursor.length > 0 }, status)
+    ? await toUtcQuery(client, { text: select, isOrdered: isOrdered || cursor.length > 0 })
     : undefined;
   let found: readonly NamedColumn[] = [];
   const batches = link.streamValues(inUtc?.select ?? select, wait, (fields) => {

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { Semaphore } from "../../base/concurrency.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
-import type { Shape, SourceBatch } from "../../model/record/mod.ts";
+import { describeOversize, type Shape, type SourceBatch } from "../../model/record/mod.ts";
 import type { SourceRecord } from "../../steps/step.ts";
 import { ChangeMetadata } from "./metadata.ts";
 import type { LoggedTable, LogPosition, PositionFormat, Run } from "./ports.ts";
@@ -142,7 +142,7 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
     );
     this.#records.push(record);
     if (this.#open !== undefined) this.#hold(this.#open, record);
-    if (record.payload.length <= STEP_LIMITS.sourceRecordBytes) return;
+    if (record.payload.length <= STEP_LIMITS.sourceRecordBytes || !describeOversize(record)) return;
     const [{ status, pipelineId }, table] = [this.run.context, change.metadata.get("table")];
     status.report({
       kind: "warning",
@@ -150,8 +150,8 @@ export class ChangeBatcher<P extends LogPosition = LogPosition> {
       isEvent: true,
       key: `large ${table}`,
       text:
-        `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes as JSON, where binary ` +
-        `values take twice their size, and is a dead letter; shorten it or leave its column out, ` +
+        `a row of table ${table} exceeds ${STEP_LIMITS.sourceRecordBytes} bytes, and is a dead letter; ` +
+        `shorten it or leave its column out, ` +
         `then run \`verify ${pipelineId} --repair\``,
     });
   }

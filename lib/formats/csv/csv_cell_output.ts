@@ -17,16 +17,16 @@ export type CsvLayout = {
   readonly lineEnd: string;
   /** 1 for each column whose numbers need `format`. */
   readonly hasDecimalComma: Uint8Array;
-  /** Whether null is an empty value, without a warning. */
-  readonly isNullSilent: boolean;
-  /** Gets undefined for a column without a cell. */
+  /** Whether null is an empty value that needs no `format`. */
+  readonly isNullPlain: boolean;
+  /** Gets undefined for a column without a cell. Throws RecordError. */
   readonly format: (json: string | undefined, column: number) => string;
 };
 
 const SPACE = 0x20;
 const QUOTE = 0x22;
 /** The first bytes of what can be a formula, also of Unicode spaces and full-width signs. */
-const SUSPECT = byteSet([..."\t\n\v\f\r +-=@\xc2\xe1\xe2\xe3\xef"]);
+const SUSPECT = byteSet([..." +-=@\xc2\xe1\xe2\xe3\xef"]).fill(1, 0, SPACE);
 const QUOTED = byteSet([...'"\r\n,;\t']);
 const OUTPUT = new ByteOutput();
 
@@ -60,7 +60,7 @@ export function writeCsvRows(rows: CellRows, layout: CsvLayout): ByteOutput {
   return output;
 }
 
-/** Calls `format` as `writeCsvRows` does, for its warnings. */
+/** Calls `format` as `writeCsvRows` does, for its errors. */
 export function checkCsvRows(rows: CellRows, layout: CsvLayout): void {
   const { places, format } = layout;
   const { cellCount, form: { names: { length: width } } } = rows;
@@ -94,7 +94,7 @@ function needsRule(
     return end === start || SUSPECT[bytes[start] as number] === 1 || bytes[end - 1] === SPACE;
   }
   if (kind === LITERAL_CELL) return layout.hasDecimalComma[column] === 1;
-  return kind !== NULL_CELL || !layout.isNullSilent;
+  return kind !== NULL_CELL || !layout.isNullPlain;
 }
 
 /** Adds quotes if the text needs them. Returns the end. */

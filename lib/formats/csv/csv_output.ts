@@ -1,7 +1,8 @@
 /** Records as rows of a CSV file. */
 import { Buffer } from "node:buffer";
 import { findMessage, STEP_LIMITS } from "../../base/mod.ts";
-import { OutputNotices, shortValue } from "../../steps/changed_values.ts";
+import { literalsOf } from "../../steps/changed_values.ts";
+import { MissingFields } from "../../steps/missing_fields.ts";
 import { parseCsvRow } from "./csv.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import {
@@ -12,12 +13,15 @@ import {
   membersOf,
   RecordError,
   type RecordList,
+  type Shape,
   SPECIAL_BYTES,
   type StepRecord,
   stringOf,
 } from "../../model/record/mod.ts";
-import { DONE, rejected, type StepResult } from "../../steps/step.ts";
+import { DONE, PermanentError, rejected, type StepResult } from "../../steps/step.ts";
 import { type CsvLayout, writeCsvRows } from "./csv_cell_output.ts";
+import { checkOnlyNull, checkText } from "./csv_refusals.ts";
+import { isEscaped, isFormula } from "./formulas.ts";
 
 export type CsvOutputOptions = {
   readonly columns?: readonly string[] | undefined;
@@ -48,21 +52,19 @@ export type CsvRows = {
 /** `values`: as JSON. */
 type Fields = { readonly names: readonly string[]; readonly values: readonly string[] };
 
-/** The characters that OWASP lists, also in their full-width forms. */
-const FORMULA = /^(?:[\t\r]|\s*[-=+@＝＋－＠])/;
-const NUMBER = /^(?:[-+]?\d+(?:[.,]\d+)*(?:[eE][-+]?\d+)?|-Infinity)$/;
 /** A spreadsheet may split at another delimiter than the file's, and find a formula behind it. */
 const NEEDS_QUOTES = /["\r\n,;\t]|^ | $/;
 
 export class CsvOutput {
   readonly delimiter: string;
-  /** By column: the JSON value of its first empty cell. */
-  #firstEmpty = new Map<string, string>();
+  #isChecking = true;
+  /** The last columns of a new file whose names were checked. */
+  #checkedNames: readonly string[] | undefined;
 
   /** `missing`: those of `columns` that no record has had. */
   constructor(
     readonly options: CsvOutputOptions,
-    readonly missing: OutputNotices = new OutputNotices(),
+    readonly missing: MissingFields = new MissingFields(),
     private readonly style: FileStyle | undefined = undefined,
   ) {
     this.delimiter = style?.delimiter ?? options.delimiter ??
@@ -71,8 +73,13 @@ export class CsvOutput {
 
   /** The same output, for a file that exists. */
   forFile(style: FileStyle): CsvOutput {
-    const output = new CsvOutput(this.options, this.missing, style);
-    output.#firstEmpty = this.#firstEmpty;
+    return new CsvOutput(this.options, this.missing, style);
+  }
+
+  /** The same output, for records that it has accepted. They no longer have their types. */
+  forAccepted(): CsvOutput {
+    const output = new CsvOutput(this.options);
+    output.#isChecking = false;
     return output;
   }
 
@@ -80,6 +87,11 @@ export class CsvOutput {
   *toRows(records: RecordList, header: readonly string[] = []): Work<CsvRows> {
     const isFixed = this.options.columns !== undefined;
     const columns = [...this.options.columns ?? header];
+    const refusal = this.#findRefusedName(this.options.columns ?? header);
+    if (refusal !== undefined) {
+      const results = records.indexes.map(() => refusal);
+      return { columns, rows: Buffer.alloc(0), results, isMatched: true };
+    }
     const whole = this.#writeAsCells(records, columns);
     if (whole !== undefined) {
       return { columns, rows: whole, results: records.indexes.map(() => DONE), isMatched: true };
@@ -96,7 +108,7 @@ export class CsvOutput {
         const { names: given, values } = record.object;
         if (given !== known) {
           const spelled = this.style && !isFixed ? spellAs(header, given, indexes) : given;
-          if (!isFixed) addFields(spelled, columns, indexes);
+          if (!isFixed) addFields(spelled, columns, indexes, this.options);
           isMatched ||= spelled.some((name) => (indexes.get(name) as number) < header.length);
           names = spelled;
           known = given;
@@ -118,8 +130,11 @@ export class CsvOutput {
   }
 
   /** Undefined if the rows need a new column, or must be written as records. */
-  layoutOf({ form: { names } }: CellRows, columns: readonly string[]): CsvLayout | undefined {
-    const { delimiter, options: { quoteEmpty } } = this;
+  layoutOf(
+    { form: { names, shape } }: CellRows,
+    columns: readonly string[],
+  ): CsvLayout | undefined {
+    const { delimiter } = this;
     const places = new Map(names.map((name, i) => [name, i]));
     const missing = columns.filter((name) => !places.has(name));
     // Such a column can be a path into a value.
@@ -128,13 +143,14 @@ export class CsvOutput {
       columns.length - missing.length === names.length;
     const byte = delimiter.length === 1 ? delimiter.charCodeAt(0) : -1;
     if (!isDirect || !isWhole || SPECIAL_BYTES[byte] !== 1) return undefined;
+    if (literalsOf(shape) !== undefined) return undefined;
     return {
       places: Int32Array.from(columns, (name) => places.get(name) ?? -1),
       delimiter: byte,
       lineEnd: this.style?.lineEnd ?? "\n",
       hasDecimalComma: Uint8Array.from(columns, (_, i) => Number(this.#hasDecimalComma(i))),
-      isNullSilent: quoteEmpty === false || (quoteEmpty === true && columns.length > 1),
-      format: (json, column) => this.#format(json, column, columns),
+      isNullPlain: columns.length > 1,
+      format: (json, column) => this.#format(json, column, columns, shape),
     };
   }
 
@@ -143,11 +159,26 @@ export class CsvOutput {
     using rows = CellRows.borrow();
     const isWhole = records.readCells(0, records.length, rows) === records.length;
     const layout = isWhole ? this.layoutOf(rows, columns) : undefined;
-    return layout && writeCsvRows(rows, layout).copy();
+    const written = layout && attempt(() => writeCsvRows(rows, layout).copy());
+    // As records, only the rows with a refused value fail.
+    return written instanceof Buffer ? written : undefined;
   }
 
-  /** The start of a new file. */
+  /** The names in a file that exists are not written again. */
+  #findRefusedName(columns: readonly string[]): StepResult | undefined {
+    if (this.style !== undefined || columns === this.#checkedNames) return undefined;
+    const refusal = attempt(() => checkNames(columns, this.options));
+    if (refusal === undefined) this.#checkedNames = columns;
+    return refusal;
+  }
+
+  /** The start of a new file. Throws PermanentError for a refused name, which only a table without rows can have here. */
   headerOf(columns: readonly string[]): string {
+    try {
+      checkNames(columns, this.options);
+    } catch (error) {
+      throw error instanceof RecordError ? new PermanentError(error.data) : error;
+    }
     const mark = this.options.byteOrderMark ? "\ufeff" : "";
     return mark + this.#join(columns.map((name) => this.#textOf(name)));
   }
@@ -156,7 +187,7 @@ export class CsvOutput {
   columnsOf(header: string): string[] {
     const { escapeFormulas = true } = this.options;
     return parseCsvRow(header, this.delimiter).map((name) =>
-      escapeFormulas && name[0] === "'" && isFormula(name.slice(1)) ? name.slice(1) : name
+      escapeFormulas && isEscaped(name) ? name.slice(1) : name
     );
   }
 
@@ -172,30 +203,44 @@ export class CsvOutput {
     indexes: ReadonlyMap<string, number>,
   ): string {
     if (columns.length === 0) throw new RecordError("the payload has no field to make a column of");
-    this.missing.noteLosses(record.shape, indexes);
+    const { shape } = record;
+    const literals = literalsOf(shape);
     const values: (string | undefined)[] = [];
     const objects: Entry[] = [];
     fields.names.forEach((key, i) => {
       const index = indexes.get(key);
-      const text = fields.values[i] as string;
+      const text = literals?.get(record.object.names[i] as string) ?? fields.values[i] as string;
       if (index !== undefined) values[index] = text;
       if (text[0] === "{") objects.push({ key, text, valueAt: 0 });
     });
     return this.#join(columns.map((name, i) => {
       const found = values[i] ?? nestedValue(objects, name);
       if (this.options.columns !== undefined) this.missing.note(name, found !== undefined, record);
-      return this.#format(found, i, columns);
+      return this.#format(found, i, columns, shape);
     }));
   }
 
-  /** `found`: the JSON of the value; undefined if the record lacks the field. */
-  #format(found: string | undefined, column: number, columns: readonly string[]): string {
+  /** `json`: undefined if the record lacks the field. Throws RecordError. */
+  #format(
+    json: string | undefined,
+    column: number,
+    columns: readonly string[],
+    shape: Shape | undefined,
+  ): string {
     const name = columns[column] as string;
-    const json = found ?? "null";
-    if (found === "null" || found === '""') this.#noteEmpty(name, found);
-    if (json === "null") return this.#nullOf(columns);
-    if (json === '""' && this.options.quoteEmpty) return json;
-    if (json[0] === '"') return this.#textOf(stringOf(json), name);
+    const { quoteEmpty = true, escapeFormulas } = this.options;
+    if (json === undefined || json === "null") {
+      if (columns.length === 1 && quoteEmpty && this.#isChecking) {
+        checkOnlyNull(name, shape?.fields.find((it) => it.name === name)?.type);
+      }
+      return "";
+    }
+    if (json === '""' && quoteEmpty) return json;
+    if (json[0] === '"') {
+      const text = stringOf(json);
+      if (this.#isChecking) checkText(text, name, escapeFormulas);
+      return this.#textOf(text);
+    }
     if (!this.#hasDecimalComma(column) || !/^[-\d]/.test(json)) return this.#quote(json);
     const number = json.replace(".", ",");
     return this.delimiter === "," ? this.#quote(number) : number;
@@ -207,62 +252,14 @@ export class CsvOutput {
       columns?.includes(column) === true;
   }
 
-  /** A column with only one of the two loses nothing. */
-  #noteEmpty(column: string, json: string): void {
-    if (this.options.quoteEmpty !== undefined) return;
-    const first = this.#firstEmpty.get(column);
-    if (first === undefined) this.#firstEmpty.set(column, json);
-    if (first === undefined || first === json) return;
-    this.missing.changed.note(
-      "values_adapted",
-      `empty ${column}`,
-      () =>
-        `written as an empty cell for ${json} in column ${
-          JSON.stringify(column)
-        }, where that also ` +
-        `means ${first}; set quoteEmpty to true to keep them apart, or to false`,
-      [["quoteEmpty"]],
-    );
-  }
-
-  #nullOf(columns: readonly string[]): string {
-    if (columns.length > 1 || !this.options.quoteEmpty) return "";
-    const change = 'written as "" in place of null, since an empty line would be no row';
-    this.missing.changed.note("values_adapted", "only null", () => change);
-    return "";
-  }
-
   /** An empty line would be no row, and PostgreSQL takes the line `\.` for the end of the data. */
   #join(values: readonly string[]): string {
     const line = values.join(this.delimiter);
     return `${line === "" || line === "\\." ? `"${line}"` : line}${this.style?.lineEnd ?? "\n"}`;
   }
 
-  /** `column`: undefined for a name in the header. */
-  #textOf(text: string, column?: string): string {
-    if (column !== undefined && !text.isWellFormed()) {
-      this.missing.changed.note(
-        "values_changed",
-        `surrogate ${column}`,
-        () =>
-          `given U+FFFD for half of a surrogate pair in column ${
-            JSON.stringify(column)
-          }, since UTF-8 has none`,
-      );
-    }
-    if (this.options.escapeFormulas === false || !isFormula(text)) return this.#quote(text);
-    if (column !== undefined) {
-      this.missing.changed.note(
-        "values_adapted",
-        `formula ${column}`,
-        () =>
-          `given a leading ' in column ${JSON.stringify(column)}, such as ${
-            shortValue(JSON.stringify(text))
-          }, which a spreadsheet would run as a formula; to write them unchanged, set escapeFormulas: false`,
-        [["escapeFormulas", "false"]],
-      );
-    }
-    return this.#quote(`'${text}`);
+  #textOf(text: string): string {
+    return this.#quote(this.options.escapeFormulas && isFormula(text) ? `'${text}` : text);
   }
 
   #quote(text: string): string {
@@ -292,6 +289,7 @@ function addFields(
   names: readonly string[],
   columns: string[],
   indexes: Map<string, number>,
+  options: CsvOutputOptions,
 ): void {
   if (names.every((name) => indexes.has(name))) return;
   const added = new Set(names.filter((name) => !indexes.has(name)));
@@ -303,11 +301,12 @@ function addFields(
       options: [["columns"]],
     });
   }
+  checkNames(added, options);
   for (const key of added) indexes.set(key, columns.push(key) - 1);
 }
 
-function isFormula(text: string): boolean {
-  return FORMULA.test(text) && !NUMBER.test(text);
+function checkNames(names: Iterable<string>, { escapeFormulas }: CsvOutputOptions): undefined {
+  for (const name of names) checkText(name, undefined, escapeFormulas);
 }
 
 function attempt<T>(task: () => T): T | StepResult {

@@ -19,6 +19,7 @@ import {
   type RecordFormat,
 } from "../file_text.ts";
 import { JsonPattern } from "./json_pattern.ts";
+import { quoteNotFinite } from "./not_finite.ts";
 import type { LinePattern } from "../typing/pattern_chain.ts";
 
 /** When an array at the start of a file is a list of records, and not one record. */
@@ -188,12 +189,13 @@ function scanValue({ bytes }: FileText, first: number): number | "invalid" | "in
   return "incomplete";
 }
 
-/** The value as it is written. Throws RecordError if it is not JSON. */
+/** The value as it is written, but with `NaN` and the infinities as strings. Throws RecordError if it is not JSON. */
 function toPayload(text: FileText, start: number, end: number, isItem = false): Uint8Array {
   const isPlain = end > start && end - start <= MAX_MATCHED_CHARS &&
     skip(PLAIN.pattern, text, start) === end;
   if (isPlain && text.isUtf8(start, end)) return text.view(start, end);
-  const json = text.decode(start, end);
+  const written = text.decode(start, end);
+  const json = quoteNotFinite(written) ?? written;
   try {
     // Parsing a large value takes many times its size in memory, so that only names the error.
     const isLarge = json.length > STEP_LIMITS.unpausedParseChars;
@@ -208,7 +210,7 @@ function toPayload(text: FileText, start: number, end: number, isItem = false): 
     const cause = (error as Error).message.replace(/ in JSON at .*|, (\.\.\.)?".*/s, "");
     throw new RecordError(`is not valid JSON: ${cause[0]?.toLowerCase()}${cause.slice(1)}`);
   }
-  return text.isUtf8(start, end) ? text.view(start, end) : Buffer.from(json);
+  return json === written && text.isUtf8(start, end) ? text.view(start, end) : Buffer.from(json);
 }
 
 /** Valid JSON on one line. Numbers and strings stay as they are written. */

@@ -1,6 +1,6 @@
 /** The encoders of a sink, by target and by the types of the source. */
 import { hash } from "node:crypto";
-import { STEP_LIMITS } from "../../base/mod.ts";
+import { findMessage, STEP_LIMITS } from "../../base/mod.ts";
 import {
   cachedByShape,
   InvalidJsonError,
@@ -8,7 +8,7 @@ import {
   type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
-import { OutputNotices } from "../../steps/changed_values.ts";
+import { MissingFields } from "../../steps/missing_fields.ts";
 import { withoutValues } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import type { CreateEncoder, Encoder, FormatOutput, OutputOptions } from "../output.ts";
@@ -30,7 +30,7 @@ const typesOf = cachedByShape(({ fields }) => {
 });
 
 export class Encoders {
-  readonly #notices = new OutputNotices();
+  readonly #missing = new MissingFields();
   readonly #known = new OpenTargets<{ encoder?: Encoder }>(
     () => ({}),
     () => {},
@@ -52,8 +52,8 @@ export class Encoders {
 
   /** Before any other call. */
   async load(): Promise<void> {
-    this.#create ??= await this.output.load(this.options, this.#notices);
-    this.#createSilent ??= await this.output.load(this.options, new OutputNotices());
+    this.#create ??= await this.output.load(this.options, this.#missing);
+    this.#createSilent ??= await this.output.load(this.options, new MissingFields());
   }
 
   /** Records with the same key can be in one object. */
@@ -120,7 +120,7 @@ export class Encoders {
 
   /** After each call. */
   report(status: StepStatus): void {
-    this.#notices.report(status);
+    this.#missing.report(status);
     status.report({ kind: "warning", code: "type_doubtful", key: "types", text: this.#conflict });
   }
 
@@ -130,14 +130,19 @@ export class Encoders {
     record: StepRecord,
     status: StepStatus,
   ): string | Uint8Array | StepResult {
+    let line: string | undefined;
     try {
-      encoder.accept(record);
+      line = encoder.accept(record);
     } catch (error) {
       if (error instanceof RecordError || error instanceof InvalidJsonError) {
-        return rejected(isTombstone(record) ? NO_ROW : error.message);
+        return isTombstone(record)
+          ? rejected(NO_ROW)
+          : rejected(error.message, findMessage(error)?.options);
       }
       throw error;
     }
+    // A line break in JSON is between its tokens.
+    if (line !== undefined) return line.replaceAll(/[\r\n]/g, " ");
     const text = record.knownText;
     if (!text) warnOfTombstone(record, status);
     if (text !== undefined && !text.includes("\n")) return text;

@@ -1,7 +1,6 @@
 /** A workbook that a job is filling. Its rows wait in a spool, as XML. */
 import { Buffer } from "node:buffer";
 import { STEP_LIMITS } from "../../base/mod.ts";
-import type { ChangedValues } from "../../steps/changed_values.ts";
 import { quote } from "../file_text.ts";
 import { OTHER_FORMAT, Sheet, SheetLimitError } from "../xlsx/write/sheet.ts";
 import { sheetNameFor, writeWorkbook } from "../xlsx/write/workbook.ts";
@@ -17,7 +16,6 @@ export class OpenWorkbook {
 
   constructor(
     private readonly spool: Spool<Sheet>,
-    private readonly changed: ChangedValues,
     private readonly status: Reporter,
   ) {}
 
@@ -41,7 +39,7 @@ export class OpenWorkbook {
       const text = `the sheet for ${quote(wanted)} is named ${quote(name)}, as Excel requires`;
       this.status.report({ kind: "note", text });
     }
-    const sheet = new Sheet(name, this.changed);
+    const sheet = new Sheet(name);
     this.#sheets.set(wanted, sheet);
     return sheet;
   }

@@ -16,9 +16,9 @@ export class SharingEncoder implements Encoder {
     this.writer = shared;
   }
 
-  accept(record: StepRecord): void {
-    this.own.accept(record);
-    if (this.writer === this.own) return;
+  accept(record: StepRecord): string | undefined {
+    const line = this.own.accept(record);
+    if (this.writer === this.own) return line;
     try {
       this.writer.accept(record);
     } catch (error) {
@@ -26,6 +26,7 @@ export class SharingEncoder implements Encoder {
       this.writer = this.own;
       this.onConflict(error);
     }
+    return line;
   }
 
   encode(parts: Parts, pathTypes?: string): AsyncIterable<Uint8Array> {

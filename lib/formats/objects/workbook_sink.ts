@@ -1,7 +1,6 @@
 /** A sink that writes Excel workbooks at the end of a job, with a sheet per table. */
 import { Semaphore } from "../../base/concurrency.ts";
 import { InvalidJsonError, RecordError, type RecordList } from "../../model/record/mod.ts";
-import { OutputNotices } from "../../steps/changed_values.ts";
 import { type Sheet, SheetLimitError } from "../xlsx/write/sheet.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";
 import { targetsOfTables } from "../../steps/options/job_target.ts";
@@ -49,7 +48,6 @@ const ANY_NAME: ValueRule = { refuse: () => undefined };
 class WorkbookSink implements JobOutput {
   readonly #turn = new Semaphore(1);
   readonly #spool: Spool<Sheet>;
-  readonly #notices = new OutputNotices();
   readonly #sheet: Template;
   /** By target. */
   readonly #workbooks = new Map<string, OpenWorkbook>();
@@ -86,7 +84,6 @@ class WorkbookSink implements JobOutput {
       const placed = await inSlices(context, layout.place(records, context));
       await this.#openTargets(placed, signal);
       await inSlices(context, this.#addRows(placed)).catch((error) => this.#refuse(error));
-      this.#notices.report(context.status);
       return placed.results as StepResult[];
     });
   }
@@ -189,7 +186,6 @@ class WorkbookSink implements JobOutput {
       try {
         rows.xml += sheet.toRow(record);
         added.set(sheet, rows);
-        this.#notices.noteLosses(record.shape);
         results[i] = DONE;
       } catch (error) {
         if (!(error instanceof RecordError || error instanceof InvalidJsonError)) throw error;
@@ -207,7 +203,7 @@ class WorkbookSink implements JobOutput {
 
   #workbookOf(target: string): OpenWorkbook {
     const workbook = this.#workbooks.get(target) ??
-      new OpenWorkbook(this.#spool, this.#notices.changed, this.context.status);
+      new OpenWorkbook(this.#spool, this.context.status);
     this.#workbooks.set(target, workbook);
     return workbook;
   }

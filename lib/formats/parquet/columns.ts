@@ -5,24 +5,15 @@ import {
   type Field,
   type FieldType,
   InvalidJsonError,
-  isJson,
   itemsOf,
   membersOf,
   NULL_CELL,
   RecordError,
   type Shape,
 } from "../../model/record/mod.ts";
-import { type DeclaredTypes, typeName } from "../../model/values/mod.ts";
-import { type ChangedValues, shortValue } from "../../steps/changed_values.ts";
-import {
-  type Change,
-  changeOf,
-  type Leaf,
-  leafOf,
-  ONLY_NULL,
-  withType,
-  withValue,
-} from "./leaves.ts";
+import { type DeclaredTypes, isNotFiniteJson, typeName } from "../../model/values/mod.ts";
+import { type Leaf, leafOf, ONLY_NULL, withType, withValue } from "./leaves.ts";
+import { describeMisfit } from "./misfits.ts";
 import { NO_DOUBLES, NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
 import { testOfUsual } from "./usual_cells.ts";
 
@@ -36,7 +27,6 @@ export type ColumnOptions = {
   readonly isForSpark: boolean;
   /** All files must have the same types, so a decimal without a size is a string. */
   readonly hasFixedTypes: boolean;
-  readonly changed: ChangedValues;
 };
 
 /** What a shape means for the columns. */
@@ -51,14 +41,15 @@ type Source = {
 const NO_FIELDS: Struct = { kind: "object", fields: new Map() };
 const NO_SOURCE: Source = { shape: undefined, derived: new Map(), conflicts: [] };
 const ONLY_STRING = leafOf({ kind: "string" }, "values", false);
+/** It has had only `"NaN"` and the infinities. The next value shows whether they are strings or floats. */
+const ONLY_NOT_FINITE = leafOf({ kind: "string" }, "values", false);
+const NOT_FINITE_DOUBLES: Column = { ...NO_DOUBLES, needsDoubles: true };
 const ONLY_BOOLEAN = leafOf({ kind: "boolean" }, "values", false);
 
 export class Columns {
   root: Struct;
   /** Of the last record that was added. */
   #source: Source;
-  /** Of the record that is being added. */
-  #changes: Change[] = [];
   #earlier: ReadonlyMap<string, string> | undefined;
 
   constructor(private readonly options: ColumnOptions, shape: Shape | undefined) {
@@ -80,14 +71,10 @@ export class Columns {
       const column = this.root.fields.get(name) ?? ONLY_NULL;
       if (json !== "null") misfit(name, `${json} of the type ${typeName(type)}`, column);
     }
-    if (this.#changes.length > 0) this.#changes = [];
     const root = this.#withFields(known?.root ?? this.root, names, values, "", 0, source.derived);
     if (root !== this.root || root.fields.size === 0) this.#check(root);
     this.root = root;
     this.#source = source;
-    for (const { key, text } of this.#changes) {
-      this.options.changed.note("values_changed", key, () => text);
-    }
   }
 
   /** Adds all rows. Returns false, and changes nothing, if a row is refused or needs a new column. */
@@ -96,7 +83,7 @@ export class Columns {
     const known = shape === this.#source.shape ? undefined : this.#withShape(this.root, shape);
     const { root: before = this.root, source = this.#source } = known ?? {};
     const isKnown = source.conflicts.length === 0 && names.every((it) => before.fields.has(it));
-    // A type of `types` can change values, which `add` counts.
+    // The names in `types` are looked for in records.
     if (!isKnown || this.options.declared.size > 0) return false;
     try {
       const fields = new Map(before.fields);
@@ -229,16 +216,17 @@ export class Columns {
 
   #withValue(given: Column, json: string, path: string, depth: number): Column {
     if (json === "null") return given;
-    const column = given.kind === "null" ? firstColumnFor(json) : given;
+    const column = given.kind === "null"
+      ? firstColumnFor(json)
+      : given === ONLY_NOT_FINITE
+      ? columnAfterNotFinite(json)
+      : given;
     if (column.kind === "numbers") {
       const isDouble = column === NO_NUMBERS && this.#earlier?.get(path) === "double";
       return withNumber(isDouble ? NO_DOUBLES : column, json) ?? misfit(path, json, column);
     }
     if (column.kind === "typed") {
-      const leaf = withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
-      const change = leaf.origin === "option" ? changeOf(leaf, json, path) : undefined;
-      if (change !== undefined) this.#changes.push(change);
-      return leaf;
+      return withValue(column, json, this.options.isForSpark) ?? misfit(path, json, column);
     }
     if (depth >= STEP_LIMITS.parquetDepth) {
       throw new RecordError(
@@ -264,23 +252,20 @@ function testOf(column: Column): ReturnType<typeof testOfUsual> {
 }
 
 function firstColumnFor(json: string): Column {
-  if (json[0] === '"') return ONLY_STRING;
+  if (json[0] === '"') return isNotFiniteJson(json) ? ONLY_NOT_FINITE : ONLY_STRING;
   if (json[0] === "{") return NO_FIELDS;
   if (json[0] === "[") return { kind: "list", items: ONLY_NULL };
   return json === "true" || json === "false" ? ONLY_BOOLEAN : NO_NUMBERS;
 }
 
+function columnAfterNotFinite(json: string): Column {
+  if (isNotFiniteJson(json)) return ONLY_NOT_FINITE;
+  return /^[-\d]/.test(json) ? NOT_FINITE_DOUBLES : ONLY_STRING;
+}
+
 function misfit(path: string, json: string, column: Column): never {
-  if (json[0] === '"' && isJson(json) && !(JSON.parse(json) as string).isWellFormed()) {
-    throw new RecordError(
-      `${path} is ${shortValue(json)}, which has half a surrogate pair, and Parquet stores only ` +
-        "valid UTF-8; correct the value, or give the field the type json in types",
-    );
-  }
-  throw new RecordError(
-    `${path} is ${shortValue(json)}, but its column has the type ${nameOf(column)}; convert the ` +
-      "value, or give the field another type in types, such as string",
-  );
+  const type = column.kind === "typed" ? column.type : undefined;
+  throw new RecordError(describeMisfit(path, json, nameOf(column), type));
 }
 
 /** The path and type of each leaf. */

@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer";
 import { systemClock } from "../../base/system.ts";
 import { type FieldType, RecordError } from "../../model/record/mod.ts";
 import { parseType, typeName } from "../../model/values/mod.ts";
-import { OutputNotices } from "../../steps/changed_values.ts";
 import { typedRecord } from "../../steps/fixtures_test.ts";
+import { MissingFields } from "../../steps/missing_fields.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import type { ReadableFile } from "../input.ts";
 import { openParquet } from "./read.ts";
@@ -15,7 +15,7 @@ async function oneFile(
   given: readonly (readonly [json: string, type?: string | FieldType])[],
   options = {},
 ) {
-  const notices = new OutputNotices();
+  const notices = new MissingFields();
   const records = given.map(([json, v]) =>
     typedRecord(json[0] === "{" ? json : `{"v":${json}}`, v ? { v } : undefined)
   );
@@ -23,8 +23,7 @@ async function oneFile(
   const errors: string[] = [];
   const lines = records.flatMap((record) => {
     try {
-      encoder.accept(record);
-      return [Buffer.from(`${record.text}\n`)];
+      return [Buffer.from(`${encoder.accept(record) ?? record.text}\n`)];
     } catch (error) {
       assert.ok(error instanceof RecordError, String(error));
       errors.push(error.message.replace(/; .*/, ""));
@@ -103,27 +102,41 @@ Deno.test("parquet: a zero keeps its sign", async () => {
   assert.deepEqual(await oneFile(zeros.map((it) => [it, "double"])), ["double", zeros.join(" ")]);
 });
 
-Deno.test("parquet: types warns of what it rounds, and of a name that no record has", async () => {
+Deno.test("parquet: types refuses what it would round, and warns of a name that no record has", async () => {
   const types = new Map([["v", parseType("float")]]);
-  const [, values, warning] = await oneFile([["52.5200066123"], ["0.1"], ["0.123456789012"]], {
-    types,
-  });
-  assert.equal(values, "52.520008 0.1 0.12345679");
-  assert.match(
-    warning!,
-    /^2 values were rounded in column v, which is a float, such as 52.5200066123/,
-  );
+  assert.deepEqual(await oneFile([["52.5200066123"], ["0.1"], ['"0.123456789012"']], { types }), [
+    "float",
+    "0.1",
+    "v is 52.5200066123, but its column has the type float",
+    'v is "0.123456789012", but its column has the type float',
+  ]);
   const misspelled = await oneFile([['{"amount":1}']], {
     types: new Map([["amuont", parseType("int32")]]),
   });
   assert.match(misspelled[2]!, /^the field amuont was in no record so far; did you mean amount/);
 });
 
-Deno.test("parquet: types takes an integer in any notation, and warns of a leading zero", async () => {
+Deno.test("parquet: types takes an integer in any notation, and refuses a leading zero", async () => {
   const types = new Map([["v", parseType("int32")]]);
-  const [, values, warning] = await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { types });
-  assert.equal(values, "300 1000 1067");
-  assert.match(warning!, /^1 value was stored without a leading 0 or \+ in column v/);
+  assert.deepEqual(await oneFile([['"300.0"'], ["1e3"], ['"01067"']], { types }), [
+    "int32",
+    "300 1000",
+    'v is "01067", but its column has the type int32',
+  ]);
+});
+
+Deno.test("parquet: NaN without a type is a float among numbers, and a string among strings", async () => {
+  const of = (...values: string[]) => oneFile(values.map((it) => [it]));
+  assert.deepEqual(await of('"NaN"', "1", '"-Infinity"'), ["double", '"NaN" 1 "-Infinity"']);
+  assert.deepEqual(await of("1", '"NaN"'), ["double", '1 "NaN"']);
+  assert.deepEqual(await of('"NaN"', '"a"'), ["string", '"NaN" "a"']);
+  assert.match((await of('"NaN"', "9007199254740993"))[2]!, /^v is 9007199254740993, but/);
+  assert.match((await of("9007199254740993", '"NaN"'))[2]!, /^v is "NaN", but/);
+});
+
+Deno.test("parquet: a duration makes a column of times one of strings", async () => {
+  const times = ['"12:00:00"', '"838:59:59"', '"-00:00:01.5"'];
+  assert.deepEqual(await oneFile(times.map((it) => [it, "time"])), ["string", times.join(" ")]);
 });
 
 Deno.test("parquet: in a log of changes, a decimal without a size is a string", async () => {

@@ -5,10 +5,9 @@ import {
   isCode,
   isSameType,
   type ScalarType,
-  typeName,
+  splitTime,
   widen,
 } from "../../model/values/mod.ts";
-import { shortValue } from "../../steps/changed_values.ts";
 import { NO_DECIMALS, NO_DOUBLES, NO_NUMBERS, type Numbers, withNumber } from "./numbers.ts";
 import { type Convert, converterOf, DECIMAL_DIGITS, storedType } from "./scalars.ts";
 
@@ -71,24 +70,16 @@ export function withType(leaf: Leaf, given: FieldType, isForSpark: boolean): Lea
 
 /** The column with a value other than `null`. Undefined if it cannot have it. */
 export function withValue(leaf: Typed, json: string, isForSpark: boolean): Typed | undefined {
+  if (leaf.origin === "option" && changesNumber(leaf, json)) return undefined;
   const next = leaf.origin === "option" ? leaf : adapt(leaf, json, isForSpark);
   return next?.convert(json) === undefined ? undefined : next;
 }
 
-/** `text` follows "3 values were". */
-export type Change = { readonly key: string; readonly text: string };
-
-/** What a type of `types` does to a value that it takes; undefined for nothing. */
-export function changeOf(leaf: Typed, json: string, path: string): Change | undefined {
+/** Whether the column would round the number, or drop the leading 0 or + of a code. */
+function changesNumber(leaf: Typed, json: string): boolean {
   const { kind } = leaf.type;
-  if (kind !== "integer" && kind !== "decimal" && kind !== "float") return undefined;
-  const isRounded = rounds(leaf, json);
-  if (!isRounded && !isCode(json)) return undefined;
-  const at = `in column ${path}, which is a ${typeName(leaf.type)}, such as ${shortValue(json)}`;
-  const text = isRounded
-    ? `rounded ${at}; to keep all digits, give it a decimal type in types`
-    : `stored without a leading 0 or + ${at}; if they are codes, make it a string in types`;
-  return { key: `${isRounded ? "rounded" : "code"} ${path}`, text };
+  const isNumber = kind === "integer" || kind === "decimal" || kind === "float";
+  return isNumber && (rounds(leaf, json) || isCode(json));
 }
 
 function rounds({ type }: Typed, json: string): boolean {
@@ -114,6 +105,12 @@ function adapt(leaf: Typed, json: string, isForSpark: boolean): Typed | undefine
       return type.bits === 32
         ? adapt(retyped(leaf, { ...type, bits: 64 }), json, false)
         : undefined;
+    case "time": {
+      // MySQL also has durations in this type, such as -100:30:00. Parquet has only times of day.
+      const isDuration = leaf.convert(json) === undefined &&
+        splitTime(json.slice(1, -1)) !== undefined;
+      return isDuration ? retyped(leaf, { kind: "string" }) : leaf;
+    }
     case "date":
     case "timestamp": {
       const needs = needsOf(json);
@@ -129,6 +126,7 @@ function adapt(leaf: Typed, json: string, isForSpark: boolean): Typed | undefine
 }
 
 function needsOf(json: string): Typed["needs"] {
+  // Nanoseconds have no value for infinity, so it counts as a far year.
   if (json.length > 28 && NANOS.test(json)) return "nanos";
   const isFar = json < '"1678' || json >= '"2262' || json[5] !== "-" || json.endsWith('BC"');
   return isFar && json !== '""' ? "range" : undefined;

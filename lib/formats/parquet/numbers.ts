@@ -1,5 +1,6 @@
 /** The type of a column that has exactly the numbers that were seen. */
 import {
+  isNotFiniteJson,
   isSameNumber,
   parseDecimal,
   parseInteger,
@@ -13,6 +14,8 @@ export type Numbers = {
   readonly kind: "numbers";
   readonly areIntegers: boolean;
   readonly areDoubles: boolean;
+  /** One is `NaN` or an infinity, which only a double has. */
+  readonly needsDoubles: boolean;
   /** The most digits before the point, and after it. */
   readonly whole: number;
   readonly scale: number;
@@ -22,6 +25,7 @@ export const NO_NUMBERS: Numbers = {
   kind: "numbers",
   areIntegers: true,
   areDoubles: true,
+  needsDoubles: false,
   whole: 0,
   scale: 0,
 };
@@ -54,15 +58,19 @@ export function withNumber(before: Numbers, json: string): Numbers | undefined {
     if (point <= before.whole && json.length - point - 1 <= before.scale) return before;
   }
   const number = parseDecimal(json);
-  if (number === undefined) return undefined;
+  if (number === undefined) {
+    if (!before.areDoubles || !isNotFiniteJson(json)) return undefined;
+    return before.needsDoubles ? before : { ...before, areIntegers: false, needsDoubles: true };
+  }
   const whole = Math.max(before.whole, number.digits.length + number.exponent, 1);
   const scale = Math.max(before.scale, -number.exponent);
   const isWhole = !/[.eE]/.test(json);
   const areIntegers = before.areIntegers && isWhole && parseInteger(json, 64, true) !== undefined;
   const areDoubles = before.areDoubles && isSameNumber(json, `${Number(json)}`) &&
     (!isWhole || Number.isSafeInteger(Number(json)));
+  if (!areDoubles && before.needsDoubles) return undefined;
   if (!areIntegers && !areDoubles && whole + scale > DECIMAL_DIGITS) return undefined;
   const isSame = whole === before.whole && scale === before.scale &&
     areIntegers === before.areIntegers && areDoubles === before.areDoubles;
-  return isSame ? before : { kind: "numbers", areIntegers, areDoubles, whole, scale };
+  return isSame ? before : { ...before, areIntegers, areDoubles, whole, scale };
 }

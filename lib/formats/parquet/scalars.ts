@@ -17,6 +17,9 @@ export type Convert = (json: string) => unknown;
 /** Of a decimal that most engines can read. */
 export const DECIMAL_DIGITS = 38;
 
+export const MAX_INT32: number = 2 ** 31 - 1;
+export const MAX_INT64: bigint = 2n ** 63n - 1n;
+
 const NOTATION: Notation = { acceptsStrings: true, acceptsDates: true };
 const UNITS = { 3: "MILLIS", 6: "MICROS", 9: "NANOS" } as const;
 
@@ -105,10 +108,18 @@ function decimalElement(precision: number, scale: number): Element {
   return { ...physical, converted_type: "DECIMAL", precision, scale, logical_type: logical };
 }
 
+/** DuckDB writes the largest value for infinity, and its negative for -infinity. In nanoseconds, that is a time. */
+function withInfinity(parse: Convert, type: ScalarType): Convert {
+  if (type.kind !== "date" && (type.kind !== "timestamp" || type.precision > 6)) return parse;
+  const max = type.kind === "date" ? MAX_INT32 : MAX_INT64;
+  return (json) =>
+    parse(json) ?? (json === '"infinity"' ? max : json === '"-infinity"' ? -max : undefined);
+}
+
 /** For a result of `storedType`. A string stores other values as their JSON. An empty cell of CSV is null. */
 export function converterOf(type: ScalarType): Convert {
   if (type.kind === "string") return textOf;
-  const parse = parserOf(type, NOTATION);
+  const parse = withInfinity(parserOf(type, NOTATION), type);
   if (type.kind === "json" || type.kind === "bytes") return parse;
   if (type.kind === "decimal" || elementOf(type).type !== "INT64") {
     return (json) => json === '""' ? null : parse(json);

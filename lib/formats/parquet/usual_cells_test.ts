@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { integerBetween, type Rng, seededRng } from "../../base/mod.ts";
 import { CellRows } from "../../model/record/mod.ts";
 import { parseType, type ScalarType } from "../../model/values/mod.ts";
-import { ChangedValues } from "../../steps/changed_values.ts";
 import { Columns } from "./columns.ts";
 import { converterOf, storedType } from "./scalars.ts";
 import { cellReaderOf } from "./usual_cells.ts";
@@ -84,7 +83,6 @@ Deno.test("cells leave a column as their records do, or are refused with them", 
         declared: new Map(),
         isForSpark: false,
         hasFixedTypes: false,
-        changed: new ChangedValues(),
       }, rows.form.shape);
     const ofCells = create();
     const isTaken = ofCells.addCells(rows);

@@ -10,6 +10,7 @@ import {
   printerOf,
   type ScalarType,
 } from "../../model/values/mod.ts";
+import { MAX_INT32, MAX_INT64 } from "./scalars.ts";
 
 /** Gets a physical value. Throws RecordError. */
 // deno-lint-ignore no-explicit-any
@@ -25,8 +26,6 @@ export type LeafType = {
 const DIGITS = { MILLIS: 3, MICROS: 6, NANOS: 9 } as const;
 const JULIAN_1970 = 2_440_588n;
 const DAY_NANOS = 86_400_000_000_000n;
-const MAX_INT32 = 2 ** 31 - 1;
-const MAX_INT64 = 2n ** 63n - 1n;
 const INTERVAL_BYTES = 12;
 
 /** For a type whose physical values need no unpacking. */

@@ -17,8 +17,15 @@ import {
   type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
-import type { ScalarType } from "../../model/values/mod.ts";
-import type { OutputNotices } from "../../steps/changed_values.ts";
+import {
+  hasQuotients,
+  isQuotientAt,
+  type ScalarType,
+  scalarTypeAt,
+  withNearestFloats,
+} from "../../model/values/mod.ts";
+import { refuseLosses } from "../../steps/changed_values.ts";
+import type { MissingFields } from "../../steps/missing_fields.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
 import { type Encoder, type OutputOptions, type Parts, splitLines } from "../output.ts";
@@ -43,25 +50,36 @@ export class ParquetEncoder implements Encoder {
   constructor(
     private readonly options: OutputOptions,
     shape: Shape | undefined,
-    private readonly notices: OutputNotices,
+    private readonly missing: MissingFields,
   ) {
     const declared = options.types ?? new Map();
     this.#columns = new Columns({
       declared,
       isForSpark: options.typeSet === "spark",
       hasFixedTypes: options.changes === true,
-      changed: notices.changed,
     }, shape);
     this.#unseen = new Set(declared.keys());
   }
 
-  accept(record: StepRecord): void {
+  accept(record: StepRecord): string | undefined {
     checkWidth(record);
-    const { names, values } = this.#fieldsOf(record.text);
     const { shape } = record;
+    refuseLosses(shape, ["null", "bounds"], "Parquet");
+    const line = hasQuotients(shape) ? this.#roundQuotients(record) : undefined;
+    const { names, values } = this.#fieldsOf(line ?? record.text);
     this.#columns.add(names, values, shape);
-    this.notices.noteLosses(shape);
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
+    return line;
+  }
+
+  /** A quotient gets a column of doubles, unless `types` gives it another. */
+  #roundQuotients({ text, shape }: StepRecord): string {
+    return withNearestFloats(text, (number, path) => {
+      if (!isQuotientAt(shape, path.join("."), number)) return undefined;
+      const declared = path.map((_, i) => this.options.types?.get(path.slice(0, i + 1).join(".")));
+      const type = scalarTypeAt(declared.find((it) => it !== undefined), []);
+      return type === undefined ? 64 : type.kind === "float" ? type.bits : undefined;
+    });
   }
 
   acceptCells(rows: CellRows): boolean {
@@ -72,7 +90,7 @@ export class ParquetEncoder implements Encoder {
     for (const path of this.#unseen) {
       const isFound = names.includes(path) ||
         (path.includes(".") && record.object.edit(path, (value) => value));
-      this.notices.note(path, isFound, record);
+      this.missing.note(path, isFound, record);
       if (isFound) this.#unseen.delete(path);
     }
   }
@@ -83,8 +101,7 @@ export class ParquetEncoder implements Encoder {
 
   async follow(earlier: ReadableFile): Promise<ReadonlyMap<string, string>> {
     const shape = await (await import("./read.ts")).readShape(earlier);
-    const { changed } = this.notices;
-    const options = { declared: new Map(), isForSpark: false, hasFixedTypes: false, changed };
+    const options = { declared: new Map(), isForSpark: false, hasFixedTypes: false };
     // A column with only nulls is read as JSON too.
     const types = new Map(
       typesIn(new Columns(options, shape).root, "").filter(([, it]) => it !== "json"),

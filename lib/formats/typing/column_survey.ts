@@ -1,6 +1,7 @@
 /** Finds the type of a column: each value rules out the readings that it does not fit. */
 import type { Message } from "../../base/mod.ts";
 import { type FieldType, valuePattern } from "../../model/record/mod.ts";
+import { isNotFinite } from "../../model/values/mod.ts";
 import type { Family } from "../../steps/plan/facts.ts";
 import { quote } from "../file_text.ts";
 import { FormatReading } from "./format_reading.ts";
@@ -48,6 +49,8 @@ export class ColumnSurvey {
   /** Undefined before the first value. */
   #readings: readonly Reading[] | undefined;
   readonly #strays = new StrayValues();
+  /** `NaN` and the infinities of JSON. They are floats among numbers, and stray values among others. */
+  readonly #notFinite = new Set<string>();
   /** Of the values that were added, with a reading and without one. */
   #readCount = 0;
   #unreadCount = 0;
@@ -98,6 +101,9 @@ export class ColumnSurvey {
     if (isNullWord(cell, this.options.nulls)) return;
     const text = isOpen || cell.kind === "text" ? given.trim() : given;
     if (text === "" && (isOpen || cell.kind === "text")) return;
+    if (!isOpen && cell.kind === "string" && isNotFinite(given)) {
+      return void this.#notFinite.add(given);
+    }
     if (this.#strays.addWord(text)) return;
     if (!this.#format?.add(text)) this.#format = undefined;
     if (text !== "" && (isOpen || cell.kind === "text" || cell.kind === "string")) {
@@ -146,7 +152,8 @@ export class ColumnSurvey {
       : family === "time"
       ? `"${pattern}"`
       : pattern;
-    return withWords(`${values}|null`, this.#strays.all.map((it) => JSON.stringify(it)));
+    const words = [...this.#strays.all, ...this.#notFinite];
+    return withWords(`${values}|null`, words.map((it) => JSON.stringify(it)));
   }
 
   judge(marks: TableMarks): Verdict {
@@ -164,6 +171,8 @@ export class ColumnSurvey {
 
   #findType({ doubtsPoint, doubtsComma, hasDialects }: TableMarks): Verdict {
     if (this.#hasNested) return { type: { kind: "json" } };
+    const floats = this.#findFloats();
+    if (floats !== undefined) return floats;
     const formatted = this.#format?.type;
     if (this.#format !== undefined && formatted !== undefined) {
       const doubt = this.#strays.explainWords("time");
@@ -201,6 +210,20 @@ export class ColumnSurvey {
     if (this.#strays.all.length === 0) return { type, reading };
     const doubt = this.#strays.explainAmong(reading.family, this.#readCount);
     return { type: STRING, reading, doubt };
+  }
+
+  /** The verdict of a column with only numbers, of which some are not finite. In any other, those become stray values. */
+  #findFloats(): Verdict | undefined {
+    if (this.#notFinite.size === 0) return undefined;
+    const [reading] = this.#readings ?? [new NumberReading(".", true)];
+    const hasOnlyNumbers = reading instanceof NumberReading && this.#strays.all.length === 0;
+    if (hasOnlyNumbers) return { type: reading.typeWithNotFinite, reading };
+    for (const word of this.#notFinite) {
+      if (this.#strays.addWord(word)) continue;
+      this.#strays.addOther(word, false);
+      this.#format = undefined;
+    }
+    return undefined;
   }
 
   #firstReadings(cell: string | KnownCell): Reading[] {

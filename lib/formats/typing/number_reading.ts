@@ -78,6 +78,12 @@ export class NumberReading implements Reading {
     return { kind: "decimal", precision: digits > SHORT_DIGITS ? MAX_DIGITS : SHORT_DIGITS, scale };
   }
 
+  /** The type if the column also has `NaN` or an infinity. A long whole number can be an id, which a double would change. */
+  get typeWithNotFinite(): FieldType {
+    const isLong = this.#wholeDigits > DOUBLE_DIGITS;
+    return isLong ? { kind: "decimal", start: "float" } : { kind: "float", bits: 64 };
+  }
+
   /** Whether the type has all values that `pattern` matches, as they are written. */
   fitsIn(type: FieldType): boolean {
     const whole = this.#wholeDigits;

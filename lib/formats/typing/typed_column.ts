@@ -8,6 +8,8 @@ import {
   RecordError,
 } from "../../model/record/mod.ts";
 import {
+  isNotFinite,
+  isNotFiniteJson,
   parseDecimal,
   parserOf,
   plainDecimal,
@@ -74,7 +76,7 @@ export class TypedColumn implements ColumnConverter {
       case "integer":
       case "decimal":
       case "float": {
-        if (type.kind === "float" && /^(NaN|-?Infinity)$/.test(text)) return `"${text}"`;
+        if (type.kind !== "integer" && isNotFinite(text)) return `"${text}"`;
         // Only a user can say that a code such as 007 is a number.
         const digits = this.declared ? text.replace(/^(?:\+|(-))?0*(?=\d)/, "$1") : text;
         const json = this.#parser.toNumber(digits, kind === "number");
@@ -165,7 +167,7 @@ function checkerOf(type: FieldType): (json: string) => boolean {
     return (json) => itemsOf(json)?.every(({ text }) => text === "null" || fits(text)) ?? false;
   }
   if (type.kind === "decimal" && type.precision === undefined) {
-    return (json) => parseDecimal(json) !== undefined;
+    return (json) => parseDecimal(json) !== undefined || isNotFiniteJson(json);
   }
   const parse = parserOf(type, {});
   return (json) => parse(json) !== undefined;

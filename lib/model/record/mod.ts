@@ -51,6 +51,7 @@ export {
 } from "./result.ts";
 export * from "./shape.ts";
 export {
+  describeOversize,
   SourceBatch,
   type SourceDetails,
   type SourceRecord,

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import {
   ConveyorError,
   MessageError,
+  NO_BYTES,
   RECORD_LIMITS,
   STEP_LIMITS,
   type Timestamp,
@@ -23,6 +24,7 @@ import { parseYielding } from "./json/large_json.ts";
 import type { Layout } from "./json/layout.ts";
 import { readField } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
+import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
 import { findTimeMs, writeTimestamp } from "./timestamp.ts";
@@ -85,6 +87,15 @@ export class StepRecord implements ConditionRecord {
     this.size = origin instanceof ReadBatch
       ? (this.#payloadSize = origin.records.sizeAt(at)) + ENVELOPE_BYTES
       : origin.length;
+  }
+
+  /** A record with only a payload, whose size has been checked before. */
+  static ofText(text: string): StepRecord {
+    const record = new StepRecord(NO_BYTES);
+    record.#text = text;
+    record.#isChanged = true;
+    record.size = record.#payloadSize = text.length;
+    return record;
   }
 
   /** The encoded `common.Record`. */
@@ -405,9 +416,11 @@ export class StepRecord implements ConditionRecord {
     // A UTF-16 unit has at most 3 bytes in UTF-8.
     const { recordBytes } = RECORD_LIMITS;
     if (4 * record.size <= recordBytes || record.bytes.length <= recordBytes) return record;
-    throw new RecordError(
-      `the result is ${record.bytes.length} bytes, the limit is ${recordBytes}`,
-    );
+    const overheadOf = (): number =>
+      hexOverhead(record.text) + base64Overhead(this.knownText ?? this.#decode() ?? "", this.shape);
+    const excess = findExcess(record.bytes.length, recordBytes, overheadOf);
+    if (excess === undefined) return record;
+    throw new RecordError(`the result is ${excess.bytes} bytes, the limit is ${excess.limit}`);
   }
 
   /** Undefined if the payload is not UTF-8. */

@@ -6,6 +6,7 @@ import { addCells } from "./cells/batch_cells.ts";
 import type { CellReader } from "./cells/cell_reader.ts";
 import type { CellRows } from "./cells/cell_rows.ts";
 import { JsonObject } from "./json/json_object.ts";
+import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
 import type { Fit } from "./json/layout_matcher.ts";
 import type { Row } from "./json/row.ts";
@@ -312,20 +313,39 @@ function sizeOf(metadata: SourceDetails["metadata"]): number {
   return bytes;
 }
 
+/** Says why a record cannot be stored; undefined if it can. */
+export function describeOversize(
+  { payload, key = NO_BYTES, metadata, shape }: Pick<
+    SourceRecord,
+    "payload" | "key" | "metadata" | "shape"
+  >,
+): string | undefined {
+  const { sourceRecordBytes: limit, positionBytes } = STEP_LIMITS;
+  if (payload.length + key.length + sizeOf(metadata) <= limit) return undefined;
+  const bytes = payload.length + key.length + Buffer.byteLength([...metadata ?? []].join());
+  if (bytes <= limit + positionBytes) return undefined;
+  // The shape is stored with the record, and so are its literals.
+  const literalBytes = shape?.fields.reduce((sum, it) => sum + (it.literal?.length ?? 0), 0) ?? 0;
+  const excess = findExcess(bytes + literalBytes, limit, () => {
+    if (shape === undefined) return 0;
+    const json = Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString();
+    return hexOverhead(json) + base64Overhead(json, shape);
+  });
+  return excess && `the record is ${excess.bytes} bytes; the limit is ${excess.limit}`;
+}
+
 /** A record that cannot be stored becomes a dead letter with its beginning. */
 function withinLimit(record: SourceRecord): SourceRecord {
+  const oversize = describeOversize(record);
+  if (oversize === undefined) return record;
   const { payload, key = NO_BYTES, metadata } = record;
-  const { sourceRecordBytes: limit, excerptBytes } = STEP_LIMITS;
-  const metadataBytes = sizeOf(metadata);
-  if (payload.length + key.length + metadataBytes <= limit) return record;
-  const bytes = payload.length + key.length + Buffer.byteLength([...metadata ?? []].join());
-  if (bytes <= limit + STEP_LIMITS.positionBytes) return record;
+  const { excerptBytes } = STEP_LIMITS;
   return {
     ...{ sequence: record.sequence, position: record.position },
     idempotencyKey: record.idempotencyKey,
-    metadata: metadataBytes <= excerptBytes ? metadata : undefined,
+    metadata: sizeOf(metadata) <= excerptBytes ? metadata : undefined,
     key: key.subarray(0, excerptBytes),
     payload: payload.subarray(0, excerptBytes),
-    error: record.error ?? `the record is ${bytes} bytes; the limit is ${limit}`,
+    error: record.error ?? oversize,
   };
 }

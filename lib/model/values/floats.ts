@@ -10,6 +10,17 @@ const PRINTED_DIGITS = { 32: 9, 64: 17 } as const;
 const SAFE_DIGITS = { 32: 6, 64: 15 } as const;
 const MIN_NORMAL_FLOAT = 2 ** -126;
 
+/** Whether the text is `NaN`, `Infinity` or `-Infinity`. */
+export function isNotFinite(text: string): boolean {
+  return NOT_FINITE.test(text);
+}
+
+/** The same for JSON, which has them as strings. */
+export function isNotFiniteJson(json: string): boolean {
+  return json[0] === '"' && json.length <= '"-Infinity"'.length &&
+    NOT_FINITE.test(json.slice(1, -1));
+}
+
 /**
  * The nearest float. Undefined if the text is no number, is out of range, would become zero, or is a whole number,
  * such as an id, that would change.

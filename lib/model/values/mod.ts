@@ -10,6 +10,7 @@ export { dateOf, daysOf } from "./calendar.ts";
 export * from "./decimals.ts";
 export * from "./fit.ts";
 export * from "./floats.ts";
+export * from "./nearest_floats.ts";
 export * from "./notation.ts";
 export * from "./parse.ts";
 export * from "./print.ts";

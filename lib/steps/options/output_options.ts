@@ -9,8 +9,8 @@ type Shape = {
   readonly columns: z.ZodType<string[] | undefined>;
   readonly delimiter: z.ZodType<string | undefined>;
   readonly decimalMark: z.ZodType<"." | "," | undefined>;
-  readonly escapeFormulas: z.ZodType<boolean>;
-  readonly quoteEmpty: z.ZodType<boolean | undefined>;
+  readonly escapeFormulas: z.ZodType<boolean | undefined>;
+  readonly quoteEmpty: z.ZodType<boolean>;
   readonly byteOrderMark: z.ZodType<boolean | undefined>;
   readonly types: z.ZodType<DeclaredTypes | undefined>;
   readonly typeSet: z.ZodType<"all" | "spark" | undefined>;
@@ -32,10 +32,11 @@ export const OUTPUT_OPTIONS: Shape = {
   decimalMark: z.enum([".", ","]).optional().meta({
     description: "Decimal mark of numbers in CSV; a point by default",
   }),
-  escapeFormulas: z.boolean().default(true).meta({
-    description: "Whether CSV text that a spreadsheet would run as a formula gets a leading `'`",
+  escapeFormulas: z.boolean().optional().meta({
+    description:
+      "Whether a [formula](../formats.md#formulas-in-csv) in CSV gets a leading `'`; if unset, it is a dead letter",
   }),
-  quoteEmpty: z.boolean().optional().meta({
+  quoteEmpty: z.boolean().default(true).meta({
     description: 'Whether an empty string is `""` in CSV, and so differs from null',
   }),
   byteOrderMark: z.boolean().optional().meta({

@@ -81,21 +81,21 @@ export async function testZones(t: Deno.TestContext, server: TestMysql): Promise
   });
 
   await t.step(
-    "a repeated hour is exact in MariaDB, and reported where MySQL loses it",
+    "a repeated hour is exact in MariaDB, and refused where MySQL loses it",
     async () => {
       const query = "select id, at from t where hour(at) = 1 order by id";
-      const { payloads, warnings } = await readInJob(MYSQL_SOURCE, { ...options, query });
+      const read = () => readInJob(MYSQL_SOURCE, { ...options, query });
       const poll = { ...options, table: "v", cursor: ["at"], follow: false };
       const polled = readAll(MYSQL_SOURCE, poll, testContext());
       if (server.flavor === "MySQL") {
         await assert.rejects(polled, /would miss rows in an hour that repeats/);
-        return assert.match(
-          String(warnings),
+        return await assert.rejects(
+          read,
           /2 rows of the query have a timestamp in an hour that repeats/,
         );
       }
       assert.deepEqual((await polled).map((it) => JSON.parse(it)), ROWS);
-      assert.deepEqual(payloads.map((it) => JSON.parse(it)), ROWS.slice(2));
+      assert.deepEqual((await read()).payloads.map((it) => JSON.parse(it)), ROWS.slice(2));
     },
   );
 

@@ -58,8 +58,7 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   const transforms = planMasks(request.masks, namingOf(origin, source.options, request));
   try {
     const sink = target.stepFor(table, existingFor(origin, target, request), request.write);
-    const isCsv = merge(sink.options, request.write).format === "csv";
-    const written = merge(sink.options, { quoteEmpty: isCsv || undefined }, request.write);
+    const written = merge(sink.options, request.write);
     return { source, transforms, sink: { name: sink.name, options: written } };
   } catch (error) {
     throw explainFor("TO", error);

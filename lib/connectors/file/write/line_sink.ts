@@ -3,7 +3,7 @@ import { formatValue } from "../../../base/config/mod.ts";
 import type { Millis } from "../../../base/mod.ts";
 import { readRealPath } from "../../../base/paths/mod.ts";
 import type { RecordList } from "../../../model/record/mod.ts";
-import { OutputNotices } from "../../../steps/changed_values.ts";
+import { MissingFields } from "../../../steps/missing_fields.ts";
 import {
   append,
   findLastLine,
@@ -63,7 +63,7 @@ export class LineSink implements Step {
     private readonly paths: TargetPaths,
     private readonly context: SinkContext,
   ) {
-    const missing = context.keep("CSV notices", () => new OutputNotices());
+    const missing = context.keep("CSV notices", () => new MissingFields());
     this.#csv = options.format === "csv" ? new CsvOutput(options, missing) : undefined;
     this.#files = new OpenTargets(
       (path) => {

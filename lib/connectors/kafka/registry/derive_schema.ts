@@ -6,7 +6,7 @@ import { extendAvro } from "../../../formats/schemas/avro_extension.ts";
 import { ByteWriter } from "../../../formats/schemas/bytes.ts";
 import type { Encoder, SchemaText } from "../../../formats/schemas/codec.ts";
 import type { Work } from "../../../steps/in_slices.ts";
-import { tryToWrite, type Value, writeExactly } from "./schema_version.ts";
+import { tryToWrite, type Value, writeValue } from "./schema_version.ts";
 
 type Usable = { readonly text: string; readonly encoder: Encoder };
 
@@ -28,7 +28,7 @@ export function* deriveSchema(
   let found = old;
   for (const value of values) {
     yield;
-    const write = (by: Encoder): void => writeExactly(by, value, new ByteWriter());
+    const write = (by: Encoder): void => writeValue(by, value, new ByteWriter(), false);
     const encoder = found?.encoder;
     if (encoder !== undefined && tryToWrite(() => write(encoder)) === undefined) continue;
     const error = tryToWrite(() => {

@@ -5,6 +5,7 @@ import {
   RecordError,
   type Shape,
 } from "../../../model/record/mod.ts";
+import { isQuotientAt, scalarTypeAt, withNearestFloats } from "../../../model/values/mod.ts";
 import type { ByteWriter } from "../../../formats/schemas/bytes.ts";
 import type { Encoder, Rounded } from "../../../formats/schemas/codec.ts";
 import { HEADER_BYTES } from "./codecs.ts";
@@ -34,17 +35,40 @@ export function schemaVersion(id: number, encoder: Encoder): SchemaVersion {
 }
 
 /** As in `the field price`. */
-export function nameOf({ field }: Rounded): string {
+function nameOf({ field }: Rounded): string {
   return field === "" ? "the value" : `the field ${field}`;
 }
 
-/** Throws RecordError. */
-export function writeExactly(encoder: Encoder, value: Value, output: ByteWriter): void {
-  const rounded = encoder.write(value.toJson(encoder), output);
+/**
+ * Writes the value exactly, but a quotient as the nearest float. `isFinal`: the schema cannot be widened, so a float of
+ * 32 bits also takes a double. Throws RecordError.
+ */
+export function writeValue(
+  encoder: Encoder,
+  value: Value,
+  output: ByteWriter,
+  isFinal: boolean,
+): void {
+  const json = value.toJson(encoder);
+  const start = output.length;
+  if (encoder.write(json, output) === undefined) return;
+  const source = value.type();
+  const nearest = withNearestFloats(json, (number, path) => {
+    const target = scalarTypeAt(encoder.type, path);
+    const given = scalarTypeAt(source, path);
+    const isFloat = target?.kind === "float";
+    if (isFinal && isFloat && given?.kind === "float") return target.bits;
+    if (!isQuotientAt(value.shape, path.join("."), number)) return undefined;
+    if (isFloat) return isFinal ? target.bits : 64;
+    // The type of a map or a union does not show its floats.
+    return target === undefined || target.kind === "json" ? 64 : undefined;
+  });
+  output.length = start;
+  const rounded = encoder.write(nearest, output);
   if (rounded === undefined) return;
   throw new RoundingError(
-    `${nameOf(rounded)} is ${rounded.json.slice(0, 60)}, which its float would round; round it ` +
-      "with set, or give it a wider type in registry.schema",
+    `${nameOf(rounded)} is ${rounded.json.slice(0, 60)}, which its float would round; use ` +
+      "round() in a set step, or give it a wider type in registry.schema",
   );
 }
 

@@ -1,7 +1,6 @@
 /** Encodes values by the schema of one subject, and registers schemas where it may. */
 import type { Buffer } from "node:buffer";
 import type { Millis } from "../../../base/mod.ts";
-import { shortValue } from "../../../steps/changed_values.ts";
 import { RecordError, type Shape } from "../../../model/record/mod.ts";
 import { inSlices, type Work } from "../../../steps/in_slices.ts";
 import {
@@ -10,20 +9,19 @@ import {
   widenFloats,
 } from "../../../formats/schemas/avro_extension.ts";
 import { ByteWriter } from "../../../formats/schemas/bytes.ts";
-import type { Encoder, Rounded } from "../../../formats/schemas/codec.ts";
+import type { Encoder } from "../../../formats/schemas/codec.ts";
 import { PermanentError, type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 import { ConflictError, type RegistryClient, type Schema, type Version } from "./client.ts";
 import { codecOf, explaining, formatOf, referencesOf } from "./codecs.ts";
 import { deriveSchema } from "./derive_schema.ts";
 import {
-  nameOf,
   RoundingError,
   type SchemaVersion,
   schemaVersion,
   tryToWrite,
   type Value,
-  writeExactly,
+  writeValue,
 } from "./schema_version.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
@@ -46,13 +44,12 @@ type Current = SchemaVersion & {
    * include the id, and decide on its partition and on compaction.
    */
   readonly earlier: readonly SchemaVersion[];
-  /** Whether the sink extends it. It then rounds nothing. */
+  /** Whether the sink extends it. It then widens a float for a double. */
   readonly isDerived: boolean;
   readonly checkedShapes: WeakSet<Shape>;
 };
 
 type Encoded = Buffer | RecordError;
-type Attempt = { readonly encoded: Encoded[]; readonly rounded: Rounded[] };
 
 export class SubjectWriter {
   #current: Current | undefined;
@@ -84,19 +81,18 @@ export class SubjectWriter {
     const { name, schema, mayRegister } = this.subject;
     const checkedAt = this.#checkedAt;
     await this.exists(signal);
-    let attempt = await this.#attempt(values, signal);
-    if (!attempt.encoded.some((it) => it instanceof RecordError)) return this.#accept(attempt);
+    let encoded = await this.#attempt(values, signal);
+    if (!encoded.some((it) => it instanceof RecordError)) return encoded;
     // A record is not refused by a schema that is outdated.
     const before = this.#current;
     if (checkedAt === this.#checkedAt && !(schema && before)) await this.#refresh(signal);
-    if (this.#current !== before) attempt = await this.#attempt(values, signal);
+    if (this.#current !== before) encoded = await this.#attempt(values, signal);
     if (this.#current === undefined && !mayRegister) {
       const missing = schema === undefined ? `no subject ${name}` : `not that schema in ${name}`;
       const remedy = "register it, or set register: true in registry";
       throw new TargetError(`${this.client.name} has ${missing}; ${remedy}`, "missing");
     }
-    if (this.#current?.isDerived === false) return this.#accept(attempt);
-    const { encoded } = attempt;
+    if (this.#current?.isDerived === false) return encoded;
     const misfits = values.filter((_, i) => encoded[i] instanceof RecordError);
     const errors = await this.#extend(misfits, signal).catch((error) => {
       // If the subject allows no wider float, only the records that need one are refused.
@@ -106,13 +102,13 @@ export class SubjectWriter {
       if (!(error instanceof ConflictError) || others.length === misfits.length) throw error;
       return this.#extend(others, signal);
     });
-    return this.#accept(await this.#attempt(values, signal)).map((it, i) => {
+    return (await this.#attempt(values, signal)).map((it, i) => {
       const error = errors.get(values[i] as Value);
       return error ? this.#explain(error, "a schema for") : it;
     });
   }
 
-  async #attempt(values: readonly Value[], signal: AbortSignal): Promise<Attempt> {
+  async #attempt(values: readonly Value[], signal: AbortSignal): Promise<Encoded[]> {
     for (const value of this.#current?.isDerived ? values : []) {
       const { shape } = value;
       if (shape && !this.#current?.checkedShapes.has(shape)) await this.#follow(value, signal);
@@ -120,24 +116,22 @@ export class SubjectWriter {
     return await inSlices(this.context, this.#encodeAll(values));
   }
 
-  *#encodeAll(values: readonly Value[]): Work<Attempt> {
+  *#encodeAll(values: readonly Value[]): Work<Encoded[]> {
     const current = this.#current;
     if (current === undefined) {
       const error = new RecordError("there is no schema");
-      return { encoded: values.map(() => error), rounded: [] };
+      return values.map(() => error);
     }
     const versions = [...current.earlier, current];
     const output = new ByteWriter(256 * values.length);
-    const attempt: Attempt = { encoded: [], rounded: [] };
+    const encoded: Encoded[] = [];
     const write = (version: SchemaVersion, value: Value): void => {
       const { header, encoder } = version;
       output.append(header);
-      if (current.isDerived || version !== current) return writeExactly(encoder, value, output);
-      const rounded = encoder.write(value.toJson(encoder), output);
-      if (rounded !== undefined) attempt.rounded.push(rounded);
+      writeValue(encoder, value, output, !current.isDerived && version === current);
     };
     for (const value of values) {
-      if (attempt.encoded.length % 16 === 0) yield;
+      if (encoded.length % 16 === 0) yield;
       const start = output.length;
       let error: RecordError | undefined;
       for (const version of versions) {
@@ -145,28 +139,9 @@ export class SubjectWriter {
         if (error === undefined) break;
         output.length = start;
       }
-      attempt.encoded.push(
+      encoded.push(
         error ? this.#explain(error, `schema ${current.id} of`) : output.view(start),
       );
-    }
-    return attempt;
-  }
-
-  /** Warns of what a schema of the user has rounded. */
-  #accept({ encoded, rounded }: Attempt): Encoded[] {
-    const { name } = this.subject;
-    for (const [field, own] of Map.groupBy(rounded, nameOf)) {
-      const text = `rounded in ${field} by the schema of ${name}, such as ` +
-        `${shortValue(own[0]?.json ?? "")}; give it a wider type there`;
-      const key = `rounded ${name} ${field}`;
-      this.context.status.report({
-        kind: "count",
-        code: "values_changed",
-        key,
-        count: own.length,
-        unit: "value",
-        text,
-      });
     }
     return encoded;
   }

@@ -2,7 +2,7 @@
  * MySQL, unlike MariaDB, passes a `timestamp` through a view or derived table as a local time. In the hour that
  * repeats when the clocks go back, that loses which instant it was.
  */
-import type { StepStatus } from "../../../steps/step.ts";
+import { PermanentError, type StepStatus } from "../../../steps/step.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
 import type { Server } from "../connection/link.ts";
@@ -24,14 +24,16 @@ export function losesRepeatedHours({ isMariaDb, zone }: Server): boolean {
   return !isMariaDb && zone !== undefined && !/^[+-]/.test(zone.setting);
 }
 
+const REMEDY = "select its unix_timestamp(), or set serverSettings: false to read in UTC";
+
 /**
  * For a session in the server's zone. If the result has such values, and is otherwise the same in UTC, the session
- * returns to UTC, where they are exact. Returns whether it has stayed in the zone.
+ * returns to UTC, where they are exact. Returns whether it has stayed in the zone. Throws PermanentError if neither
+ * gives the exact result.
  */
 export async function avoidRepeatedHours(
   client: Client,
   result: Result,
-  status: StepStatus,
 ): Promise<boolean> {
   const { zone } = client.server;
   const times = result.columns.filter(([, { family }]) => family === "timestamp").map(([it]) => it);
@@ -59,20 +61,24 @@ export async function avoidRepeatedHours(
   );
   if (inUtc === checksum) return false;
   await setZone(client, zone.setting);
-  warnOfRepeatedHours(status, `${count} rows of ${result.subject} have`, zone.name);
-  return true;
+  throw new PermanentError({
+    text: `${describe(`${count} rows of ${result.subject} have`, zone.name)}; ${REMEDY}`,
+    options: [["serverSettings", "false"]],
+  });
 }
 
-/** `start`: the rows and a verb. */
+/** For rows that are read later, and so cannot be counted. `start`: the rows and a verb. */
 export function warnOfRepeatedHours(status: StepStatus, start: string, zone: string): void {
   status.report({
     kind: "warning",
-    code: "values_changed",
+    code: "database_setup",
     isEvent: true,
     key: `repeated hours ${start}`,
-    text:
-      `${start} a timestamp in an hour that repeats in ${zone}, which MySQL gives as the first of the two; ` +
-      "select its unix_timestamp(), or set serverSettings: false to read in UTC",
+    text: `${describe(start, zone)}; ${REMEDY}`,
     options: [["serverSettings", "false"]],
   });
+}
+
+function describe(start: string, zone: string): string {
+  return `${start} a timestamp in an hour that repeats in ${zone}, which MySQL gives as the first of the two`;
 }

@@ -4,7 +4,6 @@ import { type NamedColumn, toColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
 import { errorNumber } from "../connection/errors.ts";
 import { avoidRepeatedHours, type Result } from "./repeated_hours.ts";
-import type { StepStatus } from "../../../steps/step.ts";
 import type { Statement } from "../../../databases/tables/statement.ts";
 
 export type UtcQuery = {
@@ -22,7 +21,6 @@ const HAS_INNER_LIMIT = /\blimit\b[^()]*[)\s]+$/i;
 export async function toUtcQuery(
   client: Client,
   { text, isOrdered }: Pick<Statement, "text" | "isOrdered">,
-  status: StepStatus,
 ): Promise<UtcQuery | undefined> {
   const { link, wait } = client;
   const columns = (await link.prepare(text, wait)).map(toColumn);
@@ -36,7 +34,7 @@ export async function toUtcQuery(
     columns: columns.map((it, i) => [`c${i}`, it]),
     selectOf: (selected) => wrap(text, selected),
   };
-  if (!await avoidRepeatedHours(client, result, status)) return undefined;
+  if (!await avoidRepeatedHours(client, result)) return undefined;
   if (!isOrdered || HAS_INNER_LIMIT.test(text)) return { select: wrap(text), columns };
   const limited = wrap(`${text} ${NO_LIMIT}`);
   // The server refuses it if the query ends with a limit of its own.

@@ -1,27 +1,7 @@
-/** The cell for a JSON value. What Excel would change is written as text, or reported. Pure. */
-import { type FieldType, stringOf } from "../../../model/record/mod.ts";
-import { daysOf } from "../../../model/values/mod.ts";
+/** The cell for a JSON value. What Excel would change is written as text, apart from the rules in docs/types.md. Pure. */
+import { type Field, type FieldType, stringOf } from "../../../model/record/mod.ts";
+import { daysOf, isExactFloat } from "../../../model/values/mod.ts";
 import { decimalStyle, STYLES } from "./styles.ts";
-
-/** Each text follows "3 values were" in a warning. */
-const CHANGES = {
-  digits: "written as text, since Excel would round a number of more than 15 digits",
-  rounded: "rounded to a number of Excel, which shows 15 digits",
-  notNumber: "written as text, since Excel has no such number",
-  notTime:
-    "written as text, since Excel has only the dates from March 1900 to 9999, and times of day",
-  zone: "written in UTC, since Excel has no time zones",
-  fraction: "cut to milliseconds, since Excel has no finer times",
-} as const;
-
-export function describeChange(change: keyof typeof CHANGES, place: string): string {
-  const remedy = change === "rounded"
-    ? "; to keep all digits as text, cast the column to text in the query, or give it the type string"
-    : "";
-  return `${CHANGES[change]}, in ${place}${remedy}`;
-}
-
-export type OnChange = (change: keyof typeof CHANGES) => void;
 
 export type Cell =
   | { readonly kind: "text"; readonly text: string }
@@ -51,8 +31,8 @@ const MOMENT =
 /** Undefined for null. Only `type` makes a date of a string. */
 export function cellOf(
   json: string,
-  type: FieldType | undefined,
-  onChange: OnChange,
+  field: Field | undefined,
+  isQuotient: boolean,
 ): Cell | undefined {
   switch (json[0]) {
     case "n":
@@ -64,32 +44,26 @@ export function cellOf(
     case "[":
       return { kind: "text", text: json };
     case '"':
-      return stringCell(stringOf(json), type?.kind, onChange);
+      return stringCell(stringOf(json), field?.type.kind);
     default:
-      return numberCell(json, type, onChange);
+      return numberCell(json, field, isQuotient);
   }
 }
 
-function stringCell(text: string, kind: FieldType["kind"] | undefined, onChange: OnChange): Cell {
-  if (kind === "date" || kind === "time" || kind === "timestamp") {
-    const cell = timeCell(text, onChange);
-    if (cell !== undefined) return cell;
-    onChange("notTime");
-  }
-  if (kind === "float" || kind === "decimal") onChange("notNumber");
-  return { kind: "text", text };
+function stringCell(text: string, kind: FieldType["kind"] | undefined): Cell {
+  const isTime = kind === "date" || kind === "time" || kind === "timestamp";
+  return (isTime ? timeCell(text) : undefined) ?? { kind: "text", text };
 }
 
-function numberCell(text: string, type: FieldType | undefined, onChange: OnChange): Cell {
+function numberCell(text: string, field: Field | undefined, isQuotient: boolean): Cell {
+  const type = field?.type;
   const isWhole = !/[.eE]/.test(text);
   const isShort = text.length <= EXACT_DIGITS && !/[eE]/.test(text);
-  const change = isShort ? undefined : findLoss(text, type);
-  if (change !== undefined) onChange(change);
-  if (change === "digits" || change === "notNumber") return { kind: "text", text };
+  const stored = isShort ? text : storedNumber(text, field, isQuotient);
+  if (stored === undefined) return { kind: "text", text };
   const scale = type?.kind === "decimal" ? type.scale ?? 0 : 0;
   const style = decimalStyle(scale) ??
     (isWhole && text.length > GENERAL_DIGITS ? STYLES.whole : STYLES.general);
-  const stored = change === "rounded" ? String(Number(text)) : text;
   return {
     kind: "number",
     text: stored,
@@ -98,23 +72,32 @@ function numberCell(text: string, type: FieldType | undefined, onChange: OnChang
   };
 }
 
-function findLoss(
+/** Undefined if the number must be text. */
+function storedNumber(
   text: string,
-  type: FieldType | undefined,
-): "digits" | "rounded" | "notNumber" | undefined {
+  field: Field | undefined,
+  isQuotient: boolean,
+): string | undefined {
   const digits = text.replace(/[eE].*/, "").replace(/[-.]/g, "").replace(/^0+|0+$/g, "");
   const size = Math.abs(Number(text));
-  if (digits !== "" && (size < SMALLEST || size > LARGEST)) return "notNumber";
+  if (digits !== "" && (size < SMALLEST || size > LARGEST)) return undefined;
   // A cell stores a double with all its digits.
-  if (type?.kind === "float") return undefined;
+  const type = field?.type;
+  if (type?.kind === "float") return isExactFloat(text, 64) ? text : undefined;
+  if (isQuotient) return String(Number(text));
   // The zeros at the end of a long id count, so that all ids of its length are text.
   const wholeDigits = /^-?(\d*)/.exec(text)?.[1] ?? "";
-  if (wholeDigits.length > EXACT_DIGITS) return "digits";
-  const isDouble = type === undefined && String(Number(text)) === text;
-  return digits.length > EXACT_DIGITS && !isDouble ? "rounded" : undefined;
+  if (wholeDigits.length > EXACT_DIGITS) return undefined;
+  if (digits.length <= EXACT_DIGITS) return text;
+  const nearest = String(Number(text));
+  const hasSize = type?.kind === "decimal" && type.precision !== undefined && !type.start;
+  if (hasSize) return undefined;
+  // A database gives an average as a decimal without a size, with as many digits as it likes.
+  return nearest === text || field?.native !== undefined ? nearest : undefined;
 }
 
-function timeCell(text: string, onChange: OnChange): Cell | undefined {
+/** In UTC and cut to milliseconds, since Excel has no zones and no finer times. */
+function timeCell(text: string): Cell | undefined {
   const [all, year, month, day, hours, minutes = 0, seconds = 0, fraction = "", zone] =
     MOMENT.exec(text) ?? [];
   if (!all || (year === undefined && zone !== undefined)) return undefined;
@@ -124,8 +107,6 @@ function timeCell(text: string, onChange: OnChange): Cell | undefined {
   const ofDay = toSeconds([hours ?? 0, minutes, seconds]) - offsetSeconds(zone);
   const serial = ((days + EPOCH_DAYS) * DAY_MS + ofDay * 1_000 + ofSecond) / DAY_MS;
   if (year !== undefined && (serial < FIRST_SERIAL || serial >= LAST_SERIAL + 1)) return undefined;
-  if (zone !== undefined) onChange("zone");
-  if (/[1-9]/.test(fraction.slice(3))) onChange("fraction");
   const style = hours === undefined
     ? STYLES.date
     : STYLES[`${year === undefined ? "time" : "timestamp"}${ofSecond > 0 ? "Ms" : ""}`];

@@ -3,12 +3,13 @@ import { MessageError, STEP_LIMITS } from "../../../base/mod.ts";
 import {
   cachedByShape,
   checkWidth,
-  type FieldType,
+  type Field,
+  isQuotient,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import type { ChangedValues } from "../../../steps/changed_values.ts";
+import { literalsOf } from "../../../steps/changed_values.ts";
 import { quote } from "../../file_text.ts";
-import { type Cell, cellOf, describeChange, type OnChange } from "./cells.ts";
+import { type Cell, cellOf } from "./cells.ts";
 import { STYLES } from "./styles.ts";
 import { inlineString, MAIN_NAMESPACE, XML_START } from "./xml_text.ts";
 
@@ -21,7 +22,6 @@ type Column = {
   readonly name: string;
   readonly index: number;
   readonly letters: string;
-  readonly onChange: OnChange;
   /** Characters of its widest cell. A date in a narrower column shows as `###`. */
   width: number;
 };
@@ -34,8 +34,8 @@ const FROZEN_HEADER =
   '<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" ' +
   'activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>';
 
-const typesOf = cachedByShape(({ fields }): ReadonlyMap<string, FieldType> =>
-  new Map(fields.map(({ name, type }) => [name, type]))
+const fieldsOf = cachedByShape(({ fields }): ReadonlyMap<string, Field> =>
+  new Map(fields.map((field) => [field.name, field]))
 );
 
 export class Sheet {
@@ -43,7 +43,7 @@ export class Sheet {
   /** With the header. */
   #rowCount = 1;
 
-  constructor(readonly name: string, private readonly changed: ChangedValues) {}
+  constructor(readonly name: string) {}
 
   get hasColumns(): boolean {
     return this.#columns.size > 0;
@@ -66,12 +66,15 @@ export class Sheet {
       );
     }
     const row = ++this.#rowCount;
-    const types = record.shape && typesOf(record.shape);
+    const { shape } = record;
+    const fields = shape && fieldsOf(shape);
+    const literals = literalsOf(shape);
     // Cells must be in the order of their columns, which the fields of a record need not have.
     const cells: string[] = [];
     for (const [i, name] of names.entries()) {
       const column = this.#columnOf(name);
-      const cell = cellOf((values[i] as string).trim(), types?.get(name), column.onChange);
+      const json = literals?.get(name) ?? (values[i] as string).trim();
+      const cell = cellOf(json, fields?.get(name), isQuotient(shape, name));
       cells[column.index] = cell === undefined ? "" : this.#toXml(cell, column, row);
     }
     return `<row r="${row}">${cells.join("")}</row>`;
@@ -142,15 +145,8 @@ export class Sheet {
       );
     }
     this.#checkLength(name, name, 1);
-    const place = `column ${quote(name)} of sheet ${quote(this.name)}`;
-    const onChange: OnChange = (change) =>
-      this.changed.note(
-        change === "rounded" || change === "fraction" ? "values_changed" : "values_adapted",
-        `${change} ${place}`,
-        () => describeChange(change, place),
-      );
     const width = Math.max("FALSE".length, name.length);
-    const column = { name, index, letters: lettersOf(index), onChange, width };
+    const column = { name, index, letters: lettersOf(index), width };
     this.#columns.set(name, column);
     return column;
   }
