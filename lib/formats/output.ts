@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import {
   CellRows,
+  type Fields,
   quoteString,
   RecordError,
   RecordList,
@@ -109,6 +110,15 @@ export function splitLines(part: Buffer): string[] {
   return lines;
 }
 
+/** Returns the line of an object with other values. `valueOf` returns JSON, or undefined to keep a value. */
+export function replaceValues(
+  { names, values }: Fields,
+  valueOf: (name: string) => string | undefined,
+): string {
+  const members = names.map((name, i) => `${quoteString(name)}:${valueOf(name) ?? values[i]}`);
+  return `{${members.join()}}`;
+}
+
 class CsvEncoder implements Encoder {
   #columns: readonly string[];
 
@@ -129,12 +139,7 @@ class CsvEncoder implements Encoder {
     }
     this.#columns = columns;
     const literals = literalsOf(record.shape);
-    if (literals === undefined) return undefined;
-    const { names, values } = record.object;
-    const members = names.map((name, i) =>
-      `${quoteString(name)}:${literals.get(name) ?? values[i]}`
-    );
-    return `{${members.join()}}`;
+    return literals && replaceValues(record.object, (name) => literals.get(name));
   }
 
   acceptCells(rows: CellRows): boolean {

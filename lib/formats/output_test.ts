@@ -4,7 +4,6 @@ import {
   call,
   readAll,
   record,
-  recordWithLiterals,
   SourceRun,
   testContext,
   TestRoutes,
@@ -12,7 +11,6 @@ import {
   withSink,
 } from "../steps/fixtures_test.ts";
 import { systemClock } from "../base/system.ts";
-import type { StepRecord } from "../model/record/mod.ts";
 import { StageNotices } from "../steps/stage_notices.ts";
 import { rowsOf, workbookOf } from "./xlsx/fixtures_test.ts";
 import { until } from "../../tests/support/until.ts";
@@ -73,7 +71,8 @@ Deno.test("parquet: a declared type has a value exactly, or refuses it", async (
     ["local_timestamp", '"0001-01-01 00:00:00.5"', '"0001-01-01T00:00:00.5"', [
       '"2026-01-01T00:00:00.1234567"',
     ]],
-    ["date", '"1969-12-31"', '"1969-12-31"', ['"2026-02-30"', '"infinity"']],
+    ["date", '"1969-12-31"', '"1969-12-31"', ['"2026-02-30"', '"0000-00-00"']],
+    ["date", '"infinity"', '"infinity"', []],
     ["time(3)", '"23:59:59.999"', '"23:59:59.999"', ['"24:00:01"']],
     ["bytes", '"\\\\x00ff"', '"AP8="', ['"?"']],
     ["json", '{"n":9007199254740993}', '{"n":9007199254740993}', ["[1}"]],
@@ -139,38 +138,6 @@ Deno.test("bodies have the formats of files: the http sink, the http source and 
       400,
     );
     assert.deepEqual(await run.stop(), expected);
-  }
-});
-
-async function warningsOf(options: object, records: readonly StepRecord[]): Promise<string> {
-  const status = new StageNotices(systemClock);
-  await withFolder(async (folder) => {
-    const all = { path: `${folder}/out`, ...options };
-    await withSink(FILE_SINK, all, testContext({ folder, status }), async (sink) => {
-      await call(sink, [...records]);
-    });
-  });
-  return status.warnings.join("\n");
-}
-
-Deno.test("csv and parquet count JSON null and array bounds", async () => {
-  for (const format of ["csv", "parquet"]) {
-    assert.match(
-      await warningsOf({ format }, [recordWithLiterals(), recordWithLiterals()]),
-      /^2 values were changed from JSON null .* "j".*\n2 values were .* array bounds in column "a"/,
-    );
-  }
-  assert.equal(await warningsOf({ format: "csv", columns: ["id"] }, [recordWithLiterals()]), "");
-});
-
-Deno.test("csv warns of a column with both null and an empty string", async () => {
-  const records = [{ a: null, b: "", c: null }, { a: "", b: "", c: null }].map((it) => record(it));
-  assert.match(
-    await warningsOf({ format: "csv" }, records),
-    /^1 value was written as an empty cell for "" in column "a", .*quoteEmpty[^\n]*$/,
-  );
-  for (const quoteEmpty of [true, false]) {
-    assert.equal(await warningsOf({ format: "csv", quoteEmpty }, records), "");
   }
 });
 

@@ -69,23 +69,14 @@ export function literalsOf(shape: Shape | undefined): ReadonlyMap<string, string
   return shape && literalsIn(shape);
 }
 
-/** Throws RecordError if a value has a loss of these kinds. `target`: such as `Parquet`. */
-export function refuseLosses(
-  shape: Shape | undefined,
-  kinds: readonly Loss["kind"][],
-  target: string,
-): void {
-  if (shape === undefined) return;
-  for (const field of lossesIn(shape)) {
-    const { kind } = lossOf(field) as Loss;
-    if (!kinds.includes(kind)) continue;
-    const problem = kind === "null"
-      ? `is JSON null, which would become no value in ${target}`
-      : `is ${shortValue(field.literal ?? "")}, and ${target} has no array bounds`;
-    throw new RecordError(
-      `column ${JSON.stringify(field.name)} ${problem}; read it as text with a query`,
-    );
-  }
+/** For a format whose lists start at the first item. Throws RecordError. `target`: such as `Parquet`. */
+export function refuseArrayBounds(shape: Shape | undefined, target: string): void {
+  const field = shape && lossesIn(shape).find((it) => lossOf(it)?.kind === "bounds");
+  if (field === undefined) return;
+  throw new RecordError(
+    `column ${JSON.stringify(field.name)} is ${shortValue(field.literal ?? "")}, and ${target} ` +
+      "has no array bounds; read it as text with a query",
+  );
 }
 
 /** For a message. */

@@ -133,18 +133,19 @@ pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`
       },
     );
 
-    await t.step("a job prints each count of changed values once, with its total", async () => {
+    await t.step("a job prints each count of values once, with its total", async () => {
       await Deno.writeTextFile(
         join(folder, "phones.jsonl"),
         '{"phone":"+49 30 1234"}\n'.repeat(30_000),
       );
       await writeManifest(
         folder,
-        "source: { file: phones.jsonl }, sink: { file: { path: phones.csv, format: csv } }",
+        `source: { file: phones.jsonl }, steps: [{ parse: { phone: [json, keep] } }],
+        sink: { file: { path: phones.csv, format: csv } }`,
       );
       const { err } = await once(folder);
-      assert.deepEqual(err.match(/\d+ values? w.* column "phone"/g), [
-        `30000 values were given a leading ' in column "phone"`,
+      assert.deepEqual(err.match(/\d+ values? w.* in phone/g), [
+        "30000 values were kept unparsed in phone",
       ]);
     });
 

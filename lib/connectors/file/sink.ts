@@ -91,7 +91,7 @@ columns that the source knows and those in \`types\`; DuckDB refuses a Parquet f
 
 ### CSV
 
-Each file starts with one header. Null and missing fields are empty, as is \`""\` without \`quoteEmpty\`; a column with both gets a warning. Lists and objects are written as JSON.
+Each file starts with one header. Null and missing fields are empty, and an empty string is \`""\`. Lists and objects are written as JSON.
 
 - **With \`columns\`**, other fields are left out. A column that no record has causes a warning, and an existing file with
   another header blocks the stage. Set \`columns\` if another program follows the file.
@@ -103,7 +103,7 @@ Each file starts with one header. Null and missing fields are empty, as is \`""\
 
 \`byteOrderMark\` starts each new file with the mark, also after a rotation. The option does not add a mark to an existing file, or remove one.
 
-A string that starts with \`=\`, \`+\`, \`-\`, \`@\`, a tab or a carriage return counts as a formula, unless it is a number.
+Text is written unchanged, but [a formula](../formats.md#formulas-in-csv) is a dead letter until \`escapeFormulas\` is set.
 
 ### Dead letters
 

@@ -68,46 +68,43 @@ Deno.test("half a surrogate pair is refused for Parquet, with a remedy that work
   assert.deepEqual((await readFiles({ "a.parquet": files[0]! }, {})).rows, ['{"v":"\\ud83d"}']);
 });
 
-Deno.test("a cell keeps its value, or a warning says how it has changed", async () => {
+Deno.test("a cell keeps its value, apart from microseconds and its zone", async () => {
   const text = JSON.stringify(' =1+1 <&"\u0001\r\n_x0041_ _x000D\u0002 😀\uffff ');
-  const cases: readonly (readonly [type: string, json: string, read: string, warning?: RegExp])[] =
+  const cases: readonly (readonly [type: string, json: string, read: string])[] = [
+    ["string", text, text],
+    ["string", '"2026-03-01"', '"2026-03-01"'],
+    ["boolean", "false", "false"],
+    ["int64", "-999999999999999", "-999999999999999"],
+    ["int64", "1000000000000000", '"1000000000000000"'],
+    ["decimal(38,18)", "0.500000000000000000", "0.5"],
+    ["double", "0.3333333333333333", "0.3333333333333333"],
     [
-      ["string", text, text],
-      ["string", '"2026-03-01"', '"2026-03-01"'],
-      ["boolean", "false", "false"],
-      ["int64", "-999999999999999", "-999999999999999"],
-      ["int64", "1000000000000000", '"1000000000000000"', /more than 15 digits/],
-      ["decimal(38,18)", "0.500000000000000000", "0.5"],
-      ["double", "0.3333333333333333", "0.3333333333333333"],
-      [
-        "decimal(38,16)",
-        "0.3333333333333333",
-        "0.3333333333333333",
-        /rounded .*; to keep all digits/,
-      ],
-      ["decimal(38,1)", "1234567890123456.5", '"1234567890123456.5"', /more than 15 digits/],
-      ["double", "1e-320", '"1e-320"', /no such number/],
-      ["double", '"NaN"', '"NaN"', /no such number/],
-      ["json", '{"a":[1]}', '"{\\"a\\":[1]}"'],
-      ["date", '"1900-03-01"', '"1900-03-01"'],
-      ["date", '"1900-02-28"', '"1900-02-28"', /only the dates from March 1900/],
-      ["time", '"00:00:00"', '"00:00:00"'],
-      ["time", '"24:00:00"', '"24:00:00"', /as text/],
-      ["local_timestamp", '"9999-12-31T23:59:59.999"', '"9999-12-31T23:59:59.999"'],
-      [
-        "local_timestamp",
-        '"2026-03-01T23:59:59.999999"',
-        '"2026-03-01T23:59:59.999"',
-        /cut to milli/,
-      ],
-      ["timestamp", '"2026-03-01T00:30:00+05:30"', '"2026-02-28T19:00:00"', /in UTC/],
-    ];
-  for (const [type, json, read, warning = /^$/] of cases) {
+      "decimal(38,16)",
+      "0.3333333333333333",
+      '"0.3333333333333333"',
+    ],
+    ["decimal(38,1)", "1234567890123456.5", '"1234567890123456.5"'],
+    ["double", "1e-320", '"1e-320"'],
+    ["double", '"NaN"', '"NaN"'],
+    ["json", '{"a":[1]}', '"{\\"a\\":[1]}"'],
+    ["date", '"1900-03-01"', '"1900-03-01"'],
+    ["date", '"1900-02-28"', '"1900-02-28"'],
+    ["time", '"00:00:00"', '"00:00:00"'],
+    ["time", '"24:00:00"', '"24:00:00"'],
+    ["local_timestamp", '"9999-12-31T23:59:59.999"', '"9999-12-31T23:59:59.999"'],
+    [
+      "local_timestamp",
+      '"2026-03-01T23:59:59.999999"',
+      '"2026-03-01T23:59:59.999"',
+    ],
+    ["timestamp", '"2026-03-01T00:30:00+05:30"', '"2026-02-28T19:00:00"'],
+  ];
+  for (const [type, json, read] of cases) {
     const { files, warnings } = await write([typedRecord(`{"v":${json}}`, { v: type })], WORKBOOK);
     const options = { detectTypes: false, header: true };
     const { rows } = await readFiles({ "a.xlsx": files[0] as Buffer }, options);
     assert.deepEqual(rows, [`{"v":${read}}`]);
-    assert.match(warnings, warning, json);
+    assert.equal(warnings, "", json);
   }
 });
 

@@ -58,9 +58,10 @@ Deno.test("CSV text that a spreadsheet would run gets a quote, unless that is tu
         format: "csv",
         columns: ["a.v"],
         escapeFormulas,
+        quoteEmpty: false,
       };
       await write(testContext({ folder }), options, ...payloads);
-      const escaped = `a.v\n'=1+1\n'+49 170\n'@a\n"'\tx"\n'-2+3\n-5.5\n-5\n"a;=1"\n""\n`;
+      const escaped = `a.v\n'=1+1\n+49 170\n@a\n"\tx"\n'-2+3\n-5.5\n-5\n"a;=1"\n""\n`;
       assert.equal(
         await Deno.readTextFile(options.path),
         escapeFormulas ? escaped : escaped.replaceAll("'", ""),

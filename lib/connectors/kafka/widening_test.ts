@@ -120,7 +120,7 @@ Deno.test("a subject that allows no double refuses only the records that need on
   await assert.rejects(sink.write(undefined, '{"other":1}'), /409/);
 });
 
-Deno.test("a schema of the user rounds with a warning that names field and count", async () => {
+Deno.test("a schema of the user rounds only a double", async () => {
   const schemas = [
     '{"type":"record","name":"R","fields":[{"name":"v","type":["null","float"]}]}',
     'syntax = "proto3"; message M { float v = 1; }',
@@ -130,13 +130,13 @@ Deno.test("a schema of the user rounds with a warning that names field and count
     await using registry = new MockRegistry();
     const sink = new Sink(registry, { schema });
     await sink.write(undefined, '{"v":0.1}', '{"v":"NaN"}');
-    assert.deepEqual(sink.status.warnings, []);
-    assert.deepEqual(await sink.write(undefined, '{"v":52.5200066123}'), ['{"v":52.520008}']);
-    await sink.write(undefined, '{"v":0.123456789012}', '{"junk":1}');
+    const long = '{"v":52.5200066123}';
     assert.match(
-      sink.status.warnings.join(),
-      /2 values were rounded in the field v by the schema of t-value/,
+      (await sink.write(undefined, long)).join(),
+      /field v is 52.5200066123, .*round\(\)/,
     );
+    assert.deepEqual(await sink.write({ kind: "float", bits: 64 }, long), ['{"v":52.520008}']);
+    assert.deepEqual(sink.status.warnings, []);
   }
 });
 

@@ -23,7 +23,7 @@ import {
   textOf,
   withNearestFloats,
 } from "../../model/values/mod.ts";
-import { type ChangedValues, refuseLosses, shortValue } from "../../steps/changed_values.ts";
+import { type ChangedValues, refuseArrayBounds, shortValue } from "../../steps/changed_values.ts";
 import { isWrapperName, NOT_FINITE, unwrap } from "./extended_json.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 
@@ -47,7 +47,7 @@ export class Documents {
 
   /** A nested time stays a string: a replayed dead letter would lack its type, and so mix two types in a field. */
   fromPayload(json: string, shape: Shape | undefined): Fields {
-    refuseLosses(shape, ["bounds"], "MongoDB");
+    refuseArrayBounds(shape, "MongoDB");
     const document = this.toDocument(withDoubleQuotients(json, shape), shape?.fields);
     for (const path of shape?.[NESTED_TIMES]?.keys() ?? []) {
       if (!hasStringAt(document, path.split("."))) continue;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Decimal128, Double } from "mongodb";
 import { systemClock } from "../../base/system.ts";
-import { NESTED_TIMES, NO_SHAPE } from "../../model/record/mod.ts";
+import { NESTED_TIMES, NO_SHAPE, QUOTIENTS } from "../../model/record/mod.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
 import { ChangedValues } from "../../steps/changed_values.ts";
 import { Documents } from "./documents.ts";
@@ -27,4 +27,13 @@ Deno.test("a nested time that stays a string is counted", () => {
   const status = new StageNotices(systemClock);
   changed.report(status);
   assert.match(status.warnings.join(), /^2 values were stored as strings in the field "a.at"/);
+});
+
+Deno.test("a quotient is a double, and another long number a decimal", () => {
+  const third = `0.${"3".repeat(34)}`;
+  const shape = { ...NO_SHAPE, [QUOTIENTS]: new Map([["a", ""], ["b", ""]]) };
+  const document = new Documents([], new ChangedValues())
+    .fromPayload(`{"a":${third},"b":2,"c":${third}}`, shape);
+  const expected = [new Double(1 / 3), new Double(2), Decimal128.fromString(third)];
+  assert.deepEqual([...document.values()], expected);
 });

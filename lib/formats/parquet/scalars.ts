@@ -20,6 +20,9 @@ export const DECIMAL_DIGITS = 38;
 export const MAX_INT32: number = 2 ** 31 - 1;
 export const MAX_INT64: bigint = 2n ** 63n - 1n;
 
+/** Stands for JSON null in a column of JSON, where `null` is no value. No valid Unicode has this string. */
+export const JSON_NULL = '"\\udc00null"';
+
 const NOTATION: Notation = { acceptsStrings: true, acceptsDates: true };
 const UNITS = { 3: "MILLIS", 6: "MICROS", 9: "NANOS" } as const;
 
@@ -120,7 +123,8 @@ function withInfinity(parse: Convert, type: ScalarType): Convert {
 export function converterOf(type: ScalarType): Convert {
   if (type.kind === "string") return textOf;
   const parse = withInfinity(parserOf(type, NOTATION), type);
-  if (type.kind === "json" || type.kind === "bytes") return parse;
+  if (type.kind === "json") return (json) => json === JSON_NULL ? "null" : parse(json);
+  if (type.kind === "bytes") return parse;
   if (type.kind === "decimal" || elementOf(type).type !== "INT64") {
     return (json) => json === '""' ? null : parse(json);
   }

@@ -24,17 +24,23 @@ import {
   scalarTypeAt,
   withNearestFloats,
 } from "../../model/values/mod.ts";
-import { refuseLosses } from "../../steps/changed_values.ts";
+import { literalsOf, refuseArrayBounds } from "../../steps/changed_values.ts";
 import type { MissingFields } from "../../steps/missing_fields.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
-import { type Encoder, type OutputOptions, type Parts, splitLines } from "../output.ts";
+import {
+  type Encoder,
+  type OutputOptions,
+  type Parts,
+  replaceValues,
+  splitLines,
+} from "../output.ts";
 import type { ColumnChunk } from "./chunk_writer.ts";
 import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
 import { FlatColumn, type GroupColumn } from "./flat_column.ts";
 import { LibraryColumn } from "./library_column.ts";
 import { typeOfNumbers } from "./numbers.ts";
-import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
+import { type Convert, converterOf, elementOf, JSON_NULL, NULL_ELEMENT } from "./scalars.ts";
 
 /** Other work runs after parts of this size. */
 const SLICE_BYTES = 64 * 1_024;
@@ -64,16 +70,28 @@ export class ParquetEncoder implements Encoder {
   accept(record: StepRecord): string | undefined {
     checkWidth(record);
     const { shape } = record;
-    refuseLosses(shape, ["null", "bounds"], "Parquet");
-    const line = hasQuotients(shape) ? this.#roundQuotients(record) : undefined;
+    refuseArrayBounds(shape, "Parquet");
+    const marked = this.#markJsonNulls(record);
+    const line = hasQuotients(shape) ? this.#roundQuotients(marked ?? record.text, shape) : marked;
     const { names, values } = this.#fieldsOf(line ?? record.text);
     this.#columns.add(names, values, shape);
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
     return line;
   }
 
+  /** Undefined if the record has no JSON null. Any type in `types` but `json` and `string` takes it for no value. */
+  #markJsonNulls(record: StepRecord): string | undefined {
+    const literals = literalsOf(record.shape);
+    if (literals === undefined) return undefined;
+    return replaceValues(record.object, (name) => {
+      if (!literals.has(name)) return undefined;
+      const kind = this.options.types?.get(name)?.kind ?? "json";
+      return kind === "json" ? JSON_NULL : kind === "string" ? '"null"' : undefined;
+    });
+  }
+
   /** A quotient gets a column of doubles, unless `types` gives it another. */
-  #roundQuotients({ text, shape }: StepRecord): string {
+  #roundQuotients(text: string, shape: Shape | undefined): string {
     return withNearestFloats(text, (number, path) => {
       if (!isQuotientAt(shape, path.join("."), number)) return undefined;
       const declared = path.map((_, i) => this.options.types?.get(path.slice(0, i + 1).join(".")));

@@ -7,7 +7,12 @@ const ORDERS = "--read dateOrder=dmy or --read dateOrder=mdy";
 /** What reports the message, the input, further arguments, and the flags that follow it. */
 const CASES = [
   ["a warning", "day\n01/02/2026\n", [], ORDERS],
-  ["a count", "name\n=1+1\n", [], "--write escapeFormulas=false"],
+  [
+    "a dead letter of the sink",
+    "name\n=1+1\n",
+    [],
+    "--write escapeFormulas=true or --write escapeFormulas=false",
+  ],
   ["an error", "a,b;c\n1,2;3\n", [], '--read delimiter=";" or --read delimiter=","'],
   ["a dead letter", "day\n01/02/2026\n", ["--type", "day=date"], ORDERS],
   [

@@ -33,7 +33,7 @@ Deno.test("the mongodb sink", async (t) => {
       ],
       at: { $date: { $numberLong: "1" } },
     });
-    assertEachMatches(status.warnings, [/cut to milliseconds in the field "at"/]);
+    assert.deepEqual(status.warnings, []);
   });
 
   await t.step("never takes a value for an operator or a path", async () => {

@@ -10,7 +10,7 @@ import {
   type StepRecord,
 } from "../../../model/record/mod.ts";
 import { type Encoder, ValueError } from "../../../formats/schemas/codec.ts";
-import { refuseLosses } from "../../../steps/changed_values.ts";
+import { refuseArrayBounds } from "../../../steps/changed_values.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";
@@ -92,7 +92,7 @@ export class MessageEncoder {
 
 function valueOf({ record }: Unencoded): Value {
   const toJson = (encoder: Encoder | undefined): string => {
-    refuseLosses(record.shape, ["bounds"], "a schema");
+    refuseArrayBounds(record.shape, "a schema");
     const json = checked(record.text.trim());
     if (encoder && !encoder.keepsAbsent) checkComplete(record, json, encoder.type);
     return json;

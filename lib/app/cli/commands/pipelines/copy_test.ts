@@ -82,13 +82,12 @@ Deno.test("copy reads all tables, some, one or a query", async () => {
         format: "csv",
         delimiter: "tab",
         compression: "gzip",
-        quoteEmpty: true,
       },
     },
   ]);
   assert.deepEqual(await stepsOf("shop.db", "-", "--query", "select 1", "--write", "format=csv"), [
     { sqlite: { path: "shop.db", query: "select 1" } },
-    { stdout: { format: "csv", quoteEmpty: true } },
+    { stdout: { format: "csv" } },
   ]);
 });
 
