@@ -140,7 +140,7 @@ pq.write_table(pa.table({'id': range(500)}), 'small.parquet', row_group_size=1)`
       );
       await writeManifest(
         folder,
-        `source: { file: phones.jsonl }, steps: [{ parse: { phone: [json, keep] } }],
+        `source: { file: phones.jsonl }, steps: [{ parse: { phone: { format: json, otherwise: keep } } }],
         sink: { file: { path: phones.csv, format: csv } }`,
       );
       const { err } = await once(folder);

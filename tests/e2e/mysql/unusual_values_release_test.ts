@@ -42,7 +42,16 @@ testWithMysql("the unusual values of MySQL arrive", async (t, server) => {
     await copyAll(server.url, target.location, "--table", "att", "--sync");
     assert.deepEqual(await isWhole("att"), [["t"]]);
     await copyAll(target.location, server.url, "--table", "att", "--into", "back");
-    await copyAll(server.url, target.location, "--table", "back", "--data-dir", "state");
+    await copyAll(
+      server.url,
+      target.location,
+      "--table",
+      "back",
+      "--cursor",
+      "id",
+      "--data-dir",
+      "state",
+    );
     assert.deepEqual(await isWhole("back"), [["t"]]);
   });
 });

@@ -90,10 +90,10 @@ function storedNumber(
   if (wholeDigits.length > EXACT_DIGITS) return undefined;
   if (digits.length <= EXACT_DIGITS) return text;
   const nearest = String(Number(text));
-  const hasSize = type?.kind === "decimal" && type.precision !== undefined && !type.start;
-  if (hasSize) return undefined;
+  // A file has doubles as decimals.
+  if (field?.native === undefined) return nearest === text ? text : undefined;
   // A database gives an average as a decimal without a size, with as many digits as it likes.
-  return nearest === text || field?.native !== undefined ? nearest : undefined;
+  return type?.kind === "decimal" && type.precision === undefined ? nearest : undefined;
 }
 
 /** In UTC and cut to milliseconds, since Excel has no zones and no finer times. */
