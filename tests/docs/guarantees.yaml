@@ -528,10 +528,13 @@ docs/kafka.md:
         name: a value that an Avro type would change is refused with its field
       - file: lib/formats/schemas/schemas_test.ts
         name: a value that a Protobuf type would change is refused with its field
-      - file: lib/formats/schemas/lenient_values_test.ts
-        name: a fraction is rounded to the nearest float
+      - file: lib/connectors/kafka/registry/schema_version_test.ts
+        name: a float refuses any other number that it would change
+    has a quotient or a `double` field for a float:
+      - file: lib/connectors/kafka/registry/schema_version_test.ts
+        name: a float takes a quotient and a double as the nearest float
       - file: lib/connectors/kafka/widening_test.ts
-        name: a schema of the user rounds with a warning that names field and count
+        name: a schema of the user rounds only a double
     has a value for a union:
       - file: lib/formats/schemas/schemas_test.ts
         name: Avro values are exact in both directions

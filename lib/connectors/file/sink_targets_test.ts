@@ -31,6 +31,7 @@ Deno.test("CSV has one header, which gets the fields of later records", () =>
     const [context, options] = [testContext({ folder }), {
       path: `${folder}/a.csv`,
       format: "csv",
+      escapeFormulas: true,
     }];
     await write(context, options, '{"id":1.50,"=t":"a,\\"b\\"\\n"}', { l: [1, 2], id: null });
     assert.deepEqual(await write(context, options, { l: true, "=t": "x" }, { other: 1 }, "[1]"), [
@@ -133,7 +134,7 @@ Deno.test("a file that gets new columns keeps its rows, line ends and permission
     // The first row ends where the first part that is read does.
     const long = "x".repeat(256 * 1024 - 9);
     await Deno.writeTextFile(path, `a;b\r\n${long};"1"\r\n"p\r\n;q";2\r\n`, { mode: 0o640 });
-    const options = { path, format: "csv", delimiter: ";" };
+    const options = { path, format: "csv", delimiter: ";", escapeFormulas: true };
     await write(testContext({ folder }), options, { "c;d": 3 }, { a: 4, "=e": 5 });
     assert.equal(
       await Deno.readTextFile(path),

@@ -40,15 +40,15 @@ If neither \`tls\` nor \`mongodb+srv:\` states a mode, [the address decides](../
 
 ## Types
 
-| Value                          | BSON                                                              |
-| ------------------------------ | ----------------------------------------------------------------- |
-| an integer of JSON             | \`int\`, or else \`long\`, or else \`decimal\`                          |
-| another number of JSON         | \`double\`, or \`decimal\` if that would lose digits                  |
-| a quotient of an expression | \`double\` |
-| integer, float, decimal column | \`int\` or \`long\` by its width; \`double\`; \`decimal\`                 |
-| timestamp, date                | \`date\`, in UTC without a zone; cut to milliseconds |
-| bytes, UUID                    | \`binData\`                                                         |
-| any other string               | \`string\`; a nested time of [parse](parse.md) gets a warning       |
+| Value                          | BSON                                                        |
+| ------------------------------ | ----------------------------------------------------------- |
+| an integer of JSON             | \`int\`, or else \`long\`, or else \`decimal\`                    |
+| another number of JSON         | \`double\`, or \`decimal\` if that would lose digits            |
+| a quotient of an expression    | \`double\`                                                    |
+| integer, float, decimal column | \`int\` or \`long\` by its width; \`double\`; \`decimal\`           |
+| timestamp, date                | \`date\`, in UTC without a zone; cut to milliseconds          |
+| bytes, UUID                    | \`binData\`                                                   |
+| any other string               | \`string\`; a nested time of [parse](parse.md) gets a warning |
 
 A date that BSON lacks, such as \`infinity\`, is stored as its string, with a warning. A number of more than 34 digits is a dead letter,
 as is an array with bounds, and a time with microseconds in the key.
