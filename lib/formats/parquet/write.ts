@@ -17,17 +17,30 @@ import {
   type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
-import type { ScalarType } from "../../model/values/mod.ts";
-import type { OutputNotices } from "../../steps/changed_values.ts";
+import {
+  hasQuotients,
+  isQuotientAt,
+  type ScalarType,
+  scalarTypeAt,
+  withNearestFloats,
+} from "../../model/values/mod.ts";
+import { literalsOf, refuseArrayBounds } from "../../steps/changed_values.ts";
+import type { MissingFields } from "../../steps/missing_fields.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
-import { type Encoder, type OutputOptions, type Parts, splitLines } from "../output.ts";
+import {
+  type Encoder,
+  type OutputOptions,
+  type Parts,
+  replaceValues,
+  splitLines,
+} from "../output.ts";
 import type { ColumnChunk } from "./chunk_writer.ts";
 import { type Column, Columns, type Struct, typesIn } from "./columns.ts";
 import { FlatColumn, type GroupColumn } from "./flat_column.ts";
 import { LibraryColumn } from "./library_column.ts";
 import { typeOfNumbers } from "./numbers.ts";
-import { type Convert, converterOf, elementOf, NULL_ELEMENT } from "./scalars.ts";
+import { type Convert, converterOf, elementOf, JSON_NULL, NULL_ELEMENT } from "./scalars.ts";
 
 /** Other work runs after parts of this size. */
 const SLICE_BYTES = 64 * 1_024;
@@ -43,25 +56,48 @@ export class ParquetEncoder implements Encoder {
   constructor(
     private readonly options: OutputOptions,
     shape: Shape | undefined,
-    private readonly notices: OutputNotices,
+    private readonly missing: MissingFields,
   ) {
     const declared = options.types ?? new Map();
     this.#columns = new Columns({
       declared,
       isForSpark: options.typeSet === "spark",
       hasFixedTypes: options.changes === true,
-      changed: notices.changed,
     }, shape);
     this.#unseen = new Set(declared.keys());
   }
 
-  accept(record: StepRecord): void {
+  accept(record: StepRecord): string | undefined {
     checkWidth(record);
-    const { names, values } = this.#fieldsOf(record.text);
     const { shape } = record;
+    refuseArrayBounds(shape, "Parquet");
+    const marked = this.#markJsonNulls(record);
+    const line = hasQuotients(shape) ? this.#roundQuotients(marked ?? record.text, shape) : marked;
+    const { names, values } = this.#fieldsOf(line ?? record.text);
     this.#columns.add(names, values, shape);
-    this.notices.noteLosses(shape);
     if (this.#unseen.size > 0) this.#noteSeen(names, record);
+    return line;
+  }
+
+  /** Undefined if the record has no JSON null. Any type in `types` but `json` and `string` takes it for no value. */
+  #markJsonNulls(record: StepRecord): string | undefined {
+    const literals = literalsOf(record.shape);
+    if (literals === undefined) return undefined;
+    return replaceValues(record.object, (name) => {
+      if (!literals.has(name)) return undefined;
+      const kind = this.options.types?.get(name)?.kind ?? "json";
+      return kind === "json" ? JSON_NULL : kind === "string" ? '"null"' : undefined;
+    });
+  }
+
+  /** A quotient gets a column of doubles, unless `types` gives it another. */
+  #roundQuotients(text: string, shape: Shape | undefined): string {
+    return withNearestFloats(text, (number, path) => {
+      if (!isQuotientAt(shape, path.join("."), number)) return undefined;
+      const declared = path.map((_, i) => this.options.types?.get(path.slice(0, i + 1).join(".")));
+      const type = scalarTypeAt(declared.find((it) => it !== undefined), []);
+      return type === undefined ? 64 : type.kind === "float" ? type.bits : undefined;
+    });
   }
 
   acceptCells(rows: CellRows): boolean {
@@ -72,7 +108,7 @@ export class ParquetEncoder implements Encoder {
     for (const path of this.#unseen) {
       const isFound = names.includes(path) ||
         (path.includes(".") && record.object.edit(path, (value) => value));
-      this.notices.note(path, isFound, record);
+      this.missing.note(path, isFound, record);
       if (isFound) this.#unseen.delete(path);
     }
   }
@@ -83,8 +119,7 @@ export class ParquetEncoder implements Encoder {
 
   async follow(earlier: ReadableFile): Promise<ReadonlyMap<string, string>> {
     const shape = await (await import("./read.ts")).readShape(earlier);
-    const { changed } = this.notices;
-    const options = { declared: new Map(), isForSpark: false, hasFixedTypes: false, changed };
+    const options = { declared: new Map(), isForSpark: false, hasFixedTypes: false };
     // A column with only nulls is read as JSON too.
     const types = new Map(
       typesIn(new Columns(options, shape).root, "").filter(([, it]) => it !== "json"),
