@@ -6,7 +6,7 @@ import { mysqlTableJob } from "./pipelines/copy/mysql_table_job.ts";
 import { loadSqliteJob } from "./pipelines/copy/sqlite_job.ts";
 import { tableJob } from "./pipelines/copy/table_job.ts";
 import { flattenJob, mixedJob, nestedJob, newKeysJob } from "./pipelines/event_jobs.ts";
-import { fileJob } from "./pipelines/file_job.ts";
+import { fileJob, pricesJob } from "./pipelines/file_job.ts";
 import { followJob } from "./pipelines/follow_job.ts";
 import type { Job, Run } from "./pipelines/job.ts";
 import { avroJob, kafkaJob } from "./pipelines/kafka_job.ts";
@@ -44,6 +44,7 @@ function benchOf(name: string, title: string, jobs: readonly Job[]): Bench {
 
 export const JOBS: readonly Job[] = [
   fileJob,
+  pricesJob,
   followJob,
   multilineTextJob,
   multilineContainerJob,

@@ -44,6 +44,27 @@ export const fileJob: Job = createFileJob({
   },
 });
 
+export const pricesJob: Job = createFileJob({
+  name: "prices",
+  title: "the same, multiplying and rounding prices",
+  records: 1_000_000,
+  lineOf: (id) => {
+    const price = (id % 100_000 / 100).toFixed(2);
+    const { status } = orderOf(id);
+    return `{"id":${id},"status":"${status}","price":${price},"qty":${id % 7 + 1}}`;
+  },
+  steps: [STEPS[0], {
+    set: {
+      net: "record.json.price * record.json.qty",
+      gross: "round(record.json.price * record.json.qty * 1.19, 2)",
+    },
+  }],
+  mapping: `root = this
+root.net = this.price * this.qty
+root.gross = (this.price * this.qty * 119).round() / 100
+root = if this.status == "cancelled" { deleted() }`,
+});
+
 export function createFileJob({ lineOf, steps, mapping, floors, ...job }: FileWork): Job {
   return {
     ...job,
