@@ -4,21 +4,27 @@ import { finish } from "../base/mod.ts";
 import type { OutputStream } from "../steps/step.ts";
 import { transform } from "../steps/define_step.ts";
 import {
+  cachedByShape,
   cutRow,
   type Field,
   type FieldType,
   joinRow,
+  type JsonObject,
+  type Layout,
   mapFields,
   NULL_ROWS,
   quoteString,
+  QUOTIENTS,
   RecordError,
   type Row,
   type Shape,
   type StepRecord,
   withDerived,
+  withQuotients,
 } from "../model/record/mod.ts";
 import { DEFAULT_SEPARATOR, flattenRow, isObjectAt } from "../formats/flat_fields.ts";
-import { reshapeEach } from "./transform_each.ts";
+import { flattenQuotients } from "./quotients.ts";
+import { transformEach } from "./transform_each.ts";
 
 export const FLATTEN = transform({
   name: "flatten",
@@ -33,22 +39,57 @@ export const FLATTEN = transform({
       description: "String between the names",
     }),
   }),
-  create: ({ separator }, context) =>
-    reshapeEach(context, (shape) => flattenShape(shape, separator), (record) => {
+  create: ({ separator }, context) => {
+    const shapeOf = flatShapes(separator);
+    const toOutput: ToOutput = (record, object, flat) => {
+      const output = record.withPayload(object.withRow(flat));
+      output.adoptShape(record.shape && shapeOf(record.shape)(object.row, flat));
+      return output;
+    };
+    return transformEach(context, (record) => {
       const { object, shape } = record;
       const row = shape === undefined ? object.row : withNullRows(object.row, shape, "");
       if (!row.values.some((_, i) => isObjectAt(row, i))) return [record];
-      if (record.isLarge) return flattenLarge(record, row, separator);
+      if (record.isLarge) return flattenLarge(record, row, separator, toOutput);
       const flat = finish(flattenRow(row, separator));
       if (!flat.layout.isShared) flat.layout.names.forEach(refuseRepeats());
-      return [record.withPayload(object.withRow(flat))];
-    }),
+      return [toOutput(record, object, flat)];
+    });
+  },
 });
 
-function* flattenLarge(record: StepRecord, row: Row, separator: string): OutputStream {
+type ToOutput = (record: StepRecord, object: JsonObject, flat: Row) => StepRecord;
+
+function* flattenLarge(
+  record: StepRecord,
+  row: Row,
+  separator: string,
+  toOutput: ToOutput,
+): OutputStream {
   const flat = yield* flattenRow(row, separator, refuseRepeats());
   yield;
-  yield record.withPayload(record.object.withRow(flat));
+  yield toOutput(record, record.object, flat);
+}
+
+/** A note can name an object, whose fields only the record tells. So the shape depends on the flat names too. */
+function flatShapes(separator: string): (shape: Shape) => (row: Row, flat: Row) => Shape {
+  return cachedByShape((shape) => {
+    const typed = flattenShape(shape, separator);
+    if (shape[QUOTIENTS] === undefined) return () => typed;
+    const byLayout = new WeakMap<Layout, Shape>();
+    let last = typed;
+    return (row, { layout }) => {
+      const known = byLayout.get(layout);
+      if (known !== undefined) return known;
+      // Sinks cache by the identity of a shape, so layouts with the same quotients share one.
+      const paths = flattenQuotients(shape, separator, row.layout.names, layout.names);
+      const noted = withQuotients(typed, paths);
+      const pathsOf = (it: Shape): string => JSON.stringify([...it[QUOTIENTS]?.keys() ?? []]);
+      if (pathsOf(noted) !== pathsOf(last)) last = noted;
+      byLayout.set(layout, last);
+      return last;
+    };
+  });
 }
 
 /** The columns of the row of a `lookup` keep their types. */

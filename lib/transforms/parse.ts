@@ -32,7 +32,7 @@ export const PARSE = transform({
 | \`{ decimal: "," }\`                    | \`1.234,56\`, \`1 234,56\`                                  | \`1234.56\`                     |
 | \`{ decimal: "." }\`                    | \`1,234.56\`                                              | \`1234.56\`                     |
 | \`boolean\`                             | \`true\`, \`t\`, \`yes\`, \`y\`, \`on\`, \`1\`, and their opposites | \`true\` or \`false\`             |
-| \`timestamp\`                           | ISO 8601, or seconds or milliseconds since 1970         | \`"2026-12-17T10:00:00Z"\`      |
+| \`timestamp\`                           | ISO 8601, or seconds, ms, µs or ns since 1970           | \`"2026-12-17T10:00:00Z"\`      |
 | \`{ zone: Europe/Berlin }\`             | the same, such as \`2026-12-17 11:00\`                    | \`"2026-12-17T10:00:00.000Z"\`  |
 | \`{ timestamp: "%d/%m/%Y %H:%M" }\`     | \`17/12/2026 10:00\`                                      | \`"2026-12-17T10:00:00.000Z"\`  |
 | \`date\`                                | the same as for \`timestamp\`                             | \`"2026-12-17"\`                |
@@ -47,6 +47,8 @@ Times without an offset are UTC, unless \`zone\` is set; \`zone\` can be combine
 twice, the first is used, with a warning. A time that the clocks skip is a dead letter. Digits that could be a date or a time since 1970,
 such as \`202603011000\`, are a dead letter too: name their format. CST, IST and AST are ambiguous, and need \`zone\`.
 
+A time since 1970 is a number or a string. Its digits give its unit, from 1973 to 2286; for an earlier time, name the format.
+
 The directives of a timestamp are those of \`strftime\`, with English names:
 
 | Part          | Directives                                                              |
@@ -56,7 +58,7 @@ The directives of a timestamp are those of \`strftime\`, with English names:
 | week, weekday | \`%G\` with \`%V\`, \`%U\`, \`%W\`; \`%a\` or \`%A\` (Mon, Monday), \`%u\`, \`%w\`      |
 | time          | \`%H\`, \`%I\` with \`%p\`, \`%M\`, \`%S\`; \`.%L\`, \`.%f\` or \`.%N\` for a fraction  |
 | offset        | \`%z\` or \`%Z\` (+0100, +01:00, +01, Z, UTC, CET, EDT)                     |
-| since 1970    | \`%s\` (seconds), \`%Q\` (milliseconds)                                     |
+| since 1970    | \`%s\` (seconds), \`%Q\` or \`%s%L\` (ms), \`%s%f\` (µs), \`%s%N\` (ns), \`%s.%N\` |
 | short forms   | \`%F\` (\`%Y-%m-%d\`), \`%D\` (\`%m/%d/%y\`), \`%T\` (\`%H:%M:%S\`), \`%R\` (\`%H:%M\`) |
 
 For lines of logs, such as the field \`line\` of a [file](file.md#formats) with \`format: text\`:

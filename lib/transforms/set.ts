@@ -1,8 +1,7 @@
 import { transform } from "../steps/define_step.ts";
 import { jsonExpression, nonEmptyMap } from "../steps/options/schema.ts";
-import { RecordError, type Shape, withoutFields } from "../model/record/mod.ts";
+import { NO_SHAPE, RecordError, type Shape, withoutFields } from "../model/record/mod.ts";
 import { fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
-import { readText } from "../steps/options/read_text.ts";
 import {
   assignedShape,
   checkAssignments,
@@ -26,14 +25,15 @@ A YAML list or map is a literal, whose items are not evaluated. Write one with e
 The key \`.\` replaces the whole payload:
 \`".": '{"id": record.json.id}'\`. Other keys are set in the new one.
 
-A value that is only copied keeps its digits, also within a list, a map or a choice with \`?\`. A field that is a plain copy,
-such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In a calculation, a number with a fraction is a double.`,
+[Numbers](../expressions.md#numbers-and-their-digits) keep their digits, also in a calculation. A field that is a plain copy, such as
+\`total: record.json.order.sum\`, keeps its [type](../types.md) too. A number with a leading zero, such as \`zip: 01067\`, is an
+error; write \`zip: '"01067"'\`.`,
   example: `set:
   gross: round(record.json.net * 1.19, 2)
   customer.name: record.json.first + " " + record.json.last`,
   fromReference: (text) => JSON.stringify(text),
   options: nonEmptyMap(
-    jsonExpression(readText),
+    jsonExpression(),
     "must be a map from fields to expressions, such as { gross: record.json.net * 1.19 }",
   ),
   check: (written) => checkAssignments(written),
@@ -50,6 +50,7 @@ such as \`total: record.json.order.sum\`, keeps its [type](../types.md) too. In 
         if (changed !== undefined) return [record.withPayload(changed)];
         throw new RecordError('the result for "." is not a JSON object, so it cannot get fields');
       }),
+      assignedShape(assignments, NO_SHAPE),
     );
   },
 });

@@ -3,7 +3,6 @@ import { RECORD_LIMITS } from "../base/mod.ts";
 import { formatName } from "../base/config/mod.ts";
 import type { EvaluationContext, JsonEvaluator } from "../model/expressions/mod.ts";
 import {
-  type Field,
   JsonObject,
   NO_SHAPE,
   RecordError,
@@ -15,6 +14,7 @@ import { checkExpression, checkLiteral } from "../steps/options/check_expression
 import type { Finding } from "../steps/step.ts";
 import { checkKey, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
 import { copiedField, copiedFields, withNotesOf } from "./copies.ts";
+import { withQuotientsOf } from "./quotients.ts";
 
 export type Assignments = {
   /** The new payload, in which the fields are set. */
@@ -31,25 +31,28 @@ export function toAssignments(map: Readonly<Record<string, JsonEvaluator>>): Ass
 }
 
 /**
- * The shape of the result for a record with `shape`. `others`: the fields of the object that gets the assignments,
- * if that is not the payload.
+ * The shape of the result for a record with `shape`; undefined if nothing is known of it. `item`: the shape of the
+ * object that gets the assignments, if that is not the payload.
  */
 export function assignedShape(
   { payload, fields }: Assignments,
   shape: Shape,
-  others?: readonly Field[],
+  item?: Shape,
 ): Shape | undefined {
-  const replaced = payload === undefined ? others : copiedFields(payload.copy, shape);
-  const target = replaced === undefined ? shape : withDerived(NO_SHAPE, replaced);
+  const replaced = payload === undefined
+    ? item
+    : withDerived(NO_SHAPE, copiedFields(payload.copy, shape));
+  const withNotes = (target: Shape, path: string, evaluate: JsonEvaluator | undefined): Shape =>
+    withQuotientsOf(withNotesOf(target, path, evaluate?.copy, shape), path, evaluate?.flows, shape);
+  const target = withNotes(replaced ?? shape, "", payload);
   const copies = fields.flatMap(({ path, evaluate }) => copiedField(path, evaluate.copy, shape));
-  const result = withDerived(withoutFields(target, fields.map(({ path }) => path)), copies);
-  const noted = fields.reduce(
-    (next, { path, evaluate }) => withNotesOf(next, path, evaluate.copy, shape),
-    withNotesOf(result, "", payload?.copy, shape),
+  const result = fields.reduce(
+    (next, { path, evaluate }) => withNotes(next, path, evaluate),
+    withDerived(withoutFields(target, fields.map(({ path }) => path)), copies),
   );
-  return replaced !== undefined && result.fields.length === 0 && noted === result
-    ? undefined
-    : noted;
+  const isNew = replaced !== undefined || shape === NO_SHAPE;
+  const hasNotes = Object.getOwnPropertySymbols(result).length > 0;
+  return isNew && result.fields.length === 0 && !hasNotes ? undefined : result;
 }
 
 export function checkAssignments(map: object, parent = ""): Finding[] {

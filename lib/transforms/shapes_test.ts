@@ -107,13 +107,13 @@ Deno.test("a copy keeps its digits and its type", async () => {
     'record.json["o"].p': n,
     "record.json.l[0].q": n,
     "record.json.?a": n,
-    "record.json.?x.orValue(1.50)": "1.5",
+    "record.json.?x.orValue(1.50)": "1.50",
     "record.json.?a.orValue(0)": n,
     "record.json.o": `{"p":${n},"s":"x y"}`,
     "[record.json.a, record.json.z]": `[${n},null]`,
     '{"k": record.json.a, ?"x": record.json.?x}': `{"k":${n}}`,
     "record.json.z == null ? record.json.a : 0": n,
-    "record.json.a * 1": "12345678901234568",
+    "record.json.a * 1": n,
   };
   for (const [expression, expected] of Object.entries(copies)) {
     assert.equal((await apply("set", { ".": expression }, payload))[0], expected, expression);

@@ -5,15 +5,18 @@ import { transform } from "../steps/define_step.ts";
 import {
   cachedByShape,
   itemsYielding,
+  NO_SHAPE,
   openerOf,
   RecordError,
+  type Shape,
   type StepRecord,
+  withDerived,
 } from "../model/record/mod.ts";
 import { field, jsonExpression } from "../steps/options/schema.ts";
 import { checkPath, fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
 import type { MissingFields } from "../steps/missing_fields.ts";
-import { readText } from "../steps/options/read_text.ts";
 import { itemFields } from "./copies.ts";
+import { withQuotientsOf } from "./quotients.ts";
 import {
   assignedShape,
   checkAssignments,
@@ -38,7 +41,7 @@ Items and copied fields keep their digits and [types](../types.md).`,
   shorthand: "field",
   options: z.strictObject({
     field: field().meta({ description: "Field that holds the list" }),
-    set: z.record(z.string().min(1), jsonExpression(readText), {
+    set: z.record(z.string().min(1), jsonExpression(), {
       error: "must be a map from fields to expressions",
     }).default({}).meta({ description: "Fields to add to each item, as CEL expressions" }),
   }),
@@ -52,7 +55,7 @@ Items and copied fields keep their digits and [types](../types.md).`,
     const assignments = toAssignments(set);
     const { payload, fields } = assignments;
     const shapeOf = cachedByShape((shape) =>
-      assignedShape(assignments, shape, itemFields(path, shape))
+      assignedShape(assignments, shape, itemShape(path, shape))
     );
     const hasExpressions = payload !== undefined || fields.length > 0;
     return transformEach(context, function* (record, missing, ofRecord) {
@@ -66,7 +69,7 @@ Items and copied fields keep their digits and [types](../types.md).`,
         throw new RecordError(NO_OBJECT);
       }
       const labelOf = labeler(record.delivery?.splitVersion);
-      const shape = record.shape && shapeOf(record.shape);
+      const shape = shapeOf(record.shape ?? NO_SHAPE);
       for (let i = 0; i < items.length; i++) {
         const item = items[i] as string;
         const text = setFields(replacement ?? item, fields, values);
@@ -78,6 +81,11 @@ Items and copied fields keep their digits and [types](../types.md).`,
     });
   },
 });
+
+function itemShape(path: string, shape: Shape): Shape {
+  const copy = { kind: "copy", from: path === PAYLOAD ? [] : path.split("."), to: [] } as const;
+  return withQuotientsOf(withDerived(NO_SHAPE, itemFields(path, shape)), "", [copy], shape);
+}
 
 const NO_OBJECT = "only items that are JSON objects can get fields";
 

@@ -1,6 +1,8 @@
 /** Parsers that return a time as a JSON string in RFC 3339, or a day. */
 import {
   compilePattern,
+  epochParts,
+  isInTimeRange,
   readIso,
   type TimeParts,
   toEpochMs,
@@ -10,10 +12,11 @@ import {
 import { type Misfit, notA } from "./misfit.ts";
 
 /**
- * Seconds from 1973 to 2286, or milliseconds from 1973. Fewer digits are rather a year, a day of a
- * spreadsheet or 20261217.
+ * Seconds, milliseconds, microseconds or nanoseconds from 1973 to 2286, or as far before 1970. Fewer digits are
+ * rather a year, a day of a spreadsheet or 20261217.
  */
-const EPOCH = /^(?:(0|\d{9,10})(?:\.(\d+))?|(\d{12,13})(?:\.(\d+))?)$/;
+const EPOCH = /^(?:0|-?(\d{9,10}(?:\d{3}){0,3}))(?:\.\d+)?$/;
+const SECONDS_DIGITS = 9;
 const MONTH_DAY_HOUR = String.raw`(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-3])`;
 /** 202603011000 and 260301100000. */
 const DIGITS_TO_MINUTE = new RegExp(
@@ -26,8 +29,8 @@ const YEAR_MS = 365 * 86_400_000;
 const MAX_CHARACTERS = 200;
 
 const FORMAT_HINT = '; name its format, as in { timestamp: "%d/%m/%Y %H:%M", zone: Europe/Berlin }';
-const DIGITS_HINT = '; name its format, such as { timestamp: "%Y%m%d%H%M" }, or "%s" for seconds ' +
-  'and "%Q" for milliseconds since 1970';
+const DIGITS_HINT = '; name its format, such as { timestamp: "%Y%m%d%H%M" }, or "%s", "%Q", ' +
+  '"%s%f" or "%s%N" for seconds, milliseconds, microseconds or nanoseconds since 1970';
 
 export type TimeParser = (text: string, nowMs: number, warn?: Warn) => string | Misfit;
 
@@ -84,14 +87,17 @@ export function dateParser(pattern?: string, zone?: string): TimeParser {
 
 /** Undefined for digits that can also be a date. */
 function readEpoch(text: string, nowMs: number): TimeParts | undefined {
-  const [, seconds, fraction = "", ms, rest = ""] = EPOCH.exec(text) ?? [];
-  if (ms !== undefined) {
-    if (DIGITS_TO_MINUTE.test(text)) return undefined;
-    return { epochMs: Number(ms.slice(0, -3)) * 1_000, fraction: ms.slice(-3) + rest };
-  }
-  if (seconds === undefined) return undefined;
-  const epochMs = Number(seconds) * 1_000;
-  return epochMs > nowMs + YEAR_MS && DIGITS_TO_HOUR.test(text) ? undefined : { epochMs, fraction };
+  const match = text.length > MAX_CHARACTERS ? null : EPOCH.exec(text);
+  if (match === null) return undefined;
+  const { length } = match[1] ?? "";
+  const unitDigits = Math.max(0, length - SECONDS_DIGITS - length % 3);
+  const parts = epochParts(text, unitDigits);
+  const isFarAhead = (parts.epochMs ?? 0) > nowMs + YEAR_MS;
+  const canBeDate = unitDigits === 0
+    ? isFarAhead && DIGITS_TO_HOUR.test(text)
+    : (length % 3 === 0 || (isFarAhead && length > 13)) && !text.includes(".") &&
+      DIGITS_TO_MINUTE.test(text.slice(0, 12));
+  return canBeDate ? undefined : parts;
 }
 
 /** Keeps digits beyond milliseconds. */
@@ -105,6 +111,10 @@ function toJson(
   const date = new Date(
     toEpochMs(parts, zone, nowMs, warn) + Number(fraction.slice(0, 3).padEnd(3, "0")),
   );
-  if (Number.isNaN(date.getTime())) return undefined;
-  return `"${date.toISOString().slice(0, -1)}${fraction.slice(3, 9).replace(/0+$/, "")}Z"`;
+  // A count since 1970 in a smaller unit than the pattern says would give a year of five digits.
+  const isValid = parts.epochMs === undefined
+    ? !Number.isNaN(date.getTime())
+    : isInTimeRange(date.getTime());
+  if (!isValid) return undefined;
+  return `"${date.toISOString().slice(0, -1)}${fraction.slice(3).replace(/(?<!0)0+$/, "")}Z"`;
 }

@@ -73,19 +73,24 @@ export function transformEach(
   };
 }
 
-/** As `transformEach`, for a transform that knows the shape of its output. Other new payloads have no shape. */
+/**
+ * As `transformEach`, for a transform that knows the shape of its output. Other new payloads have no shape.
+ * `unshaped` is the shape of the output for a record without one.
+ */
 export function reshapeEach(
   context: StepContext,
   reshape: Reshape,
   transform: Transform,
+  unshaped?: Shape,
 ): PassStep {
   const shapeOf = cachedByShape(reshape);
   return transformEach(context, (record, missing, values) => {
     const outputs = transform(record, missing, values);
     const { shape } = record;
-    if (shape === undefined) return outputs;
-    if ("next" in outputs) return withShape(outputs, record, shapeOf(shape));
-    if (outputs[0] !== record) outputs[0]?.adoptShape(shapeOf(shape));
+    const next = shape === undefined ? unshaped : shapeOf(shape);
+    if (next === undefined) return outputs;
+    if ("next" in outputs) return withShape(outputs, record, next);
+    if (outputs[0] !== record) outputs[0]?.adoptShape(next);
     return outputs;
   });
 }
@@ -117,7 +122,7 @@ function* transformLarge(
 function* withShape(
   outputs: OutputStream,
   input: StepRecord,
-  shape: Shape | undefined,
+  shape: Shape,
 ): OutputStream {
   for (const output of outputs) {
     if (output && output !== input) output.adoptShape(shape);

@@ -47,7 +47,7 @@ Deno.test("set evaluates all expressions on the record as it was", async () => {
   assert.deepEqual(
     await transform(SET, options, '{"net": 10, "big": 1.10, "last": "Doe"}', { net: 1 }, "[1]"),
     [
-      '{"net": 11,"big": 1.10,"last": "Doe","gross":11.9,"customer":{"name":"Jane Doe"},"year":2026,' +
+      '{"net": 11,"big": 1.10,"last": "Doe","gross":11.90,"customer":{"name":"Jane Doe"},"year":2026,' +
       '"ok":true}',
       `cannot evaluate "Jane " + record.json.last: the record has no "last"; test optional fields with ` +
       "has()",
@@ -215,24 +215,6 @@ Deno.test("a payload is parsed once for all steps, and encoded only on demand", 
   const changed = input.withPayload('{"ä":2}');
   assert.deepEqual([changed.json, input.json], [{ ä: 2 }, { a: 1 }]);
   assert.equal(new StepRecord(changed.bytes).text, '{"ä":2}');
-});
-
-Deno.test("set warns of a time that it cuts to milliseconds", async () => {
-  const set = async (at: string, fraction: string) => {
-    const status = new StageNotices(systemClock);
-    const step = openStep(SET, { at }, testContext({ status }));
-    const [payload] = await call(step, [record({ at: `2026-03-01T10:00:00.${fraction}Z` })]);
-    return [
-      /\.(\d+)Z/.exec(payload ?? "")?.[1],
-      /cut to milliseconds/.test(status.warnings.join()),
-    ];
-  };
-  assert.deepEqual(await set("timestamp(record.json.at)", "123456"), ["123", true]);
-  assert.deepEqual(await set("[timestamp(record.json.at)]", "123456"), ["123", true]);
-  assert.deepEqual(await set("timestamp(record.json.at)", "123000"), ["123", false]);
-  assert.deepEqual(await set("string(timestamp(record.json.at))", "123456"), ["123456", false]);
-  assert.deepEqual(await set("toJson([timestamp(record.json.at)])", "123456"), ["123", true]);
-  assert.deepEqual(await set("toJson([timestamp(record.json.at)])", "123000"), ["123", false]);
 });
 
 Deno.test("a local time that occurs twice is read as the first, with a warning", async () => {

@@ -34,6 +34,7 @@ Deno.test("a job on files loads only these packages and folders", () =>
       "@grpc/grpc-js",
       "@marcbachmann/cel-js",
       "@msgpack/msgpack",
+      "decimal.js",
       "deno-std",
       "fastest-levenshtein",
       "minimatch",

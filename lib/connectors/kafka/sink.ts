@@ -57,7 +57,7 @@ const KEY: z.ZodType<JsonEvaluator> = z.union(
   [z.string(), z.number(), z.boolean(), z.array(z.string())],
   { error: "must be a field, a list of fields, or a CEL expression on the variable `record`" },
 ).transform((key) => toMessageKey(key) as string | number | boolean).pipe(
-  jsonExpression(undefined, suggestKeyList),
+  jsonExpression("key", suggestKeyList),
 )
   .meta({ holds: "expression" });
 

@@ -60,6 +60,16 @@ export const MANIFEST_STEPS = {
     return types.includes("string") &&
       !types.some((it) => it.replace("integer", "number") === type);
   },
+  holdsExpression(role: StageType, builtin: string, path: readonly PropertyKey[]): boolean {
+    const kind = findStep(role, builtin);
+    if (kind === undefined || (path.length === 0 && kind.shorthand === undefined)) return false;
+    let schema = annotatedSchema(kind);
+    for (const name of path.length === 0 ? [kind.shorthand] : path) {
+      schema = schema.properties?.[String(name)] ??
+        (schema.additionalProperties || {}) as JsonSchema;
+    }
+    return schema.holds === "expression";
+  },
   sourceIdOf,
   check: checkSteps,
 };

@@ -44,7 +44,6 @@ export function compileValue(
   expression: string,
   budget: PatternBudget,
   types?: readonly string[],
-  compile: (ast: ASTNode) => Program = (ast) => compileNode(ast, new Map()),
 ): Compiled<Evaluator<unknown>> {
   const { expressionLength } = PIPELINE_LIMITS;
   if (expression.trim() === "") return failed("is empty");
@@ -60,7 +59,7 @@ export function compileValue(
     }
     const literals = compileLiterals(parsed.ast, budget);
     return literals.ok
-      ? createEvaluator(expression, compile(parsed.ast), literals.value)
+      ? createEvaluator(expression, compileNode(parsed.ast, new Map()), literals.value)
       : literals;
   } catch (error) {
     return failed(describeError(expression, error));
@@ -98,6 +97,13 @@ export function parseExpression(expression: string): ASTNode | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Returns the tree of an expression that compiles, with the types of its nodes. */
+export function parseChecked(expression: string): ASTNode {
+  const parsed = parseWidened(expression);
+  parsed.check();
+  return parsed.ast;
 }
 
 function compileLiterals(ast: ASTNode, budget: PatternBudget): Compiled<Literals> {

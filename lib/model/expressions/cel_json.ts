@@ -1,37 +1,35 @@
-import { compileValue, type Evaluator, parseExpression } from "./cel.ts";
-import { compileCopying, copyOf, type Projection, type ReadText } from "./cel_copies.ts";
+import { compileValue, type Evaluator, parseChecked } from "./cel.ts";
+import { type Flow, flowsOf } from "./cel_flows.ts";
+import { copyOf, type Projection } from "./cel_projection.ts";
 import { evaluationError } from "./evaluation_error.ts";
-import { jsonText } from "./json_text.ts";
+import { type JsonForm, jsonText } from "./json_text.ts";
 import type { Compiled, PatternBudget } from "./regex.ts";
 
-export type JsonEvaluator = Evaluator<string> & { readonly copy?: Projection | undefined };
+export type JsonEvaluator = Evaluator<string> & {
+  /** What the result is a copy of, for its types. */
+  readonly copy?: Projection | undefined;
+  /** Where the numbers of the result come from. */
+  readonly flows?: readonly Flow[] | undefined;
+};
 
-/** Compiles an expression whose result becomes JSON text. With `readText`, copies stay as they are written. */
+/** Compiles an expression whose result becomes JSON text. */
 export function compileJson(
   expression: string,
   budget: PatternBudget,
-  readText?: ReadText,
+  form: JsonForm = "value",
 ): Compiled<JsonEvaluator> {
-  const compiled = compileValue(
-    expression,
-    budget,
-    undefined,
-    readText && ((ast) => compileCopying(ast, readText)),
-  );
+  const compiled = compileValue(expression, budget);
   if (!compiled.ok) return compiled;
   const evaluate = compiled.value;
-  const warning =
-    `${expression} returns times that are cut to milliseconds; write string() around a time ` +
-    "to keep its digits, or use formatTime";
-  const value = (context: Parameters<typeof evaluate>[0]): string => {
+  const value: Evaluator<string> = (context) => {
     const result = evaluate(context);
     try {
-      if (typeof result !== "object") return jsonText(result);
-      return jsonText(result, false, () => context.warn(warning));
+      return jsonText(result, form);
     } catch (error) {
       throw evaluationError(expression, error, () => undefined);
     }
   };
-  const ast = readText && parseExpression(expression);
-  return { ok: true, value: Object.assign(value, { copy: ast && copyOf(ast) }) };
+  const parsed = form === "value" ? parseChecked(expression) : undefined;
+  const origins = parsed && { copy: copyOf(parsed), flows: flowsOf(parsed) };
+  return { ok: true, value: Object.assign(value, origins) };
 }

@@ -1,6 +1,7 @@
 import { Optional } from "@marcbachmann/cel-js";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
 import { isObject } from "./cel_values.ts";
+import { Decimal } from "./numbers/decimal.ts";
 import { type EvaluationContext, UNITS_PER_STEP } from "./record.ts";
 import { COST_LIMIT, CostLimitError, type Regex } from "./regex.ts";
 
@@ -57,7 +58,8 @@ class CostMeter {
   /** For operations that may read all of `value`, including nested values. */
   chargeDeep<T>(value: T): T {
     this.#chargeUnits(value);
-    const children = typeof value === "object" ? childrenOf(value) : undefined;
+    if (typeof value !== "object" || value instanceof Decimal) return value;
+    const children = childrenOf(value);
     if (children === undefined) return value;
     // Charge before copying, so that a huge map is not copied.
     this.charge(children.size);
@@ -88,13 +90,18 @@ class CostMeter {
   }
 
   #chargeUnits(value: unknown): void {
-    const units = typeof value === "string" || value instanceof Uint8Array ? value.length : 0;
-    this.charge(1 + units / UNITS_PER_STEP);
+    this.charge(1 + unitsOf(value) / UNITS_PER_STEP);
   }
 }
 
 /** Reused by all evaluations, which are synchronous. */
 export const METER: CostMeter = new CostMeter();
+
+function unitsOf(value: unknown): number {
+  if (typeof value === "string" || value instanceof Uint8Array) return value.length;
+  if (!(value instanceof Decimal) || value.isSmall) return 0;
+  return value.written?.length ?? value.digits;
+}
 
 type Children = { readonly size: number; values(): Iterable<unknown> };
 

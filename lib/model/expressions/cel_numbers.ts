@@ -1,14 +1,18 @@
 /**
- * Arithmetic. JSON has only one type of number, and CEL has no operators between an int and a
- * double, so `record.json.net * 2` would fail. Here they mix, and integers stay exact up to 64 bits.
+ * Arithmetic. JSON has only one type of number, and CEL has no operators between an int and a double, so
+ * `record.json.net * 2` would fail. Here two integers give an integer, an operand that is a double gives a double,
+ * and all others give a decimal.
  */
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
-import { kindOf, numberOf } from "./cel_values.ts";
+import { kindOf } from "./cel_values.ts";
 import { OverloadError } from "./evaluation_error.ts";
+import { Decimal } from "./numbers/decimal.ts";
+import * as decimals from "./numbers/decimal_arithmetic.ts";
+import { Double } from "./numbers/double.ts";
+import { numberOf, type Numeric } from "./numbers/numeric.ts";
 import { Duration, Time } from "./time/values.ts";
 
 export type Operator = "+" | "-" | "*" | "/" | "%";
-type Numeric = number | bigint;
 
 const INTEGER: Readonly<Record<Operator, (a: bigint, b: bigint) => bigint>> = {
   "+": (a, b) => a + b,
@@ -26,11 +30,17 @@ const DOUBLE: Readonly<Record<Operator, (a: number, b: number) => number>> = {
   "%": (a, b) => a % b,
 };
 
-const MAX_ROUND_DIGITS = 15;
+const DECIMAL: Readonly<Record<Operator, (a: Decimal, b: Decimal) => Decimal>> = {
+  "+": decimals.add,
+  "-": decimals.subtract,
+  "*": decimals.multiply,
+  "/": decimals.divide,
+  "%": decimals.remainder,
+};
+
 const MIN_INT = -(2n ** 63n);
 
 export function calculate(operator: Operator, a: unknown, b: unknown): unknown {
-  if (typeof a === "number" && typeof b === "number") return DOUBLE[operator](a, b);
   const x = numberOf(a);
   const y = numberOf(b);
   if (x === undefined || y === undefined) {
@@ -38,12 +48,23 @@ export function calculate(operator: Operator, a: unknown, b: unknown): unknown {
     if (result !== undefined) return result;
     throw new OverloadError(`no such overload: ${kindOf(a)} ${operator} ${kindOf(b)}`);
   }
-  if ((operator === "/" || operator === "%") && Number(y) === 0) {
+  const isByZero = (operator === "/" || operator === "%") && isZero(y);
+  if (isByZero && (typeof x === "bigint" || typeof y === "bigint")) {
     throw new RangeError("division by zero");
   }
-  if (typeof x === "number" || typeof y === "number") return calculateMixed(operator, x, y);
+  // As in CEL, `math.isFinite(a / b)` can test for a division by zero.
+  if (isByZero || x instanceof Double || y instanceof Double) {
+    return new Double(DOUBLE[operator](Number(x), Number(y)));
+  }
+  if (typeof x !== "bigint" || typeof y !== "bigint") {
+    return DECIMAL[operator](Decimal.of(x), Decimal.of(y));
+  }
   const result = INTEGER[operator](x, y);
   return typeof a === "bigint" || typeof b === "bigint" ? checkInt64(result) : toUint(result);
+}
+
+export function isZero(value: Numeric): boolean {
+  return value instanceof Decimal ? value.sign === 0 : Number(value) === 0;
 }
 
 function add(a: unknown, b: unknown): unknown {
@@ -68,20 +89,10 @@ function subtract(a: unknown, b: unknown): unknown {
 
 export function negate(value: unknown): Numeric {
   if (value === MIN_INT) throw new RangeError("integer overflow");
-  if (typeof value === "number" || typeof value === "bigint") return -value;
+  if (typeof value === "bigint") return -value;
+  if (typeof value === "number" || value instanceof Decimal) return Decimal.of(value).negated();
+  if (value instanceof Double) return new Double(-value.value);
   throw new OverloadError(`no such overload: -${kindOf(value)}`);
-}
-
-/** A whole double counts as an integer if the result would otherwise lose digits. */
-export function calculateMixed(operator: Operator, a: Numeric, b: Numeric): Numeric {
-  const result = DOUBLE[operator](Number(a), Number(b));
-  const isExact = isSafe(a) && isSafe(b) && (!Number.isInteger(result) || isSafe(result));
-  if (isExact || operator === "/" || !isWhole(a) || !isWhole(b)) return result;
-  return checkInt64(INTEGER[operator](BigInt(a), BigInt(b)));
-}
-
-function isWhole(value: Numeric): boolean {
-  return typeof value === "bigint" || (Number.isInteger(value) && Math.abs(value) < 2 ** 63);
 }
 
 export function toUint(value: bigint): UnsignedInt {
@@ -89,27 +100,14 @@ export function toUint(value: bigint): UnsignedInt {
   return new UnsignedInt(value);
 }
 
-function isSafe(value: Numeric): boolean {
-  return typeof value === "number"
-    ? Number.isSafeInteger(value) || !Number.isInteger(value)
-    : Number.isSafeInteger(Number(value));
-}
-
 export function checkInt64(value: bigint): bigint {
   if (BigInt.asIntN(64, value) !== value) throw new RangeError("integer overflow");
   return value;
 }
 
-/** Rounds the decimal digits as people do: 1.005 to 1.01, although the double is a bit less. */
-export function round(value: number, digits: number): number {
-  if (!Number.isInteger(digits) || digits < 0 || digits > MAX_ROUND_DIGITS) {
-    throw new RangeError(`round() takes 0 to ${MAX_ROUND_DIGITS} digits, got ${digits}`);
-  }
-  const factor = 10 ** digits;
-  const scaled = Math.abs(value) * factor;
-  // Too large for the test of the half below.
-  if (scaled > 2 ** 46) return Number(value.toFixed(digits));
-  // The product can be off by its last bits, which matter only next to a half.
-  const isHalf = Math.abs(scaled % 1 - 0.5) < 2 * Number.EPSILON * scaled;
-  return Math.sign(value) * (isHalf ? Math.ceil(scaled) : Math.round(scaled)) / factor;
+/** Undefined if the number has a fraction, or is not finite. */
+export function wholeOf(value: Numeric): bigint | undefined {
+  if (value instanceof Decimal) return value.isWhole ? decimals.toBigInt(value) : undefined;
+  const number = value.valueOf();
+  return typeof number === "bigint" || Number.isInteger(number) ? BigInt(number) : undefined;
 }

@@ -19,12 +19,13 @@ import {
   isMap,
   keyOf,
   kindOf,
-  numberOf,
   TIMESTAMP,
   TYPES,
 } from "./cel_values.ts";
 import { MissingKeyError, OverloadError, toBool, toOptional } from "./evaluation_error.ts";
 import { findImplementation, NAMESPACES } from "./functions/table.ts";
+import { Decimal } from "./numbers/decimal.ts";
+import { numberOf } from "./numbers/numeric.ts";
 
 const CONSTANTS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ...[...TYPES.values()].map((type) => [type.name, type] as const),
@@ -131,44 +132,42 @@ function select(target: unknown, key: unknown, isOptional: boolean): unknown {
     }
     throw new MissingKeyError(String(keyOf(key) ?? kindOf(key)));
   }
-  if (index >= 0 && index < target.length) throw new RangeError(`the index ${index} is not whole`);
-  const limit = index < 0 ? "< 0" : `>= size ${target.length}`;
+  const position = Number(index);
+  if (position >= 0 && position < target.length) {
+    throw new RangeError(`the index ${index} is not whole`);
+  }
+  const limit = position < 0 ? "< 0" : `>= size ${target.length}`;
   throw new RangeError(`index out of bounds, index ${index} ${limit}`);
 }
 
-/** For the operands that become a part of the result. */
-type Compile = (node: ASTNode, scope: Scope) => Program;
-
 /** The program returns undefined for an optional item without a value. */
-function compileItem(node: ASTNode, isOptional: boolean, scope: Scope, compile: Compile): Program {
-  const item = compile(node, scope);
+function compileItem(node: ASTNode, isOptional: boolean, scope: Scope): Program {
+  const item = compileNode(node, scope);
   if (!isOptional) return item;
   return (context) => toOptional(item(context), "the value after ?").orValue(undefined);
 }
 
-export function compileList(
+function compileList(
   nodes: readonly ASTNode[],
   scope: Scope,
-  compile: Compile = compileNode,
 ): Program {
   const hasOptional = nodes.some(isOptionalItem);
   const constants = nodes.map(constantOf);
   if (!hasOptional && !constants.includes(undefined)) return () => constants;
-  const items = nodes.map((node) => compileItem(node, isOptionalItem(node), scope, compile));
+  const items = nodes.map((node) => compileItem(node, isOptionalItem(node), scope));
   return (context) => {
     const list = items.map((item) => item(context));
     return hasOptional ? list.filter((item) => item !== undefined) : list;
   };
 }
 
-export function compileMap(
+function compileMap(
   nodes: readonly (readonly [ASTNode, ASTNode])[],
   scope: Scope,
-  compile: Compile = compileNode,
 ): Program {
   const entries = nodes.map(([key, value]) => ({
     key: compileNode(key, scope),
-    value: compileItem(value, isOptionalItem(key), scope, compile),
+    value: compileItem(value, isOptionalItem(key), scope),
   }));
   // `findMistake` refuses a literal key that is repeated, but a stored pipeline can have one.
   const mayRepeat = nodes.every(([key]) => constantOf(key) !== undefined);
@@ -191,21 +190,21 @@ export function compileMap(
   return (context) => table ??= build(context);
 }
 
-export function compileChoice(
+function compileChoice(
   nodes: readonly [ASTNode, ASTNode, ASTNode],
   scope: Scope,
-  compile: Compile = compileNode,
 ): Program {
   const condition = compileNode(nodes[0], scope);
-  const yes = compile(nodes[1], scope);
-  const no = compile(nodes[2], scope);
+  const yes = compileNode(nodes[1], scope);
+  const no = compileNode(nodes[2], scope);
   const choose: Program = (context) =>
     toBool(condition(context), "the condition before ?") ? yes(context) : no(context);
   if (!mixesNumbers(nodes[1], nodes[2])) return choose;
   // Otherwise a later division would be that of integers for one branch alone.
   return (context) => {
     const value = choose(context);
-    return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+    const number = numberOf(value);
+    return typeof number === "bigint" ? Decimal.of(number) : value;
   };
 }
 

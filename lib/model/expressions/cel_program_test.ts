@@ -3,6 +3,7 @@ import { evaluate } from "@marcbachmann/cel-js";
 import { PIPELINE_LIMITS, type Rng, seededRng } from "../../base/mod.ts";
 import { compileValue } from "./cel.ts";
 import { record } from "../pipeline/fixtures_test.ts";
+import { Double } from "./numbers/double.ts";
 import { EvaluationContext } from "./record.ts";
 
 const JSON_VALUE = { net: 12.5, name: "ann", ok: true, tags: ["a", "b"], inner: { n: -3.25 } };
@@ -14,7 +15,8 @@ const GRAMMAR: Record<string, { leaves: string[]; forms: string[] }> = {
     forms: ["(I + I)", "(I - I)", "(I * I)", "(I / I)", "(I % I)", "size(S)", "size(L)", "L[I]"],
   },
   D: {
-    leaves: ["0.5", "2.0", "record.json.net", "record.json.inner.n", "record.json.missing"],
+    leaves: ["0.5", "2.0", "record.json.net", "record.json.inner.n", "record.json.missing"]
+      .map((it) => `double(${it})`),
     forms: ["(D + D)", "(D - D)", "(D * D)", "(D / D)", "(B ? D : D)"],
   },
   S: {
@@ -59,7 +61,7 @@ Deno.test("closures and the library's interpreter agree on random expressions", 
     assert.ok(compiled.ok, expression);
     const own = outcomeOf(() => compiled.value(new EvaluationContext(record(JSON_VALUE))));
     const expected = outcomeOf(() => evaluate(expression, { record: { json: JSON_VALUE } }));
-    assert.deepEqual(own, expected, expression);
+    assert.deepEqual(own instanceof Double ? own.value : own, expected, expression);
     if (own !== "fails") values++;
   }
   assert.ok(values > 1_000);

@@ -3,18 +3,25 @@
  * length, which keeps the positions in messages, and is then put into the tree.
  */
 import type { ASTNode, Environment, ParseResult } from "@marcbachmann/cel-js";
+import { Decimal } from "./numbers/decimal.ts";
 
 const QUOTED = String.raw`"""(?:\\[^]|[^\\])*?"""|'''(?:\\[^]|[^\\])*?'''|` +
   String.raw`"(?:\\[^]|[^"\\])*"|'(?:\\[^]|[^'\\])*'`;
 const TOKEN = new RegExp(
   String.raw`//.*|(?:[bB][rR]|[bBrR])?(?:${QUOTED})|\x60[^\x60\n]+\x60|` +
-    String.raw`\d*\.\d+(?:[eE][-+]?\d+)?|\w+|\S`,
+    String.raw`\d*\.?\d+(?:[eE][-+]?\d+)?\b|\w+|\S`,
   "g",
 );
 const ENDS_OPERAND = /[\w)\]}"'`]$/;
 
 /** The items `?x` of lists, and the keys `?k` of maps. */
 const OPTIONAL_ITEMS = new WeakSet<ASTNode>();
+
+/** The library checks the type of such a literal by a double in its node. */
+const DECIMALS = new WeakMap<ASTNode, Decimal>();
+const DECIMAL = /^\d*\.?\d+(?:[eE][-+]?\d+)?$/;
+/** The magnitude of the least `int`. A larger integer is a decimal. */
+const MAX_INT_LITERAL = 2n ** 63n;
 
 export function isOptionalItem(node: ASTNode): boolean {
   return OPTIONAL_ITEMS.has(node);
@@ -26,7 +33,9 @@ export function parse(environment: Environment, expression: string): ParseResult
   const parsed = environment.parse(source);
   for (const node of nodesIn(parsed.ast)) {
     if (node.op === "value" && literals.has(node.start)) {
-      Object.assign(node, { args: literals.get(node.start) });
+      const literal = literals.get(node.start);
+      if (literal instanceof Decimal) DECIMALS.set(node, literal);
+      Object.assign(node, { args: literal instanceof Decimal ? literal.valueOf() : literal });
     }
     if ((node.op === "." || node.op === ".?") && names.has(node.pos)) {
       Object.assign(node, { args: [node.args[0], names.get(node.pos)] });
@@ -45,14 +54,14 @@ export function parse(environment: Environment, expression: string): ParseResult
 /** What the placeholders in `source` stand for, by position. */
 type Replaced = {
   readonly source: string;
-  readonly literals: ReadonlyMap<number, number | Uint8Array>;
+  readonly literals: ReadonlyMap<number, Decimal | Uint8Array>;
   readonly names: ReadonlyMap<number, string>;
   /** Where the expression after a `?` starts. */
   readonly marks: Set<number>;
 };
 
 function replaceTokens(expression: string): Replaced {
-  const literals = new Map<number, number | Uint8Array>();
+  const literals = new Map<number, Decimal | Uint8Array>();
   const names = new Map<number, string>();
   const marks = new Set<number>();
   let [previous, startsItem, isMarked] = ["", false, false];
@@ -75,7 +84,7 @@ function replaceTokens(expression: string): Replaced {
     const literal = followsOperand ? undefined : literalOf(token);
     if (literal === undefined) return token;
     literals.set(at, literal);
-    if (typeof literal === "number") return "0".repeat(token.length);
+    if (literal instanceof Decimal) return "0".repeat(token.length);
     // The library still checks the escapes of bytes that are not raw.
     return /^br/i.test(token) ? `"${"_".repeat(token.length - 2)}"` : token;
   });
@@ -85,9 +94,12 @@ function replaceTokens(expression: string): Replaced {
 const ESCAPE = /(\\[xX]..|\\[0-7]{3}|\\[^])/;
 const CONTROLS: Readonly<Record<string, number>> = { a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13 };
 
-/** Of `.5`, and of bytes, whose characters the library cuts to one byte each. */
-function literalOf(token: string): number | Uint8Array | undefined {
-  if (/^\.\d/.test(token)) return Number.isFinite(Number(token)) ? Number(token) : undefined;
+/** The library rounds a decimal to a double, and cuts the characters of bytes to one byte each. */
+function literalOf(token: string): Decimal | Uint8Array | undefined {
+  if (DECIMAL.test(token)) {
+    const isInt = /^\d+$/.test(token) && BigInt(token) <= MAX_INT_LITERAL;
+    return isInt ? undefined : Decimal.ofLiteral(token);
+  }
   const [, raw, , text] = /^b(r?)("""|'''|"|')([^]*)\2$/i.exec(token) ?? [];
   if (text === undefined) return undefined;
   const encoder = new TextEncoder();
@@ -100,8 +112,9 @@ function literalOf(token: string): number | Uint8Array | undefined {
 
 /** The value of a literal, also of a negative number; undefined for any other node. */
 export function constantOf(node: ASTNode): unknown {
-  if (node.op === "value") return node.args;
-  const value = node.op === "-_" && node.args.op === "value" ? node.args.args : undefined;
+  if (node.op === "value") return DECIMALS.get(node) ?? node.args;
+  const value = node.op === "-_" && node.args.op === "value" ? constantOf(node.args) : undefined;
+  if (value instanceof Decimal) return value.negated();
   return typeof value === "bigint" || typeof value === "number" ? -value : undefined;
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PIPELINE_LIMITS } from "../../base/mod.ts";
-import { compileExpression, compileValue } from "./cel.ts";
+import { compileExpression } from "./cel.ts";
 import { compileJson } from "./cel_json.ts";
 import { EvaluationError } from "./evaluation_error.ts";
 import { record } from "../pipeline/fixtures_test.ts";
@@ -100,30 +100,28 @@ Deno.test("an expression that cannot be evaluated for a record throws an error w
 });
 
 /** Compared with 4, 4.5 and an integer that a double would round. */
-const NUMBERS: Readonly<Record<string, readonly [unknown, unknown, unknown]>> = {
-  "record.json.n % 2 == 0": [true, false, false],
-  "record.json.n > 3": [true, true, true],
-  "record.json.n == 9007199254740993": [false, false, true],
-  "record.json.n + 1": [5, 5.5, 9007199254740994n],
-  "record.json.n + record.json.one": [5, 5.5, 9007199254740994n],
-  "record.partition - record.json.n": [-1, -1.5, -9007199254740990n],
-  "record.json.n * 1.5": [6, 6.75, 13510798882111488],
-  "record.json.n / 2": [2, 2.25, 4503599627370496n],
-  "record.json.n * 1000000000000000": [4000000000000000, 4500000000000000, undefined],
-  "1.5 - record.partition": [-1.5, -1.5, -1.5],
+const NUMBERS: Readonly<Record<string, string>> = {
+  "record.json.n % 2 == 0": "true false false",
+  "record.json.n > 3": "true true true",
+  "record.json.n == 9007199254740993": "false false true",
+  "record.json.n + 1": "5 5.5 9007199254740994",
+  "record.json.n + record.json.one": "5 5.5 9007199254740994",
+  "record.partition - record.json.n": "-1 -1.5 -9007199254740990",
+  "record.json.n * 1.5": "6.0 6.75 13510798882111489.5",
+  "record.json.n / 2": "2 2.25 4503599627370496.5",
+  "record.json.n * 1000000000000000":
+    "4000000000000000 4500000000000000.0 9007199254740993000000000000000",
+  "1.5 - record.partition": "-1.5 -1.5 -1.5",
 };
 
-Deno.test("numbers from JSON mix with all types of numbers, and integers keep their digits", () => {
-  for (const [expression, results] of Object.entries(NUMBERS)) {
-    const compiled = compileValue(expression, BUDGET());
+Deno.test("numbers from JSON mix with all types of numbers, and keep their digits", () => {
+  for (const [expression, expected] of Object.entries(NUMBERS)) {
+    const compiled = compileJson(expression, BUDGET());
     assert.ok(compiled.ok, expression);
-    for (const [i, n] of ["4", "4.5", "9007199254740993"].entries()) {
-      const context = new EvaluationContext(record(`{"n": ${n}, "one": 1}`));
-      const expected = results[i];
-      if (expected === undefined) {
-        assert.throws(() => compiled.value(context), /integer overflow/, expression);
-      } else assert.equal(compiled.value(context), expected, `${expression} with n = ${n}`);
-    }
+    const results = ["4", "4.5", "9007199254740993"].map((n) =>
+      compiled.value(new EvaluationContext(record(`{"n": ${n}, "one": 1}`)))
+    );
+    assert.equal(results.join(" "), expected, expression);
   }
 });
 
@@ -132,7 +130,7 @@ Deno.test("round() rounds decimal digits, half away from zero", () => {
     "2.5": "3",
     "1.005, 2": "1.01",
     "-1.005, 2": "-1.01",
-    "1e-9, 3": "0",
+    "1e-9, 3": "0.000",
     "7, 2": "7",
   };
   for (const [args, expected] of Object.entries(cases)) {
@@ -140,13 +138,13 @@ Deno.test("round() rounds decimal digits, half away from zero", () => {
     assert.ok(compiled.ok, args);
     assert.equal(compiled.value(new EvaluationContext(ORDER)), expected, args);
   }
-  assertFails("round(1.5, 16) == 1.5", ORDER, /round\(\) takes 0 to 15 digits, got 16$/);
+  assertFails("round(1.5, 39) == 1.5", ORDER, /round\(\) takes 0 to 38 digits, got 39$/);
 });
 
 Deno.test("results become JSON", () => {
   const cases: Readonly<Record<string, string>> = {
     "record.json": `{"id":12345678901234567890,"items":[1.5,"ä",null,true]}`,
-    "record.event_time": `"2023-11-14T22:13:20.000Z"`,
+    "record.event_time": `"2023-11-14T22:13:20.000000005Z"`,
     "duration('90s')": `"90s"`,
     "record.key": `"AQI="`,
     "record.metadata": `{"region":"eu-west","tier":"gold"}`,

@@ -1,4 +1,5 @@
 /** Numbers that arrive as text, as all values of a CSV file do. */
+import { numberOf } from "./numbers/numeric.ts";
 
 export const PARSE_HINT = "convert the text with an earlier step `parse: { FIELD: number }`";
 
@@ -28,7 +29,6 @@ function mismatchOf(text: unknown, other: unknown): string | undefined {
   if (typeof other === "boolean" && BOOLEAN.test(text)) {
     return `text is compared with a bool; ${PARSE_HINT.replace("number", "boolean")}`;
   }
-  const isNumber = typeof other === "number" || typeof other === "bigint";
-  if (!isNumber || !STARTS_AS_NUMBER.test(text)) return undefined;
+  if (numberOf(other) === undefined || !STARTS_AS_NUMBER.test(text)) return undefined;
   return `text is compared with a number; ${PARSE_HINT}`;
 }

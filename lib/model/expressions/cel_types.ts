@@ -32,6 +32,7 @@ const MACROS = [
 ] as const;
 
 const NUMBERS: readonly unknown[] = ["int", "uint", "double"];
+const WITHOUT_FRACTIONS: readonly unknown[] = ["int", "uint", "bool", "string", "bytes", TIMESTAMP];
 
 /** Returns the declarations, without the syntax of `parse` and `widenTypes`. */
 export function createEnvironment(): Environment {
@@ -172,6 +173,11 @@ function areAlike(a: Type | undefined, b: Type | undefined): boolean {
   if (a === b || (NUMBERS.includes(a.name) && NUMBERS.includes(b.name))) return true;
   const [x, y] = [a.valueType, b.valueType];
   return a.kind === b.kind && (x?.kind === "dyn" || y?.kind === "dyn" || areAlike(x, y));
+}
+
+/** False if the type of a checked node rules out decimals and doubles, also within its value. */
+export function mayHoldFractions(node: ASTNode): boolean {
+  return !WITHOUT_FRACTIONS.includes(typeOf(node)?.name);
 }
 
 /** Whether one of two checked nodes is a double and the other an integer. */

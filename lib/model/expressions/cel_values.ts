@@ -1,6 +1,9 @@
 /** The values of expressions: their types, their fields, and how they compare. */
 import { Optional } from "@marcbachmann/cel-js";
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
+import { Decimal } from "./numbers/decimal.ts";
+import { Double } from "./numbers/double.ts";
+import { compareNumbers, keyOfNumber, numberOf } from "./numbers/numeric.ts";
 import { CelRecord } from "./record.ts";
 import { Duration, Time } from "./time/values.ts";
 
@@ -31,12 +34,13 @@ export const TYPES: ReadonlyMap<string, CelType> = new Map(KINDS.map((kind) => [
 
 export function kindOf(value: unknown): Kind {
   if (typeof value === "string") return "string";
-  if (typeof value === "number") return "double";
+  if (typeof value === "number" || value instanceof Decimal) return "double";
   if (typeof value === "bigint") return "int";
   if (typeof value === "boolean") return "bool";
   if (value === null) return "null";
   if (Array.isArray(value)) return "list";
   if (isMap(value)) return "map";
+  if (value instanceof Double) return "double";
   if (value instanceof Time) return TIMESTAMP;
   if (value instanceof Duration) return DURATION;
   if (value instanceof Uint8Array) return "bytes";
@@ -58,16 +62,11 @@ export function keysOf(map: CelMap): unknown[] {
   return map instanceof Map ? [...map.keys()] : Object.keys(map);
 }
 
-export function numberOf(value: unknown): number | bigint | undefined {
-  if (typeof value === "number" || typeof value === "bigint") return value;
-  return value instanceof UnsignedInt ? value.value : undefined;
-}
-
 /** Equal numbers are one key. Undefined for a value that cannot be a key. */
 export function keyOf(value: unknown): string | boolean | number | bigint | undefined {
   if (typeof value === "string" || typeof value === "boolean") return value;
   const number = numberOf(value);
-  return typeof number === "number" && Number.isInteger(number) ? BigInt(number) : number;
+  return number === undefined ? undefined : keyOfNumber(number);
 }
 
 /** A field or item; undefined if `value` has none such. */
@@ -80,21 +79,29 @@ export function findMember(value: unknown, key: unknown): unknown {
     const found = value.get(keyOf(key));
     return found === undefined ? value.get(otherKey(key)) : found;
   }
-  if (Array.isArray(value)) return value[Number(numberOf(key))];
+  if (Array.isArray(value)) {
+    const index = keyOf(key);
+    return typeof index === "bigint" ? value[Number(index)] : undefined;
+  }
   return value instanceof CelRecord ? value.findField(key) : undefined;
 }
+
+const INTEGER_KEY = /^-?[1-9]\d{0,99}$/;
 
 /** JSON has only strings as keys, and CSV only strings as values, so `1` and `"1"` find each other. */
 function otherKey(key: unknown): unknown {
   if (typeof key !== "string") return keyOf(key)?.toString();
   if (key === "true" || key === "false") return key === "true";
+  if (INTEGER_KEY.test(key)) return BigInt(key);
   return key.length < 25 && String(Number(key)) === key ? keyOf(Number(key)) : undefined;
 }
 
 /** Values of different types are different, except for numbers. */
 export function equals(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a === "string" || typeof b === "string" || a === null || b === null) return false;
+  if (a === b) return !(a instanceof Double && Number.isNaN(a.value));
+  if (typeof a === "string") return isWrittenAs(b, a);
+  if (typeof b === "string") return isWrittenAs(a, b);
+  if (a === null || b === null) return false;
   if (Array.isArray(a)) {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => equals(item, b[i]));
   }
@@ -110,12 +117,17 @@ export function equals(a: unknown, b: unknown): boolean {
   return compare(a, b) === 0;
 }
 
+/** A payload has a float that is not finite as a string, such as "NaN". */
+function isWrittenAs(value: unknown, text: string): boolean {
+  return value instanceof Double && value.written === `"${text}"`;
+}
+
 /** Negative if `a` is less. NaN if one is NaN; undefined if the two have no order. */
 export function compare(a: unknown, b: unknown): number | undefined {
   const x = numberOf(a);
   if (x !== undefined) {
     const y = numberOf(b);
-    return y === undefined ? undefined : x < y ? -1 : x > y ? 1 : x <= y ? 0 : NaN;
+    return y === undefined ? undefined : compareNumbers(x, y);
   }
   if (typeof a === "string" && typeof b === "string") return compareStrings(a, b);
   if (typeof a === "boolean" && typeof b === "boolean") return Number(a) - Number(b);

@@ -64,7 +64,7 @@ Deno.test("functions take the values of a payload", () =>
       '"6 ff [1,\\"a\\"] -2.500000e+00 100%"',
     ],
     ["[math.abs($.n), math.round($.n), math.ceil($.n), math.sign($.n)]", "[2.5,-3,-2,-1]"],
-    ["math.abs($.n) * 2 + math.greatest($.count, 1, 7u) + math.bitOr($.count, 1)", "19"],
+    ["math.abs($.n) * 2 + math.greatest($.count, 1, 7u) + math.bitOr($.count, 1)", "19.0"],
     ["math.least($.items.map(i, i.n))", "1"],
     ["$.items.distinct().sortBy(i, i.sku).map(i, i.sku)", '["a","b"]'],
     [
@@ -91,7 +91,7 @@ Deno.test("times convert to and from strings and numbers", () =>
       "[string(now()), string(timestamp($.at)), int(now()) == $.at]",
       '["2026-12-17T10:00:00Z","2026-12-17T10:00:00Z",true]',
     ],
-    ['timestamp("2026-03-01T10:00:00.123456+01:00")', '"2026-03-01T09:00:00.123Z"'],
+    ['timestamp("2026-03-01T10:00:00.123456+01:00")', '"2026-03-01T09:00:00.123456Z"'],
     ['timestamp("2026-03-01 10:00:00")', '"2026-03-01T10:00:00.000Z"'],
     ['string(now() - timestamp("2026-12-17"))', '"36000s"'],
     [
@@ -109,7 +109,7 @@ Deno.test("times convert to and from strings and numbers", () =>
     ['formatTime(now(), "%H", "+05:00")', '"15"'],
     ['parseTime("Dec 31 23:00:00", "%b %d %T")', '"2025-12-31T23:00:00.000Z"'],
     ['parseTime($.text, "%F")', /failed: .*"a😀b" is not a time like %F$/],
-    ["timestamp($.at * 1000)", /failed: .*divide milliseconds by 1000$/],
+    ["timestamp($.at * 1000)", /failed: .*divide milliseconds by 1000, /],
   ]));
 
 Deno.test("conversions give the right value or fail", () =>
@@ -128,7 +128,7 @@ Deno.test("conversions give the right value or fail", () =>
     ['bytes("[12345678901234567890]").json()', "[12345678901234567890]"],
     ['$.text.split("") + $.text.split("", 2)', '["a","😀","b","a","😀b"]'],
     ['["😀", "\\uff5e"].sort()[1] + "\\u0085 a\\n".trim()', '"😀a"'],
-    ['"%s %.0f %.2f %x".format([b"k", 2.5, 0.375, "hi"])', '"k 2 0.38 6869"'],
+    ['"%s %.0f %.2f %x".format([b"k", 2.5, 0.375, "hi"])', '"k 3 0.38 6869"'],
     ['"%.1f".format([9007199254740993])', '"9007199254740993.0"'],
   ]));
 
@@ -173,7 +173,7 @@ Deno.test("totals, JSON text, URLs and padding", () =>
       "[$.items.map(i, i.n).sum(), sum($.empty), sum([1, 2]), $.items.map(i, i.n).sum() / 2]",
       "[5,0,3,2.5]",
     ],
-    ["[9007199254740991.0, 2.0].sum()", "9007199254740993"],
+    ["[9007199254740991.0, 2.0].sum()", "9007199254740993.0"],
     ['[duration("1h"), duration("1d")].sum()', '"90000s"'],
     ["$.mixed.sum()", /^failed: .*got string; convert the text/],
     ["[$.none].sum()", /^failed: .*got null/],
@@ -246,7 +246,7 @@ Deno.test("arguments that are always wrong are refused", () =>
     ['{"a": 1, "b": 2, "a": $.n}', /^refused: a map has the key a twice$/],
     ['"%d %d".format([$.n])', /^refused: .*no value for %d/],
     ["$.text.substring(-1)", /^refused: .*positions start at 0/],
-    ["round($.n, 99)", /^refused: .*0 to 15 digits/],
+    ["round($.n, 99)", /^refused: .*0 to 38 digits/],
     ['math.abs("1")', /^refused: .*'math.abs\(string\)'/],
     ['math.greatest($.n, "1")', /^refused: .*only numbers/],
     ['"a".sortBy(x, x)', /^refused: does not type-check/],

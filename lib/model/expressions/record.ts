@@ -24,7 +24,7 @@ export type ConditionRecord = {
   readonly payload: Uint8Array;
   /** Bytes or characters. */
   readonly payloadSize: number;
-  /** By `parseJson`. */
+  /** By `parseForExpression`. */
   readonly json: unknown;
   /** The value at `path` in `json`, at less cost. Undefined says nothing. */
   findField?(path: readonly string[]): unknown;

@@ -1,6 +1,6 @@
 /** Compiles Pipeline manifests to specifications. */
 import type { FieldError } from "../../base/mod.ts";
-import { closestMatch, didYouMean, formatPath } from "../../base/config/mod.ts";
+import { closestMatch, didYouMean, formatPath, valueAt } from "../../base/config/mod.ts";
 import {
   alertsField,
   type DeadLetterConfig,
@@ -28,6 +28,7 @@ import { type PipelineManifest, retryOfDlq } from "./schema.ts";
 import type { ServedSteps } from "./served_steps.ts";
 import type { StepCatalog } from "./step_catalog.ts";
 import type { BuiltInStep, InlineStep, StepDefinition } from "./step_schema.ts";
+import { withWrittenNumbers } from "./written_numbers.ts";
 import type { YamlDocument } from "./yaml.ts";
 import { findChangedText } from "./changed_text.ts";
 
@@ -308,7 +309,14 @@ class PipelineCompiler {
     base: Path,
   ): Processor | undefined {
     const configPath = [...base, builtin];
-    const config = this.steps.toConfig(stageType, builtin, options ?? {});
+    const written = withWrittenNumbers(
+      options ?? {},
+      valueAt(document.verbatim, configPath),
+      (path) => this.steps.holdsExpression(stageType, builtin, path),
+    );
+    const config = written.errors.length > 0
+      ? written
+      : this.steps.toConfig(stageType, builtin, written.options);
     if ("errors" in config) {
       for (const { path: within, message } of config.errors) {
         const path = [...configPath, ...within];

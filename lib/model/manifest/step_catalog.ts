@@ -20,6 +20,8 @@ export interface StepCatalog {
     path: readonly PropertyKey[],
     type: string,
   ): boolean;
+  /** Whether the option at `path` is an expression. The empty path stands for the step's shorthand. */
+  holdsExpression(role: StageType, builtin: string, path: readonly PropertyKey[]): boolean;
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;
   /** Errors and warnings of the built-in steps, with paths as those of `validatePipeline`. */

@@ -9,16 +9,7 @@ import {
   type StageOption,
   type StageOptions,
 } from "../pipeline/mod.ts";
-import {
-  configValue,
-  duration,
-  endpoint,
-  findInexactNumber,
-  integer,
-  name,
-  stringMap,
-  tls,
-} from "./values.ts";
+import { configValue, duration, endpoint, integer, name, stringMap, tls } from "./values.ts";
 
 const config = z.record(z.string(), configValue).default({}).describe(
   "Settings that the service receives",
@@ -163,10 +154,6 @@ function withBuiltIn<Schema extends z.ZodObject>(schema: Schema, canBeEmpty = fa
     }
     const [key, options] = step;
     if ("config" in value) return refuse(`has config, which is for services; use ${key}`);
-    const inexact = findInexactNumber(options);
-    if (inexact !== undefined) {
-      return refuse(`contains a number that JSON cannot represent exactly (${inexact}); quote it`);
-    }
     const others = Object.entries(value).filter(([other]) => other !== key);
     return { ...Object.fromEntries(others), builtIn: { name: key, options } };
   }, schema);

@@ -71,10 +71,13 @@ export const configValue = z.unknown().transform((value, context): string => {
   if (typeof value === "string") return value;
   const inexact = findInexactNumber(value);
   if (inexact === undefined) return JSON.stringify(value ?? null);
-  const message = `contains a number that JSON cannot represent exactly (${inexact}); quote it`;
-  context.issues.push({ code: "custom", input: value, message });
+  context.issues.push({ code: "custom", input: value, message: inexactError(inexact) });
   return z.NEVER;
 });
+
+export function inexactError(inexact: number): string {
+  return `contains a number that JSON cannot represent exactly (${inexact}); quote it`;
+}
 
 /** Finds a number that was rounded by the parser, or that is not finite. */
 export function findInexactNumber(value: unknown): number | undefined {

@@ -1,5 +1,5 @@
 import { Buffer, isUtf8 } from "node:buffer";
-import { parseJson } from "../expressions/json.ts";
+import { parseForExpression } from "../expressions/payload_json.ts";
 import type { ConditionRecord } from "../expressions/record.ts";
 import {
   type Condition,
@@ -57,7 +57,7 @@ export function record(json: unknown = {}, rest: Partial<ConditionRecord> = {}):
   const { payload = new TextEncoder().encode(text) } = rest;
   return {
     get json() {
-      return parseJson(isUtf8(payload) ? Buffer.from(payload).toString() : undefined);
+      return parseForExpression(isUtf8(payload) ? Buffer.from(payload).toString() : undefined);
     },
     payloadSize: payload.length,
     sourceId: "shop",

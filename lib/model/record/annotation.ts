@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { ProtobufReader, ProtobufWriter, tagOf, WIRE_TYPE } from "../../base/protobuf/mod.ts";
-import { cachedByShape, type Shape } from "./shape.ts";
+import { cachedByShape, fromStoredShape, type Shape, toStoredShape } from "./shape.ts";
 
 export type Annotation = {
   readonly shape?: Shape | undefined;
@@ -26,7 +26,7 @@ const CACHED_SHAPES = 1_000;
 
 const decodedShapes = new Map<string, Shape>();
 const encodeShape = cachedByShape((shape) =>
-  Uint8Array.from(deflateRawSync(JSON.stringify(shape)))
+  Uint8Array.from(deflateRawSync(JSON.stringify(toStoredShape(shape))))
 );
 
 /** Whether the record that starts `at` this index has an annotation. */
@@ -81,7 +81,7 @@ function decodeShape(bytes: Uint8Array): Shape {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   const known = decodedShapes.get(key);
   if (known !== undefined) return known;
-  const shape = JSON.parse(inflateRawSync(bytes).toString()) as Shape;
+  const shape = fromStoredShape(JSON.parse(inflateRawSync(bytes).toString()));
   if (decodedShapes.size >= CACHED_SHAPES) decodedShapes.clear();
   decodedShapes.set(key, shape);
   return shape;

@@ -18,6 +18,7 @@ export type { ChangeOp } from "./change.ts";
 export * from "./delivery_id.ts";
 export { type Origin, ReadBatch, withMetadata } from "./envelope.ts";
 export { FaultSearch } from "./fault_search.ts";
+export { hasFloatsAt } from "./float_fields.ts";
 export { checkListDepth, type Edit, type RenameOutcome } from "./json/changes.ts";
 export { cutNested, cutRow, cutRowYielding, cutValidRow } from "./json/cut_row.ts";
 export * from "./json/find_error.ts";

@@ -7,7 +7,12 @@ import {
   type Timestamp,
   type Work,
 } from "../../base/mod.ts";
-import { type ConditionRecord, explainPayload, parseForExpression } from "../expressions/mod.ts";
+import {
+  type ConditionRecord,
+  Decimal,
+  explainPayload,
+  parseForExpression,
+} from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
 import {
@@ -18,6 +23,7 @@ import {
   PAYLOAD_FIELD,
   ReadBatch,
 } from "./envelope.ts";
+import { hasFloatsAt, withDoubles } from "./float_fields.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseYielding } from "./json/large_json.ts";
 import type { Layout } from "./json/layout.ts";
@@ -124,14 +130,20 @@ export class StepRecord implements ConditionRecord {
 
   /** For expressions; undefined if the payload is not JSON. */
   get json(): unknown {
-    if (this.#json === NOT_PARSED) this.#json = parseForExpression(this.#text ??= this.#decode());
-    return this.#json;
+    if (this.#json !== NOT_PARSED) return this.#json;
+    const parsed = parseForExpression(this.#text ??= this.#decode());
+    return this.#json = withDoubles(parsed, this.shape, []);
   }
 
   findField(path: readonly string[]): unknown {
     if (this.#json !== NOT_PARSED) return undefined;
     const row = this.validRow;
-    return row && readField(row, path);
+    const value = row && readField(row, path);
+    const { shape } = this;
+    if (shape === undefined) return value;
+    // A loop can read a list or map many times, so its floats are converted once, with the whole payload.
+    const isNested = typeof value === "object" && value !== null && !(value instanceof Decimal);
+    return isNested && hasFloatsAt(shape, path) ? undefined : withDoubles(value, shape, path);
   }
 
   /** Undefined if the payload is not known to be a valid object. A large one needs `prepareObject` first. */
@@ -287,12 +299,8 @@ export class StepRecord implements ConditionRecord {
   /** Does the work of `json` in advance, if that would take too long without a pause. */
   *prepareJson(): Work<void> {
     if (this.#json !== NOT_PARSED || this.size <= STEP_LIMITS.unpausedParseChars) return;
-    try {
-      this.#json = yield* parseYielding((this.#text ??= this.#decode()) ?? "");
-    } catch (error) {
-      // The payload is nested too deeply, which the expression that reads it reports.
-      if (!(error instanceof RangeError)) throw error;
-    }
+    const parsed = yield* parseYielding((this.#text ??= this.#decode()) ?? "");
+    this.#json = withDoubles(parsed, this.shape, []);
   }
 
   /** The same record with only its encoded form. A text can be a slice that keeps a much larger one in memory. */

@@ -73,7 +73,7 @@ export type Shape = {
   readonly [NULL_ROWS]?: ReadonlyMap<string, string>;
   /** The kinds of the nested times that `parse` has made, by path. Only top-level fields get a type. */
   readonly [NESTED_TIMES]?: ReadonlyMap<string, string>;
-  /** The paths at or below which an expression has put the result of a division. Their notes are empty. */
+  /** The paths at or below which an expression has put a quotient or a double. Their notes are empty. */
   readonly [QUOTIENTS]?: ReadonlyMap<string, string>;
 };
 
@@ -88,6 +88,33 @@ export function isQuotient(shape: Shape | undefined, path: string): boolean {
     if (quotient === "" || `${path}.`.startsWith(`${quotient}.`)) return true;
   }
   return false;
+}
+
+/** Returns `shape` itself if it has all these notes. */
+export function withQuotients(shape: Shape, paths: readonly string[]): Shape {
+  const added = paths.filter((path) => !isQuotient(shape, path)).map((path) => [path, ""] as const);
+  if (added.length === 0) return shape;
+  return { ...shape, [QUOTIENTS]: new Map([...shape[QUOTIENTS] ?? [], ...added]) };
+}
+
+/** Drops the notes at or below `paths`. */
+function withoutQuotients(shape: Shape, paths: readonly string[]): Shape {
+  const { [QUOTIENTS]: quotients, ...rest } = shape;
+  if (quotients === undefined) return shape;
+  const isKept = (noted: string): boolean => !paths.some((it) => `${noted}.`.startsWith(`${it}.`));
+  return withQuotients(rest, [...quotients.keys()].filter(isKept));
+}
+
+/** A shape as JSON. A replayed dead letter needs its quotients, or a float column would refuse it. */
+export type StoredShape = Shape & { readonly quotients?: readonly string[] | undefined };
+
+export function toStoredShape(shape: Shape): StoredShape {
+  const quotients = shape[QUOTIENTS];
+  return quotients === undefined ? shape : { ...shape, quotients: [...quotients.keys()] };
+}
+
+export function fromStoredShape({ quotients = [], ...shape }: StoredShape): Shape {
+  return withQuotients(shape, quotients);
 }
 
 /** Adds what `source` notes at or below the path `from` to `target`, at the path `to`. The payload has the path "". */
@@ -134,7 +161,7 @@ export type Reshape = (shape: Shape) => Shape | undefined;
 
 /** For a transform that sets, changes or removes the values at `paths`. */
 export function withoutFields(shape: Shape, paths: readonly string[]): Shape {
-  return mapFields(shape, (field) => {
+  return mapFields(withoutQuotients(shape, paths), (field) => {
     if (paths.includes(field.name)) return undefined;
     return paths.some((path) => isWithin(path, field)) ? asJson(field) : field;
   });
@@ -142,7 +169,11 @@ export function withoutFields(shape: Shape, paths: readonly string[]): Shape {
 
 /** For a transform that removes all values but those at `paths`. */
 export function withOnlyFields(shape: Shape, paths: readonly string[]): Shape {
-  return mapFields(shape, (field) => {
+  const isRemoved = (noted: string): boolean =>
+    noted !== "" &&
+    !paths.some((it) => `${noted}.`.startsWith(`${it}.`) || it.startsWith(`${noted}.`));
+  const removed = [...shape[QUOTIENTS]?.keys() ?? []].filter(isRemoved);
+  return mapFields(withoutQuotients(shape, removed), (field) => {
     if (paths.includes(field.name)) return field;
     return paths.some((path) => isWithin(path, field)) ? asJson(field) : undefined;
   });
@@ -153,7 +184,8 @@ export function withRenamedField(shape: Shape, path: string, name: string): Shap
     ? withoutFields(shape, [name])
     : shape;
   const renamed = path.slice(0, path.lastIndexOf(".") + 1) + name;
-  return mapFields(withCopiedNotes(others, shape, path, renamed), (field) => {
+  const moved = withCopiedNotes(withoutQuotients(others, [path]), shape, path, renamed);
+  return mapFields(moved, (field) => {
     if (field.name === path) return { ...field, name };
     return isWithin(path, field) ? asJson(field) : field;
   });

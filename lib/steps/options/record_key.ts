@@ -10,7 +10,6 @@ import {
 import { itemsOf as scanItems, RecordError } from "../../model/record/mod.ts";
 import type { Finding } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
-import { readLongNumber } from "./read_text.ts";
 import { jsonExpression } from "./schema.ts";
 import { suggestKeyList, toKeyExpression, toKeyExpressions } from "../../model/aliases/mod.ts";
 
@@ -40,7 +39,7 @@ export function recordKey(): z.ZodType<RecordKey> {
         };
       }
       // Also a list with an invalid item, which stored pipelines can have. `checkRecordKey` names the item.
-      const whole = jsonExpression(readLongNumber, suggestKeyList).safeParse(
+      const whole = jsonExpression("key", suggestKeyList).safeParse(
         Array.isArray(written) ? JSON.stringify(written) : toKeyExpression(written),
       );
       if (whole.success) {
@@ -82,7 +81,7 @@ function expressionsOf(written: unknown): readonly unknown[] | undefined {
 function compile(item: unknown): Evaluator<string> | undefined {
   if (typeof item === "object") return undefined;
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
-  const compiled = compileJson(String(item), budget, readLongNumber);
+  const compiled = compileJson(String(item), budget, "key");
   return compiled.ok ? compiled.value : undefined;
 }
 

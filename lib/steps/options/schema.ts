@@ -6,7 +6,7 @@ import {
   compileJson,
   type Evaluator,
   type JsonEvaluator,
-  type ReadText,
+  type JsonForm,
 } from "../../model/expressions/mod.ts";
 import { expectation } from "../../base/config/mod.ts";
 import { formatDuration, isOnePattern, parseDuration } from "../../model/aliases/mod.ts";
@@ -28,12 +28,12 @@ export function condition(): z.ZodType<Evaluator<boolean>, string> {
 
 /** An expression whose result becomes JSON text. Numbers and booleans stand for themselves. */
 export function jsonExpression(
-  readText?: ReadText,
+  form: JsonForm = "value",
   hintFor: (expression: string) => string = quotingHint,
 ): z.ZodType<JsonEvaluator, string | number | boolean> {
   const error = `must be ${EXPRESSION}`;
   return z.union([z.string(), z.number(), z.boolean()], { error }).transform((value, context) => {
-    const compiled = compileJson(String(value), budget(), readText);
+    const compiled = compileJson(String(value), budget(), form);
     if (compiled.ok) return compiled.value;
     const message = `${compiled.error}${hintFor(String(value))}`;
     context.issues.push({ code: "custom", input: value, message });

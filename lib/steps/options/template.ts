@@ -22,7 +22,6 @@ import type { Work } from "../in_slices.ts";
 import type { RecordList } from "../../model/record/mod.ts";
 import { type Finding, rejected, type StepContext, type StepResult, warnOnce } from "../step.ts";
 import { checkExpression } from "./check_expression.ts";
-import { readLongNumber } from "./read_text.ts";
 import type { ValueRule } from "./value_rule.ts";
 
 /** For a path or a key. */
@@ -127,7 +126,7 @@ function valueOf(
 }
 
 export function parseTemplate(source: string): Template {
-  return parseTemplateWith(source, (text, budget) => compileJson(text, budget, readLongNumber));
+  return parseTemplateWith(source, (text, budget) => compileJson(text, budget, "key"));
 }
 
 export function parseTemplateWith(source: string, compile: typeof compileJson): Template {

@@ -1,5 +1,6 @@
 /** How `lookup` compares keys: two strings as text, and a number with anything by value. */
 import { fnv1a, FNV_BASIS } from "../../base/mod.ts";
+import { Decimal } from "../../model/expressions/mod.ts";
 import { stringOf } from "../../model/record/mod.ts";
 
 /** The value of one column, or of one expression. */
@@ -51,10 +52,15 @@ export function hashOf(key: Key): number {
   return (hash ^ hash >>> 13) >>> 0;
 }
 
-/** Integers keep all their digits. */
+/** Equal numbers have one text, with all their digits. */
 function shortest(number: string): string {
   const digits = INTEGER.exec(number)?.[1];
   if (digits !== undefined) return digits;
-  const value = Number(number);
-  return Number.isInteger(value) ? String(BigInt(value)) : String(value);
+  try {
+    return Decimal.parse(number).shortest;
+  } catch (error) {
+    // A number above the limits of decimals matches as it is written.
+    if (error instanceof RangeError) return number;
+    throw error;
+  }
 }

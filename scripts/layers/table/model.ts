@@ -4,10 +4,17 @@ export const MODEL: Layers = {
   "model/expressions": pure({
     purpose: "CEL expressions on records, regular expressions, time patterns",
     folders: ["base"],
-    packages: ["@marcbachmann/cel-js", "@marcbachmann/cel-js/evaluator", "re2js", "node:crypto"],
+    packages: [
+      "@marcbachmann/cel-js",
+      "@marcbachmann/cel-js/evaluator",
+      "decimal.js",
+      "re2js",
+      "node:crypto",
+    ],
     subfolders: {
       time: { purpose: "Reading and writing times by patterns", folders: [] },
-      functions: { purpose: "Table of the functions of expressions", folders: ["time"] },
+      numbers: { purpose: "Decimals and doubles, and their arithmetic", folders: [] },
+      functions: { purpose: "Table of the functions of expressions", folders: ["numbers", "time"] },
     },
     shared: "all",
   }),

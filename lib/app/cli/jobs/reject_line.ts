@@ -12,6 +12,7 @@ import {
   JsonObject,
   parseDeliveryId,
   splitAnnotation,
+  toStoredShape,
   withDeliveryId,
   withoutLiterals,
   withShape,
@@ -41,7 +42,7 @@ export function formatReject(
     ...metadata && { metadata: { ...letter.record?.metadata, ...metadata } },
     place,
     sinks,
-    types: shape && withoutLiterals(shape),
+    types: shape && toStoredShape(withoutLiterals(shape)),
     delivery_id: id && formatDeliveryId(id),
   };
   const { payload, ...data } = deadLetterData(letter, "json");

@@ -1,6 +1,11 @@
 /** The field `types` in a line of `--rejects`: the shape of its record. */
 import * as z from "zod";
-import type { Field, FieldType, Shape } from "../../../model/record/mod.ts";
+import {
+  type Field,
+  type FieldType,
+  fromStoredShape,
+  type Shape,
+} from "../../../model/record/mod.ts";
 
 const TYPE: z.ZodType<FieldType> = z.lazy(() =>
   z.discriminatedUnion("kind", [
@@ -37,4 +42,5 @@ export const REJECT_TYPES: z.ZodType<Shape> = z.object({
   fields: z.array(FIELD),
   key: z.array(z.string()),
   isPartial: z.boolean().optional(),
-});
+  quotients: z.array(z.string()).optional(),
+}).transform(fromStoredShape);

@@ -2,7 +2,6 @@ import * as z from "zod";
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import type { LookupSystem } from "../../../transforms/lookup_systems/system.ts";
 import { checkExpression, checkLiteral } from "../../../steps/options/check_expression.ts";
-import { readText } from "../../../steps/options/read_text.ts";
 import { encoding, integer, jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import {
@@ -24,7 +23,7 @@ const OPTIONS = z.strictObject({
   method: z.enum(["GET", "POST", "PUT"]).optional().meta({
     description: "HTTP method; `POST` with `body`, otherwise `GET`",
   }),
-  body: jsonExpression(readText).optional().meta({
+  body: jsonExpression().optional().meta({
     description: "Expression for the JSON that is sent",
   }),
   encoding: encoding().meta({

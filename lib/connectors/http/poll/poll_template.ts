@@ -4,7 +4,7 @@ import {
   compileJson,
   EvaluationContext,
   EvaluationError,
-  parseJson,
+  parseForExpression,
   type Warn,
 } from "../../../model/expressions/mod.ts";
 import { parseTemplateWith, Template } from "../../../steps/options/template.ts";
@@ -46,8 +46,8 @@ function compile(
   expression: string,
   budget = { instructions: PIPELINE_LIMITS.patternInstructions as number },
 ): ReturnType<typeof compileJson> {
-  if (!/\bsince\b/.test(expression)) return compileJson(expression, budget);
-  return compileJson(`cel.bind(since, record.json.since, ${expression})`, budget);
+  if (!/\bsince\b/.test(expression)) return compileJson(expression, budget, "key");
+  return compileJson(`cel.bind(since, record.json.since, ${expression})`, budget, "key");
 }
 
 /** Throws EvaluationError. */
@@ -70,7 +70,7 @@ function contextOf({ since = "", nowMs, warn }: Variables): EvaluationContext {
     {
       ...{ sourceId: "", partition: 0, sequenceNumber: 0n, recordType: "", eventTime: undefined },
       ...{ key: NO_BYTES, payload: NO_BYTES, payloadSize: 0, metadata: new Map() },
-      json: parseJson(`{"since":${json}}`),
+      json: parseForExpression(`{"since":${json}}`),
     },
     nowMs,
     warn,

@@ -2,7 +2,6 @@ import * as z from "zod";
 import { isJson } from "../../../model/record/mod.ts";
 import { checkExpression } from "../../../steps/options/check_expression.ts";
 import { checkOutput, OUTPUT_OPTIONS } from "../../../steps/options/output_options.ts";
-import { readText } from "../../../steps/options/read_text.ts";
 import { jsonExpression } from "../../../steps/options/schema.ts";
 import { checkTemplate } from "../../../steps/options/template.ts";
 import type { Finding } from "../../../steps/step.ts";
@@ -17,10 +16,10 @@ const NO_ENVELOPE =
   `must be JSON with ${ITEMS} in place of one value, such as '{"events": ${ITEMS}}'`;
 
 const BODY = z.strictObject({
-  item: jsonExpression(readText).optional().meta({
+  item: jsonExpression().optional().meta({
     description: "Expression for the value that is sent for a record; its payload by default",
   }),
-  action: jsonExpression(readText).optional().meta({
+  action: jsonExpression().optional().meta({
     description: "Expression for a line before each item, with `batch: lines`",
   }),
   envelope: z.string({ error: NO_ENVELOPE }).refine(isEnvelope, { error: NO_ENVELOPE }).optional()

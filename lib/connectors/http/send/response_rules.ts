@@ -1,5 +1,5 @@
 /** The option `response`: what a response says about its request, or about each record. */
-import { EvaluationError, jsonText, parseJson } from "../../../model/expressions/mod.ts";
+import { EvaluationError, jsonText, parseForExpression } from "../../../model/expressions/mod.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { excerptOf } from "../poll/page_signs.ts";
 import type { Options } from "./options.ts";
@@ -27,7 +27,7 @@ export function judgeSuccess(
   const variables = variablesOf(status, text);
   if (rules.items === undefined) return judge(rules, variables);
   const json = evaluate(rules.items, variables);
-  const items = typeof json === "string" ? parseJson(json) : undefined;
+  const items = typeof json === "string" ? parseForExpression(json) : undefined;
   if (Array.isArray(items) && items.length === count) {
     return items.map((item: unknown) => judge(rules, { ...variables, item }));
   }
@@ -61,7 +61,7 @@ function judge(rules: Rules, variables: Variables): Verdict {
 }
 
 function variablesOf(status: number, text: string): Variables {
-  return { status, text, body: parseJson(text) ?? null, item: null };
+  return { status, text, body: parseForExpression(text) ?? null, item: null };
 }
 
 function reasonOf({ reason }: Rules, variables: Variables): string {

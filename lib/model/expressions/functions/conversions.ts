@@ -1,6 +1,10 @@
 import type { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
 import { checkInt64, toUint } from "../cel_numbers.ts";
 import { kindOf, TYPES } from "../cel_values.ts";
+import { Decimal } from "../numbers/decimal.ts";
+import { toBigInt, toPlainText } from "../numbers/decimal_arithmetic.ts";
+import { Double } from "../numbers/double.ts";
+import type { Real } from "../numbers/numeric.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 
 const INTEGER = /^[-+]?\d{1,40}$/;
@@ -10,7 +14,7 @@ const SHOWN_CHARACTERS = 40;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 const same = (value: unknown): unknown => value;
-const typeOf = (value: unknown): unknown => TYPES.get(kindOf(value));
+const toDouble = (value: unknown): Double => new Double(Number(value));
 
 export const CONVERSIONS: FunctionGroup = {
   int: {
@@ -20,27 +24,33 @@ export const CONVERSIONS: FunctionGroup = {
     example: ['int("42") + 1', "43"],
     overloads: {
       "int(int): int": same,
-      "int(double): int": (value: number) => truncate(value, -(2 ** 63), 2 ** 63),
+      "int(double): int": (value: Real) => truncate(value, -(2n ** 63n), 2n ** 63n),
       "int(string): int": (text: string) => checkInt64(readInteger(text)),
       "uint(uint): uint": same,
       "uint(int): uint": toUint,
-      "uint(double): uint": (value: number) => toUint(truncate(value, -1, 2 ** 64)),
+      "uint(double): uint": (value: Real) => toUint(truncate(value, 0n, 2n ** 64n)),
       "uint(string): uint": (text: string) => toUint(readInteger(text)),
       "int(uint): int": ({ value }: UnsignedInt) => checkInt64(value),
     },
   },
   double: {
-    usage: "double(x), string(x), bool(x), bytes(x)",
-    description: "other conversions; bytes are UTF-8",
-    example: ['double("2.50") * 2', "5"],
+    usage: "double(x)",
+    description: "as a binary float of 64 bits, with about 16 digits",
+    example: ['double("1.10") * 3', "3.3000000000000003"],
     overloads: {
-      "double(double): double": same,
-      "double(int): double": Number,
-      "double(uint): double": Number,
-      "double(string): double": readDouble,
+      "double(double): double": toDouble,
+      "double(int): double": toDouble,
+      "double(uint): double": toDouble,
+      "double(string): double": (text: string) => new Double(readDouble(text)),
+    },
+  },
+  bool: {
+    usage: "string(x), bool(x), bytes(x)",
+    description: "other conversions; bytes are UTF-8",
+    example: ["string(1.10 * 3)", '"3.30"'],
+    overloads: {
       "string(string): string": same,
-      "string(double): string": (value: number) =>
-        Math.abs(value) === Infinity ? `${value > 0 ? "+" : "-"}Inf` : String(value),
+      "string(double): string": realText,
       "string(int): string": String,
       "string(uint): string": String,
       "string(bool): string": String,
@@ -54,7 +64,7 @@ export const CONVERSIONS: FunctionGroup = {
   type: {
     usage: "type(x)",
     description: "its type, such as `string`, `bool`, `list`, `map` or `null_type`; " +
-      "a number of a payload is a `double`, or an `int` above 2^53",
+      "for a decimal it is `double`, or `int` if it is an integer above 2^53",
     example: ["type(record.json.id) == double", "true"],
     overloads: { "type(dyn): type": typeOf, "type(optional<dyn>): type": typeOf },
   },
@@ -70,10 +80,27 @@ function notA(type: string, text: string): RangeError {
   return new RangeError(`${JSON.stringify(text.slice(0, SHOWN_CHARACTERS))} is not ${type}`);
 }
 
-/** The limits are exclusive. */
-function truncate(value: number, min: number, max: number): bigint {
-  if (value > min && value < max) return BigInt(Math.trunc(value));
-  throw new RangeError(`integer overflow: ${value} is out of range`);
+function typeOf(value: unknown): unknown {
+  const isLargeInteger = value instanceof Decimal && value.scale === 0 &&
+    !Number.isSafeInteger(value.valueOf());
+  return TYPES.get(isLargeInteger ? "int" : kindOf(value));
+}
+
+function realText(real: Real): string {
+  if (!(real instanceof Double)) return toPlainText(Decimal.of(real));
+  const isAsWritten = real.written !== undefined;
+  if (isAsWritten || Math.abs(real.value) !== Infinity) return String(real);
+  return real.value > 0 ? "+Inf" : "-Inf";
+}
+
+/** `end` is the first integer above the range. */
+function truncate(value: Real, min: bigint, end: bigint): bigint {
+  const near = Number(value);
+  if (Math.abs(near) <= Number(end)) {
+    const whole = value instanceof Decimal ? toBigInt(value) : BigInt(Math.trunc(near));
+    if (whole >= min && whole < end) return whole;
+  }
+  throw new RangeError(`integer overflow: ${near} is out of range`);
 }
 
 function readInteger(text: string): bigint {

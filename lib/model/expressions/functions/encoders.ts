@@ -1,17 +1,11 @@
 import { hash } from "node:crypto";
 import { METER } from "../cel_meter.ts";
-import { parseForExpression } from "../json.ts";
 import { jsonText } from "../json_text.ts";
+import { parseForExpression } from "../payload_json.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 import { fromUtf8 } from "./conversions.ts";
 
 const HASH_STEPS = 10;
-
-function warnOfCutTime(): void {
-  METER.context.warn(
-    "times in toJson are cut to milliseconds; write string() around a time to keep its digits",
-  );
-}
 
 export const ENCODERS: FunctionGroup = {
   toJson: {
@@ -19,7 +13,7 @@ export const ENCODERS: FunctionGroup = {
     description: "a value as JSON text; the value of JSON text",
     example: ["toJson([record.json.id, record.json.note])", '"[7,null]"'],
     overloads: {
-      "toJson(dyn): string": (value: unknown) => jsonText(value, false, warnOfCutTime),
+      "toJson(dyn): string": (value: unknown) => jsonText(value),
       "fromJson(string): dyn": fromJson,
     },
   },

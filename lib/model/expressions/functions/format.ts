@@ -1,8 +1,13 @@
 /** `format` of CEL's strings extension, with the widths of printf. */
 import { Optional } from "@marcbachmann/cel-js";
 import { METER } from "../cel_meter.ts";
-import { CelType, type List, numberOf } from "../cel_values.ts";
+import { wholeOf } from "../cel_numbers.ts";
+import { CelType, type List } from "../cel_values.ts";
 import { jsonText } from "../json_text.ts";
+import { Decimal } from "../numbers/decimal.ts";
+import { ROUNDINGS, roundTo, toExponentText, toPlainText } from "../numbers/decimal_arithmetic.ts";
+import { Double } from "../numbers/double.ts";
+import { isFiniteNumber, numberOf } from "../numbers/numeric.ts";
 import { UNITS_PER_STEP } from "../record.ts";
 import { Duration, Time } from "../time/values.ts";
 import { fromUtf8 } from "./conversions.ts";
@@ -43,17 +48,22 @@ function formatValue(value: unknown, letter: string, digits: number): string | u
   if (letter === "x" && value instanceof Uint8Array) return value.toHex();
   const number = numberOf(value);
   if (number === undefined) return undefined;
-  if (!Number.isFinite(Number(number))) return /[def]/.test(letter) ? String(number) : undefined;
-  if (letter === "e") return Number(number).toExponential(digits).replace(/(?<=e.)\d$/, "0$&");
-  const whole = typeof number === "bigint" || Number.isInteger(number) ? BigInt(number) : undefined;
-  if (letter !== "f") {
-    return RADIXES[letter] === undefined ? undefined : whole?.toString(RADIXES[letter]);
+  if (!isFiniteNumber(number)) return /[def]/.test(letter) ? String(number) : undefined;
+  if (letter === "e") {
+    const text = number instanceof Double
+      ? number.value.toExponential(digits)
+      : toExponentText(Decimal.of(number), digits);
+    return text.replace(/(?<=e.)\d$/, "0$&");
   }
-  if (whole === undefined) return toFixed(Number(number), digits);
-  return digits === 0 ? String(whole) : `${whole}.${"0".repeat(digits)}`;
+  if (letter !== "f") {
+    return RADIXES[letter] === undefined ? undefined : wholeOf(number)?.toString(RADIXES[letter]);
+  }
+  const exact = number instanceof Double ? wholeOf(number) : number;
+  if (exact === undefined) return toFixed(Number(number), digits);
+  return toPlainText(roundTo(Decimal.of(exact), digits, ROUNDINGS.round));
 }
 
-/** As in C, an exact half goes to the even digit. */
+/** As in C, a double that is an exact half goes to the even digit. */
 function toFixed(value: number, digits: number): string {
   const halves = Math.abs(value) * 2 ** (digits + 1);
   const rounded = value.toFixed(digits);
@@ -63,9 +73,9 @@ function toFixed(value: number, digits: number): string {
 
 /** Lists and maps are JSON, which can be read again; those of CEL have no quotes. */
 function textOf(value: unknown): string {
-  if (typeof value !== "object" || value instanceof Time || value instanceof Duration) {
-    return String(value);
-  }
+  if (value instanceof Decimal) return toPlainText(value);
+  const hasText = value instanceof Double || value instanceof Time || value instanceof Duration;
+  if (typeof value !== "object" || hasText) return String(value);
   if (value instanceof Uint8Array) return fromUtf8(value);
   return value instanceof CelType ? value.name : jsonText(value);
 }

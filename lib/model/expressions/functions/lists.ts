@@ -1,9 +1,10 @@
 import { Optional } from "@marcbachmann/cel-js";
 import { METER } from "../cel_meter.ts";
-import { calculate, calculateMixed } from "../cel_numbers.ts";
+import { calculate } from "../cel_numbers.ts";
 import { areNumbersAsText, PARSE_HINT } from "../cel_text_numbers.ts";
-import { compare, kindOf, type List, numberOf } from "../cel_values.ts";
+import { compare, kindOf, type List } from "../cel_values.ts";
 import { jsonText } from "../json_text.ts";
+import { numberOf } from "../numbers/numeric.ts";
 import { Duration } from "../time/values.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 import { checkPositions } from "./strings.ts";
@@ -126,18 +127,14 @@ function countOf(count: bigint): number {
 function distinct(list: List): List {
   METER.charge(5 * list.length);
   const seen = new Set<string>();
-  return list.filter((item) => seen.size < seen.add(jsonText(item, true)).size);
+  return list.filter((item) => seen.size < seen.add(jsonText(item, "identity")).size);
 }
 
-/** Whole numbers of JSON keep their digits beyond 2^53, and their total divides as they do. */
 function sum(list: List): unknown {
   if (list.length > 0 && list.every((item) => item instanceof Duration)) {
     return new Duration(list.reduce((total, { nanos }) => total + nanos, 0n));
   }
   return list.reduce((total, item) => {
-    if (typeof total === "number" && typeof item === "number") {
-      return calculateMixed("+", total, item);
-    }
     if (numberOf(item) !== undefined) return calculate("+", total, item);
     const hint = typeof item === "string" ? PARSE_HINT : "leave other items out with filter()";
     throw new RangeError(

@@ -1,7 +1,6 @@
 import { Optional } from "@marcbachmann/cel-js";
 import { METER } from "../cel_meter.ts";
 import { type CelMap, isMap, keyOf, kindOf, type List } from "../cel_values.ts";
-import { openVerbatim } from "../json_text.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 
 type Entry = readonly [key: unknown, value: unknown];
@@ -50,11 +49,10 @@ export function joinEntries(maps: List): CelMap {
 
 /** `nodeCount` is the cost of one call of `rename`. */
 export function renameKeys(
-  written: unknown,
+  value: unknown,
   rename: (key: unknown) => unknown,
   nodeCount: number,
 ): unknown {
-  const value = openVerbatim(written);
   const visit = (item: unknown): unknown => renameKeys(item, rename, nodeCount);
   if (value instanceof Optional) {
     return value.hasValue() ? Optional.of(visit(value.value())) : value;

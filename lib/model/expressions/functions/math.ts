@@ -1,25 +1,56 @@
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
-import { checkInt64, round } from "../cel_numbers.ts";
+import { checkInt64, wholeOf } from "../cel_numbers.ts";
 import { PARSE_HINT } from "../cel_text_numbers.ts";
-import { numberOf } from "../cel_values.ts";
+import { Decimal } from "../numbers/decimal.ts";
+import { ROUNDINGS, roundTo } from "../numbers/decimal_arithmetic.ts";
+import { Double, roundDouble } from "../numbers/double.ts";
+import { compareNumbers, numberOf, type Numeric, type Real } from "../numbers/numeric.ts";
 import type { FunctionGroup, Overloads } from "./cel_function.ts";
 
 const MAX_ARGUMENTS = 8;
+/** The largest scale of a decimal in Parquet and in most databases. */
+const MAX_ROUND_DIGITS = 38;
 
-/** A JSON number is a double or, if it is large, an int; so the result is `dyn`. */
+/** The result has the type of the argument, so it is `dyn`. */
 function unary(
   name: string,
+  ofDecimal: (value: Decimal) => Decimal,
   ofDouble: (value: number) => number,
   ofInt: (value: bigint) => bigint = (value) => value,
 ): Overloads {
   return {
-    [`math.${name}(double): dyn`]: ofDouble,
+    [`math.${name}(double): dyn`]: (value: Real) =>
+      value instanceof Double ? new Double(ofDouble(value.value)) : ofDecimal(Decimal.of(value)),
     [`math.${name}(int): dyn`]: ofInt,
     [`math.${name}(uint): dyn`]: ({ value }: UnsignedInt) => new UnsignedInt(ofInt(value)),
   };
 }
 
-function extreme(name: string, isBetter: (a: number | bigint, b: number | bigint) => boolean) {
+function toWhole(name: keyof typeof ROUNDINGS, ofDouble: (value: number) => number): Overloads {
+  return unary(name, (value) => roundTo(value, 0, ROUNDINGS[name]), ofDouble);
+}
+
+function round(value: Real, digits = 0n): Real {
+  const scale = checkRoundDigits(digits);
+  if (value instanceof Double) return new Double(roundDouble(value.value, scale));
+  return roundTo(Decimal.of(value), scale, ROUNDINGS.round);
+}
+
+function checkRoundDigits(digits: bigint): number {
+  const count = Number(digits);
+  if (count >= 0 && count <= MAX_ROUND_DIGITS) return count;
+  throw new RangeError(`round() takes 0 to ${MAX_ROUND_DIGITS} digits, got ${digits}`);
+}
+
+/** Only a double can be NaN or infinite. */
+function binaryOf(value: unknown): number {
+  return value instanceof Double ? value.value : 0;
+}
+
+/** `sign` is 1 for the greatest, and -1 for the least. */
+function extreme(name: string, sign: number) {
+  const isBetter = (a: Numeric, b: Numeric): boolean =>
+    sign * compareNumbers(a, b) > 0 || Number.isNaN(binaryOf(a));
   const choose = (...args: unknown[]): unknown => {
     const values: readonly unknown[] = args.length === 1 && Array.isArray(args[0]) ? args[0] : args;
     const numbers = values.map((value) => {
@@ -29,7 +60,7 @@ function extreme(name: string, isBetter: (a: number | bigint, b: number | bigint
       throw new RangeError(`math.${name}() takes only numbers${hint}`);
     });
     if (numbers.length === 0) throw new RangeError(`math.${name}() got an empty list`);
-    const best = numbers.reduce((best, it) => isBetter(it, best) || Number.isNaN(it) ? it : best);
+    const best = numbers.reduce((best, it) => isBetter(it, best) ? it : best);
     return values[numbers.indexOf(best)] ?? best;
   };
   const signatures = Array.from(
@@ -42,10 +73,11 @@ function extreme(name: string, isBetter: (a: number | bigint, b: number | bigint
   };
 }
 
-/** JSON has whole numbers as doubles. */
+/** A payload has whole numbers as decimals. */
 function integerOf(name: string, value: unknown): bigint {
   const number = numberOf(value);
-  if (typeof number === "bigint" || Number.isInteger(number)) return BigInt(number as number);
+  const whole = number === undefined ? undefined : wholeOf(number);
+  if (whole !== undefined) return whole;
   throw new RangeError(`math.${name}() takes only integers`);
 }
 
@@ -66,34 +98,32 @@ function shift(count: bigint): bigint {
 }
 
 function test(name: string, holds: (value: number) => boolean): Overloads {
-  return {
-    [`math.${name}(double): bool`]: holds,
-    [`math.${name}(int): bool`]: (value: bigint) => holds(Number(value)),
-  };
+  const call = (value: Numeric): boolean => holds(binaryOf(value));
+  return { [`math.${name}(double): bool`]: call, [`math.${name}(int): bool`]: call };
 }
 
 export const MATH: FunctionGroup = {
   round: {
     usage: "round(x[, digits])",
-    description: "rounded to 0 to 15 decimal digits, halves away from zero",
+    description: `with 0 to ${MAX_ROUND_DIGITS} digits after the point, halves away from zero`,
     example: ["round(1.005, 2)", "1.01"],
     overloads: {
-      "round(double): double": (value: number) => round(value, 0),
-      "round(double, int): double": (value: number, digits: bigint) => round(value, Number(digits)),
+      "round(double): double": round,
+      "round(double, int): double": round,
       "round(int): int": (value: bigint) => value,
       "round(int, int): int": (value: bigint) => value,
     },
-    check: (_: unknown, digits: bigint = 0n) => round(0, Number(digits)),
+    check: (_: unknown, digits: bigint = 0n) => checkRoundDigits(digits),
   },
   "math.round": {
     usage: "math.round(x), math.ceil(x), math.floor(x), math.trunc(x)",
     description: "the nearest whole number; the next above, below, towards zero",
     example: ["math.floor(-1.5)", "-2"],
     overloads: {
-      ...unary("round", (value) => Math.sign(value) * Math.round(Math.abs(value))),
-      ...unary("ceil", Math.ceil),
-      ...unary("floor", Math.floor),
-      ...unary("trunc", Math.trunc),
+      ...toWhole("round", (value) => Math.sign(value) * Math.round(Math.abs(value))),
+      ...toWhole("ceil", Math.ceil),
+      ...toWhole("floor", Math.floor),
+      ...toWhole("trunc", Math.trunc),
     },
   },
   "math.abs": {
@@ -101,29 +131,39 @@ export const MATH: FunctionGroup = {
     description: "without its sign; -1, 0 or 1",
     example: ["math.abs(-3)", "3"],
     overloads: {
-      ...unary("abs", Math.abs, (value) => value < 0n ? checkInt64(-value) : value),
-      ...unary("sign", Math.sign, (value) => BigInt(Math.sign(Number(value)))),
+      ...unary(
+        "abs",
+        (value) => value.sign < 0 ? value.negated() : value,
+        Math.abs,
+        (value) => value < 0n ? checkInt64(-value) : value,
+      ),
+      ...unary(
+        "sign",
+        (value) => Decimal.of(value.sign),
+        Math.sign,
+        (value) => BigInt(Math.sign(Number(value))),
+      ),
     },
   },
   "math.greatest": {
     usage: "math.greatest(x, …)",
     description: `the largest of up to ${MAX_ARGUMENTS} numbers, or of a list`,
     example: ["math.greatest(1, 2.5, 2)", "2.5"],
-    ...extreme("greatest", (a, b) => a > b),
+    ...extreme("greatest", 1),
   },
   "math.least": {
     usage: "math.least(x, …)",
     description: "the smallest",
     example: ["math.least([4, 2, 3])", "2"],
-    ...extreme("least", (a, b) => a < b),
+    ...extreme("least", -1),
   },
   "math.sqrt": {
     usage: "math.sqrt(x)",
-    description: "square root",
+    description: "square root, as a double",
     example: ["math.sqrt(81)", "9"],
     overloads: Object.fromEntries(["double", "int", "uint"].map((type) => [
       `math.sqrt(${type}): double`,
-      (value: unknown) => Math.sqrt(Number(value)),
+      (value: unknown) => new Double(Math.sqrt(Number(value))),
     ])),
   },
   "math.isNaN": {
@@ -147,7 +187,7 @@ export const MATH: FunctionGroup = {
       "math.bitNot(int): int": (value: bigint) => ~value,
       "math.bitNot(uint): uint": ({ value }: UnsignedInt) =>
         new UnsignedInt(BigInt.asUintN(64, ~value)),
-      "math.bitNot(double): int": (value: number) => ~integerOf("bitNot", value),
+      "math.bitNot(double): int": (value: Real) => ~integerOf("bitNot", value),
     },
   },
   "math.bitShiftLeft": {

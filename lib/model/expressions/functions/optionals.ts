@@ -1,5 +1,7 @@
 import { Optional } from "@marcbachmann/cel-js";
-import { isMap, keysOf, numberOf } from "../cel_values.ts";
+import { isZero } from "../cel_numbers.ts";
+import { isMap, keysOf } from "../cel_values.ts";
+import { numberOf } from "../numbers/numeric.ts";
 import { Duration } from "../time/values.ts";
 import type { FunctionGroup } from "./cel_function.ts";
 
@@ -47,7 +49,7 @@ export const OPTIONALS: FunctionGroup = {
       "optional.of(dyn): optional<dyn>": (value: unknown) => Optional.of(value),
       "optional.none(): optional<dyn>": () => Optional.none(),
       "optional.ofNonZeroValue(dyn): optional<dyn>": (value: unknown) =>
-        isZero(value) ? Optional.none() : Optional.of(value),
+        isZeroValue(value) ? Optional.none() : Optional.of(value),
     },
   },
   "cel.bind": {
@@ -57,10 +59,11 @@ export const OPTIONALS: FunctionGroup = {
   },
 };
 
-function isZero(value: unknown): boolean {
-  if (value instanceof Optional) return isZero(value.orValue(null));
+function isZeroValue(value: unknown): boolean {
+  if (value instanceof Optional) return isZeroValue(value.orValue(null));
   if (value instanceof Duration) return value.nanos === 0n;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length === 0;
   if (isMap(value)) return keysOf(value).length === 0;
-  return value === null || value === false || value === "" || Number(numberOf(value)) === 0;
+  const number = numberOf(value);
+  return number === undefined ? value === null || value === false || value === "" : isZero(number);
 }

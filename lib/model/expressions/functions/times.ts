@@ -1,6 +1,10 @@
 import { METER } from "../cel_meter.ts";
 import { DURATION, kindOf, TIMESTAMP } from "../cel_values.ts";
+import { ROUNDINGS, roundTo, toPlainText } from "../numbers/decimal_arithmetic.ts";
+import { Double } from "../numbers/double.ts";
+import { isFiniteNumber, numberOf, type Numeric, toDecimal } from "../numbers/numeric.ts";
 import type { TimeParts } from "../time/directives.ts";
+import { epochParts } from "../time/epoch.ts";
 import { compileFormat, dayOfYear, zoneOffsets } from "../time/format.ts";
 import { readIso } from "../time/iso.ts";
 import { isTimeZone, toEpochMs, toPlainDate } from "../time/parts.ts";
@@ -99,20 +103,21 @@ export const TIMES: FunctionGroup = {
     example: ["timestamp(1797501600.5)", '"2026-12-17T10:00:00.500Z"'],
     overloads: {
       [`timestamp(string): ${TIMESTAMP}`]: fromText,
-      [`timestamp(int): ${TIMESTAMP}`]: (seconds: bigint) => fromSeconds(Number(seconds)),
+      [`timestamp(int): ${TIMESTAMP}`]: fromSeconds,
       [`timestamp(double): ${TIMESTAMP}`]: fromSeconds,
       [`timestamp(${TIMESTAMP}): ${TIMESTAMP}`]: (time: Time) => time,
     },
   },
   string: {
     usage: "string(t), int(t), double(t)",
-    description: "a time as RFC 3339, as whole seconds since 1970, as seconds with a fraction",
+    description: "a time as RFC 3339, as whole seconds since 1970, as seconds in a double",
     example: ['int(timestamp("2026-12-17T11:00:00+01:00"))', "1797501600"],
     overloads: {
       [`string(${TIMESTAMP}): string`]: String,
       [`string(${DURATION}): string`]: String,
       [`int(${TIMESTAMP}): int`]: ({ epochMs }: Time) => BigInt(Math.floor(epochMs / 1_000)),
-      [`double(${TIMESTAMP}): double`]: ({ epochMs, nanos }: Time) => epochMs / 1e3 + nanos / 1e9,
+      [`double(${TIMESTAMP}): double`]: ({ epochMs, nanos }: Time) =>
+        new Double(epochMs / 1e3 + nanos / 1e9),
     },
   },
   duration: {
@@ -170,15 +175,15 @@ export const TIMES: FunctionGroup = {
   },
   parseTime: {
     usage: "parseTime(s, pattern[, zone])",
-    description: "the time in a text; `zone` counts if the text has no offset",
+    description: "the time in a text or a number; `zone` counts if it has no offset",
     example: [
       'parseTime("17/12/2026 11:00", "%d/%m/%Y %H:%M", "Europe/Berlin")',
       '"2026-12-17T10:00:00.000Z"',
     ],
-    overloads: {
-      [`parseTime(string, string): ${TIMESTAMP}`]: parseTime,
-      [`parseTime(string, string, string): ${TIMESTAMP}`]: parseTime,
-    },
+    overloads: Object.fromEntries(["string", "double", "int"].flatMap((type) => [
+      [`parseTime(${type}, string): ${TIMESTAMP}`, parseTime],
+      [`parseTime(${type}, string, string): ${TIMESTAMP}`, parseTime],
+    ])),
     check: (_: unknown, pattern = "%F", zone = "UTC") => [readerOf(pattern), offsetsOf(zone)],
   },
 };
@@ -189,12 +194,19 @@ function nowMs(): number {
   return nowMs;
 }
 
-function fromSeconds(seconds: number): Time {
-  const ms = Math.round(seconds * 1_000);
-  if (isInTimeRange(ms)) return new Time(ms);
-  throw new RangeError(
-    `${seconds} is not a time in seconds since 1970; divide milliseconds by 1000`,
-  );
+function fromSeconds(seconds: Numeric): Time {
+  const near = Number(seconds);
+  if (!isInTimeRange(near * 1_000)) {
+    throw new RangeError(
+      `${near} is not a time in seconds since 1970; divide milliseconds by 1000, ` +
+        "microseconds by 1e6 and nanoseconds by 1e9",
+    );
+  }
+  const decimal = toDecimal(seconds);
+  if (decimal.scale === 0) return new Time(near * 1_000);
+  const rounded = decimal.scale > 9 ? roundTo(decimal, 9, ROUNDINGS.round) : decimal;
+  const text = toPlainText(rounded);
+  return fromParts(epochParts(text, 0)) ?? notATime(text, "in seconds since 1970");
 }
 
 function nowFor({ year, epochMs }: TimeParts): number {
@@ -237,7 +249,9 @@ function fromOtherFormat(text: string): Time | undefined {
   const local = new Date(`${text.slice(0, zone?.index).replace(/(?<=\d)T/, " ")} UTC`);
   const days = text.replace(/\d+:[\d:.]+.*?(?=\d{4}$|$)/, "").match(/\d+/g)?.map(Number);
   const ms = (zone === null ? local : new Date(text)).getTime();
-  return days?.includes(local.getUTCDate()) && isInTimeRange(ms) ? new Time(ms) : undefined;
+  if (!days?.includes(local.getUTCDate()) || !isInTimeRange(ms)) return undefined;
+  const beyondMs = /:\d\d\.\d{3}(\d{1,6})/.exec(text)?.[1] ?? "";
+  return new Time(ms, Number(beyondMs.padEnd(6, "0")));
 }
 
 function chargeFor(text: string | undefined): void {
@@ -260,7 +274,8 @@ function formatTime(time: unknown, pattern: string, zone?: string): string {
 function toTime(value: unknown): Time {
   if (value instanceof Time) return value;
   if (typeof value === "string") return fromParts(isoParts(value)) ?? notATime(value, ISO_HINT);
-  if (typeof value === "number" || typeof value === "bigint") return fromSeconds(Number(value));
+  const seconds = numberOf(value);
+  if (seconds !== undefined) return fromSeconds(seconds);
   throw new RangeError(
     `a time, a string in ISO 8601, or seconds since 1970 are needed, got ${kindOf(value)}`,
   );
@@ -288,7 +303,9 @@ function parseDate(text: string, pattern: string): string {
     notATime(text, `like ${pattern}`);
 }
 
-function parseTime(text: string, pattern: string, zone?: string): Time {
+function parseTime(value: string | Numeric, pattern: string, zone?: string): Time {
+  const isText = typeof value === "string" || !isFiniteNumber(value);
+  const text = isText ? String(value) : toPlainText(toDecimal(value));
   chargeFor(zone);
   if (zone !== undefined) offsetsOf(zone);
   return fromParts(readParts(text, pattern), zone) ?? notATime(text, `like ${pattern}`);

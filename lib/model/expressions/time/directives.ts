@@ -29,6 +29,8 @@ export type Directive = {
   readonly width?: number;
   /** Returns NaN for a value that is out of range. */
   readonly read: (text: string) => number | string;
+  /** The unit of a time since 1970 is 10^-`unitDigits` seconds. */
+  readonly unitDigits?: number;
 };
 
 export const MONTHS =
@@ -59,6 +61,10 @@ function subsecond(width: number): Directive {
     width,
     read: (it) => it.padStart(width, "0"),
   };
+}
+
+function epoch(unitDigits: number): Directive {
+  return { part: "epochMs", source: "-?\\d+", read: (text) => text, unitDigits };
 }
 
 export const FRACTION: Directive = { part: "fraction", source: "\\d{1,9}", read: (text) => text };
@@ -98,8 +104,8 @@ export const DIRECTIVES: ReadonlyMap<string, Directive> = new Map(Object.entries
   V: number("isoWeek", 2, 1, 53),
   U: number("sundayWeek", 2, 0, 53),
   W: number("mondayWeek", 2, 0, 53),
-  s: { part: "epochMs", source: "-?\\d+", read: (text) => Number(text) * 1_000 },
-  Q: { part: "epochMs", source: "-?\\d+", read: Number },
+  s: epoch(0),
+  Q: epoch(3),
   z: ZONE,
   Z: ZONE,
 }));

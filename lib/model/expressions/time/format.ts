@@ -1,5 +1,6 @@
 /** Writes times with the directives of strftime. */
-import { ALIASES, MONTHS, WEEKDAYS } from "./directives.ts";
+import { ALIASES, DIRECTIVES, MONTHS, WEEKDAYS } from "./directives.ts";
+import { NANOS_PER_SECOND } from "./values.ts";
 
 const DAY_MS = 86_400_000;
 const DIRECTIVE = /%([-_0:]?)(.?)/gs;
@@ -81,6 +82,16 @@ const FIELDS: ReadonlyMap<string, Field> = new Map(Object.entries<Field>({
   "%": () => "%",
 }));
 
+/** A time since 1970 and the fraction behind it are one number, with one sign: `%s%L` counts milliseconds. */
+function epochWithFraction(unitDigits: number, mark: string, width: number): Field {
+  return ({ local, offsetMs, nanos }) => {
+    const total = BigInt(local.getTime() - offsetMs) * 1_000_000n + BigInt(nanos);
+    const count = total * 10n ** BigInt(unitDigits + width) / NANOS_PER_SECOND;
+    const digits = String(count < 0n ? -count : count).padStart(width + 1, "0");
+    return `${count < 0n ? "-" : ""}${digits.slice(0, -width)}${mark}${digits.slice(-width)}`;
+  };
+}
+
 /** `nanos` are those after `epochMs`. */
 export type TimeFormat = (epochMs: number, offsetMs: number, nanos: number) => string;
 
@@ -99,7 +110,14 @@ export function compileFormat(pattern: string): TimeFormat {
       const known = [...new Set([...FIELDS.keys(), ...ALIASES.keys()])].join(" %");
       throw new RangeError(`the directive %${flag}${letter} is unknown; use %${known}`);
     }
-    parts.push((time) => field(time, flag) + text);
+    const unitDigits = DIRECTIVES.get(letter)?.unitDigits;
+    const { part, width = 0 } = DIRECTIVES.get(pieces[i + 4] ?? "") ?? {};
+    if (unitDigits !== undefined && part === "fraction" && /^[.,]?$/.test(text)) {
+      const joined = epochWithFraction(unitDigits, text, width);
+      const after = pieces[i + 5] ?? "";
+      parts.push((time) => joined(time, flag) + after);
+      i += 3;
+    } else parts.push((time) => field(time, flag) + text);
   }
   return (epochMs, offsetMs, nanos) => {
     const time = { local: new Date(epochMs + offsetMs), offsetMs, nanos };

@@ -1,5 +1,6 @@
 /** Patterns such as `%d/%m/%Y`. */
 import { ALIASES, type Directive, DIRECTIVES, FRACTION, type TimeParts } from "./directives.ts";
+import { epochParts } from "./epoch.ts";
 
 /** With flags for padding, which make no difference here. */
 const DIRECTIVE = /%[-_0:]?(.?)/gs;
@@ -23,12 +24,28 @@ function tokensOf(pattern: string): Token[] {
   });
 }
 
+/** A time since 1970 and the fraction behind it are one number, with one sign: `%s%L` counts milliseconds. */
+function joinEpochs(tokens: Token[]): Token[] {
+  for (const [i, { text, directive }] of tokens.entries()) {
+    if (directive?.unitDigits === undefined) continue;
+    const next = tokens[i + 1];
+    if (next?.directive?.part === "fraction") {
+      const unitDigits = directive.unitDigits + (next.directive.width ?? 0);
+      tokens.splice(i, 2, { text, directive: { ...directive, unitDigits } });
+    } else if (next !== undefined && tokens[i + 2]?.directive === FRACTION) {
+      const source = directive.source + RegExp.escape(next.text) + FRACTION.source;
+      tokens.splice(i, 3, { text, directive: { ...directive, source } });
+    }
+  }
+  return tokens;
+}
+
 /** Far above any time, and below what a regular expression can have. */
 const MAX_CHARS = 4_096;
 
 /** Returns a function that reads a text, or returns undefined if it does not match. */
 export function compilePattern(pattern: string): (text: string) => TimeParts | undefined {
-  const tokens = tokensOf(pattern);
+  const tokens = joinEpochs(tokensOf(pattern));
   const sources = tokens.map(({ text, directive }, i) => {
     if (directive === undefined) {
       return text.trim() === "" ? "\\s+" : RegExp.escape(text === "%%" ? "%" : text);
@@ -45,7 +62,12 @@ export function compilePattern(pattern: string): (text: string) => TimeParts | u
     const match = regex.exec(text);
     if (match === null) return undefined;
     const parts: Record<string, number | string> = {};
-    for (const [i, { part, read }] of directives.entries()) {
+    for (const [i, { part, read, unitDigits }] of directives.entries()) {
+      if (unitDigits !== undefined) {
+        const { epochMs = NaN, fraction } = epochParts(match[i + 1] ?? "", unitDigits);
+        Object.assign(parts, { epochMs }, fraction && { fraction });
+        continue;
+      }
       // In `-0600 CST`, the number is exact.
       if (part === "offset" && /\d/.test(String(parts.offset))) continue;
       if (Number.isNaN(parts[part] = read(match[i + 1] ?? ""))) return undefined;

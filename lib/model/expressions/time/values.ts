@@ -42,15 +42,16 @@ export class Time {
     );
   }
 
-  /** RFC 3339 with milliseconds. */
+  /** RFC 3339 with a fraction of 3, 6 or 9 digits. */
   toJSON(): string {
-    return new Date(this.epochMs).toISOString();
+    const text = new Date(this.epochMs).toISOString();
+    if (this.nanos === 0) return text;
+    return `${text.slice(0, -1)}${String(this.nanos).padStart(6, "0").replace(/000$/, "")}Z`;
   }
 
   /** RFC 3339 with a fraction of 0, 3, 6 or 9 digits. */
   toString(): string {
-    const digits = this.toJSON().slice(0, -1) + String(this.nanos).padStart(6, "0");
-    return `${digits.replace(/\.0{9}$|0{6}$|000$/, "")}Z`;
+    return this.toJSON().replace(".000Z", "Z");
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { finish, STEP_LIMITS } from "../../../base/mod.ts";
-import { parseJson } from "../../expressions/mod.ts";
+import { parseForExpression } from "../../expressions/mod.ts";
 import { isJson, isJsonYielding } from "./find_error.ts";
 import { JsonObject } from "./json_object.ts";
 import { parseYielding } from "./large_json.ts";
@@ -20,7 +20,7 @@ Deno.test("large JSON is valid with pauses if it is valid without", () => {
 });
 
 Deno.test("large JSON is parsed with pauses as it is without", () => {
-  assert.deepEqual(finish(parseYielding(TEXT)), parseJson(TEXT));
+  assert.deepEqual(finish(parseYielding(TEXT)), parseForExpression(TEXT));
   assert.equal(finish(parseYielding(`${TEXT},`)), undefined);
 });
 

@@ -1,12 +1,14 @@
 /** Gives expressions the values of a valid row. */
-import { ABSENT, parseForExpression } from "../../expressions/mod.ts";
+import { ABSENT, parseForExpression, parseNumberForExpression } from "../../expressions/mod.ts";
 import { cutNested } from "./cut_row.ts";
 import { type Row, valueIn } from "./row.ts";
 import { unitAt } from "./scan.ts";
 
 const QUOTE = 0x22;
-/** Only a longer integer can lose digits in a double. */
-const MAX_EXACT_CHARS = 15;
+const MINUS = 0x2d;
+const NINE = 0x39;
+/** A longer number is parsed only once. */
+const MAX_SHORT_CHARS = 20;
 
 /** See `ConditionRecord.findField`. */
 export function readField(payload: Row, path: readonly string[]): unknown {
@@ -22,8 +24,9 @@ export function readField(payload: Row, path: readonly string[]): unknown {
 /** A loop can read a large value many times, and is charged only once for that. */
 function parseValue(row: Row, index: number): unknown {
   const text = valueIn(row, index);
-  if (unitAt(text, 0) === QUOTE && !text.includes("\\")) return text.slice(1, -1);
-  const number = text.length <= MAX_EXACT_CHARS ? Number(text) : NaN;
-  if (!Number.isNaN(number)) return number;
+  const first = unitAt(text, 0);
+  if (first === QUOTE && !text.includes("\\")) return text.slice(1, -1);
+  const isShortNumber = first >= MINUS && first <= NINE && text.length <= MAX_SHORT_CHARS;
+  if (isShortNumber) return parseNumberForExpression(text);
   return (row.parsed ??= [])[index] ??= parseForExpression(text);
 }
