@@ -2,6 +2,8 @@
 import { type ASTNode, Optional } from "@marcbachmann/cel-js";
 import type { Program, Scope } from "./cel_macros.ts";
 import { constantOf } from "./cel_syntax.ts";
+import { isMap } from "./cel_values.ts";
+import { Decimal } from "./numbers/decimal.ts";
 import { ABSENT } from "./record.ts";
 
 /** `isOptional`: a step is written with `?`, which makes the result optional. */
@@ -12,12 +14,18 @@ export function compileFieldRead(node: ASTNode, scope: Scope, select: Program): 
   const path = findPath(node, scope);
   if (path === undefined) return select;
   const { names, isOptional } = path;
-  if (names.length === 0) return (context) => context.celRecord.json;
-  return (context) => {
+  const read: Program = names.length === 0 ? (context) => context.celRecord.json : (context) => {
     const value = context.celRecord.findJsonField(names);
     if (value === undefined) return select(context);
     if (value === ABSENT) return isOptional ? Optional.of(undefined) : select(context);
     return isOptional ? Optional.of(value) : value;
+  };
+  return (context) => {
+    const result = read(context);
+    if (typeof result !== "object" || result instanceof Decimal) return result;
+    const value: unknown = result instanceof Optional ? result.orValue(null) : result;
+    if (Array.isArray(value) || isMap(value)) context.celRecord.notePath(value, names);
+    return result;
   };
 }
 

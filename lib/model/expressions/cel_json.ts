@@ -24,7 +24,7 @@ export function compileJson(
   const value: Evaluator<string> = (context) => {
     const result = evaluate(context);
     try {
-      return jsonText(result, form);
+      return jsonText(result, form, form === "value" ? context.celRecord : undefined);
     } catch (error) {
       throw evaluationError(expression, error, () => undefined);
     }

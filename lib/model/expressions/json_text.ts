@@ -4,6 +4,7 @@ import { KIB, RECORD_LIMITS } from "../../base/mod.ts";
 import { isMap } from "./cel_values.ts";
 import { Decimal } from "./numbers/decimal.ts";
 import { Double } from "./numbers/double.ts";
+import type { CelRecord } from "./record.ts";
 import { Duration, Time } from "./time/values.ts";
 
 /** A result can have one value thousands of times. From this length on, its text is made once. */
@@ -18,10 +19,14 @@ const REUSED_CHARS = 1 * KIB;
  */
 export type JsonForm = "value" | "key" | "identity";
 
-type Printing = { readonly form: JsonForm; texts: Map<unknown, string> | undefined };
+type Printing = {
+  readonly form: JsonForm;
+  readonly record: CelRecord | undefined;
+  texts: Map<unknown, string> | undefined;
+};
 
-/** Times are RFC 3339, durations seconds such as "1.5s", bytes base64. */
-export function jsonText(value: unknown, form: JsonForm = "value"): string {
+/** Times are RFC 3339, durations seconds such as "1.5s", bytes base64. `record` has the texts of its own lists and maps. */
+export function jsonText(value: unknown, form: JsonForm = "value", record?: CelRecord): string {
   switch (typeof value) {
     case "string":
       return quoteString(value);
@@ -36,7 +41,7 @@ export function jsonText(value: unknown, form: JsonForm = "value"): string {
       if (value instanceof Decimal) {
         return form === "value" ? value.written ?? value.toString() : value.shortest;
       }
-      return value === null ? "null" : objectText(value, { form, texts: undefined });
+      return value === null ? "null" : objectText(value, { form, record, texts: undefined });
   }
 }
 
@@ -61,7 +66,9 @@ function checkLength(chars: number): void {
 }
 
 function objectText(value: unknown, printing: Printing): string {
-  const { form } = printing;
+  const { form, record } = printing;
+  const written = record?.findText(value);
+  if (written !== undefined) return written;
   let chars = 0;
   if (Array.isArray(value)) {
     const items: string[] = [];

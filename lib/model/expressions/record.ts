@@ -28,6 +28,8 @@ export type ConditionRecord = {
   readonly json: unknown;
   /** The value at `path` in `json`, at less cost. Undefined says nothing. */
   findField?(path: readonly string[]): unknown;
+  /** The JSON at `path`, without white space. Undefined says nothing. */
+  findText?(path: readonly string[]): string | undefined;
   readonly metadata: ReadonlyMap<string, string>;
   readonly eventTime: Timestamp | undefined;
 };
@@ -53,6 +55,8 @@ export class CelRecord {
   readonly #record: ConditionRecord;
   readonly #context: EvaluationContext;
   #hasReadJson = false;
+  /** The lists and maps that expressions have read from the payload by name. */
+  #paths: Map<unknown, readonly string[]> | undefined;
 
   constructor(context: EvaluationContext) {
     this.#record = context.record;
@@ -110,6 +114,17 @@ export class CelRecord {
   findJsonField(path: readonly string[]): unknown {
     this.#chargeJson();
     return this.#record.findField?.(path);
+  }
+
+  /** Call it for a list or map of the payload. */
+  notePath(value: unknown, path: readonly string[]): void {
+    (this.#paths ??= new Map()).set(value, path);
+  }
+
+  /** A list or map that a result only passes on keeps its escapes and repeated keys, and can have any depth. */
+  findText(value: unknown): string | undefined {
+    const path = this.#paths?.get(value);
+    return path && this.#record.findText?.(path);
   }
 
   /** Undefined if it is JSON. */

@@ -24,10 +24,11 @@ import {
   ReadBatch,
 } from "./envelope.ts";
 import { hasFloatsAt, withDoubles } from "./float_fields.ts";
+import { cutRow } from "./json/cut_row.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseYielding } from "./json/large_json.ts";
 import type { Layout } from "./json/layout.ts";
-import { readField } from "./json/read_field.ts";
+import { readField, readFieldText, withoutSpace } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
 import type { Shape } from "./shape.ts";
 import { ERROR } from "./source_error.ts";
@@ -144,6 +145,11 @@ export class StepRecord implements ConditionRecord {
     // A loop can read a list or map many times, so its floats are converted once, with the whole payload.
     const isNested = typeof value === "object" && value !== null && !(value instanceof Decimal);
     return isNested && hasFloatsAt(shape, path) ? undefined : withDoubles(value, shape, path);
+  }
+
+  findText(path: readonly string[]): string | undefined {
+    if (path.length === 0) return withoutSpace(this.text);
+    return readFieldText(this.validRow ?? cutRow(this.text.trim()), path);
   }
 
   /** Undefined if the payload is not known to be a valid object. A large one needs `prepareObject` first. */

@@ -111,6 +111,9 @@ export function findImplementation(name: string, isMethod: boolean): (args: unkn
 }
 
 function fit(kinds: readonly string[], args: readonly unknown[]): boolean {
-  return kinds.length === args.length &&
-    kinds.every((kind, i) => kind === "dyn" || kind === kindOf(args[i]));
+  if (kinds.length !== args.length) return false;
+  for (let i = 0; i < kinds.length; i++) {
+    if (kinds[i] !== "dyn" && kinds[i] !== kindOf(args[i])) return false;
+  }
+  return true;
 }

@@ -1,15 +1,19 @@
 /**
  * Arithmetic on decimals, with the scales of PostgreSQL's `numeric`. Small numbers are calculated as integers in
- * doubles. The library takes all others, after their digits are checked and charged.
+ * doubles or bigints. The library takes all others, after their digits are checked and charged.
  */
 import { Decimal as Library } from "decimal.js";
 import { METER } from "../cel_meter.ts";
-import { checkDigits, Decimal, POWERS, SMALL_LIMIT } from "./decimal.ts";
+import { checkDigits, Decimal, POWERS, SMALL_DIGITS, SMALL_LIMIT } from "./decimal.ts";
 
 /** As in decimal128 of IEEE 754. */
-export const QUOTIENT_DIGITS = 34;
+const QUOTIENT_DIGITS = 34;
 
 const Quotient = Library.clone({ precision: QUOTIENT_DIGITS, rounding: Library.ROUND_HALF_UP });
+const BIG_POWERS = Array.from(
+  { length: QUOTIENT_DIGITS + SMALL_DIGITS },
+  (_, i) => 10n ** BigInt(i),
+);
 
 const LIBRARY_STEPS = 10;
 const DIGITS_PER_STEP = 4;
@@ -84,9 +88,33 @@ export function divide(a: Decimal, b: Decimal): Decimal {
     const small = units % b.units === 0 ? Decimal.ofUnits(units / b.units, scale) : undefined;
     if (small !== undefined) return small;
   }
+  const text = a.isSmall && b.isSmall ? smallQuotient(a, b, least) : undefined;
+  if (text !== undefined) return Decimal.parse(text);
   charge(a.digits + b.digits + QUOTIENT_DIGITS);
   const quotient = Quotient.div(a.exact, b.exact);
   return Decimal.ofExact(quotient, Math.max(least, quotient.decimalPlaces()));
+}
+
+/** The library takes several times as long. Undefined for 0, and for a quotient that is rounded before its point. */
+function smallQuotient(a: Decimal, b: Decimal, leastScale: number): string | undefined {
+  const x = Math.abs(a.units);
+  const y = Math.abs(b.units);
+  const xDigits = POWERS.findIndex((power) => power > x);
+  const yDigits = POWERS.findIndex((power) => power > y);
+  const hasCarry = x * (POWERS[SMALL_DIGITS - xDigits] as number) >=
+    y * (POWERS[SMALL_DIGITS - yDigits] as number);
+  const shift = QUOTIENT_DIGITS - xDigits + yDigits - Number(hasCarry);
+  const scale = shift + a.scale - b.scale;
+  if (x === 0 || scale <= 0) return undefined;
+  METER.charge(LIBRARY_STEPS);
+  const divisor = BigInt(y);
+  const rounded = (BigInt(2 * x) * (BIG_POWERS[shift] as bigint) + divisor) / (2n * divisor);
+  const digits = String(rounded).padStart(scale + 1, "0");
+  const point = digits.length - scale;
+  let end = digits.length;
+  while (end > point + leastScale && digits[end - 1] === "0") end--;
+  const fraction = end > point ? `.${digits.slice(point, end)}` : "";
+  return `${a.sign === b.sign ? "" : "-"}${digits.slice(0, point)}${fraction}`;
 }
 
 /** The result has exactly `scale` digits after the point. */

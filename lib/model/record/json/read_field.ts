@@ -9,6 +9,7 @@ const MINUS = 0x2d;
 const NINE = 0x39;
 /** A longer number is parsed only once. */
 const MAX_SHORT_CHARS = 20;
+const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
 /** See `ConditionRecord.findField`. */
 export function readField(payload: Row, path: readonly string[]): unknown {
@@ -19,6 +20,25 @@ export function readField(payload: Row, path: readonly string[]): unknown {
     row = index === undefined ? undefined : cutNested(row, index);
   }
   return undefined;
+}
+
+/** See `ConditionRecord.findText`. `path` is not empty. */
+export function readFieldText(
+  payload: Row | undefined,
+  path: readonly string[],
+): string | undefined {
+  let row = payload;
+  for (const [depth, name] of path.entries()) {
+    const index = row?.layout.indexOf(name);
+    if (row === undefined || index === undefined) return undefined;
+    if (depth === path.length - 1) return withoutSpace(valueIn(row, index));
+    row = cutNested(row, index);
+  }
+  return undefined;
+}
+
+export function withoutSpace(json: string): string {
+  return /\s/.test(json) ? json.replaceAll(STRING_OR_SPACE, "$1") : json;
 }
 
 /** A loop can read a large value many times, and is charged only once for that. */
