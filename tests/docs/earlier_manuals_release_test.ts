@@ -31,6 +31,8 @@ const CHANGED_LINES: readonly (readonly [RegExp, string])[] = [
   [/^NODE .* MATCH INDEX.*|^\d .* leader +yes .*\d$/, "$&…"],
   [/^load: 1 accepted.*/, "warning: dead letters of earlier runs wait for --replay: 1\n$&"],
   [/^sales: unchanged$/, "sales: no new rows"],
+  // The one change of data: `round(x, 2)` gives two digits after the point, which is the same number.
+  [/(?<="gross":|gross: expected |gross: expected \d+, got )\d+(?=[},]|$)/g, "$&.00"],
 ];
 
 /** The first key of a YAML block that shows a part of a pipeline. */

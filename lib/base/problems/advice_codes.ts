@@ -61,8 +61,7 @@ export const ADVICE_CODES = {
   },
   expression_doubtful: {
     effect: "advice",
-    meaning:
-      "An expression has met a value that is ambiguous, or that it cannot represent exactly.",
+    meaning: "An expression has met a value that is ambiguous.",
     remedy: "check the expression against the records",
   },
   field_missing: {

@@ -69,10 +69,10 @@ const CASE: Readonly<Record<string, string>> = {
   },
   "sinks": {
     "sink": [
-      {"id":1,"net":100,"status":"new","gross":119}
+      {"id":1,"net":100,"status":"new","gross":119.00}
     ],
     "sink-2": [
-      {"id":1,"net":100,"status":"new","gross":119}
+      {"id":1,"net":100,"status":"new","gross":119.00}
     ]
   },
   "filtered": {
