@@ -58,7 +58,7 @@ The directives of a timestamp are those of \`strftime\`, with English names:
 | week, weekday | \`%G\` with \`%V\`, \`%U\`, \`%W\`; \`%a\` or \`%A\` (Mon, Monday), \`%u\`, \`%w\`      |
 | time          | \`%H\`, \`%I\` with \`%p\`, \`%M\`, \`%S\`; \`.%L\`, \`.%f\` or \`.%N\` for a fraction  |
 | offset        | \`%z\` or \`%Z\` (+0100, +01:00, +01, Z, UTC, CET, EDT)                     |
-| since 1970    | \`%s\` (seconds), \`%Q\` or \`%s%L\` (ms), \`%s%f\` (µs), \`%s%N\` (ns), \`%s.%N\` |
+| since 1970    | \`%s\` (seconds), \`%Q\` or \`%s%L\` (ms), \`%s%f\` (µs), \`%s%N\` (ns)           |
 | short forms   | \`%F\` (\`%Y-%m-%d\`), \`%D\` (\`%m/%d/%y\`), \`%T\` (\`%H:%M:%S\`), \`%R\` (\`%H:%M\`) |
 
 For lines of logs, such as the field \`line\` of a [file](file.md#formats) with \`format: text\`:

@@ -26,7 +26,11 @@ type Printing = {
 };
 
 /** Times are RFC 3339, durations seconds such as "1.5s", bytes base64. `record` has the texts of its own lists and maps. */
-export function jsonText(value: unknown, form: JsonForm = "value", record?: CelRecord): string {
+export function jsonText(
+  value: unknown,
+  form: JsonForm = "value",
+  record: CelRecord | undefined = undefined,
+): string {
   switch (typeof value) {
     case "string":
       return quoteString(value);

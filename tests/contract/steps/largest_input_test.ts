@@ -226,7 +226,12 @@ Deno.test("source http: a long header is read, unless its records exceed the lim
 
 Deno.test("transforms refuse a value that they cannot read without a long pause", async () => {
   const cases = [
-    ["set", { a: "record.json.s + 1" }, `{"s":${"7".repeat(150_001)}}`, /integer of 150001 digits/],
+    [
+      "set",
+      { a: "record.json.s + 1" },
+      `{"s":${"7".repeat(150_001)}}`,
+      /a number has 150001 digits/,
+    ],
     ["parse", { s: "logfmt" }, `{"s":"${"a=1 ".repeat(100_001)}"}`, /limit of 100000 keys/],
   ] as const;
   for (const [name, options, payload, error] of cases) {

@@ -34,21 +34,14 @@ export const CONVERSIONS: FunctionGroup = {
     },
   },
   double: {
-    usage: "double(x)",
-    description: "as a binary float of 64 bits, with about 16 digits",
-    example: ['double("1.10") * 3', "3.3000000000000003"],
+    usage: "double(x), string(x), bool(x), bytes(x)",
+    description: "other conversions; `double` gives a binary float, and bytes are UTF-8",
+    example: ['[string(1.10 * 3), double("1.10") * 3]', '["3.30",3.3000000000000003]'],
     overloads: {
       "double(double): double": toDouble,
       "double(int): double": toDouble,
       "double(uint): double": toDouble,
       "double(string): double": (text: string) => new Double(readDouble(text)),
-    },
-  },
-  bool: {
-    usage: "string(x), bool(x), bytes(x)",
-    description: "other conversions; bytes are UTF-8",
-    example: ["string(1.10 * 3)", '"3.30"'],
-    overloads: {
       "string(string): string": same,
       "string(double): string": realText,
       "string(int): string": String,

@@ -91,7 +91,7 @@ export class Decimal {
     if (this.isSmall) return this.#exact = new Exact(String(this));
     const text = this.written as string;
     // The sign and the point are no digits.
-    if (text.length > MAX_DIGITS + 2) checkDigits(text.replace(/^-|\./g, "").length);
+    if (text.length > MAX_DIGITS) checkDigits(text.replace(/^-|\./g, "").length);
     if (Math.abs(exponentOf(text)) > MAX_EXPONENT) {
       throw new RangeError(`a number has an exponent beyond the limit of ±${MAX_EXPONENT}`);
     }

@@ -53,7 +53,7 @@ export function add(a: Decimal, b: Decimal): Decimal {
   const scale = Math.max(a.scale, b.scale);
   const small = Decimal.ofUnits(unitsAt(a, scale) + unitsAt(b, scale), scale);
   if (small !== undefined) return small;
-  charge(commonDigits(a, b) + 1);
+  charge(commonDigits(a, b));
   return Decimal.ofExact(a.exact.plus(b.exact), scale);
 }
 
