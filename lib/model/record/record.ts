@@ -8,7 +8,12 @@ import {
   type Timestamp,
   type Work,
 } from "../../base/mod.ts";
-import { type ConditionRecord, explainPayload, parseForExpression } from "../expressions/mod.ts";
+import {
+  type ConditionRecord,
+  Decimal,
+  explainPayload,
+  parseForExpression,
+} from "../expressions/mod.ts";
 import { decodeString, ProtobufWriter } from "../../base/protobuf/mod.ts";
 import type { Delivery, DeliveryId } from "./delivery_id.ts";
 import {
@@ -19,10 +24,12 @@ import {
   PAYLOAD_FIELD,
   ReadBatch,
 } from "./envelope.ts";
+import { hasFloatsAt, withDoubles } from "./float_fields.ts";
+import { cutRow } from "./json/cut_row.ts";
 import { JsonObject } from "./json/json_object.ts";
 import { parseYielding } from "./json/large_json.ts";
 import type { Layout } from "./json/layout.ts";
-import { readField } from "./json/read_field.ts";
+import { readField, readFieldText, withoutSpace } from "./json/read_field.ts";
 import type { Row } from "./json/row.ts";
 import { base64Overhead, findExcess, hexOverhead } from "./record_size.ts";
 import type { Shape } from "./shape.ts";
@@ -135,14 +142,25 @@ export class StepRecord implements ConditionRecord {
 
   /** For expressions; undefined if the payload is not JSON. */
   get json(): unknown {
-    if (this.#json === NOT_PARSED) this.#json = parseForExpression(this.#text ??= this.#decode());
-    return this.#json;
+    if (this.#json !== NOT_PARSED) return this.#json;
+    const parsed = parseForExpression(this.#text ??= this.#decode());
+    return this.#json = withDoubles(parsed, this.shape, []);
   }
 
   findField(path: readonly string[]): unknown {
     if (this.#json !== NOT_PARSED) return undefined;
     const row = this.validRow;
-    return row && readField(row, path);
+    const value = row && readField(row, path);
+    const { shape } = this;
+    if (shape === undefined) return value;
+    // A loop can read a list or map many times, so its floats are converted once, with the whole payload.
+    const isNested = typeof value === "object" && value !== null && !(value instanceof Decimal);
+    return isNested && hasFloatsAt(shape, path) ? undefined : withDoubles(value, shape, path);
+  }
+
+  findText(path: readonly string[]): string | undefined {
+    if (path.length === 0) return withoutSpace(this.text);
+    return readFieldText(this.validRow ?? cutRow(this.text.trim()), path);
   }
 
   /** Undefined if the payload is not known to be a valid object. A large one needs `prepareObject` first. */
@@ -298,12 +316,8 @@ export class StepRecord implements ConditionRecord {
   /** Does the work of `json` in advance, if that would take too long without a pause. */
   *prepareJson(): Work<void> {
     if (this.#json !== NOT_PARSED || this.size <= STEP_LIMITS.unpausedParseChars) return;
-    try {
-      this.#json = yield* parseYielding((this.#text ??= this.#decode()) ?? "");
-    } catch (error) {
-      // The payload is nested too deeply, which the expression that reads it reports.
-      if (!(error instanceof RangeError)) throw error;
-    }
+    const parsed = yield* parseYielding((this.#text ??= this.#decode()) ?? "");
+    this.#json = withDoubles(parsed, this.shape, []);
   }
 
   /** The same record with only its encoded form. A text can be a slice that keeps a much larger one in memory. */
