@@ -11,7 +11,7 @@ import type { StepStatus } from "./step.ts";
 
 const SHOWN_CHARS = 60;
 
-export type ChangeCode = "values_changed" | "values_adapted" | "text_unparsed" | "type_doubtful";
+export type ChangeCode = "text_unparsed" | "type_doubtful";
 
 export class ChangedValues {
   readonly #counts = new Map<string, Warning & { count: number }>();

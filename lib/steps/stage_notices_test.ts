@@ -23,7 +23,7 @@ Deno.test("no amount of advice hides a loss", () => {
 
 Deno.test("a problem keeps its key and start, and an event has the time of its last occurrence", () => {
   const { time, notices } = setUp();
-  const base = { code: "values_changed", key: "k", text: "rounded" } as const;
+  const base = { code: "values_missing", key: "k", text: "rounded" } as const;
   for (time.now of [1, 2]) {
     notices.report({ ...base, kind: "warning" });
     notices.report({ ...base, kind: "count", count: 1, unit: "value" });

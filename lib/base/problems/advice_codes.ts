@@ -48,11 +48,6 @@ export const ADVICE_CODES = {
     meaning: "The type of a column is ambiguous, or has changed.",
     remedy: "check the column, and state its type",
   },
-  values_adapted: {
-    effect: "advice",
-    meaning: "Values were written in the notation of the target, which a reader can misread.",
-    remedy: "check how the target shows them",
-  },
   text_unparsed: {
     effect: "advice",
     meaning:

@@ -65,12 +65,6 @@ export const STEP_CODES = {
       "The key of a record has another type than the stored keys, so it matches none of them.",
     remedy: "convert the key to the stored type, and remove the duplicates from the target",
   },
-  values_changed: {
-    effect: "changed",
-    meaning:
-      "Values were rounded, cut or converted, since the target cannot store them as they are.",
-    remedy: "give the column a type that fits, then load the rows again",
-  },
   values_missing: {
     effect: "changed",
     meaning: "Records were written without some of their values.",

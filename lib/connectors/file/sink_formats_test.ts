@@ -123,15 +123,25 @@ Deno.test("a sheet gets the fields of all records, and a valid name", async () =
   assert.equal(sheetNameFor(`'${"x".repeat(29)}😀`, []), `_${"x".repeat(29)}_`);
 });
 
-Deno.test("input past a limit of Excel leaves the old file", async () => {
-  const textOf = (length: number) => record({ v: "x".repeat(length) });
-  const { cellChars, sheetColumns } = STEP_LIMITS;
-  const refused = await write(
-    [textOf(cellChars), textOf(cellChars + 1), textOf(1)],
-    WORKBOOK,
-    "old",
+Deno.test("a text that no cell of Excel holds is a dead letter", async () => {
+  const { cellChars } = STEP_LIMITS;
+  const records = [cellChars, cellChars + 1, 1].map((length) => record({ v: "x".repeat(length) }));
+  const { files, results } = await write(records, WORKBOOK);
+  assert.match(
+    results[1] ?? "",
+    /^column "v" is "x+…, with 32768 characters; .* write CSV or Parquet$/,
   );
-  assert.match(refused.error, /^column "v" has 32768 characters in row 3 .* write CSV or Parquet$/);
+  const { rows } = await readFiles({ "a.xlsx": files[0] as Buffer }, {});
+  assert.deepEqual(rows.map((it) => JSON.parse(it).v.length), [cellChars, 1]);
+});
+
+Deno.test("input past a limit of Excel leaves the old file", async () => {
+  const { sheetColumns } = STEP_LIMITS;
+  const records = ["a", "b", "c"].map((start) =>
+    record(Object.fromEntries(Array.from({ length: sheetColumns / 2 }, (_, i) => [start + i, 1])))
+  );
+  const refused = await write(records, WORKBOOK, "old");
+  assert.match(refused.error, /more than 16384 columns/);
   assert.deepEqual(refused.files.map(String), ["old"]);
   const sheet = new Sheet("wide");
   sheet.addColumns(Array.from({ length: sheetColumns }, (_, i) => `c${i}`));

@@ -16,7 +16,7 @@ Deno.test("a user's text cannot mention, link or leave the code block", () => {
 Deno.test("a message has no value of a record", () => {
   const message = createAlertMessage(SENDER, [
     createProblem("dead_letters", { text: "2 dead letters", detail: "invalid: 4111" }),
-    createProblem("values_changed", { key: "4111", text: "rounded, such as 4111" }),
+    createProblem("values_missing", { key: "4111", text: "rounded, such as 4111" }),
     createProblem("posts_refused", { text: "invalid JSON near 4111" }),
     createProblem("stage_blocked", { text: "table t_4111 does not exist" }),
     createProblem("stage_blocked", { text: "no card 4111", failureKind: "http_503" }),

@@ -5,9 +5,10 @@ import {
   checkWidth,
   type Field,
   isQuotient,
+  RecordError,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import { literalsOf } from "../../../steps/changed_values.ts";
+import { literalsOf, shortValue } from "../../../steps/changed_values.ts";
 import { quote } from "../../file_text.ts";
 import { type Cell, cellOf } from "./cells.ts";
 import { STYLES } from "./styles.ts";
@@ -38,6 +39,17 @@ const fieldsOf = cachedByShape(({ fields }): ReadonlyMap<string, Field> =>
   new Map(fields.map((field) => [field.name, field]))
 );
 
+function checkLength(text: string, column: string): void {
+  const { cellChars } = STEP_LIMITS;
+  if (text.length <= cellChars) return;
+  throw new RecordError(
+    `column ${quote(column)} is ${
+      shortValue(JSON.stringify(text.slice(0, 100)))
+    }, with ${text.length} characters; the limit ` +
+      `of Excel is ${cellChars}; shorten the value, leave the column out, or ${OTHER_FORMAT}`,
+  );
+}
+
 export class Sheet {
   readonly #columns = new Map<string, Column>();
   /** With the header. */
@@ -65,7 +77,7 @@ export class Sheet {
           `limit of Excel; select fewer rows, or ${OTHER_FORMAT}`,
       );
     }
-    const row = ++this.#rowCount;
+    const row = this.#rowCount + 1;
     const { shape } = record;
     const fields = shape && fieldsOf(shape);
     const literals = literalsOf(shape);
@@ -77,6 +89,7 @@ export class Sheet {
       const cell = cellOf(json, fields?.get(name), isQuotient(shape, name));
       cells[column.index] = cell === undefined ? "" : this.#toXml(cell, column, row);
     }
+    this.#rowCount = row;
     return `<row r="${row}">${cells.join("")}</row>`;
   }
 
@@ -111,7 +124,7 @@ export class Sheet {
         return `${start}${cell.style === 0 ? "" : ` s="${cell.style}"`}><v>${cell.text}</v></c>`;
       case "text": {
         const { text } = cell;
-        this.#checkLength(text, column.name, row);
+        checkLength(text, column.name);
         column.width = Math.max(column.width, text.length);
         const style = LOOKS_LIKE_FORMULA.test(text) ? ` s="${STYLES.quoted}"` : "";
         return `${start}${style} t="inlineStr">${inlineString(text)}</c>`;
@@ -121,16 +134,6 @@ export class Sheet {
         return rest;
       }
     }
-  }
-
-  #checkLength({ length }: string, column: string, row: number): void {
-    const { cellChars } = STEP_LIMITS;
-    if (length <= cellChars) return;
-    throw new SheetLimitError(
-      `column ${quote(column)} has ${length} characters in row ${row} of sheet ` +
-        `${quote(this.name)}; the limit of Excel is ${cellChars}; shorten the value, leave the ` +
-        `column out, or ${OTHER_FORMAT}`,
-    );
   }
 
   #columnOf(name: string): Column {
