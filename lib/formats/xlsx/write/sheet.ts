@@ -147,7 +147,7 @@ export class Sheet {
           "Excel; select fewer columns, or write JSON lines",
       );
     }
-    this.#checkLength(name, name, 1);
+    checkLength(name, name.slice(0, 20));
     const width = Math.max("FALSE".length, name.length);
     const column = { name, index, letters: lettersOf(index), width };
     this.#columns.set(name, column);
