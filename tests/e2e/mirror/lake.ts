@@ -27,8 +27,7 @@ def of_source(i, name):
   return f'r[{i}]' if type == 'JSON' else f'r[{i}]::{type}'
 def rows(query):
   def normal(name, text):
-    # Parquet has one null for that of SQL and that of JSON.
-    if types[name] == 'JSON': return repr(json.loads(text or 'null', parse_float=Decimal))
+    if types[name] == 'JSON' and text is not None: return repr(json.loads(text, parse_float=Decimal))
     return text
   return Counter(tuple(map(normal, given['names'], row)) for row in db.sql(query).fetchall())
 theirs = rows('select ' + ', '.join(f'({of_source(i + 1, name)})::varchar' for i, name in enumerate(given['names'])) + ' from expected')

@@ -23,7 +23,7 @@ const TYPES: Readonly<Record<string, string>> = {
   bytea: "decode(md5(#::text), 'hex')",
   jsonb: "(array['null', '7', '\"s\"', '{\"a\": [1.10]}'])[# % 4 + 1]::jsonb",
   json: "(array['null', ' [1, 2]', '{\"a\":\"\\u0000\"}'])[# % 3 + 1]::json",
-  "int[]": "case # % 3 when 0 then '[0:1]={1,2}' else array[#, null] end",
+  "int[]": "case # % 3 when 0 then '{}' else array[#, null] end",
   "text[]": "array['NULL', null, '{' || #]",
   inet: "inet '10.0.0.0' + #",
 };
