@@ -52,7 +52,8 @@ Deno.test("set notes the quotients and doubles of a result", async () => {
     '$.items.map(i, i.merge({"half": i.n / 2}))': "r.half",
     "$.a * $.b": "",
     "$.a / $.b > 1 ? $.a : $.b": "",
-    "int($.a) / 2": "",
+    "int($.a) / 3 + 1": "r",
+    "int($.a / 3) + size($.items)": "",
     "string($.a / $.b)": "",
   };
   for (const [r, expected] of Object.entries(cases)) {

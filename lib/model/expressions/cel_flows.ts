@@ -2,7 +2,7 @@
 import type { ASTNode } from "@marcbachmann/cel-js";
 import { countVariables } from "./cel_macros.ts";
 import { constantOf } from "./cel_syntax.ts";
-import { mayHoldFractions } from "./cel_types.ts";
+import { isInteger, mayHoldFractions } from "./cel_types.ts";
 import { callOf } from "./functions/table.ts";
 
 /** Names of fields. A path goes through lists. */
@@ -31,6 +31,15 @@ const INEXACT: Flow = { kind: "inexact", from: [], to: [] };
 const MAX_FLOWS = 2_000;
 
 const GIVE_DOUBLES: readonly string[] = ["double", "math.sqrt"];
+const OF_NUMBERS: readonly string[] = [
+  "bind",
+  "sum",
+  "min",
+  "max",
+  "math.abs",
+  "math.greatest",
+  "math.least",
+];
 /** Their results have values of their operands, at the same paths. */
 const KEEP_PATHS: readonly string[] = [
   ...["merge", "or", "orValue", "value", "dyn", "optional.of", "optional.ofNonZeroValue"],
@@ -44,9 +53,17 @@ const MAP_ENTRIES: readonly string[] = ["transformMap", "transformMapEntry"];
 
 /** `node` has passed the type check. */
 export function flowsOf(node: ASTNode, scope: Scope = new Map()): Flows {
-  const flows = mayHoldFractions(node) ? flowsOfOperation(node, scope) : [];
+  const flows = mayHoldFractions(node) || passesQuotients(node)
+    ? flowsOfOperation(node, scope)
+    : [];
   if (flows.length <= MAX_FLOWS) return flows;
   return [...new Set(moved(flows).map(({ kind }) => kind))].map((kind) => ({ ...PAYLOAD, kind }));
+}
+
+/** To CEL's checker, the quotient of two integers is an integer. */
+function passesQuotients(node: ASTNode): boolean {
+  const [name] = callOf(node) ?? [];
+  return isInteger(node) && (name === undefined || OF_NUMBERS.includes(name));
 }
 
 function flowsOfOperation(node: ASTNode, scope: Scope): Flows {

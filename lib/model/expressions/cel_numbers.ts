@@ -1,7 +1,7 @@
 /**
  * Arithmetic. JSON has only one type of number, and CEL has no operators between an int and a double, so
- * `record.json.net * 2` would fail. Here two integers give an integer, an operand that is a double gives a double,
- * and all others give a decimal.
+ * `record.json.net * 2` would fail. Here two integers give an integer if the result is one. An operand that is a
+ * double gives a double, and all others give a decimal.
  */
 import { UnsignedInt } from "@marcbachmann/cel-js/evaluator";
 import { kindOf } from "./cel_values.ts";
@@ -56,7 +56,7 @@ export function calculate(operator: Operator, a: unknown, b: unknown): unknown {
   if (isByZero || x instanceof Double || y instanceof Double) {
     return new Double(DOUBLE[operator](Number(x), Number(y)));
   }
-  if (typeof x !== "bigint" || typeof y !== "bigint") {
+  if (typeof x !== "bigint" || typeof y !== "bigint" || (operator === "/" && x % y !== 0n)) {
     return DECIMAL[operator](Decimal.of(x), Decimal.of(y));
   }
   const result = INTEGER[operator](x, y);

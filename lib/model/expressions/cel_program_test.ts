@@ -12,7 +12,11 @@ const JSON_VALUE = { net: 12.5, name: "ann", ok: true, tags: ["a", "b"], inner: 
 const GRAMMAR: Record<string, { leaves: string[]; forms: string[] }> = {
   I: {
     leaves: ["0", "1", "7", "(-3)", "9223372036854775807"],
-    forms: ["(I + I)", "(I - I)", "(I * I)", "(I / I)", "(I % I)", "size(S)", "size(L)", "L[I]"],
+    // The library drops the fraction of a quotient, so these have none.
+    forms: [
+      ...["(I + I)", "(I - I)", "(I * I)", "((I * 6) / (-3))", "(0 / I)", "(I % I)"],
+      ...["size(S)", "size(L)", "L[I]"],
+    ],
   },
   D: {
     leaves: ["0.5", "2.0", "record.json.net", "record.json.inner.n", "record.json.missing"]

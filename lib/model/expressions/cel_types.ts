@@ -180,6 +180,10 @@ export function mayHoldFractions(node: ASTNode): boolean {
   return !WITHOUT_FRACTIONS.includes(typeOf(node)?.name);
 }
 
+export function isInteger(node: ASTNode): boolean {
+  return ["int", "uint"].includes(typeOf(node)?.name ?? "");
+}
+
 /** Whether one of two checked nodes is a double and the other an integer. */
 export function mixesNumbers(a: ASTNode, b: ASTNode): boolean {
   const names = [typeOf(a)?.name, typeOf(b)?.name];

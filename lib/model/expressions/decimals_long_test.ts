@@ -30,6 +30,7 @@ const NUMBERS: readonly Pair[] = [
   ["(A * B)", "(A * B)"],
   ["cel.bind(d, B, d == 0 ? d : A / d)", "(case when B = 0 then B else quotient(A, B) end)"],
   ["cel.bind(d, B, d == 0 ? d : A % d)", "coalesce(A % nullif(B, 0), B)"],
+  ["((N * 7 + 1) / 7)", "quotient(N * 7 + 1, 7)"],
   ["(-(A))", "(-(A))"],
   ["round(A, N)", "round(A, N)"],
   ["math.round(A)", "round(A)"],

@@ -41,8 +41,6 @@ Deno.test("each night of Wagtail's upgrades is equal in PostgreSQL, MariaDB, SQL
       for (const target of targets) {
         const { code, err } = await copy(folder.path, [site.url, target, "--sync"]);
         assert.equal(code, 0, err);
-        const losesJsonNull = /^[34]/.test(release) && !target.includes("://");
-        assert.equal(/JSON null/.test(err), losesJsonNull, err);
       }
       assert.match(await runPython("compare.py", [site.url, ...targets], {}), /^[45]\d tables\n$/);
     });

@@ -64,14 +64,6 @@ def count_rows(rows: list[dict[str, Any]], types: dict[str, str]) -> Counter[str
     )
 
 
-def without_json_null(rows: list[dict[str, Any]], types: dict[str, str]) -> list[dict[str, Any]]:
-    """SQLite and Parquet get SQL null for it, with a warning."""
-    return [
-        {name: None if (types[name], it) == ("jsonb", "null") else it for name, it in row.items()}
-        for row in rows
-    ]
-
-
 def main(source: str, *copies: str) -> None:
     psycopg2.extras.register_default_jsonb(globally=True, loads=str)
     tables: dict[str, dict[str, str]] = {}
@@ -81,10 +73,7 @@ def main(source: str, *copies: str) -> None:
     for location in copies:
         read = open_database(location)
         for table, types in tables.items():
-            rows = read_source(table)
-            wanted = count_rows(
-                rows if "://" in location else without_json_null(rows, types), types
-            )
+            wanted = count_rows(read_source(table), types)
             found = count_rows(read(table), types)
             if found != wanted:
                 print(location, table, list(wanted - found)[:1], list(found - wanted)[:1])
