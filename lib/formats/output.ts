@@ -11,7 +11,7 @@ import {
   toJsonLines,
 } from "../model/record/mod.ts";
 import type { DeclaredTypes } from "../model/values/mod.ts";
-import { literalsOf } from "../steps/changed_values.ts";
+import { literalsOf } from "../steps/literals.ts";
 import type { MissingFields } from "../steps/missing_fields.ts";
 import { finish } from "../steps/in_slices.ts";
 import { type Compression, COMPRESSIONS } from "./compression.ts";

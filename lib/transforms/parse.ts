@@ -7,7 +7,7 @@ import {
   type StepRecord,
   withoutFields,
 } from "../model/record/mod.ts";
-import { ChangedValues } from "../steps/changed_values.ts";
+import { ValueCounts } from "../steps/value_counts.ts";
 import { transform } from "../steps/define_step.ts";
 import { fieldPath, PAYLOAD } from "../steps/options/field_paths.ts";
 import type { PassStep, StepContext } from "../steps/step.ts";
@@ -142,14 +142,14 @@ function createParse(rules: Rules, context: StepContext): PassStep {
   const shapes = new ParsedShapes(
     fields.filter(([, { merges }]) => !merges).map(([path, { type }]) => [path, type]),
   );
-  const kept = new ChangedValues();
+  const kept = new ValueCounts("text_unparsed");
 
   function keepOrThrow(misfit: Misfit, path: string, { keepsMisfits }: Rule): void {
     const isPayload = path === PAYLOAD;
     if (!keepsMisfits) throw new RecordError((isPayload ? "" : `${path}: `) + misfit.explain());
     const describe = (): string =>
       `kept unparsed in ${isPayload ? "the payload" : path}, since no format fits`;
-    kept.note("text_unparsed", path, describe);
+    kept.note(path, describe);
   }
 
   function toOutput(record: StepRecord, object: JsonObject): StepRecord {

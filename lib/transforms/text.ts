@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { RecordError } from "../model/record/mod.ts";
 import { textOf } from "../model/values/mod.ts";
-import { shortValue } from "../steps/changed_values.ts";
+import { shortValue } from "../steps/short_value.ts";
 import { transform } from "../steps/define_step.ts";
 import { checkExpression } from "../steps/options/check_expression.ts";
 import { jsonExpression } from "../steps/options/schema.ts";

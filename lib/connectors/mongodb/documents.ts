@@ -23,7 +23,9 @@ import {
   textOf,
   withNearestFloats,
 } from "../../model/values/mod.ts";
-import { type ChangedValues, refuseArrayBounds, shortValue } from "../../steps/changed_values.ts";
+import type { ValueCounts } from "../../steps/value_counts.ts";
+import { refuseArrayBounds } from "../../steps/literals.ts";
+import { shortValue } from "../../steps/short_value.ts";
 import { isWrapperName, NOT_FINITE, unwrap } from "./extended_json.ts";
 import { MONGODB_LIMITS } from "./limits.ts";
 
@@ -43,7 +45,7 @@ export class Documents {
   /** The top-level field that is being converted. */
   #name = "";
 
-  constructor(private readonly key: readonly string[], private readonly strings: ChangedValues) {}
+  constructor(private readonly key: readonly string[], private readonly strings: ValueCounts) {}
 
   /** A nested time stays a string: a replayed dead letter would lack its type, and so mix two types in a field. */
   fromPayload(json: string, shape: Shape | undefined): Fields {
@@ -185,7 +187,7 @@ export class Documents {
   /** Such a value is exact, but a query for its type does not find it. */
   #noteString(details: string): void {
     const place = `stored as strings in the field ${formatValue(this.#name)}`;
-    this.strings.note("type_doubtful", place, () => `${place}, ${details}`);
+    this.strings.note(place, () => `${place}, ${details}`);
   }
 
   #refuse(problem: string): RecordError {

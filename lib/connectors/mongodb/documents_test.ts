@@ -3,11 +3,11 @@ import { Decimal128, Double } from "mongodb";
 import { systemClock } from "../../base/system.ts";
 import { NESTED_TIMES, NO_SHAPE, QUOTIENTS } from "../../model/record/mod.ts";
 import { StageNotices } from "../../steps/stage_notices.ts";
-import { ChangedValues } from "../../steps/changed_values.ts";
+import { ValueCounts } from "../../steps/value_counts.ts";
 import { Documents } from "./documents.ts";
 
 Deno.test("a fraction is a double only if it reads back as the same number", () => {
-  const documents = new Documents([], new ChangedValues());
+  const documents = new Documents([], new ValueCounts("type_doubtful"));
   const convert = (json: string): unknown =>
     documents.toDocument(`{"a":${json}}`, undefined).get("a");
   for (const json of ["1234567890123456.7", "0.10000000000000001", "1e400", "1e-400"]) {
@@ -19,7 +19,7 @@ Deno.test("a fraction is a double only if it reads back as the same number", () 
 });
 
 Deno.test("a nested time that stays a string is counted", () => {
-  const changed = new ChangedValues();
+  const changed = new ValueCounts("type_doubtful");
   const shape = { ...NO_SHAPE, [NESTED_TIMES]: new Map([["a.at", "date"]]) };
   for (const value of ['{"at":"2026-03-01"}', '[{"at":"2026-03-01"}]', '{"at":null}', "1"]) {
     new Documents([], changed).fromPayload(`{"a":${value}}`, shape);
@@ -32,7 +32,7 @@ Deno.test("a nested time that stays a string is counted", () => {
 Deno.test("a quotient is a double, and another long number a decimal", () => {
   const third = `0.${"3".repeat(34)}`;
   const shape = { ...NO_SHAPE, [QUOTIENTS]: new Map([["a", ""], ["b", ""]]) };
-  const document = new Documents([], new ChangedValues())
+  const document = new Documents([], new ValueCounts("type_doubtful"))
     .fromPayload(`{"a":${third},"b":2,"c":${third}}`, shape);
   const expected = [new Double(1 / 3), new Double(2), Decimal128.fromString(third)];
   assert.deepEqual([...document.values()], expected);

@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { BSON } from "mongodb";
-import { ChangedValues } from "../../steps/changed_values.ts";
+import { ValueCounts } from "../../steps/value_counts.ts";
 import { Documents } from "./documents.ts";
 
 function convert(json: string): unknown {
-  const document = new Documents([], new ChangedValues()).toDocument(`{"a":${json}}`, undefined);
+  const document = new Documents([], new ValueCounts("type_doubtful")).toDocument(
+    `{"a":${json}}`,
+    undefined,
+  );
   const options = { promoteValues: false, bsonRegExp: true };
   const stored = BSON.deserialize(BSON.serialize(document), options);
   return BSON.EJSON.serialize(stored, { relaxed: false }).a;

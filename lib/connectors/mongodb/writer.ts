@@ -1,7 +1,7 @@
 import type { Collection, Db } from "mongodb";
 import { messageOf, STEP_LIMITS } from "../../base/mod.ts";
 import { InvalidJsonError, RecordError, type RecordList } from "../../model/record/mod.ts";
-import { ChangedValues } from "../../steps/changed_values.ts";
+import { ValueCounts } from "../../steps/value_counts.ts";
 import { inSlices, type Work } from "../../steps/in_slices.ts";
 import { findTargets } from "../../steps/options/template.ts";
 import { Answers } from "../../steps/servers/answers.ts";
@@ -34,7 +34,7 @@ type PlacedWrite = Write & { readonly position: number };
 type Call = {
   readonly answers: Answers;
   /** Counts the typed values that are stored as strings. */
-  readonly strings: ChangedValues;
+  readonly strings: ValueCounts;
   /** The claims of the inserts, by position. */
   readonly claims: Map<number, Claim>;
   /** Whether the open write is one whose retry stores nothing twice. */
@@ -62,7 +62,7 @@ export class MongoSink implements Step {
       findTargets(records, collection, PART_OF_NAME, context),
     );
     const answers = new Answers(targets, collection);
-    const strings = new ChangedValues();
+    const strings = new ValueCounts("type_doubtful");
     const call: Call = { answers, strings, claims: new Map(), isRetrySafe: false };
     try {
       const writes = await inSlices(context, this.#toWrites(records, call));

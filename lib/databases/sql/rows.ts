@@ -11,7 +11,7 @@ import {
   type Shape,
   type StepRecord,
 } from "../../model/record/mod.ts";
-import { shortValue } from "../../steps/changed_values.ts";
+import { shortValue } from "../../steps/short_value.ts";
 import { inAnyCase } from "../../steps/names.ts";
 import { isTombstone } from "../../steps/tombstone.ts";
 import { isPartOfSourceName } from "../../steps/options/job_target.ts";

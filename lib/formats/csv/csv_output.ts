@@ -1,7 +1,7 @@
 /** Records as rows of a CSV file. */
 import { Buffer } from "node:buffer";
 import { findMessage, STEP_LIMITS } from "../../base/mod.ts";
-import { literalsOf } from "../../steps/changed_values.ts";
+import { literalsOf } from "../../steps/literals.ts";
 import { MissingFields } from "../../steps/missing_fields.ts";
 import { parseCsvRow } from "./csv.ts";
 import type { Work } from "../../steps/in_slices.ts";

@@ -1,6 +1,6 @@
 /** The values and names that a CSV file cannot have as they are. The functions throw RecordError. */
 import { type FieldType, RecordError } from "../../model/record/mod.ts";
-import { shortValue } from "../../steps/changed_values.ts";
+import { shortValue } from "../../steps/short_value.ts";
 import { isFormula } from "./formulas.ts";
 
 /** An empty cell of such a column can only mean null. */

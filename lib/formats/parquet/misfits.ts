@@ -2,7 +2,7 @@
 import type { Message } from "../../base/mod.ts";
 import { isJson, stringOf } from "../../model/record/mod.ts";
 import { fitOf, isCode, type ScalarType } from "../../model/values/mod.ts";
-import { shortValue } from "../../steps/changed_values.ts";
+import { shortValue } from "../../steps/short_value.ts";
 
 /** MySQL allows 0 as the year, month or day. */
 const ZERO_DATE = /^"(?:0000-\d\d-\d\d|\d{4}-00-\d\d|\d{4}-\d\d-00)/;

@@ -24,7 +24,7 @@ import {
   scalarTypeAt,
   withNearestFloats,
 } from "../../model/values/mod.ts";
-import { literalsOf, refuseArrayBounds } from "../../steps/changed_values.ts";
+import { literalsOf, refuseArrayBounds } from "../../steps/literals.ts";
 import type { MissingFields } from "../../steps/missing_fields.ts";
 import { PATH_TYPES_KEY } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";

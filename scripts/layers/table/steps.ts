@@ -20,7 +20,6 @@ export const BELOW_STEPS: readonly string[] = [
 /** The files directly in `steps` that the code of every step may import. */
 export const STEP_HELPERS: readonly string[] = [
   "advice.ts",
-  "changed_values.ts",
   "column_entries.ts",
   "define_step.ts",
   "hold.ts",
@@ -30,6 +29,7 @@ export const STEP_HELPERS: readonly string[] = [
   "input_stream.ts",
   "job.ts",
   "lines.ts",
+  "literals.ts",
   "loads.ts",
   "login_options.ts",
   "missing_fields.ts",
@@ -38,6 +38,7 @@ export const STEP_HELPERS: readonly string[] = [
   "quoted_values.ts",
   "ranges.ts",
   "read_again.ts",
+  "short_value.ts",
   "similar_names.ts",
   "stage_notices.ts",
   "step.ts",
@@ -45,6 +46,7 @@ export const STEP_HELPERS: readonly string[] = [
   "tls_option.ts",
   "tombstone.ts",
   "unused_exclusion.ts",
+  "value_counts.ts",
   "write_records.ts",
 ];
 

@@ -6,7 +6,7 @@ import {
   type JsonEvaluator,
 } from "../../../model/expressions/mod.ts";
 import type { Answer, Finder } from "../../../transforms/lookup_systems/system.ts";
-import { shortValue } from "../../../steps/changed_values.ts";
+import { shortValue } from "../../../steps/short_value.ts";
 import type { Template } from "../../../steps/options/template.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { HTTP_STEP_LIMITS } from "../limits.ts";

@@ -10,7 +10,7 @@ import {
   type StepRecord,
 } from "../../../model/record/mod.ts";
 import { type Encoder, ValueError } from "../../../formats/schemas/codec.ts";
-import { refuseArrayBounds } from "../../../steps/changed_values.ts";
+import { refuseArrayBounds } from "../../../steps/literals.ts";
 import type { StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import type { WritingOptions } from "./options.ts";

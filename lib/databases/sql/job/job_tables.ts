@@ -3,7 +3,7 @@ import { type Advice, adviceOf } from "../../../steps/advice.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
 import { messageOf } from "../../../base/mod.ts";
 import type { Shape } from "../../../model/record/mod.ts";
-import { shortValue } from "../../../steps/changed_values.ts";
+import { shortValue } from "../../../steps/short_value.ts";
 import { inAnyCase } from "../../../steps/names.ts";
 import { isWhole, targetHasData } from "../../../steps/options/job_target.ts";
 import { messagesOf, shapeOfPlan } from "../../../steps/plan/plan.ts";

@@ -2,7 +2,7 @@
 import { type Advice, adviceOf } from "../../../steps/advice.ts";
 import { Buffer } from "node:buffer";
 import { textOf } from "../../../model/values/mod.ts";
-import { shortValue } from "../../../steps/changed_values.ts";
+import { shortValue } from "../../../steps/short_value.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { fitOfColumn, isNotFinite } from "../allowed_changes.ts";

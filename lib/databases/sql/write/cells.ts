@@ -2,7 +2,7 @@
 import { type Field, isJson, type JsonObject, quoteString } from "../../../model/record/mod.ts";
 import { textOf, widen } from "../../../model/values/mod.ts";
 import type { Advice } from "../../../steps/advice.ts";
-import { lossOf } from "../../../steps/changed_values.ts";
+import { literalKindOf } from "../../../steps/literals.ts";
 import { type Change, declaredChange, fitOfColumn, quotientChange } from "../allowed_changes.ts";
 import { routeOf, sourceColumnOf, type Treatment } from "../conversions.ts";
 import { declaredFor } from "../declarations.ts";
@@ -182,7 +182,7 @@ function jsonAsText<C extends Column>(place: Place<C>): Checked | undefined {
   const { field, values, table, column, isStored } = place;
   const isText = values.type?.kind === "string" || values.holds === "text";
   if (field?.type.kind !== "json" || !isText) return undefined;
-  if (lossOf(field)?.kind === "null") return { check: () => '"null"', isForOddStrings: false };
+  if (literalKindOf(field) === "null") return { check: () => '"null"', isForOddStrings: false };
   if (!isStored || field.native === undefined || !table.isCreated(column)) return undefined;
   return {
     check: (json) => /^["tf]/.test(json) ? quoteString(json) : json,

@@ -2,7 +2,8 @@
 import { type Field, isJson } from "../../../model/record/mod.ts";
 import { isBareCount, isCode, textOf } from "../../../model/values/mod.ts";
 import type { Advice } from "../../../steps/advice.ts";
-import { lossOf, shortValue } from "../../../steps/changed_values.ts";
+import { literalKindOf } from "../../../steps/literals.ts";
+import { shortValue } from "../../../steps/short_value.ts";
 import { PermanentError } from "../../../steps/step.ts";
 import { holdsNumbers } from "../allowed_changes.ts";
 import type { ColumnValues } from "../dialect.ts";
@@ -96,7 +97,7 @@ export function checkUnit(column: CheckedColumn): Check | undefined {
 /** It also gets null, which is the JSON of a value that only its `literal` has. */
 export function checkLiteral(column: CheckedColumn): Check | undefined {
   const { name, field, values, declared, declare } = column;
-  const kind = field && lossOf(field)?.kind;
+  const kind = field && literalKindOf(field);
   const isKept = kind === "null" ? values.type?.kind === "json" : values.hasBounds;
   if (kind === undefined || isKept || declared.has("round")) return undefined;
   const problem = kind === "null"

@@ -8,7 +8,8 @@ import {
   RecordError,
   type StepRecord,
 } from "../../../model/record/mod.ts";
-import { literalsOf, shortValue } from "../../../steps/changed_values.ts";
+import { literalsOf } from "../../../steps/literals.ts";
+import { shortValue } from "../../../steps/short_value.ts";
 import { quote } from "../../file_text.ts";
 import { type Cell, cellOf } from "./cells.ts";
 import { STYLES } from "./styles.ts";
