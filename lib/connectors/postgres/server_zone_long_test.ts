@@ -34,10 +34,11 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
     (await readInJob(POSTGRES_SOURCE, { ...options, ...more })).payloads;
 
   await t.step("defaults and times without a zone get the zone, as with psql", async () => {
+    const times = TIMES.with(1, "2026-03-08T03:30:00");
     const rowsOf = (count: number, suffix: string) =>
       Array.from(
         { length: count },
-        (_, id) => ({ id, at: TIMES[id % 4] + suffix, plain: `${TIMES[id % 4]}Z` }),
+        (_, id) => ({ id, at: times[id % 4] + suffix, plain: `${times[id % 4]}Z` }),
       );
     const withRange = rowsOf(4, "").map((it) => ({ ...it, span: `[${it.at},)` }));
     // 200 rows are enough for `COPY`.
@@ -49,10 +50,23 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
         assert.deepEqual(
           await run(`select distinct at = plain at time zone '${zone}', to_json(plain)::text, zone
             from t where span is null or lower(span) = at order by 2`),
-          TIMES.map((time) => `true,"${time}",America/Los_Angeles`),
+          times.map((time) => `true,"${time}",America/Los_Angeles`),
         );
       }
     }
+  });
+
+  await t.step("a local time that the clocks skip is a dead letter", async () => {
+    await run("truncate t");
+    const records = ["01:59", "02:30", "03:00"].map((it, id) =>
+      record({ id, at: `2026-03-08 ${it}` })
+    );
+    await withSink(POSTGRES_SINK, { ...options, table: "t" }, testContext(), async (sink) => {
+      assert.match(
+        (await call(sink, records)).join(),
+        /^done,.* does not exist in the time zone.*,done$/,
+      );
+    });
   });
 
   await t.step("a node does not choose the zone of a time without one", async () => {

@@ -88,7 +88,8 @@ export function fromField(
 ): Value {
   if (field === undefined || typeof value !== "string") return value;
   const { type, native, literal } = field;
-  if (type.kind === "float" && affinity !== "text" && /^-?Infinity$/.test(value)) {
+  const isNumber = type.kind === "float" || type.kind === "decimal";
+  if (isNumber && affinity !== "text" && /^-?Infinity$/.test(value)) {
     return Number(value);
   }
   if (type.kind === "bytes" && blobs && affinity !== "text") {

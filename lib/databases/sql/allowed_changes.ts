@@ -62,8 +62,10 @@ export function quotientChange(
   const paths = [...shape?.[QUOTIENTS]?.keys() ?? []];
   if (!isQuotient(shape, name) && !paths.some((it) => it.startsWith(`${name}.`))) return undefined;
   const type = values.type?.kind === "list" ? values.type.items : values.type;
-  const takesNearest = values.round !== undefined || type?.kind === "float" ||
-    (type?.kind === "decimal" && (type.scale ?? 0) >= QUOTIENT_SCALE);
+  // A column with a `fit` of its own has few digits.
+  const takesNearest = values.fit === undefined &&
+    (values.round !== undefined || type?.kind === "float" ||
+      (type?.kind === "decimal" && (type.scale ?? 0) >= QUOTIENT_SCALE));
   if (!takesNearest) return undefined;
   const roundAt = (path: string, json: string): string => {
     if (isQuotient(shape, path)) return roundFor(values, json);

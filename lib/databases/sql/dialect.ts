@@ -70,6 +70,8 @@ export type ColumnValues = {
   readonly readsSeconds?: boolean;
   /** Set if its values have a zone, and the server reads those without one in another zone than UTC. */
   readonly serverZone?: string | undefined;
+  /** Returns true for a time without a zone that the clocks of the session's zone skip. */
+  readonly isSkipped?: ((json: string) => boolean) | undefined;
   /** It stores -0.0 as 0. */
   readonly lacksNegativeZero?: boolean;
   /** It stores the bounds of an array that has them in its `literal`. */

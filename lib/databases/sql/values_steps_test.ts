@@ -267,18 +267,20 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
     const [timestamp, float] = dialect === "mysql"
       ? ["datetime", "float"]
       : ["timestamp(0)", "real"];
-    await reset(`id int primary key, d date, t ${timestamp}, f ${float}, n int`);
+    const places = dialect === "mysql" ? "float(7,2)" : "numeric(7,2)";
+    await reset(`id int primary key, d date, t ${timestamp}, f ${float}, n int, p ${places}`);
     const rows = [
       '"d":"2026-03-01 23:30:00"',
       '"t":"2026-12-31 23:59:59.7"',
       '"f":16777217',
       '"n":-2.5',
+      '"p":1.245',
     ].map((field, id): Given => [`{"id":${id},${field}}`]);
     const { errors } = await write({}, rows);
-    assert.deepEqual(errors.map((it) => /v\.(.): round/.exec(it)?.[1]), [..."dtfn"]);
+    assert.deepEqual(errors.map((it) => /v\.(.): round/.exec(it)?.[1]), [..."dtfnp"]);
     assert.deepEqual(await write({ convert: { "*.*": "round" } }, rows), NONE);
-    const isRounded = "d = '2026-03-01' or t = '2027-01-01' or f = 16777216 or n = -3";
-    assert.deepEqual(await run(`select count(*) from v where ${isRounded}`), ["4"]);
+    const isRounded = "d = '2026-03-01' or t = '2027-01-01' or f = 16777216 or n = -3 or p = 1.25";
+    assert.deepEqual(await run(`select count(*) from v where ${isRounded}`), ["5"]);
   });
 
   await t.step("a date with dots is a dead letter that names parse", async () => {
@@ -311,10 +313,15 @@ export async function testValues(t: Deno.TestContext, system: ValueSystem): Prom
 
   await t.step("no other type of PostgreSQL rounds, cuts or guesses", async () => {
     await run("create domain price as numeric(9,2)");
+    await run("create type amount as (n numeric(5,2), at timestamp(0))");
     const cases = [
       ["price", "1.239", "1.23"],
       ["numeric(3,1)[]", "[1.25]", "[1.5]"],
       ["interval(0)", '"00:00:01.5"', '"00:00:01"'],
+      ["numeric(5,-2)", "1234", "1200"],
+      ["amount", '"(1.005,\\"2026-01-01 10:00:00\\")"', '"(1.01,\\"2026-01-01 10:00:00\\")"'],
+      ["amount", '{"n":1,"at":"2026-01-01 10:00:00.7"}', '{"n":1}'],
+      ["tsrange", '"[2026-03-01 12:00+02,)"', '"[2026-03-01 12:00+00,2026-03-02)"'],
       ["interval", "1500", '"1500 s"'],
       ["interval hour to minute", '"01:02:03"', '"01:02:00"'],
       ["interval day", '"1 day 2 hours"', '"1 year 2 days"'],

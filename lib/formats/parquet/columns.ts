@@ -11,9 +11,15 @@ import {
   RecordError,
   type Shape,
 } from "../../model/record/mod.ts";
-import { type DeclaredTypes, isNotFiniteJson, typeName } from "../../model/values/mod.ts";
+import {
+  type DeclaredTypes,
+  isNotFiniteJson,
+  type ScalarType,
+  typeName,
+} from "../../model/values/mod.ts";
 import { type Leaf, leafOf, ONLY_NULL, withType, withValue } from "./leaves.ts";
 import { describeMisfit } from "./misfits.ts";
+import { DECIMAL_DIGITS } from "./scalars.ts";
 import { NO_DOUBLES, NO_NUMBERS, typeOfNumbers, withNumber } from "./numbers.ts";
 import { testOfUsual } from "./usual_cells.ts";
 
@@ -165,10 +171,7 @@ export class Columns {
     const create = (type: FieldType): Column => {
       if (type.kind === "list") return { kind: "list", items: create(type.items) };
       if (type.kind !== "object") {
-        const hasAnySize = type.kind === "decimal" && type.precision === undefined;
-        const stored = hasAnySize && this.options.hasFixedTypes
-          ? { kind: "string" } as const
-          : type;
+        const stored = this.#withSize(declared ? type : this.#shortened(type));
         return leafOf(stored, declared ? "option" : "source", this.options.isForSpark);
       }
       const fields = type.fields.map(({ name, type }) =>
@@ -178,6 +181,18 @@ export class Columns {
     };
     const type = declared ?? given;
     return type === undefined ? ONLY_NULL : create(type);
+  }
+
+  #withSize(type: ScalarType): ScalarType {
+    const hasAnySize = type.kind === "decimal" && type.precision === undefined;
+    return hasAnySize && this.options.hasFixedTypes ? { kind: "string" } : type;
+  }
+
+  /** DuckDB misreads a decimal of more than 38 digits, and a query of MySQL gives 65. So the values decide. */
+  #shortened(type: ScalarType): ScalarType {
+    const { hasFixedTypes, isForSpark } = this.options;
+    const isLong = type.kind === "decimal" && (type.precision ?? 0) > DECIMAL_DIGITS;
+    return isLong && !hasFixedTypes && !isForSpark ? { kind: "decimal" } : type;
   }
 
   /** `place`: that of the column's cell in a row. */

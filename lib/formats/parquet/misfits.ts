@@ -16,7 +16,7 @@ export function describeMisfit(
   type: ScalarType | undefined,
 ): Message {
   const start = `${path} is ${shortValue(json)}`;
-  const options = [["types"]] as const;
+  const options = [["types", `{${JSON.stringify(path)}: string}`]] as const;
   if (json[0] === '"' && isJson(json) && !stringOf(json).isWellFormed()) {
     const text = `${start}, which has half a surrogate pair, and Parquet stores only valid ` +
       "UTF-8; correct the value, or give the field the type json in types";

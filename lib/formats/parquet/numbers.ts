@@ -16,6 +16,8 @@ export type Numbers = {
   readonly areDoubles: boolean;
   /** One is `NaN` or an infinity, which only a double has. */
   readonly needsDoubles: boolean;
+  /** They are decimals of a source, which become strings if no type has them all. */
+  readonly fallback?: "possible" | "needed";
   /** The most digits before the point, and after it. */
   readonly whole: number;
   readonly scale: number;
@@ -33,7 +35,12 @@ export const NO_NUMBERS: Numbers = {
 export const NO_DOUBLES: Numbers = { ...NO_NUMBERS, areIntegers: false };
 
 /** For a decimal of any size. */
-export const NO_DECIMALS: Numbers = { ...NO_NUMBERS, areIntegers: false, areDoubles: false };
+export const NO_DECIMALS: Numbers = {
+  ...NO_NUMBERS,
+  areIntegers: false,
+  areDoubles: false,
+  fallback: "possible",
+};
 
 /** The least scale of a decimal that is not declared. */
 const DECIMAL_SCALE = 9;
@@ -41,7 +48,10 @@ const DECIMAL_SCALE = 9;
 const DOUBLE_DIGITS = 15;
 const SHORT_FRACTION = /^-?\d+\.\d+$/;
 
-export function typeOfNumbers({ areIntegers, areDoubles, whole, scale }: Numbers): ScalarType {
+export function typeOfNumbers(
+  { areIntegers, areDoubles, fallback, whole, scale }: Numbers,
+): ScalarType {
+  if (fallback === "needed") return { kind: "string" };
   if (areIntegers && whole > 0) return { kind: "integer", bits: 64, isSigned: true };
   if (areDoubles) return { kind: "float", bits: 64 };
   const padded = Math.max(scale, Math.min(DECIMAL_SCALE, DECIMAL_DIGITS - whole));
@@ -50,6 +60,14 @@ export function typeOfNumbers({ areIntegers, areDoubles, whole, scale }: Numbers
 
 /** Undefined if no type has the number together with the earlier ones. */
 export function withNumber(before: Numbers, json: string): Numbers | undefined {
+  if (before.fallback === "needed") return before;
+  const numbers = withExactNumber(before, json);
+  if (numbers !== undefined || before.fallback === undefined) return numbers;
+  const isNumber = isNotFiniteJson(json) || parseDecimal(json) !== undefined;
+  return isNumber ? { ...before, fallback: "needed" } : undefined;
+}
+
+function withExactNumber(before: Numbers, json: string): Numbers | undefined {
   if (json.length <= Math.min(before.whole, DOUBLE_DIGITS) && SHORT_INTEGER.test(json)) {
     return before;
   }

@@ -78,16 +78,16 @@ export class NumberReading implements Reading {
     return { kind: "decimal", precision: digits > SHORT_DIGITS ? MAX_DIGITS : SHORT_DIGITS, scale };
   }
 
-  /** The type if the column also has `NaN` or an infinity. A long whole number can be an id, which a double would change. */
+  /** The type if the column also has `NaN` or an infinity. A double would change a long number. */
   get typeWithNotFinite(): FieldType {
-    const isLong = this.#wholeDigits > DOUBLE_DIGITS;
+    const isLong = this.#wholeDigits + this.#scale > DOUBLE_DIGITS;
     return isLong ? { kind: "decimal", start: "float" } : { kind: "float", bits: 64 };
   }
 
   /** Whether the type has all values that `pattern` matches, as they are written. */
   fitsIn(type: FieldType): boolean {
     const whole = this.#wholeDigits;
-    if (type.kind === "float") return type.bits === 64 && whole <= DOUBLE_DIGITS;
+    if (type.kind === "float") return type.bits === 64 && whole + this.#scale <= DOUBLE_DIGITS;
     if (this.#hasExponent) return false;
     if (type.kind === "integer") {
       return type.isSigned && !this.hasFraction && whole <= (type.bits === 64 ? SHORT_DIGITS : 9);

@@ -8,11 +8,13 @@ import {
   RecordError,
 } from "../../model/record/mod.ts";
 import {
+  isExactFloat,
   isNotFinite,
   isNotFiniteJson,
   parseDecimal,
   parserOf,
   plainDecimal,
+  roundTo,
   typeName,
   widen,
   writtenScaleOf,
@@ -80,7 +82,12 @@ export class TypedColumn implements ColumnConverter {
         // Only a user can say that a code such as 007 is a number.
         const digits = this.declared ? text.replace(/^(?:\+|(-))?0*(?=\d)/, "$1") : text;
         const json = this.#parser.toNumber(digits, kind === "number");
-        if (json === undefined || type.kind === "float") return json;
+        if (json === undefined) return json;
+        if (type.kind === "float") {
+          if (isExactFloat(json, type.bits)) return json;
+          // Only a user can allow rounding, and not that of a whole number, which can be an id.
+          return this.declared && this.#fits(json) ? roundTo(type, json) : undefined;
+        }
         if (type.kind === "integer") return plainDecimal(json, 0, MAX_DIGITS);
         const { scale } = type;
         const isPlain = scale === undefined || (writtenScaleOf(json) <= scale && !/e/i.test(json));

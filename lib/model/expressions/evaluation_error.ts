@@ -62,7 +62,7 @@ function reasonOf(error: unknown, whyNotJson: () => string | undefined): string 
     return whyNotJson() ?? error.explain("the record");
   }
   if (error instanceof OverloadError && TEXT_FOR_NUMBER.test(message)) {
-    return `${message}; if a number is meant, ${PARSE_HINT}`;
+    return `${message}; if a number is meant, ${PARSE_HINT}, or with double() if it can be NaN`;
   }
   const isStackOverflow = error instanceof RangeError && message.includes("call stack");
   return isStackOverflow ? "the payload is nested too deeply" : message;

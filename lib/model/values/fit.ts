@@ -62,7 +62,7 @@ const PLAIN_FRACTION = /^-?\d+\.\d+$/;
 function fitDecimal(text: string, precision: number, scale: number): Fit {
   const point = text.indexOf(".");
   const isShort = point < 0
-    ? text.length <= precision - scale && SHORT_INTEGER.test(text)
+    ? scale >= 0 && text.length <= precision - scale && SHORT_INTEGER.test(text)
     : point <= precision - scale && text.length - point - 1 <= scale && PLAIN_FRACTION.test(text);
   const decimal = isShort ? undefined : parseDecimal(text);
   if (decimal === undefined || decimal.digits === "") return "exact";

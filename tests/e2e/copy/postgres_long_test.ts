@@ -180,3 +180,39 @@ Deno.test("advice about twelve tables does not hide that another one loses rows"
     ...Array(12).fill("index_missing"),
   ]);
 });
+
+Deno.test("the conversion that a dead letter names works for a file", async () => {
+  await using target = await openTarget();
+  await using folder = await jobFolder({ "r.csv": "id,v,zip\n1,1.005,01067\n" });
+  await target.run("create table r (id int, v numeric(5,2), zip int)");
+  const args = ["r.csv", target.location];
+  for (const flag of ["--convert r.v=round", "--type zip=int64"]) {
+    const { code, err } = await copy(folder.path, args);
+    assert.deepEqual([code, err.includes(`add ${flag}`)], [3, true], err);
+    args.push(...flag.split(" "));
+  }
+  assert.equal((await copy(folder.path, args)).code, 0);
+  assert.deepEqual(await target.run("table r"), ["1,1.01,1067"]);
+});
+
+Deno.test("a NaN rounds no other number of its column, and --type double does", async () => {
+  await using target = await openTarget();
+  await using folder = await jobFolder({ "n.jsonl": '{"v":1234567890123.123456}\n{"v":NaN}\n' });
+  assert.equal((await copy(folder.path, ["n.jsonl", target.location])).code, 0);
+  assert.deepEqual(await target.run("table n"), ["1234567890123.123456", "NaN"]);
+  const { out } = await copy(folder.path, ["n.jsonl", "-", "--type", "v=double"]);
+  assert.equal(out, '{"v":1234567890123.1235}\n{"v":"NaN"}\n');
+});
+
+Deno.test("Parquet gets a long decimal with 38 digits, or else as a string", async () => {
+  await using target = await openTarget();
+  await using folder = await jobFolder();
+  const query = `select (n / 4.0)::numeric(65,2) as long,
+    case n when 70000 then 1e40 else n / 4.0 end::numeric(65,2) as huge from generate_series(1, 70000) n`;
+  assert.equal((await copy(folder.path, [target.location, "o.parquet", "--query", query])).code, 0);
+  const plan = await copy(folder.path, ["o.parquet", "o.jsonl", "--dry-run"]);
+  assert.match(plan.out, /long +decimal\(38,9\)[^]*huge +string/);
+  const lines = (await copy(folder.path, ["o.parquet", "-"])).out.trim().split("\n");
+  assert.match(lines[0] ?? "", /"long":0.250*,"huge":"0.25"/);
+  assert.match(lines.at(-1) ?? "", /"huge":"10{40}.00"/);
+});

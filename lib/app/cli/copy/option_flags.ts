@@ -54,8 +54,8 @@ function findFlag(steps: CopySteps, namedBy: Role, [name, value]: NamedOption): 
   const [flag, placeholder] = OWN_FLAGS[role].get(name) ?? [];
   if (flag === undefined) {
     const general = role === "source" ? "--read" : "--write";
-    // A list or a pattern needs quotes in a shell. A string in quotes has them already.
-    if (/^\[|\*/.test(value ?? "")) return withValue(general, `${name}=${value}`);
+    // A list, a map or a pattern needs quotes in a shell. A string in quotes has them already.
+    if (/^[[{]|\*/.test(value ?? "")) return withValue(general, `${name}=${value}`);
     return `${general} ${name}=${value ?? "VALUE"}`;
   }
   if (placeholder === undefined) return flag;

@@ -3,7 +3,7 @@ import type { Advice } from "../../../steps/mod.ts";
 import type { CopySteps } from "./manifest.ts";
 import { hasOption, withValue } from "./option_flags.ts";
 
-const TYPES = { number: "decimal", json: "json", base64: "bytes" } as const;
+const TYPES = { number: "int64", json: "json", base64: "bytes" } as const;
 
 const FOR_DATABASE = {
   readDates: "convert other formats with --query",

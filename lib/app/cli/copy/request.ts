@@ -36,7 +36,6 @@ export const DATABASE_FLAGS: readonly FlagName[] = [
   "query",
   "cursor",
   "overlap",
-  "convert",
 ];
 export const FILE_FLAGS: readonly FlagName[] = [
   "sheet",

@@ -1,5 +1,6 @@
 /** The types of MySQL, and those of fields. */
 import type { Field, FieldType } from "../../../model/record/mod.ts";
+import { fitOf, roundTo } from "../../../model/values/mod.ts";
 import type { ColumnValues } from "../../../databases/sql/dialect.ts";
 import { roundNumbers } from "./json_numbers.ts";
 import type { Server } from "../connection/link.ts";
@@ -116,15 +117,20 @@ export function toField(name: string, type: MysqlType, isNullable: boolean, id?:
 export function valuesOf(
   column: MysqlType & { readonly collation?: string | null; readonly isBinaryJson?: boolean },
 ): ColumnValues {
-  const { family, size, labels } = column;
+  const { family, size, scale, labels } = column;
   const isText = ["string", "set", "bytes", "json"].includes(family);
+  // As in `float(7,2)`.
+  const places = (family === "float" || family === "double") && scale !== undefined
+    ? { kind: "decimal", precision: size ?? scale, scale } as const
+    : undefined;
   return {
     // In `tinyint(1)`, true and false are numbers.
     type: column.type === "tinyint(1)" ? { kind: "boolean" } : fieldTypeOf(column),
     maxChars: family === "string" ? size : undefined,
     ignoresCase: column.collation?.endsWith("_ci"),
     rounds: false,
-    round: column.isBinaryJson ? roundNumbers : undefined,
+    fit: places && fitOf(places),
+    round: column.isBinaryJson ? roundNumbers : places && ((json) => roundTo(places, json)),
     serverZone: family === "timestamp" ? column.serverZone : undefined,
     hasEmptyString: isText || labels.includes(""),
     lacksNegativeZero: (family === "float" || family === "double") && !holdsNegativeZero(column),

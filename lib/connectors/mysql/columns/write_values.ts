@@ -11,7 +11,7 @@ import {
   splitTime,
   toUtc,
 } from "../../../model/values/mod.ts";
-import { fitOfColumn } from "../../../databases/sql/allowed_changes.ts";
+import { fitOfColumn, isNotFinite } from "../../../databases/sql/allowed_changes.ts";
 import { invalidValue, parseString } from "../../../databases/sql/rows.ts";
 import { quoteText } from "../connection/quote.ts";
 import { findInexactNumber } from "./json_numbers.ts";
@@ -46,7 +46,13 @@ export function toText(json: string, column: Target, given?: FieldType): string 
   const isOtherFormat = /^(date|timestamp)/.test(family) && splitDateTime(text) === undefined;
   const isInexact = fitOfColumn(valuesOf(column))?.(json) === "rounded";
   const cause = isOtherFormat ? "unknown_date_format" : isInexact ? "inexact_value" : undefined;
-  throw invalidValue(name, json, `is not a value that ${column.type} holds exactly`, cause);
+  const remedy = isInexact || isNotFinite(json) ? "" : "; change the column's type";
+  throw invalidValue(
+    name,
+    json,
+    `is not a value that ${column.type} holds exactly${remedy}`,
+    cause,
+  );
 }
 
 /** `toText` drops the sign of a zero, since a key finds its row with either. */

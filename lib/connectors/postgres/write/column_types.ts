@@ -4,8 +4,9 @@ import type { ColumnValues } from "../../../databases/sql/dialect.ts";
 import type { Query } from "../connection/database.ts";
 import { builtInType } from "../read/fields.ts";
 import { notationOf } from "./money.ts";
-import { specialFitOf } from "./special_fits.ts";
-import type { PostgresColumn } from "./table.ts";
+import { isSkippedIn } from "./skipped_times.ts";
+import { fitComposite, specialFitOf } from "./special_fits.ts";
+import type { Attribute, PostgresColumn } from "./table.ts";
 
 const MAX_TIME_DIGITS = 6;
 const MAX_PRECISION = 1_000;
@@ -78,7 +79,12 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
     ignoresCase: baseType === "citext",
     isSpecial: /^(money|timetz|interval|char|name)$/.test(baseType),
     maxChars: hasLength ? modifier - 4 : undefined,
-    fit: specialFitOf(column),
+    fit: column.attributes && !isArray
+      ? fitComposite(column.attributes.map((it) => [it.name, itemTypeOf(it)]))
+      : specialFitOf(column),
+    isSkipped: baseType === "timestamptz" && column.sessionZone !== "UTC"
+      ? (json) => isSkippedIn(column.sessionZone, json)
+      : undefined,
     // `char` ignores spaces at the end.
     rounds: item?.kind !== "integer" && baseType !== "bpchar",
     hasEmptyString,
@@ -89,14 +95,14 @@ export function valuesOf(column: PostgresColumn): ColumnValues {
 }
 
 function itemTypeOf(
-  { baseId, baseType, modifier, moneySample }: PostgresColumn,
+  { baseId, baseType, modifier, moneySample }: Attribute & { readonly moneySample?: string | null },
 ): FieldType | undefined {
   switch (baseType) {
     case "varchar":
     case "bpchar":
       return { kind: "string" };
     case "money":
-      return { kind: "decimal", precision: 19, scale: notationOf(moneySample ?? "").scale };
+      return { kind: "decimal", precision: 19, scale: notationOf(moneySample ?? "0.00").scale };
     case "timetz":
       return { kind: "time", precision: modifier < 0 ? MAX_TIME_DIGITS : modifier };
     case "interval":

@@ -1,5 +1,6 @@
 /** What the types of PostgreSQL cut off that no `FieldType` describes. */
 import { Buffer } from "node:buffer";
+import { type FieldType, JsonObject } from "../../../model/record/mod.ts";
 import { type Fit, fitOf, splitTime, textOf } from "../../../model/values/mod.ts";
 import { POSTGRES_LIMITS } from "../limits.ts";
 import { notationOf } from "./money.ts";
@@ -9,6 +10,10 @@ type FitOf = (json: string) => Fit;
 
 const TIME_DIGITS = 6;
 const DAY_SECONDS = 86_400;
+const NANOSECONDS = /:\d\d\.\d{6}0*[1-9]/;
+/** Other than that of UTC. A range of times without a zone drops it. */
+const OFFSET = /:\d\d(?:\.\d+)? ?[+-][0:]*[1-9]/;
+const ATTRIBUTE = /(?:^\s*\(|,)((?:"(?:[^"\\]|\\.)*"|[^,)"])*)/g;
 /** The bit of each field in the modifier of an interval, with the text of what a coarser interval drops. */
 const INTERVAL_FIELDS: readonly (readonly [bit: number, amount: RegExp])[] = [
   [12, /:\d\d:0*[1-9]|:\d\d\.0*[1-9]|[1-9][\d.]* ?(s|ms|us|mi[cl])/i],
@@ -21,7 +26,8 @@ const INTERVAL_FIELDS: readonly (readonly [bit: number, amount: RegExp])[] = [
 export function specialFitOf(column: PostgresColumn): FitOf | undefined {
   const { baseType, modifier, isArray, moneySample } = column;
   if (moneySample !== null) return fitMoney(moneySample);
-  if (/^ts(tz)?(multi)?range$/.test(baseType)) return roundedIf(/:\d\d\.\d{6}0*[1-9]/);
+  if (/^tstz(multi)?range$/.test(baseType)) return roundedIf(NANOSECONDS);
+  if (/^ts(multi)?range$/.test(baseType)) return roundedIf(NANOSECONDS, OFFSET);
   if (/^date(multi)?range$/.test(baseType)) return roundedIf(/[T ]\d*(?:[1-9]\d*:|:[0:.]*[1-9])/);
   if (isArray) return undefined;
   switch (baseType) {
@@ -45,8 +51,25 @@ export function isDuration(json: string): boolean {
   return time.isNegative || time.seconds + Number(time.fraction !== "") > DAY_SECONDS;
 }
 
-function roundedIf(pattern: RegExp): FitOf {
-  return (json) => pattern.test(json) ? "rounded" : "exact";
+/** Takes the name and type of each attribute. A value is an object, or text such as `(1.5,"a b")`. */
+export function fitComposite(
+  attributes: readonly (readonly [name: string, type: FieldType | undefined])[],
+): FitOf {
+  const fits = attributes.map(([, type]) => type && fitOf(type));
+  return (json) => {
+    const object = JsonObject.parse(json);
+    const values = object === undefined
+      ? Array.from(
+        (textOf(json) ?? "").matchAll(ATTRIBUTE),
+        ([, text = ""]) => `"${text.replaceAll('"', "")}"`,
+      )
+      : attributes.map(([name]) => object.get(name) ?? "null");
+    return values.some((it, i) => fits[i]?.(it) === "rounded") ? "rounded" : "exact";
+  };
+}
+
+function roundedIf(...patterns: readonly RegExp[]): FitOf {
+  return (json) => patterns.some((it) => it.test(json)) ? "rounded" : "exact";
 }
 
 function fitBytes(max: number): FitOf {

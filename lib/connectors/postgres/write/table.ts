@@ -15,6 +15,8 @@ import { POSTGRES_LIMITS } from "../limits.ts";
 const FOR_EACH_ROW = 1;
 const BEFORE_OR_INSTEAD = 2 | 64;
 
+export type Attribute = Pick<PostgresColumn, "name" | "baseType" | "baseId" | "modifier">;
+
 export type PostgresColumn = Column & {
   /** As in a column definition, with its collation. */
   readonly definition: string;
@@ -28,6 +30,10 @@ export type PostgresColumn = Column & {
   readonly isDayFirst: boolean;
   /** Values with an offset become UTC in a column without a zone. Otherwise the URL names the zone. */
   readonly isInUtc: boolean;
+  /** In which a time without a zone is read. */
+  readonly sessionZone: string;
+  /** Of a composite type. */
+  readonly attributes: readonly Attribute[] | null;
   /** The zone that other clients get; empty if that is UTC. */
   readonly serverZone: string;
   /** The session is in that zone, and would convert values with an offset to it, since the column has no zone. */
@@ -127,7 +133,12 @@ const COLUMNS = `
       select format(' collate %s.%I', collnamespace::regnamespace, collname) from pg_collation
       where oid = attcollation and not collisdeterministic), '') as definition,
     base.name as "baseType", base.is_array as "isArray", base.kind = 'c' as "isComposite",
-    base.kind = 'e' as "isEnum",
+    base.kind = 'e' as "isEnum", current_setting('TimeZone') as "sessionZone",
+    case base.kind when 'c' then (
+      select json_agg(json_build_object('name', a.attname, 'baseType', t.typname, 'baseId', t.oid::bigint,
+        'modifier', a.atttypmod) order by a.attnum)
+      from pg_type own join pg_attribute a on a.attrelid = own.typrelid join pg_type t on t.oid = a.atttypid
+      where own.oid = base.oid and a.attnum > 0 and not a.attisdropped) end as attributes,
     base.oid as "baseId", base.modifier, current_setting('DateStyle') like '%DMY' as "isDayFirst",
     current_setting('TimeZone') in ('UTC', ${SERVER_ZONE}) as "isInUtc", ${SERVER_ZONE} as "serverZone",
     current_setting('TimeZone') = ${SERVER_ZONE} and base.name in ('timestamp', 'time') as "needsUtc",

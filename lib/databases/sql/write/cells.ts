@@ -19,6 +19,7 @@ import {
   type CheckedColumn,
   checkJsonText,
   checkLiteral,
+  checkSkippedTime,
   checkUnit,
   checkZone,
 } from "./value_checks.ts";
@@ -104,6 +105,7 @@ export class CheckedCells<C extends Column> implements Cells<C> {
       checkBase64(place),
       checkUnit(place),
       this.#checkZone(place),
+      checkSkippedTime(place),
       this.#checkFit(place, isKey),
     ].filter((it) => it !== undefined);
     const ofEmpty = field === undefined ? emptyCellOf(place, isKey) : undefined;

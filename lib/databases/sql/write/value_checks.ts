@@ -36,7 +36,8 @@ export function checkCode(column: CheckedColumn): Check | undefined {
   if (!holdsNumbers(values) || !isText(column)) return undefined;
   return (json) => {
     if (!isCode(json)) return;
-    const remedy = advice.readAs(name, "number") ?? declare("number");
+    const isWhole = /^"\s*\+?\d{1,18}"$/.test(json);
+    const remedy = (isWhole ? advice.readAs(name, "number") : undefined) ?? declare("number");
     const problem = "would lose its first character as a number; make the column `text`";
     throw invalidValue(name, json, `${problem}, or ${remedy}`);
   };
@@ -118,6 +119,16 @@ export function checkZone({ name, values }: CheckedColumn, remedy: string): Chec
       `field "${name}": ${shortValue(json)} has no time zone, so it can be in UTC or in ` +
         `${values.serverZone}, the zone of the server; ${remedy}`,
     );
+  };
+}
+
+export function checkSkippedTime({ name, values, advice }: CheckedColumn): Check | undefined {
+  const { isSkipped } = values;
+  if (isSkipped === undefined) return undefined;
+  return (json) => {
+    if (!isSkipped(json)) return;
+    const remedy = `if the times are in UTC, ${advice.setInSink("serverSettings", "false")}`;
+    throw invalidValue(name, json, `does not exist in the time zone of the session; ${remedy}`);
   };
 }
 
