@@ -13,7 +13,7 @@ import {
   sourceColumnOf,
   sourceColumnsOf,
 } from "./conversions.ts";
-import { roundedFields } from "./declarations.ts";
+import { declaredFor, roundedFields } from "./declarations.ts";
 import type { Alteration, Dialect, NewColumn, Note, Session } from "./dialect.ts";
 import {
   asRead,
@@ -146,6 +146,7 @@ export class Preparation<C extends Column> {
     if (refusals.length > 0) {
       throw new PermanentError(refusals.map(({ text }) => text).join("; also "));
     }
+    this.#refuseGuessedTimes(this.#shape);
     // The plan of a job reports unused keys. A transform can add a field that the shape lacks.
     const sources = this.rows[0].isChange ? sourceColumnsOf(this.#route, this.#shape) : [];
     const { names } = this.rows[0];
@@ -159,6 +160,27 @@ export class Preparation<C extends Column> {
     for (const message of warnings) {
       status.report({ kind: "warning", key: message.text, ...message });
     }
+  }
+
+  /** 0.3.0 made a column of times for strings that looked like them. It would drop their offsets. */
+  #refuseGuessedTimes(shape: Shape): void {
+    const { dialect, options, name: table, pipelineId } = this.target;
+    if (shape.table === undefined || !dialect.convertsValues) return;
+    const columns = this.#table.columnsFor(shape);
+    const { name } = sourceColumnsOf(this.#route, shape).find((source) => {
+      const column = columns.get(source.name);
+      return column !== undefined && source.isStored && source.field?.type.kind === "string" &&
+        this.#table.isCreated(column) && dialect.valuesOf(column).type?.kind === "timestamp" &&
+        declaredFor(options.convert, source).size === 0;
+    }) ?? {};
+    if (name === undefined) return;
+    const retype = { kind: "retype", name, type: dialect.guessedTypes.string } as const;
+    throw new PermanentError(
+      `column "${name}" of table ${table} has times, but the source has strings; to keep the ` +
+        `strings, run \`${dialect.statementOf(table, this.#table.table, retype)}\`, then ` +
+        `\`verify ${pipelineId} --repair\`; to keep the times, ` +
+        this.target.advice.declare(`${table}.${name}`, "none"),
+    );
   }
 
   /** Returns whether the table has lost its rows. */

@@ -26,7 +26,7 @@ export async function testReadAgain(mirrors: TestMirrors): Promise<void> {
         source: { [kind]: { url: mirrors.urlOf(`${m.name}_from`), ...options } },
         steps: [{
           set: {
-            share: "1 / (int(record.json.id) % 100 - 2)",
+            share: "int(1 / (int(record.json.id) % 100 - 2))",
             number: "string(record.sequence_number)",
           },
         }],

@@ -270,14 +270,13 @@ export const SCHEMA_CASES: Cases = {
     await m.equal();
   },
 
-  async "a column that makes times of the source's strings is reported with its remedy"(m) {
+  async "a column that makes times of the source's strings blocks, and names its remedy"(m) {
     await m.to(`create table t (id int primary key, v timestamptz);
       comment on column t.v is 'Created for the field v'`);
     await m.from(`create table t (id int primary key, v text);
       insert into t values (1, '2026-02-01T00:00:00+02:00')`);
     await m.apply();
     await m.to(await m.says(/column "v" of table t .*run `(alter [^`]+)`/));
-    await m.post("verify", { repair: true });
     await m.equal();
     await until("no warning", async () => !/column "v"/.test(await m.status()) || undefined);
   },

@@ -117,8 +117,12 @@ Deno.test("odd keys and types are equal, and what the target changes is reported
     create trigger count_up after insert on logs for each row execute function count_up();
     alter table logs enable always trigger count_up`,
   );
+  assert.match((await sync(1)).err, /field "v": 1.234 would be rounded/);
+  assert.deepEqual(await target.run("table rounded"), ["1.23"]);
+  await source.run("update rounded set v = 1.24; insert into logs values (2)");
+  await target.run("update counts set n = 0");
   const { err } = await sync(1);
-  assert.deepEqual(err.match(/\w+(?=: the target has other rows)/g), ["counts", "rounded"]);
+  assert.deepEqual(err.match(/\w+(?=: the target has other rows)/g), ["counts"]);
   await pair.assertEqual("select * from parent");
 });
 
