@@ -147,10 +147,7 @@ export class Decimal {
       return this.#plain ??= this.exact.toFixed(scale);
     }
     // `String` would put the text into a cache in the old generation.
-    if (scale === 0) return JSON.stringify(units);
-    const digits = JSON.stringify(Math.abs(units)).padStart(scale + 1, "0");
-    const point = digits.length - scale;
-    return `${units < 0 ? "-" : ""}${digits.slice(0, point)}.${digits.slice(point)}`;
+    return scale === 0 ? JSON.stringify(units) : this.valueOf().toFixed(scale);
   }
 }
 
