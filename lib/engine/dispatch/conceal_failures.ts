@@ -48,6 +48,11 @@ export function bytesForDlq(
   return withMetadata(record.withPayload(concealed.payload).bytes, metadata, NO_BYTES);
 }
 
+function hasFailure(result: StepResult): boolean {
+  if (result.kind !== "outputs") return result.kind === "failed";
+  return result.inner?.some((step) => hasFailure(step.result)) === true;
+}
+
 function concealResult(
   spec: PipelineSpec,
   stageId: string,
@@ -58,7 +63,7 @@ function concealResult(
     const error = conceal(spec, stageId, recordOf())?.redact(result.error) ?? result.error;
     return { ...result, error };
   }
-  if (result.kind !== "outputs" || result.inner === undefined) return result;
+  if (result.kind !== "outputs" || result.inner === undefined || !hasFailure(result)) return result;
   const inner = result.inner.map((step) => {
     return { ...step, result: concealResult(spec, step.stageId, () => step.record, step.result) };
   });
