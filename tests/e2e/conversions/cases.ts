@@ -199,8 +199,12 @@ export const CASES: Record<string, Case> = {
     await m.to(`create table t (id int primary key, code int, st numeric(9,2),
       label text generated always as ('INV-' || id::text) stored, big bigint generated always as (id * 2) stored)`);
     await m.apply();
+    await m.says(/"007" would lose its first character/);
+    await m.apply({}, { convert: { "t.code": "number", "t.st": "round" } });
     await waitFor(m, "select label from t", ["INV-42"]);
-    const { equal, tables: [table] } = await m.post("verify", { repair: true });
+    assert.deepEqual((await m.post("verify")).tables[0].differing_columns, ["label"]);
+    await m.apply();
+    const { equal, tables: [table] } = await m.post("verify");
     assert.deepEqual([equal, table.differing_columns], [false, ["code", "st", "label"]]);
   },
 

@@ -97,7 +97,7 @@ export const POSTGRES_CASES: Cases = {
   async "a key that cannot be read back keeps its row, and verify names a remedy"(m) {
     await m.from("create table t (id text primary key); insert into t values ('abc')");
     await m.to("create table t (id jsonb primary key)");
-    await m.apply();
+    await m.apply({}, { convert: { "t.id": "json_or_string" } });
     const select = "select id::text from t";
     await waitFor(m, select, ['"abc"']);
     const { tables: [{ problem }] } = await m.post("verify", { repair: true });

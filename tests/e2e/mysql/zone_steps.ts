@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
+import { systemClock } from "../../../lib/base/system.ts";
 import { MYSQL_SINK } from "../../../lib/connectors/mysql/sink.ts";
 import { MYSQL_SOURCE } from "../../../lib/connectors/mysql/source.ts";
 import { readInJob } from "../../../lib/databases/tables/fixtures_test.ts";
-import { readAll, testContext } from "../../../lib/steps/fixtures_test.ts";
+import { call, readAll, record, testContext, withSink } from "../../../lib/steps/fixtures_test.ts";
+import { StageNotices } from "../../../lib/steps/stage_notices.ts";
 import { writeInJob } from "../../support/job_writes.ts";
 import type { TestMysql } from "../../support/mysql/start.ts";
 
@@ -42,10 +44,15 @@ export async function testZones(t: Deno.TestContext, server: TestMysql): Promise
     (await readInJob(MYSQL_SOURCE, { ...options, ...more })).payloads.map((it) => JSON.parse(it));
 
   await t.step("defaults and triggers get the zone, and values stay exact", async () => {
-    const zoneless = TIMES.map((at, id) => ({ id, at }));
+    await writeInJob(MYSQL_SINK, { ...options, table: "t" }, [{
+      id: 0,
+      at: "2026-03-01 20:00:00",
+    }]);
+    const inUtc = `${Date.parse("2026-03-02T04:00Z") / 1_000}`;
+    assert.deepEqual(await run("select floor(unix_timestamp(at)) from t"), [inUtc]);
     for (const more of [{}, { key: ["id"] }, { replace: true }]) {
       await run("delete from t");
-      await writeInJob(MYSQL_SINK, { ...options, table: "t", ...more }, zoneless);
+      await writeInJob(MYSQL_SINK, { ...options, table: "t", ...more }, ROWS);
       const stored = await run("select unix_timestamp(at) from t order by id");
       assert.deepEqual(stored.map(Number), ROWS.map(({ at }) => Date.parse(at) / 1_000));
       assert.deepEqual(await run("select day from t where id = 0"), ["2026-03-01"]);
@@ -106,10 +113,12 @@ export async function testZones(t: Deno.TestContext, server: TestMysql): Promise
     });
     assert.deepEqual(payloads, ['{"d":"2026-03-02"}']);
     assert.match(String(warnings), /runs in UTC, but in Test\/West.* NO_UNSIGNED_SUBTRACTION/);
-    assert.match(
-      String(await writeInJob(MYSQL_SINK, { url, table: "t" }, [{ id: 9 }])),
-      /runs in UTC/,
-    );
+    const status = new StageNotices(systemClock);
+    await withSink(MYSQL_SINK, { url, table: "t" }, testContext({ status }), async (sink) => {
+      await call(sink, [record({ id: 9 })]);
+      await assert.rejects(call(sink, [record({ id: 8, at: TIMES[0] })]), /has no time zone/);
+    });
+    assert.match(String(status.warnings), /runs in UTC/);
   });
 
   await t.step("the server's warnings are passed on", async () => {
