@@ -46,7 +46,7 @@ export function newParquet(request: TargetRequest): Target {
     return types === undefined ? [] : [[name, pick(rng, types)]];
   });
   if (table.level !== "plain" && schema.length > 0 && chance(rng, 0.3)) {
-    flags.push("--write", `schema=${JSON.stringify(Object.fromEntries(schema))}`);
+    flags.push("--write", `types=${JSON.stringify(Object.fromEntries(schema))}`);
   }
   return newFile(request, "parquet", flags);
 }
