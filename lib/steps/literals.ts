@@ -22,12 +22,12 @@ const literalsIn = cachedByShape((shape): ReadonlyMap<string, string> | undefine
   return entries.length === 0 ? undefined : new Map(entries);
 });
 
-/** For a format with cells of text: these values as JSON strings, by field. */
+/** Returns these values as JSON strings by field, for a format with cells of text. */
 export function literalsOf(shape: Shape | undefined): ReadonlyMap<string, string> | undefined {
   return shape && literalsIn(shape);
 }
 
-/** For a format whose lists start at the first item. Throws RecordError. `target`: such as `Parquet`. */
+/** Throws RecordError for an array with bounds. `target`: a format without them, such as `Parquet`. */
 export function refuseArrayBounds(shape: Shape | undefined, target: string): void {
   const field = shape && fieldsIn(shape).find((it) => literalKindOf(it) === "bounds");
   if (field === undefined) return;

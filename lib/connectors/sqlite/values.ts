@@ -79,7 +79,7 @@ export function toValue(json: string, column: SqliteColumn): Value {
   }
 }
 
-/** For the strings that are bytes, infinite floats, or times from another SQLite database. */
+/** Converts the strings that are bytes, infinite floats, or times from another SQLite database. */
 export function fromField(
   value: Value,
   field: Field | undefined,

@@ -3,12 +3,12 @@ import { isQuotient, membersOf, QUOTIENTS, type Shape } from "../../model/record
 import { type Fit, fitOf, isCode, roundTo, textOf } from "../../model/values/mod.ts";
 import type { ColumnValues } from "./dialect.ts";
 
-/** Takes and returns JSON. */
+/** A change takes and returns JSON. */
 export type Change = (json: string) => string;
 
 const NOT_FINITE = /^"(nan|[-+]?inf(inity)?)"$/i;
 const CODE_START = /^"\s*\+?0*(?=\d)/;
-/** The most that a decimal of MySQL has, which is more than a float. */
+/** The largest scale of a decimal in MySQL, which keeps more digits than a float. */
 const QUOTIENT_SCALE = 30;
 
 export function isNotFinite(json: string): boolean {

@@ -54,13 +54,13 @@ export type ColumnValues = {
   readonly hasOtherZone?: boolean;
   /** Whether strings that differ only in their letter case are equal. */
   readonly ignoresCase?: boolean | undefined;
-  /** In place of the fit of `type`, for a column that has other limits. */
+  /** Replaces the fit of `type`, for a column that has other limits. */
   readonly fit?: ((json: string) => Fit) | undefined;
   /** Returns the nearest value that the column stores, if `type` does not tell it. */
   readonly round?: ((json: string) => string) | undefined;
   /** It only has the digits of `type`, and would mean something else as a wider one. */
   readonly isSpecial?: boolean;
-  /** Of a string. Spaces beyond it are cut. */
+  /** The longest string. Spaces beyond it are cut. */
   readonly maxChars?: number | undefined;
   /** Whether it rounds or cuts another value. Otherwise that is refused, or stored as it is. */
   readonly rounds: boolean;
@@ -72,7 +72,7 @@ export type ColumnValues = {
   readonly serverZone?: string | undefined;
   /** Returns true for a time without a zone that the clocks of the session's zone skip. */
   readonly isSkipped?: ((json: string) => boolean) | undefined;
-  /** It stores -0.0 as 0. */
+  /** The column stores -0.0 as 0. */
   readonly lacksNegativeZero?: boolean;
   /** It stores the bounds of an array that has them in its `literal`. */
   readonly hasBounds?: boolean;

@@ -10,7 +10,7 @@ export class NarrowColumn extends RepeatWrite {}
 
 /** Of times in SQL. A finer one needs a column of text. */
 const SQL_TIME_DIGITS = 6;
-/** Of the finest time that a source has. */
+/** The digits of the finest time that a source has. */
 const NANOSECOND_DIGITS = 9;
 
 type Demand = {

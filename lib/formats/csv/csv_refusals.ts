@@ -28,7 +28,7 @@ export function checkText(
   });
 }
 
-/** For null in a file with one column. It is written as `""`, since readers skip an empty line. */
+/** Checks null in a file with one column, where it is written as `""`, since readers skip an empty line. */
 export function checkOnlyNull(column: string, type: FieldType | undefined): void {
   if (NEVER_EMPTY.has(type?.kind)) return;
   throw new RecordError({

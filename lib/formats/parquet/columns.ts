@@ -47,7 +47,7 @@ type Source = {
 const NO_FIELDS: Struct = { kind: "object", fields: new Map() };
 const NO_SOURCE: Source = { shape: undefined, derived: new Map(), conflicts: [] };
 const ONLY_STRING = leafOf({ kind: "string" }, "values", false);
-/** It has had only `"NaN"` and the infinities. The next value shows whether they are strings or floats. */
+/** A column that has had only `"NaN"` and the infinities. The next value shows whether they are strings or floats. */
 const ONLY_NOT_FINITE = leafOf({ kind: "string" }, "values", false);
 const NOT_FINITE_DOUBLES: Column = { ...NO_DOUBLES, needsDoubles: true };
 const ONLY_BOOLEAN = leafOf({ kind: "boolean" }, "values", false);

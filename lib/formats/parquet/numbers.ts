@@ -16,7 +16,7 @@ export type Numbers = {
   readonly areDoubles: boolean;
   /** One is `NaN` or an infinity, which only a double has. */
   readonly needsDoubles: boolean;
-  /** They are decimals of a source, which become strings if no type has them all. */
+  /** Set for the decimals of a source, which become strings if no type has them all. */
   readonly fallback?: "possible" | "needed";
   /** The most digits before the point, and after it. */
   readonly whole: number;

@@ -25,7 +25,7 @@ export function withWrittenNumbers(
     const text = String(valueAt(verbatim, path));
     const [, sign, whole, fraction, exponent = ""] = DECIMAL.exec(text) ?? [];
     if (whole === undefined) {
-      // Such as 0x1F or .inf.
+      // YAML also has numbers such as 0x1F or .inf.
       if (findInexactNumber(value) !== undefined) {
         errors.push({ path, message: inexactError(value) });
       }

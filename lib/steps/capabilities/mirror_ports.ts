@@ -213,7 +213,7 @@ export type TargetColumn = {
   readonly type: FieldType | undefined;
   /** A time without a zone is not taken for UTC. */
   readonly hasOtherZone: boolean;
-  /** It stores -0.0 as 0. */
+  /** The column stores -0.0 as 0. */
   readonly lacksNegativeZero?: boolean | undefined;
   /** What the user has allowed the sink to do with a value of the source. It takes and returns JSON. */
   readonly change?: ((json: string) => string) | undefined;

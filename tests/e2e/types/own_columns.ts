@@ -60,7 +60,7 @@ export function isEqual(given: Cell, found: Cell, type: FieldType, reading: Read
   return texts.some((it) => form(it) === form(given));
 }
 
-/** Its shortest text, and its exact value. */
+/** Returns the shortest text of a float, and its exact value. */
 function textsOfFloat(text: string): string[] {
   const value = Math.fround(Number(text));
   if (!Number.isFinite(value)) return [text];

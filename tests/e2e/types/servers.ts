@@ -53,7 +53,7 @@ export async function produce(
     .finally(() => producer.close());
 }
 
-/** In hex. */
+/** Returns the messages in hex. */
 export async function consume(broker: string, topic: string, count: number): Promise<string[]> {
   const consumer = new Consumer({ clientId: "test", groupId: topic, bootstrapBrokers: [broker] });
   const found: string[] = [];

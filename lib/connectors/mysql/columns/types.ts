@@ -119,7 +119,7 @@ export function valuesOf(
 ): ColumnValues {
   const { family, size, scale, labels } = column;
   const isText = ["string", "set", "bytes", "json"].includes(family);
-  // As in `float(7,2)`.
+  // A float with a scale, as in `float(7,2)`, rounds like a decimal.
   const places = (family === "float" || family === "double") && scale !== undefined
     ? { kind: "decimal", precision: size ?? scale, scale } as const
     : undefined;

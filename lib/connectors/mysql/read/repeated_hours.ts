@@ -67,7 +67,7 @@ export async function avoidRepeatedHours(
   });
 }
 
-/** For rows that are read later, and so cannot be counted. `start`: the rows and a verb. */
+/** Gives the notice for rows that are read later, and so cannot be counted. `start`: the rows and a verb. */
 export function warnOfRepeatedHours(status: StepStatus, start: string, zone: string): void {
   status.report({
     kind: "warning",

@@ -104,7 +104,7 @@ export function keyType(type: string, keyCount: number): string {
   return /^(\w*text|json)$/.test(type) ? `varchar(${chars})` : type;
 }
 
-/** For a widened column. MySQL gives the float 0.1 as the double 0.10000000149011612, and a time its own notation. */
+/** Returns the update that a widened column needs. MySQL gives the float 0.1 as the double 0.10000000149011612, and a time its own notation. */
 function restoreValues(
   name: string,
   { columns }: Table<MysqlColumn>,

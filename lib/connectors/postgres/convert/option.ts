@@ -25,7 +25,7 @@ const NAMES = [
   ...ALLOWED_CHANGES,
 ] as const;
 
-/** These apply beside any other conversion, and leave a column its type. */
+/** These conversions apply beside any other, and leave a column its type. */
 export const SHARED_NAMES = ["round", "number", "finite", "json_or_string"] as const;
 
 export type ConversionName = Exclude<typeof NAMES[number], typeof SHARED_NAMES[number]>;

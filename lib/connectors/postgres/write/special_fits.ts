@@ -11,7 +11,7 @@ type FitOf = (json: string) => Fit;
 const TIME_DIGITS = 6;
 const DAY_SECONDS = 86_400;
 const NANOSECONDS = /:\d\d\.\d{6}0*[1-9]/;
-/** Other than that of UTC. A range of times without a zone drops it. */
+/** An offset other than that of UTC. A range of times without a zone drops it. */
 const OFFSET = /:\d\d(?:\.\d+)? ?[+-][0:]*[1-9]/;
 const ATTRIBUTE = /(?:^\s*\(|,)((?:"(?:[^"\\]|\\.)*"|[^,)"])*)/g;
 /** The bit of each field in the modifier of an interval, with the text of what a coarser interval drops. */
@@ -44,7 +44,7 @@ export function specialFitOf(column: PostgresColumn): FitOf | undefined {
   }
 }
 
-/** Whether it is negative or above a day, as a `time` of MySQL can be. */
+/** Whether a time is negative or above a day, as a `time` of MySQL can be. */
 export function isDuration(json: string): boolean {
   const time = /^"(-|\d{3}|[2-9])/.test(json) ? splitTime(json.slice(1, -1)) : undefined;
   if (time === undefined) return false;

@@ -30,9 +30,9 @@ export type PostgresColumn = Column & {
   readonly isDayFirst: boolean;
   /** Values with an offset become UTC in a column without a zone. Otherwise the URL names the zone. */
   readonly isInUtc: boolean;
-  /** In which a time without a zone is read. */
+  /** The zone in which the session reads a time without one. */
   readonly sessionZone: string;
-  /** Of a composite type. */
+  /** The attributes of a composite type; null for other types. */
   readonly attributes: readonly Attribute[] | null;
   /** The zone that other clients get; empty if that is UTC. */
   readonly serverZone: string;

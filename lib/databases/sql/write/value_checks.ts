@@ -13,7 +13,7 @@ import { invalidValue } from "../rows.ts";
 export type Check = (json: string) => void;
 
 export type CheckedColumn = {
-  /** Of the field. */
+  /** The name of the field. */
   readonly name: string;
   readonly field: Field | undefined;
   /** The values are those of a database. */
@@ -95,7 +95,7 @@ export function checkUnit(column: CheckedColumn): Check | undefined {
   };
 }
 
-/** It also gets null, which is the JSON of a value that only its `literal` has. */
+/** This check also gets null, which is the JSON of a value that only its `literal` has. */
 export function checkLiteral(column: CheckedColumn): Check | undefined {
   const { name, field, values, declared, declare } = column;
   const kind = field && literalKindOf(field);
@@ -110,7 +110,7 @@ export function checkLiteral(column: CheckedColumn): Check | undefined {
   };
 }
 
-/** For a sink that must not choose between UTC and the zone of its server. `remedy` does. */
+/** Blocks a sink that would have to choose between UTC and the zone of its server. `remedy` names the option. */
 export function checkZone({ name, values }: CheckedColumn, remedy: string): Check | undefined {
   if (values.serverZone === undefined) return undefined;
   return (json) => {

@@ -96,7 +96,7 @@ function storedNumber(
   return type?.kind === "decimal" && type.precision === undefined ? nearest : undefined;
 }
 
-/** In UTC and cut to milliseconds, since Excel has no zones and no finer times. */
+/** A time is written in UTC and cut to milliseconds, since Excel has no zones and no finer times. */
 function timeCell(text: string): Cell | undefined {
   const [all, year, month, day, hours, minutes = 0, seconds = 0, fraction = "", zone] =
     MOMENT.exec(text) ?? [];

@@ -75,7 +75,7 @@ export class Decimal {
     return new Decimal(!isSmall ? NaN : isNegative ? -units : units, scale, text);
   }
 
-  /** Its value is as `parse` reads it, and its JSON has no exponent unless it needs one. */
+  /** A literal has the value that `parse` reads, and its JSON has no exponent unless it needs one. */
   static ofLiteral(text: string): Decimal {
     const decimal = Decimal.parse(text);
     return Decimal.parse(decimal.digits > MAX_PLAIN_DIGITS ? decimal.shortest : String(decimal));

@@ -6,7 +6,7 @@ import { Decimal as Library } from "decimal.js";
 import { METER } from "../cel_meter.ts";
 import { checkDigits, Decimal, POWERS, SMALL_DIGITS, SMALL_LIMIT } from "./decimal.ts";
 
-/** As in decimal128 of IEEE 754. */
+/** A quotient has the digits of decimal128 in IEEE 754. */
 const QUOTIENT_DIGITS = 34;
 
 const Quotient = Library.clone({ precision: QUOTIENT_DIGITS, rounding: Library.ROUND_HALF_UP });
