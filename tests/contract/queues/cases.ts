@@ -208,6 +208,8 @@ export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>
         }
       },
     );
+    // The refusal of the full queue can come before the other one has its copy.
+    await until("the copies", async () => await rabbit.count(other) >= 4 || undefined);
     assert.equal(await rabbit.count(other), 4);
   },
 
