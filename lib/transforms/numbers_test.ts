@@ -13,7 +13,7 @@ import { compareKeys, toKey } from "./lookup/lookup_key.ts";
 
 type NamedStep = readonly [name: string, options: unknown];
 
-/** Returns the first output, or the error. `$.` stands for `record.json.`. */
+/** Returns the first output, or the error. `$.` is short for `record.json.`. */
 async function run(input: StepRecord, steps: readonly NamedStep[]): Promise<StepRecord | string> {
   let last = input;
   for (const [name, written] of steps) {

@@ -42,7 +42,7 @@ export function flattenQuotients(
   return quotientsOf(shape).flatMap((path) => {
     const names = path.split(".");
     const flat = names.join(separator);
-    // A list stays as it is, so the rest of the path goes on within it.
+    // A list stays as it is, so the rest of the path applies to its items.
     const inLists = names.flatMap((_, i) => {
       const head = names.slice(0, i + 1).join(separator);
       return made.has(head) ? [head, ...names.slice(i + 1)].join(".") : [];

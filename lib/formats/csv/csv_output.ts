@@ -160,7 +160,7 @@ export class CsvOutput {
     const isWhole = records.readCells(0, records.length, rows) === records.length;
     const layout = isWhole ? this.layoutOf(rows, columns) : undefined;
     const written = layout && attempt(() => writeCsvRows(rows, layout).copy());
-    // As records, only the rows with a refused value fail.
+    // After a refusal the rows are written one by one, so that only the refused ones fail.
     return written instanceof Buffer ? written : undefined;
   }
 

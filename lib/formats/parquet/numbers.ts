@@ -14,7 +14,7 @@ export type Numbers = {
   readonly kind: "numbers";
   readonly areIntegers: boolean;
   readonly areDoubles: boolean;
-  /** One is `NaN` or an infinity, which only a double has. */
+  /** A number is `NaN` or an infinity, which only a double has. */
   readonly needsDoubles: boolean;
   /** Set for the decimals of a source, which become strings if no type has them all. */
   readonly fallback?: "possible" | "needed";

@@ -20,7 +20,7 @@ export const DECIMAL_DIGITS = 38;
 export const MAX_INT32: number = 2 ** 31 - 1;
 export const MAX_INT64: bigint = 2n ** 63n - 1n;
 
-/** Stands for JSON null in a column of JSON, where `null` is no value. No valid Unicode has this string. */
+/** The marker of JSON null in a column of JSON, where `null` is no value. No valid Unicode has this string. */
 export const JSON_NULL = '"\\udc00null"';
 
 const NOTATION: Notation = { acceptsStrings: true, acceptsDates: true };

@@ -52,7 +52,7 @@ export function calculate(operator: Operator, a: unknown, b: unknown): unknown {
   if (isByZero && (typeof x === "bigint" || typeof y === "bigint")) {
     throw new RangeError("division by zero");
   }
-  // As in CEL, `math.isFinite(a / b)` can test for a division by zero.
+  // A division by zero gives a double, so that `math.isFinite(a / b)` can test for it.
   if (isByZero || x instanceof Double || y instanceof Double) {
     return new Double(DOUBLE[operator](Number(x), Number(y)));
   }

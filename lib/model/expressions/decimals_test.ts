@@ -7,7 +7,7 @@ import { EvaluationContext } from "./record.ts";
 
 type Case = readonly [expression: string, expected: string | RegExp];
 
-/** `$.` stands for `record.json.`. */
+/** `$.` is short for `record.json.`. */
 function check(payload: string, cases: readonly Case[], form?: JsonForm): void {
   const budget = { instructions: PIPELINE_LIMITS.patternInstructions };
   const wrong = cases.flatMap(([expression, expected]) => {

@@ -20,7 +20,7 @@ export interface StepCatalog {
     path: readonly PropertyKey[],
     type: string,
   ): boolean;
-  /** Whether the option at `path` is an expression. The empty path stands for the step's shorthand. */
+  /** Whether the option at `path` is an expression. The empty path means the step's shorthand. */
   holdsExpression(role: StageType, builtin: string, path: readonly PropertyKey[]): boolean;
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;

@@ -63,7 +63,7 @@ function formatValue(value: unknown, letter: string, digits: number): string | u
   return toPlainText(roundTo(Decimal.of(exact), digits, ROUNDINGS.round));
 }
 
-/** As in C, a double that is an exact half goes to the even digit. */
+/** A double that is an exact half is rounded to the even digit, as in C. */
 function toFixed(value: number, digits: number): string {
   const halves = Math.abs(value) * 2 ** (digits + 1);
   const rounded = value.toFixed(digits);

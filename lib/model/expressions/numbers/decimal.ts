@@ -45,7 +45,7 @@ export class Decimal {
     return decimal;
   }
 
-  /** A `number` is finite, and stands for its shortest text. */
+  /** A `number` is finite, and has the value of its shortest text. */
   static of(value: number | bigint | Decimal): Decimal {
     if (value instanceof Decimal) return value;
     const number = Number(value);
