@@ -155,7 +155,7 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   "fail-on": {
     name: "fail-on",
     value: "EFFECT",
-    help: "Fail on this effect or a worse one: loss, repeat, changed, stalled, advice",
+    help: "Also fail on this effect or a worse one: repeat, stalled, advice",
   },
   "from-start": {
     name: "from-start",

@@ -4,6 +4,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import {
   createProblem,
   type FailureKind,
+  isFault,
   messageOf,
   type Millis,
   type Problem,
@@ -24,6 +25,7 @@ import {
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { checkDeclaredFiles } from "./declared_columns.ts";
+import type { JobFaults } from "./job_faults.ts";
 import type { JobKeys } from "./job_keys.ts";
 import type { Delivery, JobNode } from "./job_node.ts";
 import { type Ending, JobOutputs } from "./job_outputs.ts";
@@ -48,6 +50,7 @@ const TIMED_OUT = "is blocked for longer than --timeout";
 
 type JobParts = JobOptions & {
   readonly warn: Warn;
+  readonly faults: JobFaults;
   readonly keys: JobKeys | undefined;
   readonly types: ReadonlyMap<string, KeptText> | undefined;
   readonly replay: Replay | undefined;
@@ -87,6 +90,7 @@ export class Job {
       timers: parts.timers,
       isDryRun: parts.input.kind === "dry_run",
       isSettled: (pipelineId) => this.#isSettled(pipelineId),
+      findFault: (pipelineId) => this.#findFault(pipelineId),
       onRefusal: ({ pipelineId, stageId, messages }) => {
         if (this.#loads.tablesOfSink(pipelineId, stageId)?.isPlanning) return;
         this.#permanentErrors.set(`${pipelineId}/${stageId}`, messages.map(({ text }) => text));
@@ -130,7 +134,8 @@ export class Job {
     const vanished = findVanished(node);
     const empty = outcome.kind === "finished" ? outputs.findEmptyInputs(ledgers) : [];
     const ofInput = vanished.length > 0 ? "vanished_input" : empty.length > 0 && "no_input";
-    const ending = ofInput || (hasDead ? "dead_letters" : "succeeded");
+    const hasFault = node.specs.some(({ id }) => this.parts.faults.find(id));
+    const ending = ofInput || (hasDead ? "dead_letters" : hasFault ? "fault" : "succeeded");
     const errors = await finish(outcome.kind !== "finished" ? "failed" : ending);
     errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
@@ -278,6 +283,13 @@ export class Job {
     }
     await this.#storeResults(false);
     return true;
+  }
+
+  /** The stages report some problems only at the end of the job, which is too late for a sync. */
+  #findFault(pipelineId: string): Problem | undefined {
+    const stages = this.#delivery?.stats.of(pipelineId).stages ?? [];
+    stages.flatMap(({ problems }) => problems).filter(isFault).forEach(this.parts.warn);
+    return this.parts.faults.find(pipelineId);
   }
 
   #context(outputs: JobOutputs): JobContext {

@@ -12,6 +12,7 @@ import type { Ledger } from "./job_state.ts";
 const CAUSES = {
   failed: "has not finished",
   dead_letters: "has dead letters",
+  fault: "has lost or changed records",
   vanished_input: "lacks input that has vanished",
   no_input: "has read no header and no record",
 } as const;

@@ -6,6 +6,7 @@ import {
   type Message,
   messageOf,
   type Millis,
+  type Problem,
   type Timers,
 } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
@@ -57,6 +58,8 @@ export type PlanOptions = {
   readonly isDryRun: boolean;
   /** Resolves with whether all records of the pipeline are finished, and its dead letters are stored. */
   readonly isSettled: (pipelineId: string) => Promise<boolean>;
+  /** Returns a problem after which the pipeline must replace nothing. */
+  readonly findFault: (pipelineId: string) => Problem | undefined;
   /** Gets each refusal before it is thrown. */
   readonly onRefusal: (refusal: Refusal) => void;
   readonly listener: JobListener;
@@ -74,6 +77,10 @@ export class JobPlans {
     private readonly specs: readonly PipelineSpec[],
     private readonly options: PlanOptions,
   ) {}
+
+  findFault(pipelineId: string): Problem | undefined {
+    return this.options.findFault(pipelineId);
+  }
 
   addSink(pipelineId: string, stageId: string, sink: JobSink): void {
     this.#sinkOf(`${pipelineId}/${stageId}`).resolve(sink);

@@ -14,7 +14,7 @@ export type { JobProgress } from "./job_state.ts";
 export type { RejectedRecord } from "./replay.ts";
 export type { JobInput, JobOptions, JobResult, Rejects } from "./job_options.ts";
 export { runJob } from "./run_job.ts";
-export { findRejectsConflict } from "./shared_files.ts";
+export { findChainConflict, findRejectsConflict } from "./shared_files.ts";
 export { findReplaceConflict } from "./job_outputs.ts";
 export { dismissVanished } from "./vanished_input.ts";
 export { readState, statePathOf } from "./loads/state_file.ts";

@@ -10,6 +10,7 @@ import { findChangeWarnings } from "./change_warnings.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { resetPipelines } from "./from_start.ts";
 import { Job } from "./job.ts";
+import { JobFaults } from "./job_faults.ts";
 import { JobKeys } from "./job_keys.ts";
 import {
   createJobMemory,
@@ -26,12 +27,16 @@ import { findListedSource } from "./loads/listed_source.ts";
 import { readState, statePathOf } from "./loads/state_file.ts";
 import { TableLoads } from "./loads/table_loads.ts";
 import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
-import { findChainWarnings } from "./shared_files.ts";
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(given: JobOptions): Promise<JobResult> {
   await using cleanUp = new AsyncDisposableStack();
-  const options = { ...given, storage: await findStorage(given, cleanUp) };
+  const faults = new JobFaults(given.listener);
+  const options = {
+    ...given,
+    listener: faults.listener,
+    storage: await findStorage(given, cleanUp),
+  };
   const { input, listener, isFromStart } = options;
   const warn: Warn = (problem) => listener.onWarning(problem);
   const { result, replay, waitingReplays } = await withNode(options, async (node) => {
@@ -39,14 +44,10 @@ export async function runJob(given: JobOptions): Promise<JobResult> {
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, warn);
     if (!isFromStart) findChangeWarnings(node).forEach(warn);
     if (!isFromStart && input.kind !== "replay") findLoadedWarnings(node).forEach(warn);
-    for (const text of input.kind === "replay" ? [] : findChainWarnings(node.specs)) {
-      // The next run of a job with a data directory reads the rest.
-      warn(createProblem(dataDir === undefined ? "input_missed" : "input_left_out", { text }));
-    }
     const replay = input.kind === "replay" ? await openReplay(node, input.read, warn) : undefined;
     const keys = dataDir === undefined ? undefined : await JobKeys.open(dataDir, node.specs, warn);
     const types = dataDir === undefined ? undefined : await openKeptTypes(dataDir, node.specs);
-    const result = await new Job(node, { ...options, warn, keys, types, replay }).run()
+    const result = await new Job(node, { ...options, warn, faults, keys, types, replay }).run()
       .finally(() => replay?.close());
     const waitingReplays = countReplayed(node);
     if (input.kind === "replay" && replay && waitingReplays === 0) await input.remove(replay.count);

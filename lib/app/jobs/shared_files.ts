@@ -21,16 +21,16 @@ export function findRejectsConflict(
   return undefined;
 }
 
-/** The pipelines of a job run at the same time, so a source can end before its file is written. */
-export function findChainWarnings(specs: readonly PipelineSpec[]): string[] {
-  return specs.flatMap((reader) =>
-    specs.filter((writer) => writer !== reader).flatMap((writer) =>
-      filesOf(writer).written
-        .filter((path) => filesOf(reader).read.some((pattern) => wouldRead(pattern, path)))
-        .map((path) =>
-          `${reader.id} reads ${path} while ${writer.id} writes it, and can miss the records of ` +
-          "this run; run them one after the other"
-        )
-    )
-  );
+/** Why a source would miss records: the pipelines of a job run at the same time, so it can end before its file is written. */
+export function findChainConflict(specs: readonly PipelineSpec[]): string | undefined {
+  for (const reader of specs) {
+    const { read } = filesOf(reader);
+    for (const writer of specs.filter((it) => it !== reader)) {
+      const path = filesOf(writer).written.find((it) => read.some((own) => wouldRead(own, it)));
+      if (path === undefined) continue;
+      return `${reader.id} reads ${path} while ${writer.id} writes it, and would miss records; ` +
+        "run them as two jobs, one after the other";
+    }
+  }
+  return undefined;
 }

@@ -18,3 +18,8 @@ export type CodeDeclaration = {
 export function compareEffects(a: Effect, b: Effect): number {
   return EFFECTS.indexOf(a) - EFFECTS.indexOf(b);
 }
+
+/** Whether the target lacks records, or has wrong ones. A job with such a problem does not end with 0. */
+export function isFault({ effect }: { readonly effect: Effect }): boolean {
+  return effect === "loss" || effect === "changed";
+}

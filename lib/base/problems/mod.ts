@@ -6,7 +6,7 @@
  * Owns: the codes, and the effect of each.
  * Never: decides whether something is a problem, or reads the words of a text.
  */
-export { compareEffects, type Effect, EFFECTS } from "./effect.ts";
+export { compareEffects, type Effect, EFFECTS, isFault } from "./effect.ts";
 export type { FailureKind } from "./failure_kind.ts";
 export {
   createProblem,

@@ -1,7 +1,7 @@
 import { ADVICE_CODES } from "./advice_codes.ts";
 import type { CodeDeclaration } from "./effect.ts";
 
-/** The problems that steps, the delivery of records and jobs report. A released code is never renamed or removed. */
+/** The problems that steps, the delivery of records and jobs report. A released code never gets another meaning. */
 export const STEP_CODES = {
   input_vanished: {
     effect: "loss",
@@ -36,12 +36,6 @@ export const STEP_CODES = {
     effect: "loss",
     meaning: "The target has lost rows that were delivered, and they are not delivered again.",
     remedy: "restore the rows, or read the source from its start",
-  },
-  dead_letters_waiting: {
-    effect: "loss",
-    meaning:
-      "The target lacks rows that are dead letters of earlier runs. No run reads them again.",
-    remedy: "correct the cause, then run the job with --replay",
   },
   input_read_again: {
     effect: "repeat",

@@ -19,7 +19,8 @@ import { TableRows } from "./table_rows.ts";
 import { requireColumns } from "./table_rules.ts";
 
 const WITHOUT_LIST: LoadRules = {
-  checks: "warn",
+  checks: "refuse",
+  isPolled: true,
   key: [],
   updates: false,
   canReplace: false,
@@ -57,7 +58,7 @@ function rulesOf(
   const { table, exclude } = options;
   const rules = list?.rules ?? WITHOUT_LIST;
   const isWhole = mode.kind === "whole_job" && !rules.syncs;
-  const isPolled = tables === undefined && rules.checks === "warn" && !rules.syncs;
+  const isPolled = tables === undefined && rules.isPolled && !rules.syncs;
   return {
     ...rules,
     form: isWhole ? "whole" : isPolled ? "polled" : "copied",

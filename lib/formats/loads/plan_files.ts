@@ -67,12 +67,8 @@ export async function planFiles(
   };
   const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
-  // If this run is killed, the next one must know of all files that are to be read again, or that can vanish.
-  for (const { load } of ordered) {
-    if (stored.has(load.id) || (!load.isComplete && increment.rules.checks === "warn")) {
-      increment.put(load);
-    }
-  }
+  // If this run is killed, the next one must know of all files that are to be read again.
+  for (const { load } of ordered) if (stored.has(load.id)) increment.put(load);
   return ordered;
 }
 
@@ -199,7 +195,7 @@ async function reportUnfinished(
   const names = new Set(matches.map(({ file }) => file.name));
   for (const load of loads.filter(({ id, isComplete }) => !isComplete && !listed.has(id))) {
     const isReplaced = names.has(load.name);
-    const isCorrected = isReplaced && load.settled === 0 && increment.rules.checks !== "warn";
+    const isCorrected = isReplaced && load.settled === 0;
     const text =
       `${load.name || "a file"} was ${
         isReplaced ? "replaced" : "removed"
@@ -234,7 +230,5 @@ function reportLost(
   const problem = `the target has lost rows of files that are gone: ${
     listNames(lost.map(([name]) => name))
   }; put them there again`;
-  if (increment.rules.checks !== "refuse") {
-    status.report({ kind: "warning", code: "target_lost_rows", key: "lost files", text: problem });
-  } else increment.addError(problem, "target_lost_rows");
+  increment.addError(problem, "target_lost_rows");
 }

@@ -1,9 +1,9 @@
 import { z } from "zod";
 
-export type LoadChecks = "refuse" | "warn" | "none";
+export type LoadChecks = "refuse" | "none";
 
 export const LOAD_CHECKS_OPTION: z.ZodType<LoadChecks | undefined> = z
-  .enum(["refuse", "warn", "none"]).optional().meta({
+  .enum(["refuse", "none"]).optional().meta({
     description:
-      "With `--data-dir`: [what happens](../nightly-reference.md#checks) if rows could arrive twice, or the target has lost some; `warn` by default",
+      "With `--data-dir`: [what happens](../nightly-reference.md#checks) if rows could arrive twice, or the target has lost some; `refuse` by default",
   });

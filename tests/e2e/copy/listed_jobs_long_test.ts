@@ -142,8 +142,7 @@ Deno.test("a table that a step keeps from the sink does not empty its target", a
 
 /** Copies the tables of shop.db, of which those with a column `v` have a cursor. */
 function tablesSpec(steps: string, sinks = lakeSink()): string {
-  const source =
-    `{ sqlite: { path: shop.db, tables: ["*"], cursors: [{ columns: [v] }], loadChecks: refuse } }`;
+  const source = `{ sqlite: { path: shop.db, tables: ["*"], cursors: [{ columns: [v] }] } }`;
   return `source: ${source}, steps: [${steps}], sinks: [${sinks}]`;
 }
 

@@ -44,14 +44,13 @@ export function planCopy(origin: Origin, given: Target, request: CopyRequest): C
   if (request.read.headers !== undefined && own.url === undefined) {
     throw new UsageError("--http-header: needs a URL of http:// or https:// as FROM");
   }
-  const checks = { loadChecks: request.hasAppend ? "none" : "refuse" };
   const source = {
     name,
     options: merge(
       own,
       options,
       { sync: request.syncs || undefined },
-      request.continues ? checks : {},
+      { loadChecks: request.continues && request.hasAppend ? "none" : undefined },
       request.read,
     ),
   };

@@ -1,11 +1,11 @@
 /** The commands of `COMMANDS` that run a job. */
 import type { CliCommand } from "../command.ts";
 
-const EXIT_CODES = `  0  all records are delivered or filtered
+const EXIT_CODES = `  0  all records are delivered or filtered, and no dead letter waits
   1  not finished: a permanent error, or a stage is blocked for longer than --timeout
   2  invalid command line
-  3  finished, with dead letters
-  4  finished, but with a problem that --fail-on selects`;
+  3  finished, but this or an earlier run has left dead letters
+  4  finished, but records are lost or changed, or --fail-on selects a problem`;
 
 export const JOB_COMMANDS: readonly CliCommand[] = [
   {

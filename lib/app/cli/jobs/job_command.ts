@@ -4,7 +4,9 @@ import {
   createProblem,
   type Effect,
   EFFECTS,
+  isFault,
   messageOf,
+  type Problem,
   toProblemJson,
 } from "../../../base/mod.ts";
 import type { Invocation } from "../command.ts";
@@ -16,7 +18,7 @@ import { ProblemReport } from "./problem_report.ts";
 
 type Ending = { readonly exitCode: number; readonly thrown?: unknown };
 
-/** Returns the exit code of `task`, or that of `--fail-on`. Throws what `task` throws. */
+/** Returns the exit code of `task`, or that of its problems. Throws what `task` throws. */
 export async function runJobCommand(
   invocation: Invocation,
   io: Io,
@@ -27,7 +29,7 @@ export async function runJobCommand(
   let ending: Ending;
   try {
     const exitCode = await task(problems).finally(() => problems.endWarnings());
-    ending = { exitCode: exitCode === EXIT.ok ? applyFailOn(failOn, problems) : exitCode };
+    ending = { exitCode: exitCode === EXIT.ok ? judgeProblems(failOn, problems) : exitCode };
   } catch (thrown) {
     problems.add(createProblem("job_failed", { text: messageOf(thrown) }));
     if (!(thrown instanceof UsageError)) printFailure(invocation, io, messageOf(thrown), problems);
@@ -64,11 +66,13 @@ function parseFailOn({ flagValues }: Invocation): Effect | undefined {
   );
 }
 
-function applyFailOn(failOn: Effect | undefined, problems: ProblemReport): number {
-  if (failOn === undefined) return EXIT.ok;
-  const failing = problems.all.filter(({ effect }) => compareEffects(effect, failOn) <= 0);
+function judgeProblems(failOn: Effect | undefined, problems: ProblemReport): number {
+  const isChosen = ({ effect }: Problem): boolean =>
+    failOn !== undefined && compareEffects(effect, failOn) <= 0;
+  const failing = problems.all.filter((it) => isFault(it) || isChosen(it));
   if (failing.length === 0) return EXIT.ok;
-  const codes = new Set(failing.map(({ code }) => code));
-  problems.print(`--fail-on ${failOn}: the job has finished with ${[...codes].join(", ")}\n`);
+  const codes = [...new Set(failing.map(({ code }) => code))].join(", ");
+  const cause = failing.some(isFault) ? "the target is incomplete or wrong" : `--fail-on ${failOn}`;
+  problems.print(`${cause}: the job has finished with ${codes}\n`);
   return EXIT.problems;
 }

@@ -62,6 +62,17 @@ Deno.test("--fail-on changes only a success, for its effect and the worse ones",
   await assert.rejects(run("lost", 0), /--fail-on: must be one of loss, /);
 });
 
+Deno.test("a job that has lost or changed records never ends with 0", async () => {
+  for (const code of ["input_missed", "target_differs"] as const) {
+    const invocation = { ...failingOn("loss"), flagValues: new Map() };
+    const exitCode = await runJobCommand(invocation, setUp().io, (problems) => {
+      problems.warn(createProblem(code, { text: "wrong" }));
+      return Promise.resolve(0);
+    });
+    assert.equal(exitCode, 4, code);
+  }
+});
+
 Deno.test("a job that throws prints its warnings, and has the error among its problems", async () => {
   const { printed, io } = setUp();
   let report: ProblemReport | undefined;

@@ -74,8 +74,8 @@ export class JobReport implements JobListener {
     this.deadLetterCount += letters.length;
   }
 
-  /** Says what has become of the dead letters. */
-  end(): void {
+  /** Says what has become of the dead letters. `oldCount` is the number of those that earlier runs have left. */
+  end(oldCount: number): void {
     this.problems.endWarnings();
     const { io, rejects, deadLetterCount, remainingCount } = this;
     if (remainingCount !== undefined) {
@@ -83,6 +83,12 @@ export class JobReport implements JobListener {
       if (remainingCount === 0) return;
       return io.err(
         "the field error has each reason; a replay ignores the options of the source\n",
+      );
+    }
+    if (oldCount > 0) {
+      io.err(
+        `${rejects?.path} has ${formatCount(oldCount, "dead letter")} of earlier runs; ` +
+          `after a correction, ${this.replayRemedy}, or remove the lines to discard them\n`,
       );
     }
     if (deadLetterCount === 0) return;

@@ -5,6 +5,7 @@ import { openNodeCredentials } from "../../../base/credentials/mod.ts";
 import type { CompiledPipeline } from "../../../model/manifest/mod.ts";
 import {
   dismissVanished,
+  findChainConflict,
   findRejectsConflict,
   findReplaceConflict,
   formatProblem,
@@ -78,7 +79,8 @@ export async function runPipelines(
   checkStdinReaders(flagValues, specs.some(standardInputOf) ? ["the source"] : []);
   const readsAll = !flagValues.has("replay") &&
     (invocation.dataDir === undefined || flagValues.has("from-start"));
-  const conflict = findReplaceConflict(specs, readsAll);
+  const conflict = findReplaceConflict(specs, readsAll) ??
+    (flagValues.has("replay") ? undefined : findChainConflict(specs));
   if (conflict !== undefined) throw new UsageError(conflict);
   if (flagValues.has("replay")) await checkReplay(invocation, rejectsPath, io);
   else if (chosenPath !== undefined) checkRejects(specs, chosenPath);
@@ -119,16 +121,10 @@ export async function runPipelines(
     };
     const result = await Promise.race([failure.promise, runJob(options)]);
     const ids = new Set(specs.map(({ id }) => id));
-    const oldCount =
-      (invocation.dataDir && result.loads && await rejects?.readMetadata(ids, STAMP_KEY))?.length ??
-        0;
-    if (oldCount > 0 && input.kind === "sources" && !options.isFromStart) {
-      const text = `dead letters of earlier runs wait for --replay: ${oldCount}`;
-      report.onWarning(createProblem("dead_letters_waiting", { text }));
-    }
-    report.end();
-    const deadCount = report.deadLetterCount + (input.kind === "replay" ? oldCount : 0);
-    const dead = findDeadLetters(result, deadCount);
+    const keepsLetters = invocation.dataDir !== undefined && !isDryRun && !options.isFromStart;
+    const oldCount = keepsLetters ? (await rejects?.readMetadata(ids, STAMP_KEY))?.length ?? 0 : 0;
+    report.end(input.kind === "sources" ? oldCount : 0);
+    const dead = findDeadLetters(result, report.deadLetterCount + oldCount);
     for (const problem of dead) problems.add(problem);
     reportErrors(result, problems);
     const outcomeIo = isStdout(rejectsPath) ? withoutStdout(io) : io;
@@ -143,7 +139,7 @@ export async function runPipelines(
     if (result.kind === "failed") return EXIT.failure;
     return dead.length > 0 ? EXIT.deadLetters : EXIT.ok;
   } catch (error) {
-    report.end();
+    report.end(0);
     throw error instanceof FatalError ? new CommandError(error.message) : error;
   } finally {
     credentials.stop();

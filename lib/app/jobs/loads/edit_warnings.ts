@@ -1,7 +1,7 @@
 /** What an edit of the manifest means for the rows that a list of loads has passed. */
 
 import { createProblem, type Problem } from "../../../base/mod.ts";
-import { identitiesOf } from "../../../engine/catalog/mod.ts";
+import { hidingStagesOf, identitiesOf } from "../../../engine/catalog/mod.ts";
 import type { PipelineSpec, StageIdentity } from "../../../model/pipeline/mod.ts";
 import type { JobNode } from "../job_node.ts";
 import { findListedSource, isDatabase } from "./listed_source.ts";
@@ -13,6 +13,8 @@ const NEW_SINK =
 const NEW_STEPS =
   "the steps have changed, but the rows of earlier runs stay as they were written or filtered; " +
   "to pass them through these steps, add --from-start";
+const NEW_MASK = "the rows of earlier runs still have the values that a new step hides; " +
+  "to hide them too, add --from-start";
 
 export function findLoadedWarnings({ specs, earlierSpecs, records }: JobNode): Problem[] {
   const loaded = [...earlierSpecs.values()].filter(({ id }) => {
@@ -46,19 +48,20 @@ function warnOfSinks(before: PipelineSpec, after: PipelineSpec): Problem[] {
     const old = earlier.find((it) => it.key === key) ??
       gone.find((it) => !isDatabase(stage) || describeStep(it.stage) === describeStep(stage));
     if (old !== undefined) {
-      return old.input === input
-        ? []
+      if (old.input === input) return [];
+      return countHiding(after) > countHiding(before)
+        ? createProblem("target_differs", { ...place, text: NEW_MASK })
         : createProblem("earlier_state", { ...place, text: NEW_STEPS });
     }
-    // With checks, a run with another target is refused, but has stored its pipeline.
-    if (now.length === 1 && hasChecks(after)) return [];
+    // A run with another target is refused, but has stored its pipeline.
+    if (now.length === 1) return [];
     const code = gone.length > 0 ? "earlier_state" : "target_differs";
     return createProblem(code, { ...place, text: NEW_SINK });
   });
 }
 
-function hasChecks(spec: PipelineSpec): boolean {
-  return spec.stages.some((stage) => findListedSource(spec, stage)?.hasChecks);
+function countHiding(spec: PipelineSpec): number {
+  return hidingStagesOf(spec).length;
 }
 
 function sinksOf(spec: PipelineSpec): StageIdentity[] {

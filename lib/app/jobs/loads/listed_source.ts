@@ -11,8 +11,6 @@ export type ListedSource = {
   /** The built-in sinks. */
   readonly sinks: readonly Stage[];
   readonly rules: LoadRules;
-  /** Whether the manifest sets `loadChecks`, as that of a copy does. */
-  readonly hasChecks: boolean;
   /** Whether one sink gets at most one record for each of the source, in their order, whatever earlier runs have seen. */
   readonly isDirect: boolean;
   /** Whether a step remembers the records of earlier runs. */
@@ -48,7 +46,6 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
     stage,
     reads,
     sinks: all.filter(({ builtin }) => builtin !== ""),
-    hasChecks: stage.config.has("loadChecks"),
     isDirect: isOnly && all.length === 1 && all.every(writesRows) && !splits && !keepsKeys &&
       spec.edges.length < spec.stages.length && spec.stages.every((it) => it.ordering !== "none"),
     keepsKeys,
@@ -56,7 +53,9 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
     needsIds: all.some(isExactlyOnce) ||
       (reads === "files" && (steps.includes(undefined) || !all.every(writesRows))),
     rules: {
-      checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "warn",
+      checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "refuse",
+      // The notation of a directory's records must not change, and these two have always decided it.
+      isPolled: !stage.config.has("loadChecks") && spec.id !== "copy",
       key: hasKey ? all.slice(0, 1).flatMap(keyOfSink) : [],
       // The keys of earlier runs would filter the rows that are read again.
       updates: !keepsKeys &&

@@ -68,6 +68,7 @@ export class Round implements SyncRound {
 
   async start(writes: ReadonlyMap<SyncedTable, TablePatch | "whole">): Promise<void> {
     this.#written = this.tables.filter((it) => writes.has(it));
+    this.#checkFaults();
     for (const { id } of writes.size === 0 ? [] : this.parts.sinks.keys()) {
       const tables = this.#plansOf(id).flatMap((plan) => {
         const write = writes.get(this.#tableOf(plan));
@@ -83,6 +84,7 @@ export class Round implements SyncRound {
 
   async end(isComplete: boolean): Promise<boolean> {
     const { sinks, source: { spec }, onEnded } = this.parts;
+    this.#checkFaults();
     const isClean = this.#written.every(({ errors, dead }) => errors.length + dead === 0);
     const commits = (): boolean => isComplete && isClean && this.error === undefined;
     for (const [{ id }, sink] of sinks) {
@@ -97,6 +99,12 @@ export class Round implements SyncRound {
     }
     onEnded(commits());
     return commits();
+  }
+
+  #checkFaults(): void {
+    const { plans, source: { spec } } = this.parts;
+    const fault = this.#written.length > 0 ? plans.findFault(spec.id) : undefined;
+    if (fault !== undefined) this.error ??= { text: `nothing is committed after ${fault.code}` };
   }
 
   /** After a refusal, the tables are planned one by one to find its cause. */

@@ -2,13 +2,7 @@
 
 import { appendFile } from "node:fs/promises";
 import { join } from "../../../base/paths/mod.ts";
-import {
-  lowerBound,
-  type Message,
-  messageOf,
-  type Millis,
-  type Warning,
-} from "../../../base/mod.ts";
+import { lowerBound, type Message, messageOf, type Millis } from "../../../base/mod.ts";
 import { hidesAny } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
 import { type RecordList, StepRecord } from "../../../model/record/mod.ts";
@@ -193,15 +187,7 @@ export class TableLoads extends SourceLoads implements TableIncrement {
   }
 
   override check(plan: SinkPlan): Promise<SinkPlan> {
-    const { reads, hasChecks } = this.source;
-    const isNewInput = (it: TablePlan): boolean => this.#tableOf(it)?.isNew === true;
-    if (reads === "tables" || hasChecks) return super.check(plan, isNewInput);
-    // Such a manifest also runs on a node, where each row is judged when it is written.
-    const doubts = plan.refusals.map((it): Warning => ({ ...it, code: "target_differs" }));
-    return super.check(
-      { ...plan, refusals: [], warnings: [...doubts, ...plan.warnings] },
-      isNewInput,
-    );
+    return super.check(plan, (it) => this.#tableOf(it)?.isNew === true);
   }
 
   override async onPlanned(plans: readonly SinkPlan[]): Promise<void> {

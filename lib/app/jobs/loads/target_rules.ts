@@ -5,8 +5,6 @@ import type { Advice, TargetLoad } from "../../../steps/mod.ts";
 export type TargetRules = {
   readonly dataDir: string;
   readonly advice: Pick<Advice, "options">;
-  /** False with `loadChecks: warn`. */
-  readonly refuses: boolean;
   readonly isDatabase: boolean;
   readonly hasKey: boolean;
   /** Whether an empty target gets all rows of its source again. */
@@ -42,10 +40,9 @@ export function judgeTarget(
 
 function judgeNew(
   { hasData }: SeenTarget,
-  { dataDir, advice: { options }, refuses, isDatabase, hasKey, isFromStart, hasUnlistedRows }:
-    TargetRules,
+  { dataDir, advice: { options }, isDatabase, hasKey, isFromStart, hasUnlistedRows }: TargetRules,
 ): Verdict | undefined {
-  if (!hasData || hasKey || !refuses || hasUnlistedRows) return undefined;
+  if (!hasData || hasKey || hasUnlistedRows) return undefined;
   if (isFromStart) {
     return refuse("has data, to which --from-start would add all rows again; empty it first");
   }
@@ -58,9 +55,7 @@ function judgeKnown(seen: SeenTarget, known: TargetLoad, rules: TargetRules): Ve
   if (known.isFilled && seen.hasData === false) {
     if (rules.readsAgain) return undefined;
     const problem = "is missing or empty, although earlier runs have written to it";
-    return rules.refuses
-      ? refuse(`${problem}; add ${startOrAppend(rules)}`)
-      : warn("target_lost_rows", `${problem}; add --from-start to copy everything again`);
+    return refuse(`${problem}; add ${startOrAppend(rules)}`);
   }
   return rules.isDatabase ? judgeTable(seen, known, rules) : judgeFile(seen, known, rules);
 }
@@ -79,7 +74,8 @@ function judgeTable(
   return warn(
     "target_differs",
     `has shrunk from ${known.size} to ${seen.size} rows since the last run, and deleted rows are ` +
-      `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}`,
+      `not copied again; ${hasKey ? "to get them back, add --from-start" : REBUILD}; ` +
+      `if rows are deleted on purpose, add ${rules.advice.options.append}`,
   );
 }
 

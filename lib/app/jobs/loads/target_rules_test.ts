@@ -14,7 +14,6 @@ function judge(
     {
       dataDir: "state",
       advice: adviceOf({}),
-      refuses: true,
       hasUnlistedRows: false,
       isDatabase: true,
       hasKey: false,
@@ -43,5 +42,4 @@ Deno.test("a file that has grown gets a warning", () => {
 Deno.test("an emptied table is refused, unless its source has all rows", () => {
   assert.match(judge({ hasData: false, size: 0 }), /^refusal: table t is missing or empty/);
   assert.equal(judge({ hasData: false, size: 0 }, {}, { readsAgain: true }), "none");
-  assert.match(judge({ hasData: false, size: 0 }, {}, { refuses: false }), /^warning: .* or empty/);
 });

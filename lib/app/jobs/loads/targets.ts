@@ -35,8 +35,7 @@ export class Targets {
     const place = describeStep(stage);
     const isShared = sinks.some((it) => it !== stage && it !== sink && describeStep(it) === place);
     this.#sink = stage === sink ? undefined : isShared ? this.#identity : place;
-    // The files of a pipeline are often rotated or collected.
-    this.#isChecked = checks === "refuse" || (checks === "warn" && isDatabase(stage));
+    this.#isChecked = checks === "refuse";
   }
 
   /** See `TableIncrement.findChangedTargets`. Counting many tables in every run would take too long. */
@@ -171,11 +170,10 @@ export class Targets {
 
   #rulesFor({ action }: TablePlan): TargetRules {
     const { dataDir, advice, isFromStart, earlier, needsStore, job, source } = this.kept.options;
-    const { reads, rules: { key, updates, checks } } = source;
+    const { reads, rules: { key, updates } } = source;
     return {
       dataDir,
       advice,
-      refuses: checks === "refuse",
       isDatabase: isDatabase(this.stage),
       hasKey: action === "update" || key.length > 0 || updates,
       readsAgain: updates && reads !== "files" && job.input.kind !== "replay",

@@ -41,26 +41,23 @@ export function readNewFiles(
   read: PartitionRead,
 ): Promise<void> {
   return context.keep("new files", () => new NewFiles(options, context, increment))
-    .read(() => listFiles(options, increment, context, read.signal), read);
+    .read(() => listFiles(options, context, read.signal), read);
 }
 
 /** Throws PermanentError. */
 async function listFiles(
   options: LoadOptions,
-  increment: FileIncrement,
   context: StepContext,
   signal: AbortSignal,
 ): Promise<Listing> {
   const pattern = patternOf(options, context);
   const paths = await pattern?.match() ?? [pathOf(options)];
   const skipsExisting = options.since === "latest";
-  const isLenient = increment.rules.checks === "warn";
   const onEmpty = (hasLoaded: boolean): void => {
     const text = `${pathOf(options)} ${pattern ? "matches no file" : "does not exist"}`;
     const hasFolder = pattern?.changedMs !== undefined;
     if (skipsExisting && hasFolder) return;
-    if (hasLoaded && isLenient) increment.addError(context.redact?.(text) ?? text);
-    else if (!hasLoaded || !hasFolder) throw new PermanentError(text);
+    if (!hasLoaded || !hasFolder) throw new PermanentError(text);
   };
   await new TableWarnings(context).check(paths);
   const stat = new QuickStat();
@@ -71,7 +68,7 @@ async function listFiles(
     state = await stat.read(path, state);
     if (state === undefined) continue;
     files.push(toListed(path, pattern ? nameIn(folder, path) : basename(path), state, context));
-    if (HAS_OWN_END.test(path) || await isComplete(path, state, context, signal) || isLenient) {
+    if (HAS_OWN_END.test(path) || await isComplete(path, state, context, signal)) {
       continue;
     }
     throw new PermanentError(`${path} is being written; run the copy again when it is complete`);

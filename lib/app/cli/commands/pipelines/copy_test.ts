@@ -176,7 +176,7 @@ Deno.test("a copy that continues writes no row twice, or says which flag it need
   const flags = "--cursor at --cursor log=id --key n --overlap 1h".split(" ");
   const cursors = [{ columns: ["at"] }, { table: "log", columns: ["id"] }];
   assert.partialDeepStrictEqual(await stepsOf(URL, "a.db", ...flags, ...state), [
-    { postgres: { cursors, key: ["n"], overlap: "1h", loadChecks: "refuse" } },
+    { postgres: { cursors, key: ["n"], overlap: "1h" } },
     { sqlite: { createKey: true } },
   ]);
   const refusals = [
