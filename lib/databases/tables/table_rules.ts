@@ -67,7 +67,7 @@ export function chooseMethod(
   rules: TableRules,
   earlier: TableLoad | undefined,
 ): Method {
-  const { updates, isPolled, hasSeveralTables, canReplace, advice: { options } } = rules;
+  const { updates, checks, isPolled, hasSeveralTables, canReplace, advice: { options } } = rules;
   const given = rules.syncs && !hasSeveralTables ? undefined : chooseCursor(table, rules);
   const own = keyOf(table, rules);
   const key = !updates ? [] : rules.key.length > 0 ? rules.key : own;
