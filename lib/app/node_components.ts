@@ -24,6 +24,8 @@ import {
   findDiskProblems,
   findMissingRecords,
   handOverHistory,
+  KeyFiles,
+  NodeKeys,
   PipelineStatsReader,
   RecordRouter,
   SourceManager,
@@ -201,7 +203,9 @@ export async function start(
   components.trials = new NodeTrials({ ...lent, mirrors });
   const onLoss = (pipelineId: string): void => components.clusterRecords?.onLoss(pipelineId);
   const stepAccess = { ...lent, mirrors, onLoss };
+  const keyFiles = await KeyFiles.open(join(dir.path, FILE_NAMES.keys));
   components.dispatcher = Dispatcher.start({
+    keys: new NodeKeys({ ...system, files: keyFiles, plane, nodeId, clusterId, logger }),
     stepAccess,
     ...system,
     records: components.records,

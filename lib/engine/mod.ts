@@ -51,6 +51,8 @@ export type {
   ResultRange,
   ResumedOffsets,
 } from "./intake/push.ts";
+export { KeyFiles } from "./keys/key_files.ts";
+export { NodeKeys } from "./keys/node_keys.ts";
 export type { PushRouter } from "./ownership/push_router.ts";
 export {
   type PipelineStats,

@@ -1,5 +1,5 @@
 /** Every request about records that one node sends to another. The bytes of a released row never change. */
-import { ConveyorError, type NodeId, type Revision } from "../base/mod.ts";
+import { ConveyorError, NO_BYTES, type NodeId, type Revision } from "../base/mod.ts";
 import type { CallOptions, ControlPlane } from "../cluster/node/api.ts";
 import type { PartitionEpoch, PartitionId } from "../cluster/state/mod.ts";
 import type { DeadLetterCount, DeadLetterKey } from "../cluster/storage/mod.ts";
@@ -35,6 +35,14 @@ function row<In, Out>(request: c.RequestCodec<In>, response: c.Codec<Out>): Row<
 function withOrigin<T = unknown>(): c.RequestCodec<Readonly<T & { origin: NodeId }>> {
   return c.fields(c.encodeWithParts);
 }
+
+/** `isFull`: the file makes the older ones of its node and stage obsolete. */
+type KeyFilePart = {
+  readonly name: string;
+  readonly at: number;
+  readonly bytes: Uint8Array;
+  readonly isFull: boolean;
+};
 
 const COPY_ROWS = {
   /** Returns the indexes of the copies whose epoch has ended. */
@@ -99,6 +107,15 @@ const ROWS = {
   search: row(c.fields<{ query: SearchQuery; range: DeadLetterRange }>(), c.json<SearchResult>()),
   history: row(c.fields<{ pipelineId: string; from: number }>(), c.json<PipelineHistory>()),
   adopt_history: row(c.fields<{ pipelineId: string; history: PipelineHistory }>(), c.EMPTY),
+  /** Returns the size of the receiver's copy of the file. */
+  dedupe_keys: row(
+    c.packed(
+      c.encodeWithParts,
+      ({ bytes, ...fields }: KeyFilePart) => ({ fields, parts: [bytes] }),
+      ({ fields, parts: [bytes = NO_BYTES] }) => ({ ...fields, bytes }),
+    ),
+    c.json<number>(),
+  ),
   waiting: row(c.fields<{ pipelineId: string; limit: number }>(), c.json<all.WaitingRecord[]>()),
   search_waiting: row(
     c.fields<{ pipelineId: string; limit: number; where: string }>(),

@@ -1,11 +1,16 @@
 import { closestMatch, didYouMean } from "../base/config/mod.ts";
-import type { StepRecord } from "../model/record/mod.ts";
+import { RecordError, type StepRecord } from "../model/record/mod.ts";
+import { isMisspelling } from "./similar_names.ts";
 import type { StepStatus } from "./step.ts";
 
 /** Records that are searched for a similar field, and how much of each. */
 const [SAMPLES, SAMPLE_BYTES, SAMPLE_VALUES] = [20, 256 * 1024, 1_000];
 
-type Missing = { hint: string | undefined; sampleCount: number; isReported: boolean };
+type Missing = {
+  hint: string | undefined;
+  sampleCount: number;
+  isReported: boolean;
+};
 
 /** Warns of the fields that a step names and that no record has had. */
 export class MissingFields {
@@ -22,6 +27,21 @@ export class MissingFields {
     if (missing.hint !== undefined || missing.sampleCount++ >= SAMPLES) return;
     missing.hint = similarPath(path, record);
     if (missing.hint !== undefined) missing.isReported = false;
+  }
+
+  /**
+   * As `note`, for a step that keeps only the fields in `named`. Throws RecordError if no record has had the field, and
+   * this one would lose the value that it was meant for.
+   */
+  noteKept(path: string, isFound: boolean, record: StepRecord, named: readonly string[]): void {
+    this.note(path, isFound, record);
+    const hint = this.#seen.has(path) ? undefined : this.#missing.get(path)?.hint;
+    if (hint === undefined || named.includes(hint) || !isTypoOf(path, hint)) return;
+    if (!record.text.includes(`"${hint.slice(hint.lastIndexOf(".") + 1)}"`)) return;
+    throw new RecordError(
+      `the field ${path} was in no record so far, and this one has ${hint}; correct the name, ` +
+        `or drop ${hint} with a remove step`,
+    );
   }
 
   /** After a batch, so that an optional field causes no warning at its first record. */
@@ -44,6 +64,13 @@ export class MissingFields {
       }
     }
   }
+}
+
+/** Names that differ only in their digits are fields of a series, such as `line1` and `line2`. */
+function isTypoOf(path: string, other: string): boolean {
+  const [letters, otherLetters] = [path, other].map((it) => it.replaceAll(/\d/g, ""));
+  const hasSameDepth = path.split(".").length === other.split(".").length;
+  return hasSameDepth && letters !== otherLetters && isMisspelling(path, other);
 }
 
 /** One that is spelled nearly the same, or has the same name at another depth. */

@@ -85,6 +85,8 @@ export type JobContext = {
     stageId: string,
     input: DeclaredTables,
   ) => Promise<readonly TablePlan[]>;
+  /** A source that continues at a position calls it first. Throws PermanentError if a target has lost all its rows. */
+  readonly checkTargets?: (pipelineId: string) => Promise<void>;
   /** A source calls it after `declare`, before it reads records. In a dry run, it throws when the job has ended. */
   readonly waitForStart?: () => Promise<void>;
   /**

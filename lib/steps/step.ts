@@ -147,4 +147,8 @@ export type EachRecord = (record: StepRecord, work: Work) => StepResult | Output
 export type OutputStream = Generator<StepRecord | void, string | void, void>;
 
 /** Counts the evaluation steps of expressions, so that a long pass can pause. */
-export type Work = { steps: number };
+export type Work = {
+  steps: number;
+  /** The records that a step of the pass, other than the first, has refused so far. */
+  readonly refused?: StepRecord[];
+};

@@ -1,21 +1,24 @@
 /** Ids that are remembered at least, of each kind. */
 const RECENT_IDS = 50_000;
 
-/** Notices that `dedupe` has dropped a record for one that is a dead letter. Either can come first. */
+/** Knows which records of `dedupe` are dead letters, and notices if it has dropped a duplicate of one before. */
 export class DeadOriginals {
   readonly #dead = new RecentIds();
   readonly #duplicated = new RecentIds();
 
   constructor(private readonly onFound: () => void) {}
 
+  has(id: number): boolean {
+    return this.#dead.has(id);
+  }
+
   onDuplicateOf(id: number): void {
-    if (this.#dead.has(id)) this.onFound();
-    else this.#duplicated.add(id);
+    this.#duplicated.add(id);
   }
 
   onDeadLetter(id: number): void {
+    this.#dead.add(id);
     if (this.#duplicated.has(id)) this.onFound();
-    else this.#dead.add(id);
   }
 }
 

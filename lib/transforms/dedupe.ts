@@ -5,9 +5,11 @@ import { checkRecordKey, CONSTANT_KEY, recordKey } from "../steps/options/record
 import { duration, integer } from "../steps/options/schema.ts";
 import type { StepRecord } from "../model/record/mod.ts";
 import {
+  type EachRecord,
   type KeptKeys,
   type PassStep,
   PermanentError,
+  type SharedKeys,
   StepUnavailableError,
   type TransformContext,
 } from "../steps/step.ts";
@@ -15,7 +17,6 @@ import { BYTES_PER_KEY, SeenKeys } from "./seen_keys.ts";
 import { evaluating, transformEach } from "./transform_each.ts";
 import { DeadOriginals } from "./dead_originals.ts";
 import { Originals } from "./originals.ts";
-import { UnknownKeys } from "./unknown_keys.ts";
 
 const OPTIONS = z.strictObject({
   key: recordKey().meta({
@@ -25,7 +26,7 @@ const OPTIONS = z.strictObject({
     description: "Time from the first record with a key, such as `90s`, `10m`, `24h` or `7d`",
   }),
   maxKeys: integer(1, STEP_LIMITS.dedupeKeysMax).default(STEP_LIMITS.dedupeKeys).meta({
-    description: `Keys that are remembered; a million take ${BYTES_PER_KEY} MB`,
+    description: `Keys that are remembered; a million take ${BYTES_PER_KEY} MB of memory`,
   }),
 });
 
@@ -36,19 +37,18 @@ export const DEDUPE = transform({
   summary: "Drops records whose key an earlier record had",
   details:
     `The first record with a key passes, and others count as filtered until \`within\` has passed on the
-node's clock. A record that is delivered again is recognized by its id and passes again. The key of a dead letter
-stays known, so a corrected record is dropped too; a warning then tells you to replay the dead letter.
+node's clock. A record that is delivered again is recognized by its id and passes again. After a dead letter, the next record with its key
+passes. One that follows while a sink or service still has the first is dropped, and a problem tells you to replay the dead letter.
 
 For several fields, write a list: \`key: [shop, id]\`. A record passes if its key is empty:
 null, a blank string, or a list of only those. Write \`record.json.?id\` for a field that can be missing. A record
 also passes if a service pushes it without a sequence number or idempotency key. A key that is the same for every
 record is refused.
 
-**On a node, the keys are in memory.** Nodes do not share them. They are lost at a restart, when this step changes,
-and when a partition moves to another node. A [job](../once.md#continuing) keeps them in its \`--data-dir\`.
-Beyond \`maxKeys\`, or when the node nears its memory limit, the oldest are forgotten early. In all
-these cases the step warns that duplicates can pass, and no record is lost. Where that must never happen, use the \`key\` of a
-[postgres](postgres.md) or [sqlite](sqlite.md) sink.`,
+**The keys survive restarts and moves.** A [job](../once.md#continuing) keeps them in its \`--data-dir\`. A node stores a key, and sends it
+to all other nodes, about 0.1 s after its record is finished. Until then, a duplicate can pass on another node or after a crash.
+Another \`key\` starts without keys. Beyond \`maxKeys\`, or near the memory limit, the oldest are forgotten early, with a warning.
+Where no duplicate may ever pass, give a SQL sink a \`key\`.`,
   example: "dedupe: { key: id, within: 10m }",
   options: OPTIONS,
   check: ({ key }) => checkRecordKey(key),
@@ -77,10 +77,11 @@ class Dedupe {
   readonly #originals: Originals;
   readonly #dead: DeadOriginals;
   readonly #kept: KeptKeys | undefined;
-  readonly #unknown: UnknownKeys | undefined;
+  #shared: SharedKeys | undefined;
   /** Turns monotonic time into wall-clock time that does not jump. */
   readonly #wallOffsetMs: Millis;
   #loaded: Promise<void> | undefined;
+  #reading: Promise<void> | undefined;
   #nowMs: Millis = 0;
   #rewindCount: number | undefined;
   #hasKeys = false;
@@ -106,11 +107,9 @@ class Dedupe {
     context.watchDeadLetters?.((record) => this.#onDeadLetter(record));
     this.#rewindCount = context.backlog?.rewindCount();
     this.#kept = mode.job?.keptKeys?.(pipelineId, stageId);
-    this.#unknown = mode.job
-      ? undefined
-      : context.backlog && new UnknownKeys(context.backlog, options.within);
+    this.#shared = this.#openShared();
     this.#wallOffsetMs = clock.wall() - clock.monotonic();
-    this.step = transformEach(
+    const step = transformEach(
       context,
       evaluating((record, _, values) => {
         const json = options.key.evaluate(values);
@@ -123,18 +122,36 @@ class Dedupe {
       }),
       (count, _, pass) => this.#around(count, pass),
     );
+    this.step = {
+      ...step,
+      join: (count, signal, pass) => step.join(count, signal, (each) => pass(this.#watch(each))),
+    };
+  }
+
+  /** The engine reports a dead letter only after its batch, which can have the corrected record too. */
+  #watch(each: EachRecord): EachRecord {
+    let count = 0;
+    return (record, work) => {
+      for (let it; (it = work.refused?.[count]) !== undefined; count++) this.#onDeadLetter(it);
+      return each(record, work);
+    };
+  }
+
+  #openShared(): SharedKeys | undefined {
+    const { options: { within, maxKeys }, context: { backlog } } = this;
+    return backlog?.openKeys({ withinMs: within, maxKeys });
   }
 
   async #around<T>(count: number, pass: () => Promise<T>): Promise<T> {
     const { clock, status, backlog } = this.context;
     this.#nowMs = clock.monotonic() + this.#wallOffsetMs;
     await (this.#loaded ??= this.#load());
-    this.#makeRoom(count);
     const rewindCount = backlog?.rewindCount();
-    if (count > 0) this.#unknown?.check(this.#nowMs);
     if (rewindCount !== this.#rewindCount) this.#forget();
     this.#rewindCount = rewindCount;
-    const outcome = await pass();
+    await (this.#reading ??= this.#readShared().finally(() => this.#reading = undefined));
+    this.#makeRoom(count);
+    const outcome = await pass().finally(() => this.#shared?.endCall());
     await this.#originals.secure();
     if (backlog?.rewindCount() !== rewindCount) {
       this.#forget();
@@ -146,12 +163,6 @@ class Dedupe {
       code: "duplicates_pass",
       key: "maxKeys",
       text: isIncomplete ? this.#explainForgetting() : undefined,
-    });
-    status.report({
-      kind: "warning",
-      code: "repeats_possible",
-      key: "unknown",
-      text: this.#unknown?.warningAt(this.#nowMs),
     });
     if (this.#hasRecords) {
       const text = this.#hasKeys ? undefined : NO_KEY;
@@ -172,23 +183,28 @@ class Dedupe {
     for (let length = 0; length <= key.length; length++) {
       if (length > 0 && length < key.length && key[length] !== SLASH) continue;
       const id = idOf(record, key.subarray(0, length));
-      if (id !== undefined) this.#dead.onDeadLetter(id);
+      if (id === undefined) continue;
+      this.#dead.onDeadLetter(id);
+      this.#shared?.onDeadLetter(id);
     }
   }
 
   #forget(): void {
-    if (this.#seen.size > 0) {
-      this.#unknown?.note("the keys were lost when a partition moved", this.#nowMs);
-    }
     this.#seen.clear();
+    this.#shared = this.#openShared();
   }
 
   #isFirst(json: string, id: number, record: StepRecord): boolean {
-    this.#seen.setKey(json);
+    const seen = this.#seen;
+    seen.setKey(json);
     const lane = this.#originals.laneOf(record);
-    const firstId = this.#seen.add(id, this.#nowMs, lane);
-    if (firstId === undefined) this.#kept?.add(this.#seen.key, this.#nowMs, record);
-    if (firstId === undefined || firstId === id) return true;
+    const firstId = seen.add(id, this.#nowMs, lane);
+    if (firstId === undefined || firstId === id || this.#dead.has(firstId)) {
+      if (firstId !== undefined) seen.replaceFirst(id, lane);
+      if (firstId !== id) this.#kept?.add(seen.key, this.#nowMs, record);
+      this.#shared?.add(seen.key, firstId === undefined ? this.#nowMs : seen.first.seenAt, id);
+      return true;
+    }
     this.#dead.onDuplicateOf(firstId);
     const { first } = this.#seen;
     // One more, since the times are rounded.
@@ -197,12 +213,21 @@ class Dedupe {
   }
 
   async #load(): Promise<void> {
-    let count = 0;
-    await this.#kept?.load(this.#nowMs - this.options.within, (key, seenAt) => {
-      if (count++ % STEP_LIMITS.pushRecords === 0) this.#makeRoom(STEP_LIMITS.pushRecords);
-      this.#seen.key.set(key);
-      this.#seen.add(FINISHED, Math.min(seenAt, this.#nowMs));
-    });
+    const take = (key: Uint8Array, seenAt: Millis): void => this.#take(key, seenAt, FINISHED);
+    await this.#kept?.load(this.#nowMs - this.options.within, take);
+  }
+
+  async #readShared(): Promise<void> {
+    await this.#shared?.readNew((key, seenAt, id) => this.#take(key, seenAt, id));
+  }
+
+  /** Adds the key of a finished record. */
+  #take(key: Uint8Array, seenAt: Millis, id: number): void {
+    const seen = this.#seen;
+    if (seenAt + this.options.within <= this.#nowMs) return;
+    if (seen.size >= seen.capacity) this.#makeRoom(STEP_LIMITS.pushRecords);
+    seen.key.set(key);
+    seen.add(id, this.#nowMs, 0, Math.min(seenAt, this.#nowMs));
   }
 
   /** Lets the table grow, in steps, while the node has memory for it. */

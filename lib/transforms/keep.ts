@@ -29,7 +29,8 @@ export const KEEP = transform({
   details:
     "The fields stay in the order of the record, and those that it does not have are ignored. " +
     "A path goes through lists: `items.sku` keeps only the `sku` of every item. `test` and `describe` " +
-    "warn of a field that was in no record.",
+    "warn of a field that was in no record. While no record has had a field, one with nearly the same name, such as " +
+    "`amount` for `ammount`, is a dead letter.",
   example: "keep: [id, net, customer.country]",
   shorthand: "fields",
   options: z.strictObject({ fields: fields().meta({ description: "Fields to keep" }) }),
@@ -44,7 +45,7 @@ export const KEEP = transform({
       kept: JsonObject | string,
       missing: MissingFields,
     ): StepRecord => {
-      for (const path of paths) missing.note(path, found.has(path), record);
+      for (const path of paths) missing.noteKept(path, found.has(path), record, paths);
       return record.withPayload(kept);
     };
     function* keepLarge(record: StepRecord, missing: MissingFields): OutputStream {

@@ -62,34 +62,6 @@ Deno.test("dedupe knows the keys of an earlier run until their time is over", as
   }
 });
 
-Deno.test("dedupe warns while it lacks the keys of delivered records", async () => {
-  const state = { nowMs: 0, own: 0, others: 0, rewinds: 0 };
-  const start = () => {
-    const status = new StageNotices(systemClock);
-    const backlog = {
-      rewindCount: () => state.rewinds,
-      deliveredCounts: () => state,
-      secure: () => Promise.resolve(),
-    };
-    const clock = { monotonic: () => state.nowMs, wall: () => state.nowMs };
-    const options = stored({ key: "record.json.a", within: "1h" });
-    const step = openStep(DEDUPE, options, testContext({ status, backlog, clock }));
-    return async (change: Partial<typeof state>) => {
-      Object.assign(state, change);
-      await call(step, [record({ a: 1 }, { sequence: 1 })]);
-      return status.warnings.join();
-    };
-  };
-  const first = start();
-  assert.equal(await first({}), "");
-  assert.equal(await first({ own: 5 }), "");
-  const restarted = start();
-  assert.match(await restarted({}), /before a restart.*can pass until 1970-01-01T01:00:00Z/);
-  assert.equal(await restarted({ nowMs: 3_600_000 }), "");
-  assert.match(await restarted({ others: 1 }), /^other nodes deliver records too/);
-  assert.match(await restarted({ rewinds: 1 }), /lost when a partition moved/);
-});
-
 Deno.test("a constant key is refused, and blocks a stored dedupe", async () => {
   const errorsOf = (key: unknown) => {
     const options = stored({ key, within: "1h" });

@@ -6,6 +6,7 @@ import { checkOptions, validateOptions } from "../steps/options/parse_options.ts
 import { StageNotices } from "../steps/stage_notices.ts";
 import type { TransformKind } from "../steps/step.ts";
 import { FILTER } from "./filter.ts";
+import { KEEP } from "./keep.ts";
 import { MASK } from "./mask.ts";
 import { PARSE } from "./parse.ts";
 import { REMOVE } from "./remove.ts";
@@ -160,4 +161,15 @@ Deno.test("tombstones and Avro are called by their names", async () => {
     assert.match(avro, /seems to be Avro .*\(schema 7\)/);
   }
   assert.deepEqual(await transform(FILTER, "size(record.payload) > 0", "", "1"), ["done", "1"]);
+});
+
+Deno.test("keep refuses a record whose field it would drop for a typo", async () => {
+  const run = (fields: string[], ...payloads: object[]) =>
+    call(openStep(KEEP, { fields }, testContext()), payloads.map((it) => record(it)));
+  const [refused, other] = await run(["id", "ammount"], { id: 1, amount: 2 }, { id: 2 });
+  assert.match(JSON.stringify(refused), /ammount was in no record so far, and this one has amount/);
+  assert.doesNotMatch(JSON.stringify(other), /no record/);
+  for (const fields of [["amount", "amounts"], ["line2"]]) {
+    assert.doesNotMatch(JSON.stringify(await run(fields, { amount: 1, line1: 2 })), /no record/);
+  }
 });

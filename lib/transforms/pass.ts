@@ -79,7 +79,7 @@ export function runPass(
 
 class Pass {
   readonly #counts: PassCounts[];
-  readonly #work: Work = { steps: 0 };
+  readonly #work: Required<Work> = { steps: 0, refused: [] };
   /** The member that is running. */
   #at = 0;
   /** Of the current record. */
@@ -252,6 +252,7 @@ class Pass {
 
   #fail(at: number, record: StepRecord, result: StepResult): StepResult {
     if (at === 0) return result;
+    this.#work.refused.push(record);
     this.#addStep(at, this.#keep(record), result);
     return DONE;
   }

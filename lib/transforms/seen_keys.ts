@@ -55,7 +55,7 @@ export class SeenKeys {
   }
 
   /** Returns the id of the first record with `key`; undefined if the key is new. `lane` names a partition. */
-  add(id: number, nowMs: Millis, lane = 0): number | undefined {
+  add(id: number, nowMs: Millis, lane = 0, seenAt: Millis = nowMs): number | undefined {
     while (this.size > 0 && this.#expiryOf(this.#oldest) <= nowMs) this.#removeOldest();
     const bucket = this.#bucketOf(this.#keyWords, 0);
     let slot = this.#find(bucket);
@@ -69,8 +69,16 @@ export class SeenKeys {
     const { words, times, lanes } = this.#chunkOf(slot);
     lanes[slot % CHUNK_ENTRIES] = lane;
     words[atOf(slot) + ID] = id;
-    times[(atOf(slot) + TIME) / 2] = nowMs;
+    times[(atOf(slot) + TIME) / 2] = seenAt;
     return undefined;
+  }
+
+  /** Makes another record the first with `key`, which must be known. */
+  replaceFirst(id: number, lane: number): void {
+    const slot = this.#find(this.#bucketOf(this.#keyWords, 0));
+    const { words, lanes } = this.#chunkOf(slot);
+    lanes[slot % CHUNK_ENTRIES] = lane;
+    words[atOf(slot) + ID] = id;
   }
 
   clear(): void {

@@ -1,4 +1,5 @@
 import type { TransformKind } from "../steps/step.ts";
+import { CHECK } from "./check.ts";
 import { DEDUPE } from "./dedupe.ts";
 import { FILTER } from "./filter.ts";
 import { FLATTEN } from "./flatten.ts";
@@ -14,6 +15,7 @@ import { TEXT } from "./text.ts";
 /** In the order of the manual. The connectors add `lookup`, which can ask their systems. */
 export const TRANSFORMS: readonly TransformKind[] = [
   FILTER,
+  CHECK,
   SET,
   KEEP,
   REMOVE,

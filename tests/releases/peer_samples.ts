@@ -91,6 +91,7 @@ export const PEER_SAMPLES: Samples = {
   ],
   history: [{ pipelineId, from: 5 }, { isRecorded: true, points: [], events: [] }],
   adopt_history: [{ pipelineId, history: { isRecorded: true, points: [], events: [] } }, undefined],
+  dedupe_keys: [{ name: "a", at: 0, isFull: false, bytes: Uint8Array.of(1) }, 1],
   waiting: [
     { pipelineId, limit: 1 },
     [{ record: "AQ==", nodeId: origin, since: 5, isTruncated: false, stageId: "s" }],

@@ -131,7 +131,10 @@ export const COMMAND_FLAGS: Readonly<Record<FlagName, CommandFlag>> = {
   },
   "dry-run": { name: "dry-run", help: "Check and show what would change, without changing it" },
   drain: { name: "drain", help: "Wait until all accepted records are processed" },
-  force: { name: "force", help: "Proceed even if records can be lost or skip a step" },
+  force: {
+    name: "force",
+    help: "Proceed even if records can be lost, skip a step or overwrite newer rows",
+  },
   committed: { name: "committed", help: "Replay only what the committed offset has passed" },
   format: {
     name: "format",

@@ -25,6 +25,7 @@ import {
 import { standardInputOf } from "./check_pipelines.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
 import { checkDeclaredFiles } from "./declared_columns.ts";
+import { checkFilledTargets } from "./emptied_targets.ts";
 import type { JobFaults } from "./job_faults.ts";
 import type { JobKeys } from "./job_keys.ts";
 import type { Delivery, JobNode } from "./job_node.ts";
@@ -321,6 +322,12 @@ export class Job {
         this.#checkFiles(pipelineId, stageId, input);
         outputs.onDeclared(pipelineId, input);
         return this.#plans.declare(pipelineId, stageId, input, loads.of(pipelineId, stageId));
+      },
+      checkTargets: async (pipelineId) => {
+        const spec = this.node.specs.find(({ id }) => id === pipelineId);
+        if (spec && this.#before.get(pipelineId)?.delivered) {
+          await checkFilledTargets(spec, this.#plans);
+        }
       },
       waitForStart: () => this.#plans.waitForStart(),
       secureFinished: (pipelineId) =>

@@ -13,7 +13,7 @@ import type { StepRecord } from "../../model/record/mod.ts";
 import { syncDirectory } from "../../cluster/storage/mod.ts";
 import { encodeEntry, KeyFile } from "./key_file.ts";
 import { idOf, type Origin, originOf } from "./origin.ts";
-import { findStep } from "../../engine/catalog/mod.ts";
+import { listKeyScopes } from "../../engine/catalog/mod.ts";
 import { PRIVATE_FILE_MODE, PRIVATE_FOLDER_MODE } from "../../base/private_files/mod.ts";
 
 type StageKeys = {
@@ -121,17 +121,13 @@ export class JobKeys {
     syncDirectory(folder);
   }
 
-  async #open(folder: string, { id: pipelineId, stages }: PipelineSpec): Promise<void> {
-    const dedupes = stages.flatMap(({ id, builtin, config }) => {
-      const keys = findStep("transform", builtin)?.keys;
-      return keys === undefined ? [] : { id, key: keys.expression(config) };
-    });
+  async #open(folder: string, spec: PipelineSpec): Promise<void> {
+    const { id: pipelineId } = spec;
+    const scopes = listKeyScopes(spec);
     const unused = new Set(await listKeyFiles(folder));
-    if (dedupes.length > 0) await this.#mark(folder, pipelineId);
-    for (const { id, key } of dedupes) {
-      // An id can change with the position of the stage, so it counts only where it is needed.
-      const isUnique = dedupes.filter((it) => it.key === key).length < 2;
-      const name = digest(JSON.stringify([key, isUnique || id])) + SUFFIX;
+    if (scopes.size > 0) await this.#mark(folder, pipelineId);
+    for (const [id, scope] of scopes) {
+      const name = digest(scope) + SUFFIX;
       unused.delete(name);
       this.#stages.set(`${pipelineId}/${id}`, {
         file: new KeyFile(join(folder, name)),
@@ -139,7 +135,7 @@ export class JobKeys {
       });
     }
     for (const name of unused) await Deno.remove(join(folder, name));
-    if (unused.size === 0 || dedupes.length === 0) return;
+    if (unused.size === 0 || scopes.size === 0) return;
     const text = "a dedupe step has changed, so duplicates of earlier runs can pass";
     this.warn(createProblem("duplicates_pass", { pipelineId, text }));
   }

@@ -18,6 +18,8 @@ export type JobInput =
   | {
     readonly kind: "replay";
     readonly read: ReadRejects;
+    /** Whether a record may overwrite a newer row. */
+    readonly isForced: boolean;
     readonly remove: (count: number) => Promise<void>;
   };
 

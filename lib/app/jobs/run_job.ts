@@ -1,10 +1,10 @@
 /** Runs a job: opens its node, takes over what earlier runs have left, and ends a replay. */
 
 import { cp } from "node:fs/promises";
-import { createProblem } from "../../base/mod.ts";
+import { createProblem, FatalError } from "../../base/mod.ts";
 import { basename } from "../../base/paths/mod.ts";
 import { FILE_NAMES } from "../../cluster/storage/mod.ts";
-import { findReplayWarning } from "../../engine/catalog/mod.ts";
+import { findReplayHazard } from "../../engine/catalog/mod.ts";
 import { migrateJobReceipts } from "../migration/mod.ts";
 import { findChangeWarnings } from "./change_warnings.ts";
 import { drainDeadLetters } from "./dead_letters.ts";
@@ -19,14 +19,14 @@ import {
   type JobNodeOptions,
   openJobNode,
 } from "./job_node.ts";
-import type { JobOptions, JobResult } from "./job_options.ts";
+import type { JobInput, JobOptions, JobResult } from "./job_options.ts";
 import type { Warn } from "./job_problems.ts";
 import { openKeptTypes } from "./kept_types.ts";
 import { findLoadedWarnings } from "./loads/edit_warnings.ts";
 import { findListedSource } from "./loads/listed_source.ts";
 import { readState, statePathOf } from "./loads/state_file.ts";
 import { TableLoads } from "./loads/table_loads.ts";
-import { countReplayed, dropReplayed, giveUpReplayed, type ReadRejects, Replay } from "./replay.ts";
+import { countReplayed, dropReplayed, giveUpReplayed, Replay } from "./replay.ts";
 
 /** Throws FatalError if the data directory cannot be used, and the errors of the listener. */
 export async function runJob(given: JobOptions): Promise<JobResult> {
@@ -44,7 +44,7 @@ export async function runJob(given: JobOptions): Promise<JobResult> {
     if (dataDir !== undefined) await takeOverEarlierRuns({ ...node, dataDir }, options, warn);
     if (!isFromStart) findChangeWarnings(node).forEach(warn);
     if (!isFromStart && input.kind !== "replay") findLoadedWarnings(node).forEach(warn);
-    const replay = input.kind === "replay" ? await openReplay(node, input.read, warn) : undefined;
+    const replay = input.kind === "replay" ? await openReplay(node, input, warn) : undefined;
     const keys = dataDir === undefined ? undefined : await JobKeys.open(dataDir, node.specs, warn);
     const types = dataDir === undefined ? undefined : await openKeptTypes(dataDir, node.specs);
     const result = await new Job(node, { ...options, warn, faults, keys, types, replay }).run()
@@ -85,7 +85,7 @@ async function findStorage(
 /** Undefined if the source reads the keys of the dead letters again. */
 async function openReplay(
   node: JobNode,
-  read: ReadRejects,
+  { read, isForced }: Extract<JobInput, { kind: "replay" }>,
   warn: Warn,
 ): Promise<Replay | undefined> {
   for (const spec of node.specs) {
@@ -93,8 +93,11 @@ async function openReplay(
       ? spec.stages.flatMap((it) => findListedSource(spec, it) ?? [])
       : [];
     if (sources.some((it) => TableLoads.readsKeysAgain(node, it))) return undefined;
-    const text = findReplayWarning(spec, sources.some(({ lendsKeys }) => lendsKeys));
-    if (text !== undefined) warn(createProblem("earlier_state", { text }));
+    const text = findReplayHazard(spec, sources.some(({ lendsKeys }) => lendsKeys));
+    if (text === undefined || isForced) continue;
+    throw new FatalError(
+      `${text}; remove the dead letters whose key has had a later record, then add --force`,
+    );
   }
   return await Replay.open(node, read, warn);
 }

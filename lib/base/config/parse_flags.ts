@@ -15,6 +15,9 @@ export type ParsedFlags<Name extends string> = {
   readonly flagValues: ReadonlyMap<Name, readonly string[]>;
 };
 
+/** A dash alone, or text that no flag could be, such as SQL that starts with a comment. */
+const DASHED_VALUE = /^-$|^-(?!-[a-z][a-z-]*=)[^]*\s/;
+
 /** `onArgument` gets what is not a flag, up to `--`. */
 export function parseFlags<Name extends string>(
   flags: readonly FlagSyntax<Name>[],
@@ -54,11 +57,13 @@ export function parseFlags<Name extends string>(
   return { args: [...args, ...parsed._.map(String)], flagValues };
 }
 
-/** Changes `--file -` to `--file=-`: the parser does not accept a dash as a value. */
+/** Changes `--file -` to `--file=-`: the parser takes no value that starts with a dash. */
 function attachDashes(args: readonly string[], names: readonly string[]): string[] {
   const takesDash = (at: number): boolean =>
-    args[at + 1] === "-" && names.some((name) => args[at] === `--${name}`);
-  return args.flatMap((arg, at) => takesDash(at) ? `${arg}=-` : takesDash(at - 1) ? [] : arg);
+    DASHED_VALUE.test(args[at + 1] ?? "") && names.some((name) => args[at] === `--${name}`);
+  return args.flatMap((arg, at) =>
+    takesDash(at) ? `${arg}=${args[at + 1]}` : takesDash(at - 1) ? [] : arg
+  );
 }
 
 /** The left column of help texts. */

@@ -49,6 +49,7 @@ export const FILE_NAMES = {
   recordMark: "records.mark",
   backups: "backups",
   history: "history",
+  keys: "keys",
   audit: "audit",
   crashes: "crashes",
 } as const;

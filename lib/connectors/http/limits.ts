@@ -60,6 +60,8 @@ export const HTTP_STEP_LIMITS = {
   inProgressMs: 120_000,
   /** Bytes of a response that the sink reads for its option `response`. */
   responseBytes: 32 * MIB,
+  /** A larger download is taken for a file, and is not searched for signs of further pages. */
+  downloadPageBytes: 32 * MIB,
   /** Bytes and time in which it otherwise looks for signs of a refusal in a 2xx. */
   successBodyBytes: 1 * MIB,
   successBodyMs: 500,

@@ -103,6 +103,10 @@ export class MemberRequestHandler {
         return history;
       },
       adopt_history: ({ pipelineId, history }) => this.options.history?.adopt(pipelineId, history),
+      dedupe_keys: (part) => {
+        if (dispatcher.keys === undefined) throw new ConveyorError("unimplemented", "no keys");
+        return dispatcher.keys.receive(part);
+      },
       waiting: async (
         query,
       ) => [...(await findWaitingRecords(records, clock, { ...query, where: "true" })).records],

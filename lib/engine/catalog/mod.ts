@@ -24,7 +24,7 @@ export { describeLost, findLostInTables, listNeededFields, nameInSink } from "./
 export { hidingFrom, hidingStagesOf, readsTables, showsDeadLetters } from "./hiding_stages.ts";
 export { type Inspection, inspectPipeline } from "./inspect_pipeline.ts";
 export { MaskedColumns } from "./masked_columns.ts";
-export { findReplayWarning } from "./replay_warning.ts";
+export { findReplayHazard } from "./replay_hazard.ts";
 export { withoutPasswords } from "./stored_passwords.ts";
 export { inCurrentSpelling, keepSpellings, toReplacement } from "./stored_spellings.ts";
 export { findSinkKey, keyOfSink, sinksOf, withCurrentNames } from "./sinks.ts";
@@ -51,3 +51,4 @@ export { findBuiltInSource, inputOf, partsVersionOf, splitVersionOf } from "./de
 export { openPosition, sealPosition, stateFor } from "./position_envelope.ts";
 export { isReplica } from "./target_tables.ts";
 export { sourceOfChanges } from "./target_tables.ts";
+export { listKeyScopes } from "./key_scopes.ts";

@@ -25,7 +25,7 @@ Deno.test("an unknown step is an error with a suggestion, or with all names", ()
     'config.stages[1].builtin: unknown built-in transform "fliter"; did you mean filter?',
   ]);
   const [error = ""] = errorsOf({ step: { builtin: "warehouse" } });
-  assert.match(error, /"warehouse"; use filter, set, /);
+  assert.match(error, /"warehouse"; use filter, check, /);
 });
 
 Deno.test("invalid options are errors with their path", () => {

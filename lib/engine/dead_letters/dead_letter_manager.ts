@@ -3,7 +3,7 @@ import { Semaphore } from "../../base/concurrency.ts";
 import type { Logger } from "../../base/telemetry/mod.ts";
 import { type Partition, RecordRun, STATUS } from "../buffer/mod.ts";
 import { findPlacement, forcedPlace, type ReplayPlace } from "../../model/pipeline/mod.ts";
-import { findReplayWarning, localSteps } from "../catalog/mod.ts";
+import { findReplayHazard, localSteps } from "../catalog/mod.ts";
 import type { FinishedReplays } from "../../cluster/state/mod.ts";
 import type {
   DeadLetterKey,
@@ -197,7 +197,7 @@ export class DeadLetterManager extends DeadLetterReader {
 
   #warnOfOverwrites(pipelineId: string): void {
     const { spec } = this.#options.pipelines.get(pipelineId) ?? {};
-    const warning = spec && findReplayWarning(spec);
+    const warning = spec && findReplayHazard(spec);
     if (warning !== undefined) this.#options.logger.warn(warning, { pipeline: pipelineId });
   }
 

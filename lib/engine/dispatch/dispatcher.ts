@@ -16,6 +16,7 @@ import type { Certificates, Reloaded } from "../../base/credentials/mod.ts";
 import type { Deferral } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { type Logger, rateLimited } from "../../base/telemetry/mod.ts";
+import type { NodeKeys } from "../keys/node_keys.ts";
 import type { RecordRouter } from "../record_router.ts";
 import { EvaluationBudget } from "../routing/evaluation_budget.ts";
 import { PipelineChanges } from "../routing/watch_changes.ts";
@@ -46,6 +47,8 @@ export type DispatcherOptions = {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly stepAccess: StepAccess;
+  /** A job keeps the keys of `dedupe` itself. */
+  readonly keys?: NodeKeys | undefined;
   /** Replaces some of `DELIVERY_LIMITS` in tests. */
   readonly limits?: Partial<DeliveryLimits>;
   /** For calls to services over TLS. */
@@ -157,6 +160,10 @@ export class Dispatcher implements RunnerEvents {
     return this.#options.access.mode.job !== undefined;
   }
 
+  get keys(): NodeKeys | undefined {
+    return this.#options.keys;
+  }
+
   get runners(): ReadonlyMap<string, PipelineRunner> {
     return this.#runners;
   }
@@ -240,6 +247,7 @@ export class Dispatcher implements RunnerEvents {
     this.#abort.abort();
     this.taps.close();
     channels.close();
+    await this.keys?.stop();
   }
 
   /** A stop does not wait for a step or a disk that hangs. */

@@ -37,6 +37,8 @@ import {
   type PipelineVersion,
   type TakenBatch,
 } from "./pipeline_driver.ts";
+import type { NodeKeys } from "../keys/node_keys.ts";
+import { OpenBatches } from "../keys/open_batches.ts";
 import { PipelinePauses } from "./pipeline_pauses.ts";
 import { PipelineWarnings } from "./pipeline_warnings.ts";
 import { calledStages, planOf } from "./plan.ts";
@@ -53,6 +55,7 @@ export type PipelineRunnerOptions =
     readonly nodeId: NodeId;
     readonly budget: EvaluationBudget;
     readonly taps: StageTaps;
+    readonly keys?: NodeKeys | undefined;
     /** Aborted when the node stops. */
     readonly signal: AbortSignal;
     readonly events: RunnerEvents;
@@ -94,6 +97,7 @@ export class PipelineRunner implements PipelinePorts {
   readonly #skipped = new Set<Partition>();
   readonly #deliveries: Deliveries;
   readonly #slices: Slices;
+  readonly #openBatches = new OpenBatches();
   readonly #firstBacklog: PipelineBacklog;
 
   constructor(
@@ -259,6 +263,7 @@ export class PipelineRunner implements PipelinePorts {
       this.#deliveries,
       options,
       this.#onDeadLetter,
+      this.#openBatches.add(slice),
     );
   }
 
@@ -284,6 +289,7 @@ export class PipelineRunner implements PipelinePorts {
       events.onDeferred(this, started);
       return { ...started, until: Math.min(started.until, now + LONGEST_WAIT_MS) };
     }
+    if (stageId === DEAD_LETTER_STAGE) { for (const it of batch) this.#onDeadLetter(it); }
     this.reportRepeats(stageId);
     const hadFailed = pool?.hasFailed === true;
     const callsOut = pool !== undefined && batch.length > 0 && !this.#passes.has(stageId);
@@ -416,7 +422,7 @@ export class PipelineRunner implements PipelinePorts {
           spec: () => this.routes.spec,
           isStopping,
           takesDeadLetters: id === DEAD_LETTER_STAGE,
-          backlog: this.#lendBacklog(),
+          backlog: this.#lendBacklog(id),
           watchDeadLetters: (listener) => this.#deadLetterListeners.set(pool, listener),
           findPartition: (id) => findSourcePartition(this.routes.spec, id, options),
         });
@@ -436,22 +442,13 @@ export class PipelineRunner implements PipelinePorts {
     return [...pauses].flatMap((it) => buffer.findPartition(it.sourceId, it.partition) ?? []);
   }
 
-  #lendBacklog(): Backlog | undefined {
+  #lendBacklog(stageId: string): Backlog | undefined {
     const { records: { buffer, lateWrites } } = this.options;
     if (lateWrites === undefined) return undefined;
     return {
       rewindCount: () => this.backlog.rewindCount,
-      deliveredCounts: () => {
-        const { plane, records: { nodeId } } = this.options;
-        const counts = { own: 0, others: 0 };
-        for (
-          const [id, { delivered }] of plane.localState.finishedCounts.get(this.routes.spec.id) ??
-            []
-        ) {
-          counts[id === nodeId ? "own" : "others"] += delivered;
-        }
-        return counts;
-      },
+      openKeys: (limits) =>
+        this.options.keys?.open(this.routes.spec, stageId, limits, this.#openBatches),
       secure: (sourceId, number, untilMs) => {
         const own = buffer.findPartition(sourceId, number);
         return lateWrites.secureAll(({ partition, run }) =>

@@ -11,6 +11,7 @@ import type { BatchResult, DeadLetter } from "./core/mod.ts";
 import type { ControlPlane } from "../../cluster/node/api.ts";
 import { RecordList, StepRecord, withDeliveryId } from "../../model/record/mod.ts";
 import type { Hold } from "../../steps/mod.ts";
+import type { Ticket } from "../keys/open_batches.ts";
 import type { RecordRouter } from "../record_router.ts";
 import type { BatchRouter, Entry } from "../routing/batch_router.ts";
 import { entryStagesFor } from "../routing/source_route.ts";
@@ -51,6 +52,7 @@ export class StoredBatch implements TakenBatch {
     private readonly deliveries: Deliveries,
     private readonly options: StoredBatchOptions,
     private readonly onDeadLetter: (record: StepRecord) => void,
+    private readonly ticket: Ticket,
   ) {
     this.isReplay = size.log === lane.replayed;
     options.inProgress.bytes += size.bytes;
@@ -158,6 +160,7 @@ export class StoredBatch implements TakenBatch {
     });
     const { outcomes } = result;
     this.#isHeld = true;
+    this.ticket.hold();
     held.add({
       ...{ lane, slice, holds: this.#holds },
       letterBytes: deadLetters.reduce((sum, { record }) => sum + record.size, 0),
@@ -178,10 +181,12 @@ export class StoredBatch implements TakenBatch {
       ...letter,
       place: router.placeOf(this, letter),
     }));
+    this.ticket.close(true);
     return records.writer.settle(lane, slice, { ...result, deadLetters });
   }
 
   end(): void {
+    if (!this.#isHeld) this.ticket.close();
     this.options.inProgress.bytes -= this.size.bytes;
     this.options.records.onBatchEnded?.(this.lane, this.size);
     this.options.records.onProgress(this.lane);

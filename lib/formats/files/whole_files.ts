@@ -14,6 +14,8 @@ import { type PartitionRead, PermanentError, type StepContext } from "../../step
 export type WholeFile = { readonly name: string; readonly content: ReadableFile };
 
 export type WholeOptions = Omit<ReadOptions, "name"> & {
+  /** Whether the files are parts of one table, although they have its name in different folders. */
+  readonly arePages?: boolean;
   readonly partitions?: boolean | undefined;
 };
 

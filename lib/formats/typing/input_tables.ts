@@ -75,7 +75,7 @@ export class InputTables {
   #headerRules: HeaderRules;
 
   constructor(
-    private readonly options: Omit<ReadOptions, "name">,
+    private readonly options: Omit<ReadOptions, "name"> & { readonly arePages?: boolean },
     private readonly context: SourceContext,
   ) {
     const { mode, pipelineId, stageId } = context;
@@ -290,7 +290,7 @@ export class InputTables {
       };
     const names = JSON.stringify(header?.names);
     if (header && !table.headers.has(names)) table.headers.set(names, [origin, header.names]);
-    if (key !== ALL && table.origin !== origin && !isKept) {
+    if (key !== ALL && table.origin !== origin && !isKept && !this.options.arePages) {
       throw new PermanentError(
         `${table.origin} and ${origin} both become the table ${key}; rename one, or load them ` +
           "into one table",

@@ -23,7 +23,7 @@ import type { Target } from "./target.ts";
 export type { SourceEdit } from "./edits.ts";
 export type { ClusterMemory, SourcePartition } from "./exactly_once.ts";
 export type { Exposure, FindExposures, HiddenNames, TableColumns } from "./hides.ts";
-export type { Backlog, KeptKeys } from "./keys.ts";
+export type { Backlog, KeptKeys, KeyLimits, SharedKeys, TakeKey } from "./keys.ts";
 export type { ReplicaOptions } from "./mirror.ts";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./push.ts";
 export type { JobOutput, JobSink, LoadRow, LoadSession, LoadTable, OpenSink } from "./target.ts";

@@ -19,10 +19,29 @@ export type Keys = {
 export interface Backlog {
   /** Returns a count that rises when records leave for another node. They can come back with other ids. */
   rewindCount(): number;
-  /** Counts the records that this node, and all others, have delivered since the pipeline was created. */
-  deliveredCounts(): { readonly own: number; readonly others: number };
+  /** Returns undefined where no other run or node needs the keys. */
+  openKeys(limits: KeyLimits): SharedKeys | undefined;
   /** Resolves when no crash can lose what was read of the partition until this monotonic time. */
   secure(sourceId: string, partition: number, untilMs: Millis): Promise<void>;
+}
+
+export type KeyLimits = {
+  readonly withinMs: Millis;
+  readonly maxKeys: number;
+};
+
+/** `id` is that of the first record with the key. The time is on the wall clock. */
+export type TakeKey = (key: Uint8Array, seenAt: Millis, id: number) => void;
+
+/** The keys of a stage on all nodes, also from before a restart. */
+export interface SharedKeys {
+  /** Calls `take` with the keys that were stored since the last call, apart from those of `add`. Calls must not overlap. */
+  readNew(take: TakeKey): Promise<void>;
+  /** Stores a copy of the key once its record is finished, unless that becomes a dead letter. */
+  add(key: Uint8Array, seenAt: Millis, id: number): void;
+  /** Call it before the records of `add` leave the step. */
+  endCall(): void;
+  onDeadLetter(id: number): void;
 }
 
 /** The keys of a stage, from one run of a job to the next. Times are on the wall clock. */

@@ -11,8 +11,8 @@ export type JsonSchema = {
   readonly anyOf?: readonly JsonSchema[];
   /** The first feature version that has the option; that of its step by default. */
   readonly since?: number;
-  /** What a string is compiled as. */
-  readonly holds?: "expression" | "template" | "duration";
+  /** What a string is compiled as. With `own_template`, the step gives `${…}` a meaning of its own. */
+  readonly holds?: "expression" | "template" | "own_template" | "duration";
   /** The limits of a duration, such as `from 1ms to 1h`. */
   readonly range?: string;
   readonly [keyword: string]: unknown;

@@ -16,6 +16,7 @@ import type { z } from "zod";
 import type { Config, Finding, StepKind, Written } from "../step.ts";
 import { likelySecrets, literalSecrets } from "./literal_secrets.ts";
 import { optionNames } from "./json_schema.ts";
+import { findUnusedTemplates } from "./unused_templates.ts";
 import { withValueAt } from "./with_value_at.ts";
 import { asReference, type Reference, referenceError } from "./reference.ts";
 import { fromStageConfig } from "./stage_config.ts";
@@ -50,7 +51,11 @@ export function validateOptions(kind: StepKind, value: unknown): FieldError[] {
 /** Likely mistakes in options that the schema accepts. */
 export function checkOptions(kind: StepKind, value: unknown): readonly Finding[] {
   const written = parse(kind, withShorthand(kind, value)).value as Written;
-  return [...kind.check?.(written) ?? [], ...likelySecrets(kind, written)];
+  return [
+    ...kind.check?.(written) ?? [],
+    ...likelySecrets(kind, written),
+    ...findUnusedTemplates(kind, written),
+  ];
 }
 
 /** Returns the valid options of a stage as its manifest has them. */

@@ -97,8 +97,8 @@ If \`headers\` sets a \`Content-Type\` other than JSON, a string in \`body\` is 
 To learn whether the service still answers, the step repeats its last successful request, and then the failed one, up to twice.
 Until a request has succeeded, such a failure blocks the stage.
 
-A GraphQL response with \`errors\` and no value in \`data\` counts as a 500, unless all errors say "not found". With some values, it is
-an answer with a warning. A request counts as GraphQL if its URL contains \`graphql\`, or its body has a \`query\`.
+A GraphQL response with \`errors\` counts as a 500, also if it has some values, unless all errors say "not found".
+A request counts as GraphQL if its URL contains \`graphql\`, or its body has a \`query\`.
 
 ## The cache
 

@@ -7,6 +7,7 @@ export const ENGINE: Layers = {
       "base",
       "base/credentials",
       "base/memory",
+      "base/private_files",
       "base/protobuf",
       "model/expressions",
       "model/pipeline",
@@ -70,9 +71,10 @@ export const ENGINE: Layers = {
       },
       search: { purpose: "The expression of a search, and its counts", folders: ["store"] },
       taps: { purpose: "Samples of passing records", folders: ["wire", "search"] },
+      keys: { purpose: "The keys of `dedupe` on disk, and their copies on all nodes", folders: [] },
       dispatch: {
         purpose: "Drives the core of each pipeline with the records and services of a node",
-        folders: ["wire", "routing", "store", "services", "taps"],
+        folders: ["wire", "routing", "store", "services", "taps", "keys"],
       },
       sources: {
         purpose: "Built-in sources, run by the owner of each partition",

@@ -70,6 +70,7 @@ export const ROOT_FILES: readonly string[] = [
  * uses them as the name of a step.
  */
 export const ORDINARY_WORDS: readonly string[] = [
+  "check",
   "download",
   "file",
   "filter",

@@ -22,7 +22,7 @@ Deno.test("a file as dlq has the reasons on request, and otherwise warns", async
   assert.equal(JSON.parse(second).payload_text, "broken");
 });
 
-Deno.test("dead replay warns that an upsert can overwrite a newer row", () =>
+Deno.test("dead replay needs --force where an upsert can overwrite a newer row", () =>
   PostingNode.run({}, async (posting) => {
     const path = `${posting.folder}/shop.db`;
     using database = new DatabaseSync(path, { timeout: 10_000 });
@@ -33,13 +33,10 @@ Deno.test("dead replay warns that an upsert can overwrite a newer row", () =>
     await posting.post("p", [{ id: 1, status: "pending" }, { id: 1, status: "paid" }]);
     await posting.when("p", (it) => it.dead_letters === 1);
     database.exec("drop trigger refuse");
-    const { code, stderr } = await runProgram([
-      "dead",
-      "replay",
-      "p",
-      "--server",
-      posting.node.address,
-    ]);
-    assert.equal(code, 0, stderr);
-    assert.match(stderr, /^warning: sink "sink" .* can overwrite a newer row/m);
+    const args = ["dead", "replay", "p", "--server", posting.node.address];
+    const readStatus = () => database.prepare("select status from orders").get()?.status;
+    const { code, stderr } = await runProgram(args);
+    assert.match(stderr, /sink "sink" .* can overwrite a newer row; .* --force/);
+    assert.deepEqual([code, readStatus()], [1, "paid"]);
+    assert.deepEqual([(await runProgram([...args, "--force"])).code, readStatus()], [0, "pending"]);
   }));

@@ -53,6 +53,12 @@ async function locate<Place>(
   }
   const text = variable === undefined ? argument : env[variable];
   if (!text) throw new UsageError(`${side}: ${variable ? `${variable} is not set` : "is empty"}`);
+  if (variable === undefined && /\$\{[^}]+\}/.test(text)) {
+    throw new UsageError(
+      `${side}: has \${…}, which is not evaluated here; let the shell fill it in, as in ` +
+        '"out-$(date +%F).csv", or pass such a name as env:NAME',
+    );
+  }
   // The user and any parameter of an HTTP URL can be a token, whatever its name.
   const canHaveToken = /^https?:\/\/([^/]*@|[^#]*\?[^#])/i.test(text);
   const hasPassword = canHaveToken || (text.includes("://") && hideInArgument(text) !== text);

@@ -78,6 +78,9 @@ export function parseRequest({ flagValues }: Pick<Invocation, "flagValues">): Co
   for (const name of ["into", "query", "file-column"] as const) {
     if (all(name).length > 1) throw new UsageError(`--${name}: can be given only once`);
   }
+  if (/^\S+\.sql$/i.test(all("query")[0] ?? "")) {
+    throw new UsageError('--query: must be SQL, not the name of a file; write "$(cat FILE)"');
+  }
   const key = all("key").flatMap(columnsOf);
   const selection = { tables: all("table"), exclude: all("exclude"), query: all("query")[0] };
   const kind = (["append", "replace"] as const).find((name) => flagValues.has(name)) ?? "refuse";

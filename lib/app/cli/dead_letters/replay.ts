@@ -135,15 +135,15 @@ export class Replay {
   }
 }
 
-export async function findOverwriteWarning(
+export async function findOverwriteHazard(
   client: ClusterClient,
   pipelineId: string,
 ): Promise<string | undefined> {
   const { config } = await findPipeline(client, pipelineId) ?? {};
   const { parsePipelineConfig } = await import("../../../api/grpc/pipelines/requests.ts");
-  const { findReplayWarning } = await import("../../../engine/catalog/mod.ts");
+  const { findReplayHazard } = await import("../../../engine/catalog/mod.ts");
   const spec = config && parsePipelineConfig(config);
-  return spec ? findReplayWarning(spec) : undefined;
+  return spec ? findReplayHazard(spec) : undefined;
 }
 
 function findBlockage({ stage_statuses }: PipelineStatus__Output): string {

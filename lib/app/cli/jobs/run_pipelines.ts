@@ -223,7 +223,12 @@ function inputOf(
       report.remainingCount = await rejects.remove(ids, (index) => index < count);
     };
     const warn = (text: string) => report.onWarning(createProblem("earlier_state", { text }));
-    return { kind: "replay", read: () => rejects.read(ids, warn), remove };
+    return {
+      kind: "replay",
+      read: () => rejects.read(ids, warn),
+      remove,
+      isForced: flagValues.has("force"),
+    };
   }
   if (flagValues.has("dry-run")) return { kind: "dry_run" };
   if (flagValues.has("from-start") && rejects?.oldBytes) {

@@ -1,4 +1,4 @@
-/** Downloads one file into a spool. */
+/** Downloads a file, or the pages of an API, into a spool. */
 import { messageOf } from "../../../base/mod.ts";
 import type { SpooledFiles } from "../../../formats/files/spooled_file.ts";
 import { explainingFile, type WholeFile } from "../../../formats/files/whole_files.ts";
@@ -8,22 +8,53 @@ import { readFrom } from "../../../formats/text_stream.ts";
 import type { Limit } from "../../../steps/http_request.ts";
 import { PermanentError, type StepContext } from "../../../steps/step.ts";
 import { TimeLimitError, withTimeLimit } from "../../../steps/time_limit.ts";
-import { linkOf } from "../poll/pages.ts";
+import { HTTP_STEP_LIMITS } from "../limits.ts";
+import { withoutUser } from "../login.ts";
 import { fileNameOf, isWebPage } from "./file_name.ts";
+import { findNextLink, type Page } from "./next_page.ts";
 import { type Answered, type DownloadOptions, requestFile } from "./request_file.ts";
 
 const READ_BYTES = 256 * 1_024;
 const SHORT_BODY_BYTES = 1_024;
 
-/** Throws PermanentError. */
-export async function fetchFile(
+/** Returns one file for each page. Throws PermanentError. */
+export async function fetchFiles(
   options: DownloadOptions,
   spool: SpooledFiles,
   context: StepContext,
   signal: AbortSignal,
-): Promise<WholeFile> {
+): Promise<WholeFile[]> {
+  const pages: (Page & WholeFile)[] = [];
+  const visited = new Set<string>();
+  for (let url = withoutUser(options.url);;) {
+    visited.add(url.href);
+    const page = await fetchPage(url, options, spool, context, signal);
+    const name = pages[0] ? `page ${pages.length + 1}/${pages[0].name}` : page.name;
+    pages.push({ ...page, name });
+    const link = await findNextLink(pages, options);
+    if (link === undefined) return pages;
+    const next = URL.parse(link, page.url);
+    if (next === null || !/^https?:$/.test(next.protocol)) {
+      throw new PermanentError(`${page.url.host} names a next page that is not an HTTP URL`);
+    }
+    url = withoutUser(next);
+    if (visited.has(url.href) || pages.length >= HTTP_STEP_LIMITS.pollPages) {
+      throw new PermanentError(
+        `the pages of ${url.host} have not ended after ${pages.length}; read them with the source poll`,
+      );
+    }
+  }
+}
+
+async function fetchPage(
+  start: URL,
+  options: DownloadOptions,
+  spool: SpooledFiles,
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<Page & WholeFile> {
   const limit = { signal, limitMs: options.timeout };
-  const answered = await requestFile(options, context, limit);
+  const answered = await requestFile(start, options, context, limit);
   const { response: { headers }, url } = answered;
   const name = fileNameOf(new URL(options.url), url, headers);
   const body = await spool.add(readBody(answered, context, limit));
@@ -39,18 +70,7 @@ export async function fetchFile(
     );
   }
   await checkStatedType({ name, content }, answered, options);
-  if (linkOf(headers) !== undefined) {
-    const text =
-      `${url.host} links to a next page, but only this one is read; to read all pages, use the source poll`;
-    context.status.report({
-      kind: "warning",
-      code: "input_missed",
-      isEvent: true,
-      key: "next page",
-      text,
-    });
-  }
-  return { name, content };
+  return { ...answered, name, content };
 }
 
 /** An API can send its error with the status 200, which would pass for the header of a CSV file. */

@@ -15,6 +15,8 @@ export type DownloadOptions = ServerOptions & {
   readonly timeout: number;
   readonly format?: string | undefined;
   readonly encoding?: string | undefined;
+  readonly items?: string | undefined;
+  readonly trustResponse?: boolean | undefined;
 };
 
 export type Answered = { readonly response: Response; readonly url: URL };
@@ -26,6 +28,7 @@ const RETRY_MS: Millis = 2_000;
 
 /** Throws PermanentError. During an outage the stage is blocked, so the job's timeout ends the wait. */
 export async function requestFile(
+  start: URL,
   options: DownloadOptions,
   context: StepContext,
   limit: Limit,
@@ -34,7 +37,7 @@ export async function requestFile(
   const client = new HttpClient(options);
   try {
     for (;;) {
-      const result = await request(client, options, context, limit).catch(toOutage);
+      const result = await request(client, start, options, context, limit).catch(toOutage);
       if ("response" in result) return result;
       status.report({ kind: "wait", key: "server", text: result.reason });
       await sleep(timers, result.retryAfterMs || RETRY_MS, limit.signal);
@@ -55,13 +58,14 @@ function toOutage(error: unknown): Outage {
 /** Only the origin of the URL gets its user and the headers. */
 async function request(
   client: HttpClient,
+  start: URL,
   options: DownloadOptions,
   context: StepContext,
   limit: Limit,
 ): Promise<Answered | Outage> {
   const first = withoutUser(options.url);
   const { pollRedirects } = HTTP_STEP_LIMITS;
-  let url = first;
+  let url = start;
   for (let count = 0; count <= pollRedirects; count++) {
     const isOwn = url.origin === first.origin;
     const headers = isOwn ? mergeHeaders(loginHeader(options), options.headers) : new Headers();

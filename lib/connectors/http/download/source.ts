@@ -17,8 +17,9 @@ import {
   REQUEST_OPTIONS,
   REQUEST_SECRETS,
 } from "../headers.ts";
+import { TRUST_RESPONSE } from "../poll/poll_options.ts";
 import { HTTP_URL } from "../url_template.ts";
-import { fetchFile } from "./fetch_file.ts";
+import { fetchFiles } from "./fetch_file.ts";
 import { checkLogin } from "../login.ts";
 
 const OPTIONS = z.strictObject({
@@ -30,6 +31,7 @@ const OPTIONS = z.strictObject({
   timeout: REQUEST_OPTIONS.timeout.meta({
     description: "Time for the server to answer, and to send each part of the file",
   }),
+  trustResponse: TRUST_RESPONSE,
   unzip: UNZIP,
   partitions: PARTITIONS,
   ...FORMAT_OPTIONS,
@@ -43,7 +45,11 @@ export const DOWNLOAD = source({
   details:
     `It is the source of [\`copy\`](../copy-reference.md#urls-and-zip-archives) for a URL, and runs only in [\`once\`](../once.md) without
 \`--data-dir\`. The whole file goes to a temporary file in \`$TMPDIR\` first, so a download that fails delivers no record. It can
-have any [format](file.md#formats), and a zip archive is detected. To read an API page by page, use [\`poll\`](poll.md).
+have any [format](file.md#formats), and a zip archive is detected.
+
+It follows the pages of an API: a \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\`.
+JSON of up to 32 MiB is refused if it reports an error, or more items that no link leads to, as with \`has_more\` or \`total\`.
+[\`poll\`](poll.md) reads such pages by their cursor or number.
 
 The file has the last part of the URL's path as its name. If that has no known extension, the response gives the format.
 The charset of the response [does not count](../formats.md#encodings). If the server accepts no connection, or answers 408, 425, 429 or
@@ -70,9 +76,10 @@ Redirections are followed. Only the origin of \`url\`, its scheme, host and port
       requireWholeJob(context, "download");
       const { unzip } = await import("../../../formats/files/unzip.ts");
       using spool = new SpooledFiles(context.spoolDir);
-      const file = await fetchFile(options, spool, context, read.signal);
-      const files = await unzip(file, options, spool, context, read.signal);
-      await readWholeFiles(files, options, context, read);
+      const pages = await fetchFiles(options, spool, context, read.signal);
+      const arePages = pages.length > 1;
+      const files = arePages ? pages : await unzip(pages[0]!, options, spool, context, read.signal);
+      await readWholeFiles(files, { ...options, arePages }, context, read);
     },
   }),
 });

@@ -164,17 +164,43 @@ Deno.test("a stated charset does not count, but the option does", async () => {
   assert.deepEqual((await download(old, { encoding: "windows-1250" })).rows, rows);
 });
 
-Deno.test("a download waits for its server, follows a location in UTF-8, and warns of a next page", async () => {
+Deno.test("a download waits for its server, and follows a location in UTF-8 and a link to a next page", async () => {
   const answers = [answer("", "retry-after: 0.01\r\n", 503), answer("", "location: /ö\r\n", 302)];
   await using server = await serve({
     get "/a.csv"() {
       return answers.shift()!;
     },
     "/%C3%B6": answer("id\n1\n", 'link: </2>; rel="next"\r\n'),
+    "/2": answer("id\n2\n"),
   });
-  const { rows, warnings } = await download(`http://${server.host}/a.csv`);
-  assert.deepEqual(rows, ['{"id":1}']);
-  assert.match(warnings, /links to a next page/);
+  const { rows, warnings } = await download(`http://${server.host}/a.csv`, { tables: true });
+  assert.deepEqual([rows, warnings], [['{"id":1}', '{"id":2}'], ""]);
+});
+
+Deno.test("a download reads all pages that JSON links to, and refuses a part of a list", async () => {
+  const json = (body: unknown, headers = "") =>
+    answer(JSON.stringify(body), `content-type: application/json\r\n${headers}`);
+  const data = [{ id: 1 }];
+  await using server = await serve({
+    "/linked": json({ count: 2, next: "/last?page=2", data }),
+    "/last": json({ count: 2, next: null, data: [{ id: 2 }] }),
+    "/circle": json({ next: "/circle?page=2", data }),
+    "/more": json({ has_more: true, data }),
+    "/total": json({ total: 5, data }),
+    "/error": json({ errors: ["slow"], data }),
+    "/header": json(data, "x-total-count: 3\r\n"),
+  });
+  const get = (path: string, options = {}) =>
+    download(`http://${server.host}/${path}`, { items: "data", ...options });
+  assert.deepEqual((await get("linked")).rows, ['{"id":1}', '{"id":2}']);
+  assert.match((await get("linked", { items: undefined })).error, /set items .* such as data/);
+  assert.match((await get("circle")).error, /have not ended after 2/);
+  assert.match((await get("header", { items: undefined })).error, /x-total-count is 3 after 1/);
+  for (const path of ["more", "total", "error"]) {
+    const { rows, error } = await get(path);
+    assert.deepEqual([rows, /set trustResponse to true/.test(error)], [[], true], path);
+    assert.deepEqual((await get(path, { trustResponse: true })).rows, ['{"id":1}']);
+  }
 });
 
 Deno.test("JSON lines that are one list of objects get a warning", async () => {

@@ -4,13 +4,6 @@ import { parseJson } from "../../../model/expressions/mod.ts";
 import { findError } from "../poll/page_signs.ts";
 import type { Question } from "./question.ts";
 
-export type GraphqlErrors = {
-  /** The errors as text, for a message. */
-  readonly excerpt: string;
-  /** Whether the response also has a value. */
-  readonly hasData: boolean;
-};
-
 const FAILED_RESPONSE = z.strictObject({
   errors: z.array(z.looseObject({ message: z.string() })).min(1),
   data: z.record(z.string(), z.unknown()).nullish(),
@@ -19,16 +12,14 @@ const FAILED_RESPONSE = z.strictObject({
 
 const NOT_FOUND = /not.?found/i;
 
-/** Returns undefined for a null that the errors only explain as not found. */
-export function findGraphqlErrors(question: Question, json: string): GraphqlErrors | undefined {
+/** Returns the errors as text, and undefined for a null that the errors only explain as not found. */
+export function findGraphqlErrors(question: Question, json: string): string | undefined {
   if (!json.includes('"errors"') || !isGraphql(question)) return undefined;
   const response = FAILED_RESPONSE.safeParse(parseJson(json)).data;
   if (response === undefined) return undefined;
   const { data, errors } = response;
   const isMiss = data !== undefined && errors.every((it) => NOT_FOUND.test(JSON.stringify(it)));
-  if (isMiss) return undefined;
-  const hasData = Object.values(data ?? {}).some((value) => value !== null);
-  return { excerpt: findError(json, "data") ?? "", hasData };
+  return isMiss ? undefined : findError(json, "data") ?? "";
 }
 
 function isGraphql({ url, body }: Question): boolean {

@@ -43,7 +43,7 @@ export class JsonApi {
   readonly #service: PacedHttpClient;
   readonly #errors: StatusErrors;
 
-  constructor(private readonly options: ApiOptions, private readonly context: StepContext) {
+  constructor(private readonly options: ApiOptions, context: StepContext) {
     const read = (response: Response) => readAnswer(response, options.encoding);
     this.#service = new PacedHttpClient({ ...options, waitsForReset: true }, context, read);
     // A status such as 503 blocks the stage, and never makes a dead letter.
@@ -76,19 +76,8 @@ export class JsonApi {
   #checkErrors(question: Question, message: string, json: string): Doubt | undefined {
     const errors = findGraphqlErrors(question, json);
     if (errors === undefined) return undefined;
-    const reason = `${message}, but with errors: ${errors.excerpt}`;
-    if (!errors.hasData) {
-      return { kind: "doubt", error: new StepUnavailableError(reason), isRetryable: true };
-    }
-    this.context.status.report({
-      kind: "warning",
-      code: "values_missing",
-      isEvent: true,
-      key: "partial answer",
-      text: `an answer is incomplete: ${reason}`,
-      remedy: "correct the query, or the cause of the error",
-    });
-    return undefined;
+    const error = new StepUnavailableError(`${message}, but with errors: ${errors}`);
+    return { kind: "doubt", error, isRetryable: true };
   }
 
   /** Only the origin of `url` gets the headers, the body, the login of the URL, and the token. */

@@ -73,7 +73,7 @@ Deno.test("a body has the form that its content type names", async () => {
   }
 });
 
-Deno.test("the errors of GraphQL are no answer, unless they come with data", async () => {
+Deno.test("the errors of GraphQL are no answer, also if they come with data", async () => {
   const errors = [{ message: "too slow" }];
   const answers: Readonly<Record<string, object>> = {
     refused: { errors },
@@ -85,12 +85,11 @@ Deno.test("the errors of GraphQL are no answer, unless they come with data", asy
   await using api = serve((path) => Response.json(answers[path]));
   await using lookup = open(api, { http: { body: '{"query": "{ user }"}' } });
   await assert.rejects(lookup.ask('"refused"'), /200.*too slow/);
-  for (const key of ["whole", "absent", "partial"]) {
-    assert.deepEqual(await lookup.ask(`"${key}"`), [JSON.stringify(answers[key])]);
-    const codes = lookup.notices.problems.map(({ code }) => code);
-    assert.deepEqual(codes, key === "partial" ? ["values_missing"] : []);
+  for (const key of ["partial", "empty"]) {
+    assert.deepEqual(await lookup.ask('"whole"'), [JSON.stringify(answers.whole)]);
+    assert.match((await lookup.ask(`"${key}"`)).join(), /^retryable: .*too slow/);
   }
-  assert.match((await lookup.ask('"empty"')).join(), /^retryable: .*too slow/);
+  assert.deepEqual(await lookup.ask('"absent"'), [JSON.stringify(answers.absent)]);
   // For another API, such as a validator, the errors are the answer.
   await using other = open(api);
   assert.deepEqual(await other.ask('"refused"'), [JSON.stringify({ errors })]);

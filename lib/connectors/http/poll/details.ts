@@ -13,7 +13,7 @@ an item, and one that cannot be read is a dead letter. With \`once\`, the source
 
 | Option                                              | Next page                                                    |
 | --------------------------------------------------- | ------------------------------------------------------------ |
-| none                                                | the \`Link\` header with \`rel="next"\`                          |
+| none                                                | the \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\`                          |
 | \`next: links.next\`                                  | the URL in that field                                        |
 | \`cursor: { field: next_cursor, parameter: cursor }\` | \`url\` with the value of that field as the parameter          |
 | \`cursor: { itemField: id, parameter: after }\`       | the same with the value from the last item                   |
@@ -36,7 +36,7 @@ returns new items.
 | none of these                       | \`resume: false\`       | delivers all items again; see [dedupe](dedupe.md)   |
 
 Except with \`resume: false\`, only new and changed items are delivered. Only \`since\` and a delta link find a changed item on any page.
-Without \`order\`, a poll works as with \`oldest_first\`, and warns if the first page starts with a new item.
+Without \`order\`, a poll works as with \`oldest_first\`, and is blocked if the first page starts with a new item.
 
 With \`newest_first\` or \`since.field\`, equal items on two pages count as one item that has moved. The source remembers
 ${KNOWN_ITEMS} items, and warns if others can be delivered again. If you change \`url\` or \`body\`, it starts from the beginning
@@ -63,10 +63,10 @@ different page. With \`page\` alone, a page that may not have been full is reque
 | refuses a cursor that has expired                        | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
 | responds with another 4xx                                | blocked; \`once\` fails at once                                                                     |
 | responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                                                           |
-| responds with items and an error                         | the items, and a warning                                                                          |
+| responds with items and an error, or with an empty body | the same, unless \`trustResponse\` is true                                                                         |
 | has \`more\` true, but no next page                        | blocked; \`once\` fails at once                                                                     |
 | has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                                                          |
-| seems to have more, as by \`has_more\` or \`total\`          | a warning                                                                                         |
+| seems to have more, as by \`has_more\` or \`total\`          | the same, unless \`trustResponse\` is true |
 
 \`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
 redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has

@@ -35,6 +35,7 @@ import {
   excerptOf,
   findError,
   findSignOfMore,
+  hasList,
   isEmptyPage,
   type Leaf,
   leavesOf,
@@ -64,7 +65,8 @@ export type Content = {
   readonly leaves: readonly Leaf[];
   /** No row has the rest of the path in `items`. */
   readonly lacksPath?: boolean;
-  readonly warning?: string | undefined;
+  /** A sign that items are missing. Asking again can help only if it is an error. */
+  readonly doubt?: { readonly text: string; readonly isError?: true } | undefined;
 };
 
 type Options =
@@ -170,7 +172,7 @@ export function* readContent(
   if (text === "") {
     if (status === 204 || (format !== "json" && status === 200)) return EMPTY;
     const message = `${host} responded with ${status} and no body`;
-    if (isFirst) return { ...EMPTY, warning: `${message}, which counts as no items` };
+    if (isFirst) return { ...EMPTY, doubt: { text: message, isError: true } };
     throw new PageError(message, "doubtful");
   }
   if (format === "json") {
@@ -242,7 +244,7 @@ function* readJson(whole: string, { items: path, maxItems }: Options, host: stri
   }
   const inner = found?.rest ? yield* itemsWithin(rows, found.rest, maxItems) : undefined;
   // The fields of a record say nothing about pages, unless it is a page that was taken for one.
-  const isRecord = isObject && !leaves.some(({ json }) => json.startsWith("["));
+  const isRecord = isObject && !hasList(leaves);
   return {
     ...{
       rows,
@@ -251,9 +253,7 @@ function* readJson(whole: string, { items: path, maxItems }: Options, host: stri
       leaves: isRecord ? [] : leaves,
     },
     ...inner,
-    warning: reported
-      ? `${reported}; its items are delivered, but some can be missing`
-      : inner?.warning,
+    doubt: reported ? { text: reported, isError: true } : inner?.doubt,
   };
 }
 
@@ -299,9 +299,10 @@ function* itemsWithin(
   rows: readonly string[],
   path: string,
   maxItems: number,
-): Work<Pick<Content, "items" | "lacksPath" | "warning">> {
+): Work<Pick<Content, "items" | "lacksPath" | "doubt">> {
   const items: Item[] = [];
-  let [lacksPath, warning]: [boolean, string | undefined] = [rows.length > 0, undefined];
+  let lacksPath = rows.length > 0;
+  let doubt: Content["doubt"];
   function* collect(json: string, path: string, parent: string, depth: number): Work<void> {
     yield;
     const { value, rest = "" } = (yield* descend(json, path)) ?? {};
@@ -320,8 +321,9 @@ function* itemsWithin(
       ? []
       : leavesOf(yield* outlineOf(json)).filter((it) => it.path.startsWith(prefix));
     const sign = findSignOfMore(beside, undefined);
-    warning ??= sign &&
-      `a list within an item is incomplete: ${sign}; read it with a poll of its own`;
+    if (sign !== undefined) {
+      doubt ??= { text: `a list within an item is incomplete: ${sign}; give it a poll of its own` };
+    }
     for (const text of yield* textsOf(value, maxItems)) {
       if (rest === "") items.push({ text, parent });
       else yield* collect(text, rest, parent, depth + 1);
@@ -329,7 +331,7 @@ function* itemsWithin(
     checkCount(items.length, maxItems);
   }
   for (const row of rows) yield* collect(row, path, row, 0);
-  return { items, lacksPath, warning };
+  return { items, lacksPath, doubt };
 }
 
 function* hasJsonLine(text: string): Work<boolean> {
@@ -343,7 +345,8 @@ function* hasJsonLine(text: string): Work<boolean> {
 function* readLines(body: string, { items: path, maxItems }: Options, host: string): Work<Content> {
   const rows: string[] = [];
   const items: Item[] = [];
-  let [lacksPath, warning]: [boolean, string | undefined] = [path !== PAYLOAD, undefined];
+  let lacksPath = path !== PAYLOAD;
+  let doubt: Content["doubt"];
   for (const line of linesOf(body)) {
     yield;
     if (line === undefined) continue;
@@ -356,14 +359,16 @@ function* readLines(body: string, { items: path, maxItems }: Options, host: stri
     else {
       const inner = yield* itemsWithin([text], path, maxItems);
       lacksPath &&= inner.lacksPath === true;
-      warning ??= inner.warning;
+      doubt ??= inner.doubt;
       for (const item of inner.items) items.push(item);
     }
     checkCount(Math.max(rows.length, items.length), maxItems);
   }
   const error = rows.length === 1 ? findError(yield* outlineOf(body), path) : undefined;
-  if (error !== undefined) warning = `the only line from ${host} looks like an error: ${error}`;
-  return { rows, items, leaves: [], lacksPath, warning };
+  if (error !== undefined) {
+    doubt = { text: `the only line from ${host} looks like an error: ${error}`, isError: true };
+  }
+  return { rows, items, leaves: [], lacksPath, doubt };
 }
 
 function* readCsv(whole: string, options: Options, host: string): Work<Content> {

@@ -58,6 +58,7 @@ const STREAM_FORMATS: ReadonlyMap<string, CompressionFormat> = new Map([
   ["deflate", "deflate"],
   ["br", "brotli"],
 ]);
+export const TRUST = "if the response is all that you need, set trustResponse to true";
 export const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const TRANSIENT: readonly number[] = [408, 409, 423, 425, 429];
 

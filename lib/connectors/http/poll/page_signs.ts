@@ -16,6 +16,8 @@ const NEXT =
   /^(next(page)?(url|uri|link|token|cursor|offset|marker|key|start)?|nextrecordsurl|continuation(token)?)$/;
 /** On later pages, these can be the cursor of the page itself. */
 const CURSOR = /^((end)?cursor|after|scrollid|bookmark|marker|pagetoken|nextid|resumptiontoken)$/;
+/** A token in base64 can start with a slash too, but has no query. */
+const URL_START = /^"(https?:\\?\/|\\?\/[^?]*\?|\\?\/services\\?\/data)/i;
 const TOTAL =
   /^(total(count|results|size|items|entries|elements|records|rows|hits)?|count|numfound)$/;
 const TOTAL_PAGES = /^(totalpages|pagecount|pages|lastpage)$/;
@@ -82,19 +84,38 @@ export function aboutPages(leaves: readonly Leaf[], items: string): Leaf[] {
   });
 }
 
+/** The fields of an object without a list say nothing about pages: it is a record. */
+export function hasList(leaves: readonly Leaf[]): boolean {
+  return leaves.some(({ json }) => json.startsWith("["));
+}
+
+/** Returns the URL or absolute path in a field that names the next page. */
+export function findNextUrl(leaves: readonly Leaf[]): string | undefined {
+  if (leaves.some(isEnd)) return undefined;
+  const json = leaves.find((it) => namesNextPage(it) && URL_START.test(it.json))?.json;
+  return json && JSON.parse(json) as string;
+}
+
+function isEnd({ name, json }: Leaf): boolean {
+  return (HAS_MORE.test(name) && name !== "incompleteresults" && json === "false") ||
+    (IS_LAST.test(name) && json === "true");
+}
+
+function namesNextPage({ path, name }: Leaf): boolean {
+  return NEXT.test(name) || /(^|\.)next\.(href|url|link|after)$/.test(path);
+}
+
 /** Says which field tells that there is more. The value of a cursor is not shown. */
 export function findSignOfMore(leaves: readonly Leaf[], read: Counts): string | undefined {
-  const isEnd = leaves.some(({ name, json }) =>
-    (HAS_MORE.test(name) && name !== "incompleteresults" && json === "false") ||
-    (IS_LAST.test(name) && json === "true")
-  );
-  for (const { path, name, json } of leaves) {
+  const isLast = leaves.some(isEnd);
+  for (const leaf of leaves) {
+    const { path, name, json } = leaf;
     if (json === (HAS_MORE.test(name) ? "true" : IS_LAST.test(name) ? "false" : "")) {
       return `${path} is ${json}`;
     }
-    if (isEnd) continue;
-    const isNext = NEXT.test(name) || (read?.pages === 1 && read.rows > 0 && CURSOR.test(name)) ||
-      /(^|\.)next\.(href|url|link|after)$/.test(path) ||
+    if (isLast) continue;
+    const isNext = namesNextPage(leaf) ||
+      (read?.pages === 1 && read.rows > 0 && CURSOR.test(name)) ||
       (name === "offset" && /^"\D/.test(json));
     if (isNext && !NOTHING.test(json)) return `${path} names a next page`;
     const count = Number(json.replaceAll('"', ""));

@@ -2,17 +2,24 @@
 import { JsonObject } from "../../../model/record/mod.ts";
 import { PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { type Content, describeFields } from "./page_content.ts";
-import { PageError, type PageResponse, resolveLink } from "./page_fetch.ts";
+import { PageError, type PageResponse, resolveLink, TRUST } from "./page_fetch.ts";
 import { textOf } from "../form_body.ts";
 import type { PageCursor } from "./page_request.ts";
-import { aboutPages, type Counts, findSignOfMore, leavesOfHeaders } from "./page_signs.ts";
+import {
+  aboutPages,
+  type Counts,
+  findNextUrl,
+  findSignOfMore,
+  type Leaf,
+  leavesOfHeaders,
+} from "./page_signs.ts";
 import type { PollOptions } from "./poll_options.ts";
 
 export type NextPage =
   /** `isPromised`: a field says that there is more. */
   | { readonly kind: "next"; readonly place: PageCursor; readonly isPromised: boolean }
   /** `later`: a cursor for the items that are not there yet. */
-  | { readonly kind: "end"; readonly later?: PageCursor; readonly warning?: string }
+  | { readonly kind: "end"; readonly later?: PageCursor }
   /** There is more, but no way to it. */
   | { readonly kind: "lost"; readonly problem: string };
 
@@ -43,17 +50,15 @@ export function findNextPage(
   }
   const rest = typeof total === "number" && read ? total - read.rows : NaN;
   const isCounted = (options.page ?? options.offset) !== undefined;
+  const ownLeaves = aboutPages(content.leaves, options.items);
   const next = isCounted
     ? countOn(place, content, isPromised, options)
     : options.cursor
     ? findCursor(response, content, body, isPromised, options.cursor)
-    : findLink(place, response, body, options.next);
+    : findLink(place, response, body, ownLeaves, options);
   const delta = isCounted || options.cursor ? undefined : findDeltaLink(response, body);
   if (next === undefined && delta !== undefined) return { kind: "end", later: delta };
-  const leaves = [
-    ...aboutPages(content.leaves, options.items),
-    ...leavesOfHeaders(response.headers),
-  ];
+  const leaves = [...ownLeaves, ...leavesOfHeaders(response.headers)];
   const saysMore = isPromised ||
     findSignOfMore(leaves.filter(({ json }) => json === "true" || json === "false"), undefined) !==
       undefined;
@@ -80,10 +85,11 @@ export function findNextPage(
     : !isPastEnd && linkOf(response.headers) !== undefined
     ? "the header link names a next page"
     : findSignOfMore(telling, options.total === undefined ? read : undefined);
-  if (sign === undefined) return { kind: "end" };
-  const warning = `${host} seems to have more items than were read: ${sign}; ` +
-    remedyFor(content, options);
-  return { kind: "end", warning };
+  if (sign === undefined || options.trustResponse) return { kind: "end" };
+  throw new PageError(
+    `${host} has more items than were read: ${sign}; ${remedyFor(content, options)}; ${TRUST}`,
+    "none",
+  );
 }
 
 function remedyFor({ json }: Content, options: PollOptions): string {
@@ -147,10 +153,13 @@ function findLink(
   place: PageCursor,
   { headers, url }: PageResponse,
   body: JsonObject | undefined,
-  next: string | undefined,
+  leaves: readonly Leaf[],
+  { next, items, trustResponse }: PollOptions,
 ): PageCursor | undefined {
   const json = next && cursorAt(body, next, false);
-  const target = next === undefined ? linkOf(headers) : json && textOf(json);
+  // Without `items`, the response is one record, whose link can lead to a related one.
+  const inBody = trustResponse || items === PAYLOAD ? undefined : findNextUrl(leaves);
+  const target = next === undefined ? linkOf(headers) ?? inBody : json && textOf(json);
   if (target === undefined) return undefined;
   return { kind: place.kind === "delta" ? "delta" : "link", text: resolveLink(target, url).href };
 }

@@ -65,7 +65,7 @@ Deno.test("items goes through lists", async () => {
   const cut = await runWith([[{ lines: { data: rows(1, 1), has_more: true } }]], {
     items: "lines.data",
   });
-  assert.match(cut.warnings, /incomplete: lines.has_more is true/);
+  assert.match(cut.failure, /incomplete: lines.has_more is true/);
 });
 
 Deno.test("CSV and JSON lines are items, and a bad row is a dead letter", async () => {
@@ -103,29 +103,49 @@ Deno.test("CSV and JSON lines are items, and a bad row is a dead letter", async 
   }
 });
 
-Deno.test("a sign of more items is a warning, and a failure if it is the field in more", async () => {
+Deno.test("a sign of more items stops a poll before its first record, unless the response is trusted", async () => {
   const data = rows(1, 2);
   const signs = [
-    ...[{ "@odata.nextLink": "/x" }, { has_more: true }, { total: 5 }, { isLast: false }],
+    ...[{ "@odata.nextLink": "Orders?skip=2" }, { has_more: true }, { total: 5 }, {
+      isLast: false,
+    }],
     ...[{ meta: { total_pages: 2 } }, { pageInfo: { hasNextPage: true } }, { nextPageToken: "a" }, {
       cursor: "a",
     }],
   ];
   for (const sign of signs) {
-    const { warnings } = await runWith([{ data, ...sign }], { items: "data" });
-    assert.match(warnings, /more items than were read: .*; set next, cursor/, JSON.stringify(sign));
+    const { ids, failure } = await runWith([{ data, ...sign }], { items: "data" });
+    assert.match(failure, /more items than were read: .*; set next, cursor/, JSON.stringify(sign));
+    const trusted = await runWith([{ data, ...sign }], { items: "data", trustResponse: true });
+    assert.deepEqual([ids, trusted.ids, trusted.warnings], [[], [1, 2], ""]);
   }
   const header = () => Response.json(data, { headers: { "x-total-count": "3" } });
-  assert.match((await runWith([header])).warnings, /header x-total-count is 3 after 2 items/);
+  assert.match((await runWith([header])).failure, /header x-total-count is 3 after 2 items/);
   const page = { data, has_more: true, next_id: 1 };
-  assert.match((await runWith([page])).warnings, /set items, and next/);
+  assert.match((await runWith([page])).failure, /set items, and next/);
   assert.match(
     (await runWith([page], { ...CURSOR, more: "has_more" })).failure,
     /has_more is true, but .* has no next; it has the fields data, has_more, next_id/,
   );
   const complete = { data, total: 2, next: null, has_more: false, sums: { total: 70 } };
-  assert.equal((await runWith([complete], { items: "data" })).warnings, "");
-  assert.equal((await runWith([{ id: 1, total: 70 }])).warnings, "");
+  assert.equal((await runWith([complete], { items: "data" })).failure, "");
+  assert.equal((await runWith([{ id: 1, total: 70 }])).failure, "");
+});
+
+Deno.test("a URL beside the items leads to the next page without an option", async () => {
+  const envelopes = [
+    (next: unknown) => ({ count: 3, next }),
+    (next: unknown) => ({ "@odata.nextLink": next }),
+    (href: unknown) => ({ _links: { next: { href } } }),
+  ];
+  for (const envelopeOf of envelopes) {
+    await using api = serve((query, { url }) =>
+      query.has("p")
+        ? { ...envelopeOf(null), data: rows(3, 3) }
+        : { ...envelopeOf(`${url}?p=2`), data: rows(1, 2) }
+    );
+    assert.deepEqual(await new Job({ url: api.url, items: "data" }).ids(), [1, 2, 3]);
+  }
 });
 
 Deno.test("an error is never the end, but null, 0 and a page without its list are", async () => {
@@ -143,7 +163,8 @@ Deno.test("an error is never the end, but null, 0 and a page without its list ar
     assert.match((await runWith([first, second], CURSOR)).failure, message);
   }
   const partial = await runWith([{ data: rows(1, 1), errors: ["boom"] }], CURSOR);
-  assert.match(partial.warnings, /boom.*some can be missing/);
+  assert.match(partial.failure, /boom.*set trustResponse/);
+  assert.deepEqual(partial.ids, []);
   const ends = [
     ...[{ data: null }, {}, { resultSizeEstimate: 0 }, { data: [], errors: [], next: 0 }],
     () => new Response(null, { status: 204 }),

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { FORMAT_NAMES } from "../../../formats/formats.ts";
 import { fieldPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { FORMAT_OPTIONS } from "../../../formats/options/format_options.ts";
+import { LOAD_CHECKS_OPTION } from "../../../steps/options/load_checks.ts";
 import { asReference } from "../../../steps/options/reference.ts";
 import {
   duration,
@@ -44,12 +45,19 @@ const BODY = z.record(z.string(), z.unknown(), { error: "must be a map" }).check
 
 const START_ERROR = "must be a time such as 2026-01-01T00:00:00Z, a date or a number";
 
+export const TRUST_RESPONSE: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
+  since: 9,
+  description:
+    "Whether a response counts as complete, despite an error or a sign of more items in it",
+});
+
 export const POLL_OPTIONS = z.strictObject({
-  url: HTTP_URL.meta({ description: "Address of the first page" }),
+  url: HTTP_URL.meta({ description: "Address of the first page", holds: "own_template" }),
   method: z.enum(["GET", "POST"]).optional().meta({
     description: "`POST` if there is a `body`, else `GET`",
   }),
   body: BODY.optional().meta({
+    holds: "own_template",
     description: "Sent as JSON, or as a form if `Content-Type` says so",
   }),
   format: z.enum(FORMAT_NAMES).exclude(["ndjson", "raw"]).optional().meta({
@@ -102,7 +110,7 @@ export const POLL_OPTIONS = z.strictObject({
     description: "Field of the response with the number of items on all pages",
   }),
   order: z.enum(["oldest_first", "newest_first"]).optional().meta({
-    description: "Order of the items; without it, new items on the first page get a warning",
+    description: "Order of the items; without it, a new item on the first page blocks the source",
   }),
   since: z.strictObject({
     field: path().optional(),
@@ -117,6 +125,12 @@ export const POLL_OPTIONS = z.strictObject({
   }),
   maxPages: integer(1, HTTP_STEP_LIMITS.pollPagesMax).default(HTTP_STEP_LIMITS.pollPages).meta({
     description: "Pages of one poll",
+  }),
+  trustResponse: TRUST_RESPONSE,
+  loadChecks: LOAD_CHECKS_OPTION.meta({
+    since: 9,
+    description:
+      "With `--data-dir`: `none` accepts a table or file that was emptied since the last run",
   }),
   ...REQUEST_OPTIONS,
 });

@@ -2,13 +2,7 @@
 import { mapYielding, type Work } from "../../../base/mod.ts";
 import { sleep } from "../../../base/wait.ts";
 import { JsonObject } from "../../../model/record/mod.ts";
-import {
-  endsWithInput,
-  PermanentError,
-  type StepContext,
-  StepUnavailableError,
-  warnOnce,
-} from "../../../steps/step.ts";
+import { endsWithInput, PermanentError, type StepContext, warnOnce } from "../../../steps/step.ts";
 import { inSlices } from "../../../steps/in_slices.ts";
 import {
   type Content,
@@ -17,7 +11,7 @@ import {
   type Item,
   readContent,
 } from "./page_content.ts";
-import { PageError, type PageResponse } from "./page_fetch.ts";
+import { PageError, type PageResponse, TRUST } from "./page_fetch.ts";
 import { PageReader } from "./page_reader.ts";
 import { textOf } from "../form_body.ts";
 import { FIRST, type PageCursor, type PageRequest, requestFor } from "./page_request.ts";
@@ -41,12 +35,8 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 
 const WARNINGS = {
   scroll: { code: "input_missed", isEvent: true },
-  page: { code: "input_missed", isEvent: true },
   moved: { code: "input_missed", isEvent: true },
-  more: { code: "input_missed" },
-  order: { code: "input_missed" },
   repeats: { code: "input_read_again", isEvent: true },
-  empty: { code: "input_empty", isEvent: true },
   path: { code: "field_missing" },
 } as const;
 
@@ -111,9 +101,10 @@ export class Poller {
   async #poll(): Promise<string | undefined> {
     const { run, context: { clock } } = this;
     const { scan } = run.state;
-    if (scan === undefined) await this.#checkFirstPage();
-    else run.state = { ...run.state, scan: { ...scan, startedAt: scan.startedAt ?? clock.wall() } };
-    const problem = await this.#readPages();
+    if (scan !== undefined) {
+      run.state = { ...run.state, scan: { ...scan, startedAt: scan.startedAt ?? clock.wall() } };
+    }
+    const problem = (scan ? undefined : await this.#checkFirstPage()) ?? await this.#readPages();
     if (problem !== undefined) return problem;
     if (run.state.scan) run.state = { ...START, scan: endScan(run.state.scan, this.#rule) };
     run.mark();
@@ -161,11 +152,6 @@ export class Poller {
           `${pagesOf} have no known item, so items can have been delivered again`,
         );
       }
-      this.#warn(
-        "more",
-        nextPage.kind === "end" ? nextPage.warning : undefined,
-        nextPage.kind === "end",
-      );
       if (nextPage.kind === "lost") return nextPage.problem;
       const next = nextPage.kind === "next" ? nextPage.place : nextPage.later;
       if (next === undefined) return undefined;
@@ -239,10 +225,9 @@ export class Poller {
   /** Pushes the new items, and moves the state behind the page. */
   async #deliver(page: Page, place: PageCursor, wasSeen: readonly boolean[]) {
     const { run } = this;
-    const { items, digests, traces, lacksPath, warning } = page;
+    const { items, digests, traces, lacksPath } = page;
     const { scan } = run.state;
     this.#hasPath ||= page.rows.length > 0 && !lacksPath;
-    this.#warn(items.length === 0 ? "empty" : "page", warning);
     if (lacksPath || this.#hasPath) {
       const message = this.#hasPath
         ? undefined
@@ -267,41 +252,23 @@ export class Poller {
     return { isEnd: scanned?.isEnd === true, hasNew: wasSeen.includes(false) };
   }
 
-  /** A poll that resumes at the last page would miss new items on the first. */
-  async #checkFirstPage(): Promise<void> {
+  /** Returns why the poll cannot resume at the last page: it would miss new items on the first. */
+  async #checkFirstPage(): Promise<string | undefined> {
     const { run, options: { order } } = this;
     const { place, head, isDoubtful } = run.state;
     const hasOrder = order !== undefined || place.kind === "delta";
-    if (place.kind === "first" || (hasOrder && !isDoubtful)) return;
-    const request = this.#requestFor(FIRST);
+    if (place.kind === "first" || (hasOrder && !isDoubtful)) return undefined;
     const parse = (it: PageResponse) => this.#parse(it, FIRST, START.read);
-    const remedy = "set order to newest_first if new items appear there, else to oldest_first";
-    try {
-      const now = headOf(
-        await (isDoubtful
-          ? this.#reader.read(FIRST, request, parse)
-          : this.#reader.readOnce(request, parse)),
-      );
-      if (isDoubtful && !now.some((it) => head?.includes(it))) {
-        return run.reset("a secret in its request has changed, and its first page has other items");
-      }
-      const isChanged = now[0] !== undefined && head?.includes(now[0]) === false;
-      const warning =
-        `the first page of ${this.#host} starts with an item that was not delivered; ${remedy}`;
-      this.#warn("order", isChanged && !hasOrder ? warning : undefined, true);
-      run.state = { ...run.state, head: isChanged ? head : now, isDoubtful: false };
-    } catch (error) {
-      if (isDoubtful || this.signal.aborted || !(error instanceof StepUnavailableError)) {
-        throw error;
-      }
-      const text = `cannot check the first page for new items: ${error.message}`;
-      this.context.status.report({
-        kind: "warning",
-        code: "check_unavailable",
-        key: "order",
-        text,
-      });
+    const now = headOf(await this.#reader.read(FIRST, this.#requestFor(FIRST), parse));
+    if (isDoubtful && !now.some((it) => head?.includes(it))) {
+      run.reset("a secret in its request has changed, and its first page has other items");
+      return undefined;
     }
+    const isChanged = now[0] !== undefined && head?.includes(now[0]) === false;
+    run.state = { ...run.state, head: isChanged ? head : now, isDoubtful: false };
+    if (!isChanged || hasOrder) return undefined;
+    return `the first page of ${this.#host} starts with an item that was not delivered; ` +
+      "set order to newest_first if new items appear there, else to oldest_first";
   }
 
   /** A cursor can expire during a stop or an outage. The poll then starts again, with what it has found. */
@@ -360,7 +327,10 @@ export class Poller {
       { ...this.options, maxItems },
       place.kind === "first",
     );
-    const { rows, items } = content;
+    const { rows, items, doubt } = content;
+    if (doubt !== undefined && !this.options.trustResponse) {
+      throw new PageError(`${doubt.text}; ${TRUST}`, doubt.isError ? "doubtful" : "none");
+    }
     const digests = yield* mapYielding(items, ({ text }) => digestOf(text));
     const read = before && { rows: before.rows + rows.length, pages: before.pages + 1 };
     return {

@@ -17,7 +17,7 @@ const PAGE = { page: { parameter: "p", start: 0 } };
 const pageOf = <T>(all: T[], query: URLSearchParams, size = 3) =>
   all.slice(size * Number(query.get("p")), size * (Number(query.get("p")) + 1));
 
-Deno.test("new items on the first page get a warning, whose remedy delivers them", async () => {
+Deno.test("new items on the first page stop a poll, and its remedy delivers them", async () => {
   let count = 70;
   await using api = serve((query) => {
     const below = Number(query.get("after") ?? Infinity);
@@ -27,7 +27,7 @@ Deno.test("new items on the first page get a warning, whose remedy delivers them
   assert.equal((await job.ids()).length, 70);
   assert.deepEqual(await job.ids(), []);
   count = 72;
-  for (const _ of [1, 2]) assert.match((await job.run()).warnings, /set order to newest_first/);
+  for (const _ of [1, 2]) assert.match((await job.run()).failure, /set order to newest_first/);
   job.options.order = "newest_first";
   assert.deepEqual([await job.ids(), await job.ids()], [[72, 71], []]);
 });

@@ -15,7 +15,13 @@ import { parsePollTemplate } from "./poll_template.ts";
 import { Poller } from "./poller.ts";
 import { checkPath, PAYLOAD } from "../../../steps/options/field_paths.ts";
 import { checkCsvOptions } from "../../../formats/options/format_options.ts";
-import type { Finding, PartitionRead, StepContext, Written } from "../../../steps/step.ts";
+import {
+  type Finding,
+  type PartitionRead,
+  PermanentError,
+  type StepContext,
+  type Written,
+} from "../../../steps/step.ts";
 import { POLL_DETAILS } from "./details.ts";
 import { checkLogin } from "../login.ts";
 
@@ -75,12 +81,9 @@ async function poll(
     since: options.since,
     body: options.body,
   });
-  context.status.report({
-    kind: "warning",
-    code: "option_doubtful",
-    key: "template",
-    text: mistake && `${mistake.path}: ${mistake.message}`,
-  });
+  if (mistake !== undefined) throw new PermanentError(`${mistake.path}: ${mistake.message}`);
+  const continues = read.from !== undefined && options.resume && options.loadChecks !== "none";
+  if (continues) await context.mode.job?.checkTargets?.(context.pipelineId);
   const latest = context.keep<{ run?: PollRun }>("latest run", () => ({}));
   const run = latest.run = new PollRun(options, context, read, latest.run);
   read.progress?.stayWhile?.(() => !run.isResumable);

@@ -6,6 +6,7 @@ import { inSlices } from "../../../steps/in_slices.ts";
 import { findTargets } from "../../../steps/options/template.ts";
 import {
   DONE,
+  PermanentError,
   rejected,
   type SinkContext,
   type Step,
@@ -18,7 +19,7 @@ import { HTTP_STEP_LIMITS } from "../limits.ts";
 import { URL_SEGMENT } from "../url_template.ts";
 import { idempotencyKey } from "./idempotency_key.ts";
 import type { Options } from "./options.ts";
-import { findRefusal } from "./refusal_signs.ts";
+import { findRefusal, isWebPage } from "./refusal_signs.ts";
 import { type Part, RequestBodies } from "./request_bodies.ts";
 import { judgeError, judgeSuccess, type Verdict } from "./response_rules.ts";
 import { countRecords } from "./sink_warnings.ts";
@@ -32,12 +33,17 @@ const INTERNAL_ERROR = 500;
 /** A gateway has got no response. */
 const GATEWAY_ERRORS: readonly number[] = [502, 504];
 
+const ACCEPT_ALL = "`response: { success: true }`";
+const decoder = new TextDecoder();
+
 /** What outlives an instance of the sink, which is replaced after every failure. */
 type History = {
   readonly unanswered: Unanswered;
   readonly errors: StatusErrors;
   /** Bounds the requests of overlapping calls together. */
   readonly turns: Semaphore;
+  /** Why nothing is sent any more. A service that confirms with a page would store each retry. */
+  webPage?: string;
 };
 
 type Call = {
@@ -49,8 +55,6 @@ type Call = {
   readonly repeated: Set<number>;
   /** Positions of the records that were counted as halved. */
   readonly halved: Set<number>;
-  /** Bodies that are still being read. The next request does not wait for them. */
-  readonly readings: Promise<void>[];
   readonly signal: AbortSignal;
 };
 
@@ -79,7 +83,7 @@ export class HttpSink implements Step {
     this.#concurrency = this.#isOrdered ? 1 : parallelism || HTTP_STEP_LIMITS.requestsAtOnce;
     this.#service = new PacedHttpClient(options, context, options.response && readResponse);
     this.#bodies = new RequestBodies(options, context);
-    this.#history = context.keep("history", () => ({
+    this.#history = context.keep<History>("history", () => ({
       unanswered: new Unanswered(context.clock),
       errors: new StatusErrors(context.clock, options.url.fixed === undefined),
       turns: new Semaphore(this.#isOrdered ? Infinity : this.#concurrency),
@@ -97,7 +101,6 @@ export class HttpSink implements Step {
       unanswered: [],
       repeated: new Set(),
       halved: new Set(),
-      readings: [],
       signal,
     };
     const isRouted = url.fixed === undefined;
@@ -124,13 +127,12 @@ export class HttpSink implements Step {
     } catch (error) {
       if (error instanceof StepUnavailableError) error.unanswered = call.unanswered;
       throw error;
-    } finally {
-      await Promise.all(call.readings);
     }
   }
 
   async #write(call: Call, positions: readonly number[]): Promise<void> {
-    const { unanswered, errors } = this.#history;
+    const { unanswered, errors, webPage } = this.#history;
+    if (webPage !== undefined) throw new PermanentError(webPage);
     const parts = positions.map((i) => call.parts[i] as Part);
     const records = parts.map(({ record }) => record);
     const { url } = parts[0] as Part;
@@ -147,19 +149,7 @@ export class HttpSink implements Step {
     unanswered.delete(records);
     errors.onSuccess(url);
     const rules = this.options.response;
-    if (rules === undefined) {
-      return void call.readings.push(reply.text.then((text = "") => {
-        const sign = findRefusal(status, text);
-        if (sign !== undefined) {
-          countRecords(
-            this.context.status,
-            "refused",
-            parts.length,
-            `${message}${sign && ": "}${sign}`,
-          );
-        }
-      }));
-    }
+    if (rules === undefined) return await this.#checkBody(call, positions, reply);
     const verdict = judgeSuccess(rules, status, await reply.text, parts.length);
     if (!("kind" in verdict)) return this.#setResults(call, positions, verdict, message);
     if (verdict.kind === "dead") {
@@ -167,6 +157,31 @@ export class HttpSink implements Step {
       throw this.#limitHalving(error, status, call, positions);
     }
     this.#setResults(call, positions, positions.map(() => verdict), message);
+  }
+
+  /** Without `response`, a 2xx counts as delivered unless its body is a sign against that. */
+  async #checkBody(call: Call, positions: readonly number[], reply: Sent): Promise<void> {
+    const { status, message } = reply;
+    const text = await reply.text ?? "";
+    if (isWebPage(text)) {
+      reply.markUnanswered();
+      this.#history.webPage =
+        `${message} and an HTML page, as for a login; correct url or headers, ` +
+        `or if that page confirms the records, set ${ACCEPT_ALL}`;
+      throw new PermanentError(this.#history.webPage);
+    }
+    const readSent = () => positions.map((i) => decoder.decode(call.parts[i]?.record.payload));
+    const sign = findRefusal(status, text, readSent);
+    if (sign === undefined) return;
+    const reason =
+      `outcome unknown, since the response looks like a refusal: ${sign || "empty"}; ` +
+      `set response to read the results, or ${ACCEPT_ALL} to ignore them`;
+    this.#setResults(
+      call,
+      positions,
+      positions.map(() => ({ kind: "unreadable", reason })),
+      message,
+    );
   }
 
   /** Records are blamed for a request without a response only if the service has just answered a probe. */

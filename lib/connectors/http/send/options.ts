@@ -24,6 +24,7 @@ const BODY = z.strictObject({
   }),
   envelope: z.string({ error: NO_ENVELOPE }).refine(isEnvelope, { error: NO_ENVELOPE }).optional()
     .meta({
+      holds: "own_template",
       description: "JSON with `${items}` in place of the list, with `batch: json`",
     }),
 });

@@ -1,4 +1,4 @@
-import { InvalidJsonError, itemsOf } from "../../../model/record/mod.ts";
+import { InvalidJsonError, isJson, itemsOf, membersOf } from "../../../model/record/mod.ts";
 import { excerptOf, findError, leavesOf } from "../poll/page_signs.ts";
 
 const MULTI_STATUS = 207;
@@ -8,8 +8,19 @@ const MAY_BE_ERROR = /err|fault|exception|ok"|success|status|code|fail|reject/i;
 const REFUSED_COUNT = /^(num)?(failed|rejected)/;
 const POSITIVE = /^"?[1-9]\d*"?$/;
 
-/** The part of a 2xx that looks like a refusal; undefined if it has none. `text` can be cut off. */
-export function findRefusal(status: number, text: string): string | undefined {
+const WEB_PAGE = /^\s*<(!doctype\s+html|html)[\s>]/i;
+
+/** A page for a login or for maintenance has the status 200 too. */
+export function isWebPage(text: string): boolean {
+  return WEB_PAGE.test(text);
+}
+
+/** The part of a 2xx that looks like a refusal; undefined if it has none. `text` can be cut off. `readSent` returns the payloads. */
+export function findRefusal(
+  status: number,
+  text: string,
+  readSent: () => readonly string[],
+): string | undefined {
   if (status === MULTI_STATUS) return excerptOf(text);
   if (!MAY_BE_ERROR.test(text)) return undefined;
   // The fields before the first list, as in `{"errors":true,"items":[…`.
@@ -17,14 +28,32 @@ export function findRefusal(status: number, text: string): string | undefined {
   for (const json of [text, start]) {
     try {
       const objects = itemsOf(json)?.map((item) => item.text) ?? [json];
-      return objects.values().map((it) => findError(it, "") ?? findBulkRefusal(it)).find((it) =>
-        it !== undefined
-      );
+      const doubtful = objects.filter((it) => findSign(it) !== undefined);
+      const sent = new Set(doubtful.length === 0 ? [] : readSent().flatMap(fieldsOf));
+      return doubtful.map((it) => findSign(withoutFields(it, sent))).find(Boolean);
     } catch (error) {
       if (!(error instanceof InvalidJsonError)) throw error;
     }
   }
   return undefined;
+}
+
+function findSign(json: string): string | undefined {
+  return findError(json, "") ?? findBulkRefusal(json);
+}
+
+/** Many services answer with the record that they have stored, which can have a field such as `error`. */
+function withoutFields(json: string, sent: ReadonlySet<string>): string {
+  const own = (membersOf(json) ?? []).filter(({ text }) => !sent.has(compact(text)));
+  return `{${own.map(({ text }) => text)}}`;
+}
+
+function fieldsOf(payload: string): string[] {
+  return isJson(payload) ? (membersOf(payload) ?? []).map(({ text }) => compact(text)) : [];
+}
+
+function compact(field: string): string {
+  return JSON.stringify(JSON.parse(`{${field}}`));
 }
 
 function findBulkRefusal(json: string): string | undefined {

@@ -11,7 +11,7 @@ type LokiStream = { stream: { host: string }; values: [[time: string]] };
 const recordsOf = (...payloads: unknown[]) =>
   payloads.map((payload, i) => record(payload, { sequence: i + 1 }));
 
-Deno.test("a 2xx that looks like a refusal is counted in a warning", async () => {
+Deno.test("a 2xx that looks like a refusal is a dead letter, and is not halved", async () => {
   const long = `{"took":1,"errors":true,"items":[${"1,".repeat(HTTP_STEP_LIMITS.successBodyBytes)}`;
   const cases: [status: number, body: string, isRefusal: boolean][] = [
     [200, '{"errors":true,"items":[]}', true],
@@ -34,13 +34,26 @@ Deno.test("a 2xx that looks like a refusal is counted in a warning", async () =>
   ];
   for (const [status, body, isRefusal] of cases) {
     await using sink = openSink(() => ({ batch: "json" }), () => new Response(body, { status }));
-    for (const ids of [[1, 2], [3]]) {
-      assert.ok((await sink.send(recordsOf(...ids))).includes("done"));
-    }
-    const counts = sink.notices.warnings.map((it) => it.split(",")[0]);
-    const expected = isRefusal ? ["3 records were counted as delivered"] : [];
-    assert.deepEqual(counts, expected, body.slice(0, 50));
+    const results = await sink.send(recordsOf(1, 2));
+    for (const it of results) assert.match(it, isRefusal ? /^20\d: outcome unknown/ : /^done$/);
+    assert.deepEqual([sink.bodies.length, sink.notices.warnings], [1, []], body.slice(0, 50));
   }
+});
+
+Deno.test("a response that repeats the record is no refusal, whatever its fields say", async () => {
+  const echo = (body: string) => Response.json({ ...JSON.parse(body), id: 7 }, { status: 201 });
+  await using sink = openSink(() => ({}), echo);
+  const records = recordsOf({ status: "failed" }, { error: { code: 5 }, ok: false });
+  assert.deepEqual(await sink.send(records), ["done", "done"]);
+});
+
+Deno.test("an HTML page blocks the sink, which then repeats no request", async () => {
+  const page = () => new Response("<!DOCTYPE html><html><form>Log in</form></html>");
+  await using sink = openSink(() => ({}), page);
+  for (const _ of [1, 2]) assert.deepEqual(await sink.send(recordsOf(1, 2)), ["waits", "waits"]);
+  assert.equal(sink.bodies.length, 1);
+  await using trusting = openSink(() => ({ response: { success: true } }), page);
+  assert.deepEqual(await trusting.send(recordsOf(1)), ["done"]);
 });
 
 Deno.test("the recipe for OpenSearch gives each record its result", async () => {

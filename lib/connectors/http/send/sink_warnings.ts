@@ -1,11 +1,9 @@
-/** Warnings that count the records that may be lost, repeated or out of order. */
+/** Warnings that count the records that may be repeated or out of order. */
 import type { ProblemCode } from "../../../base/mod.ts";
 import type { StepStatus } from "../../../steps/step.ts";
 
 /** Each text follows "3 records were". */
 const TEXTS = {
-  refused: "counted as delivered, although the response looks like a refusal; set `response` to " +
-    "read the results.",
   halved: "sent again in halves of a refused batch; set `halve: false` if the service stores a " +
     "part of such a batch, or else `halve: true`.",
   rekeyed: "sent again with another Idempotency-Key, since their unanswered request could not be " +
@@ -15,7 +13,6 @@ const TEXTS = {
 } as const;
 
 const CODES: Readonly<Record<keyof typeof TEXTS, ProblemCode>> = {
-  refused: "delivery_unconfirmed",
   halved: "repeats_possible",
   rekeyed: "records_sent_again",
   overtaken: "out_of_order",

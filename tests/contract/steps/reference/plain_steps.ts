@@ -7,8 +7,8 @@ export class DeadLetter extends Error {}
 export type PlainStep = {
   readonly name: string;
   readonly options: object;
-  /** `seen` lasts for one pipeline. Throws DeadLetter. */
-  readonly run: (payload: Tree, seen: Set<string>) => Tree[];
+  /** `isFirst` remembers a key. Throws DeadLetter. */
+  readonly run: (payload: Tree, isFirst: (key: string) => boolean) => Tree[];
 };
 
 export const LOOKUP_ROW: Fields = { fields: [['"k"', '"x"'], ['"b"', "1.10"]] };
@@ -183,10 +183,15 @@ function stepsFor(path: string, other: string): PlainStep[] {
         ? lists.flatMap(([, list]) => Array.isArray(list) ? list : fail())
         : fail();
     }),
-    step("dedupe", { key: stringOrNull, within: "1h" }, (it, seen) => {
+    step(
+      "check",
+      { absent: `${optional}.hasValue()` },
+      (it) => select(it, path) === undefined ? fail() : [it],
+    ),
+    step("dedupe", { key: stringOrNull, within: "1h" }, (it, isFirst) => {
       const key = select(it, path);
       if (!isString(key) || key === '""') return [it];
-      return seen.size < seen.add(JSON.parse(key)).size ? [it] : [];
+      return isFirst(JSON.parse(key)) ? [it] : [];
     }),
     step(
       "text",

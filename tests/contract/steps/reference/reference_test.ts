@@ -43,27 +43,33 @@ async function runReal(steps: PlainStep[], records: RecordList, folder: string, 
   return { records: outputsOf(outcome.results), deadCount };
 }
 
-/** `effective` gets the steps that have changed or dropped a record. */
-function runPlain(steps: PlainStep[], inputs: Tree[], effective: Set<string>) {
+type Original = { isDead: boolean };
+
+/** The steps of one pass. `effective` gets those that have changed or dropped a record. */
+function runPlain(steps: PlainStep[], inputs: Tree[], effective: Set<string>, paths: Set<string>) {
   let deadCount = 0;
-  let trees = inputs;
-  const paths = new Set<string>();
-  for (const { name, run } of steps) {
-    const seen = new Set<string>();
-    for (const path of trees.flatMap(pathsIn)) paths.add(path).add(path.replace(/^\.+/, ""));
-    trees = trees.flatMap((tree) => {
-      try {
-        const outputs = run(tree, seen);
-        if (print(outputs) !== print([tree])) effective.add(name);
-        return outputs;
-      } catch (error) {
-        if (!(error instanceof DeadLetter)) throw error;
-        deadCount++;
-        return [];
-      }
-    });
-  }
-  return { trees, deadCount, paths: [...paths].filter(Boolean) };
+  const seen = steps.map(() => new Map<string, Original>());
+  /** `originals`: the forms of the record at the earlier steps. */
+  const runFrom = (at: number, tree: Tree, originals: Original[]): Tree[] => {
+    const step = steps[at];
+    if (step === undefined) return [tree];
+    for (const path of pathsIn(tree)) paths.add(path).add(path.replace(/^\.+/, ""));
+    const own = { isDead: false };
+    const isFirst = (key: string) =>
+      seen[at]!.get(key)?.isDead !== false && !!seen[at]!.set(key, own);
+    try {
+      const outputs = step.run(tree, isFirst);
+      if (print(outputs) !== print([tree])) effective.add(step.name);
+      return outputs.flatMap((it) => runFrom(at + 1, it, [...originals, own]));
+    } catch (error) {
+      if (!(error instanceof DeadLetter)) throw error;
+      deadCount++;
+      if (step.name === "check") effective.add(step.name);
+      for (const it of originals) it.isDead = true;
+      return [];
+    }
+  };
+  return { trees: inputs.flatMap((it) => runFrom(0, it, [])), deadCount };
 }
 
 /** The stars of a masked object count its spaces too. */
@@ -93,7 +99,15 @@ Deno.test("any steps on any objects give the digits, order and dead letters of a
         ),
       );
       const records = [...texts.values()].map((text, i) => record(text, { sequence: i + 1 }));
-      const { trees, deadCount, paths } = runPlain(steps, [...texts.keys()], effective);
+      const found = new Set<string>();
+      const before = runPlain(steps.slice(0, firstPassCount), [...texts.keys()], effective, found);
+      const { trees, deadCount } = runPlain(
+        steps.slice(firstPassCount),
+        before.trees,
+        effective,
+        found,
+      );
+      const paths = [...found].filter(Boolean);
       const first = await runReal(
         steps.slice(0, firstPassCount),
         RecordList.of(records),
@@ -103,7 +117,7 @@ Deno.test("any steps on any objects give the digits, order and dead letters of a
       const second = await runReal(steps.slice(firstPassCount), first.records, folder, paths);
       const outputs = Array.from(second.records, ({ text }) => text);
       assert.deepEqual(outputs.map(normalize), trees.map((it) => normalize(print(it))));
-      assert.equal(first.deadCount + second.deadCount, deadCount);
+      assert.equal(first.deadCount + second.deadCount, before.deadCount + deadCount);
       // A record that no step has rebuilt keeps its spaces too.
       assert.deepEqual(outputs, trees.map((it, i) => texts.get(it) ?? outputs[i]));
     });

@@ -12,7 +12,7 @@ import {
   checkFound,
   readDeadLetters,
 } from "../../dead_letters/read_dead_letters.ts";
-import { findOverwriteWarning, Replay } from "../../dead_letters/replay.ts";
+import { findOverwriteHazard, Replay } from "../../dead_letters/replay.ts";
 import { Search } from "../../dead_letters/search.ts";
 import { type Selection, selectionOf } from "../../dead_letters/selection.ts";
 import { showDeadLetter } from "../../dead_letters/show_dead_letter.ts";
@@ -187,6 +187,12 @@ async function replay(
     : batchCorrections(selection, corrections);
   const expected = corrections?.length ?? (ids.length > 0 ? ids.length : undefined);
   const { force, committed } = invocation;
+  const hazard = force ? undefined : await findOverwriteHazard(client, pipeline_id);
+  if (hazard !== undefined) {
+    throw new CommandError(
+      `${hazard}; discard the dead letters whose key has had a later record, then add --force`,
+    );
+  }
   const result = await new Replay(client, pipeline_id, io, selection.search)
     .run(requests.map((request) => ({ ...request, force, committed })), expected);
   const { replayed, failed, waiting, blockedBy, unreachable } = result;
@@ -197,8 +203,6 @@ async function replay(
     const failure = failed > 0 ? `, ${failed} failed again` : "";
     return `${formatCount(replayed, "record")} replayed${failure}`;
   });
-  const warning = replayed > failed ? await findOverwriteWarning(client, pipeline_id) : undefined;
-  if (warning !== undefined) io.err(`warning: ${warning}\n`);
   if (waiting > 0) io.err(`${formatCount(waiting, "record")} waiting for ${blockedBy}\n`);
   checkComplete(selection, replayed, unreachable, "change");
   if (isMissing) {

@@ -2,7 +2,7 @@ import type { PipelineSpec } from "../../model/pipeline/mod.ts";
 import { isReplica, replicaOptionsOf, sourceOfChanges } from "./target_tables.ts";
 
 /** Undefined unless a sink of the pipeline updates rows. A mirror reads the row of a replay again instead. */
-export function findReplayWarning(spec: PipelineSpec, hasSourceKey = false): string | undefined {
+export function findReplayHazard(spec: PipelineSpec, hasSourceKey = false): string | undefined {
   const hasChanges = sourceOfChanges(spec) !== undefined;
   const sink = spec.stages.find((stage) =>
     isReplica(stage)
@@ -11,5 +11,5 @@ export function findReplayWarning(spec: PipelineSpec, hasSourceKey = false): str
   );
   return sink &&
     `sink "${sink.id}" updates rows by their key, so a replayed record can overwrite ` +
-      "a newer row; check the rows whose key has had a later record";
+      "a newer row";
 }
