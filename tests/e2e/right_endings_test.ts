@@ -83,3 +83,18 @@ Deno.test("a query can start with a comment, and a ${…} that nothing evaluates
     assert.deepEqual([code, /has \$\{…\}, which is not evaluated/.test(err)], [2, true], err);
   }
 });
+
+Deno.test("a file that arrives late overwrites no newer row", async () => {
+  await using folder = await jobFolder({ "in/day-10.csv": "id,v\n1,new\n" });
+  const load = () =>
+    copy(folder.path, ["in/*.csv", "out.db", "--into=t", "--key=id", "--data-dir=st"]);
+  const add = (name: string, text: string) => Deno.writeTextFile(join(folder.path, name), text);
+  await load();
+  await add("in/day-9.csv", "id,v\n1,old\n2,only\n");
+  assert.equal((await load()).code, 0);
+  await Deno.remove(join(folder.path, "in/day-10.csv"));
+  await add("in/day-8.csv", "id,v\n1,older\n");
+  const { code, err } = await load();
+  assert.match(err, /day-8.csv has arrived after day-9.csv.* put day-10.csv there again/);
+  assert.deepEqual([code, run(folder.path, "select v from t order by id")], [1, ["new", "only"]]);
+});

@@ -15,7 +15,7 @@ export const HTTP_SINK = sink({
 
 | Response                                      | Effect                                                                                               |
 | --------------------------------------------- | ---------------------------------------------------------------------------------------------------- |
-| 2xx                                           | the record is delivered, unless [the body refuses it](../log-stores.md#the-response)                                         |
+| 2xx                                           | the record is delivered, unless [the body refuses it](../log-stores.md#the-response)                 |
 | 400, 409, 413, 422                            | the record becomes a dead letter; a batch is halved first                                            |
 | 410, 415 and other 4xx                        | the same if other records succeed; else the stage waits                                              |
 | 500                                           | the record is retried; if [many in a row](../records.md#order-and-failures) get 500, the stage waits |

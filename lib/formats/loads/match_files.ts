@@ -3,6 +3,7 @@ import { appendTo } from "../../base/mod.ts";
 import type { FileLoad, LoadMark } from "../../steps/loads.ts";
 import { clip } from "../../steps/ranges.ts";
 import { withoutCompression } from "../compression.ts";
+import { orderKeyOf } from "../name_order.ts";
 import type { Content, ReachedMark } from "./content.ts";
 import { type ListedFile, loadedUpTo, newFileLoad } from "./listed_file.ts";
 
@@ -179,7 +180,7 @@ class Matcher {
   }
 
   #isLast({ name }: ListedFile): boolean {
-    return name > (this.#latest?.name ?? "");
+    return orderKeyOf(name) > orderKeyOf(this.#latest?.name ?? "");
   }
 
   /** With a key, the last file wins: Wednesday's export can undo Tuesday's, and so equal Monday's. */

@@ -7,6 +7,7 @@ import { reportReadAgain } from "../../steps/read_again.ts";
 import type { FileIncrement, StepStatus } from "../../steps/step.ts";
 import { withoutCompression } from "../compression.ts";
 import { listNames } from "../known_names.ts";
+import { findLateFiles, type LateFile } from "./late_files.ts";
 import { givenUp, type ListedFile, loadedUpTo } from "./listed_file.ts";
 import type { Match } from "./match_files.ts";
 
@@ -34,17 +35,24 @@ export async function planFiles(
   const stored = new Map(facts.loads.map((load) => [load.id, load]));
   const planned: PlannedFile[] = [];
   const hasKey = increment.rules.key.length > 0;
-  // With a key, the last file wins, so the files after a repaired one are read again too.
-  const firstRepaired = facts.matches.filter(({ load }) => hasKey && needsRepair(load, facts))
-    .reduce((first, { load }) => Math.min(first, load.order), Infinity);
+  const late = hasKey && increment.rules.checks === "refuse"
+    ? findLateFiles(facts.matches, facts.loads)
+    : new Map<Match, LateFile>();
+  // With a key, the last file wins, so the files after a repaired or late one are read again too.
+  const firstAgain = [
+    ...facts.matches.flatMap(({ load }) => hasKey && needsRepair(load, facts) ? load : []),
+    ...late.values().flatMap(({ next, gone }) => gone ? [] : [next]),
+  ].reduce((first, { order }) => Math.min(first, order), Infinity);
   for (const match of facts.matches) {
     const { file, load, finding } = match;
     report(match, facts.advice, increment, status);
-    if (finding.kind === "refused") continue;
+    const lateFile = late.get(match);
+    if (lateFile) reportLate(file.path, lateFile, facts.advice, increment, status);
+    if (finding.kind === "refused" || lateFile?.gone) continue;
     const repair = !hasKey && needsRepair(load, facts) &&
       await planRepair(match, increment, status);
     if (repair) planned.push(repair);
-    else if (load.order >= firstRepaired && load.copyOf === undefined) {
+    else if (load.order >= firstAgain && load.copyOf === undefined) {
       planned.push(planAgain(match, facts, status));
     } else if (!load.isComplete || !stored.has(load.id)) {
       planned.push({ file, load, start: load.settled, skipped: load.written });
@@ -52,10 +60,10 @@ export async function planFiles(
   }
   await reportUnfinished(facts, increment, status);
   reportLost(facts, increment, status);
-  if (hasKey) reportLate(facts, status);
   const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
   const last = increment.listLastFiles();
   const earlier = new Map(last.map(([, digest], i) => [digest, order + i + 1]));
+  const lateRanks = new Map(Array.from(late, ([{ load }, { next }]) => [load.id, next.order - 0.5]));
   // What an earlier run has read keeps its order, also after a restore and a rename.
   const rankOf = ({ load, start }: PlannedFile): number => {
     const before = stored.get(load.id);
@@ -63,7 +71,7 @@ export async function planFiles(
     const newRank = order + last.length + 1;
     return load.isComplete
       ? newRank + 1
-      : earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ?? newRank;
+      : lateRanks.get(load.id) ?? earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ?? newRank;
   };
   const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
@@ -72,22 +80,22 @@ export async function planFiles(
   return ordered;
 }
 
-/** Names that differ only in their digits are exports of one series. */
-function reportLate({ matches, loads }: PlanFacts, status: StepStatus): void {
-  const arrivals = matches.filter(({ finding }) => finding.kind === "new");
-  if (arrivals.length === 0) return;
-  const seriesOf = ({ name }: FileLoad): string => withoutCompression(name).replaceAll(/\d/g, "0");
-  const lastNames = new Map<string, string>();
-  for (const load of loads) {
-    const series = seriesOf(load);
-    if (load.name > (lastNames.get(series) ?? "")) lastNames.set(series, load.name);
+function reportLate(
+  path: string,
+  { next, gone }: LateFile,
+  { options }: Advice,
+  increment: FileIncrement,
+  status: StepStatus,
+): void {
+  const subject = `${path} has arrived after ${next.name}`;
+  if (gone === undefined) {
+    const text = `${subject}; the files from there on are read again, so that their rows win`;
+    return void status.report({ kind: "note", text });
   }
-  const late = arrivals.find(({ load }) => load.name < (lastNames.get(seriesOf(load)) ?? ""));
-  if (late === undefined) return;
-  const text =
-    `${late.file.path} has arrived after ${lastNames.get(seriesOf(late.load))}, and overwrites ` +
-    "rows with the same key; to load all files in the order of their names, add --from-start";
-  status.report({ kind: "warning", code: "out_of_order", key: text, text });
+  increment.addError(
+    `${subject}, and would overwrite newer rows; put ${gone.name} there again, or add ` +
+      `${options.append} to let the file that arrives last win`,
+  );
 }
 
 /** New options are meant to repair the dead letters of a file. */

@@ -33,6 +33,7 @@ function assertPauses({ pauseCount }: HurriedTime, bytes: number): void {
 /** The options, and the output for `orderOf(ITEM)`. */
 const TRANSFORMS: Record<string, (table: string) => readonly [unknown, string]> = {
   filter: () => ["true", orderOf(ITEM)],
+  check: () => [{ never: "true" }, orderOf(ITEM)],
   set: () => [{ a: "record.json.id" }, orderOf(ITEM, ',"a":1')],
   keep: () => [["id", "items.n"], orderOf('{"n":"12"}')],
   remove: () => [["items.pad"], orderOf('{"n":"12"}')],

@@ -247,7 +247,7 @@ Deno.test("a column that changes its values after a migration of the source gets
   );
 });
 
-Deno.test("a late file gets a warning, and a write ignores the isolation level of the database", async () => {
+Deno.test("a late file overwrites no newer row, and a write ignores the isolation level of the database", async () => {
   await using shop = await openShop(
     `create table t (id int primary key, v text, level text default current_setting('transaction_isolation'));
      do $$ begin execute format('alter database %I set default_transaction_isolation = serializable', current_database()); end $$`,
@@ -259,7 +259,7 @@ Deno.test("a late file gets a warning, and a write ignores the isolation level o
   };
   for (const name of ["1.csv", "3.csv"]) assert.doesNotMatch(await load(name), /warning/);
   assert.match(await load("2.csv"), /2.csv has arrived after 3.csv/);
-  assert.deepEqual(await shop.run("select v, level from t"), ["2.csv,read committed"]);
+  assert.deepEqual(await shop.run("select v, level from t"), ["3.csv,read committed"]);
 });
 
 async function testLockedTarget(

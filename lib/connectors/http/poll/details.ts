@@ -11,15 +11,15 @@ an item, and one that cannot be read is a dead letter. With \`once\`, the source
 
 ## Pages
 
-| Option                                              | Next page                                                    |
-| --------------------------------------------------- | ------------------------------------------------------------ |
-| none                                                | the \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\`                          |
-| \`next: links.next\`                                  | the URL in that field                                        |
-| \`cursor: { field: next_cursor, parameter: cursor }\` | \`url\` with the value of that field as the parameter          |
-| \`cursor: { itemField: id, parameter: after }\`       | the same with the value from the last item                   |
-| \`cursor: { header: X-Next, parameter: cursor }\`     | the same with the value of that header                       |
-| \`page: { parameter: page, start: 1 }\`               | the next number, until a page is empty or \`total\` is reached |
-| \`offset: { parameter: skip }\`                       | the number of items so far, with the same end                |
+| Option                                              | Next page                                                                              |
+| --------------------------------------------------- | -------------------------------------------------------------------------------------- |
+| none                                                | the \`Link\` header with \`rel="next"\`, or a URL beside \`items\` in a field such as \`next\` |
+| \`next: links.next\`                                  | the URL in that field                                                                  |
+| \`cursor: { field: next_cursor, parameter: cursor }\` | \`url\` with the value of that field as the parameter                                    |
+| \`cursor: { itemField: id, parameter: after }\`       | the same with the value from the last item                                             |
+| \`cursor: { header: X-Next, parameter: cursor }\`     | the same with the value of that header                                                 |
+| \`page: { parameter: page, start: 1 }\`               | the next number, until a page is empty or \`total\` is reached                           |
+| \`offset: { parameter: skip }\`                       | the number of items so far, with the same end                                          |
 
 \`parameter\` is in the query. With \`in: body\` it is a field of \`body\`, such as \`variables.after\`; with \`in: header\` it is a
 header. A cursor that is missing, null, false, empty or 0 ends the poll. One that stays the same is sent again while it
@@ -63,10 +63,10 @@ different page. With \`page\` alone, a page that may not have been full is reque
 | refuses a cursor that has expired                        | with \`since\`, \`newest_first\` or a delta link, the poll starts again, with a warning; else blocked |
 | responds with another 4xx                                | blocked; \`once\` fails at once                                                                     |
 | responds with 200 and an error, or without a page        | blocked; \`once\` fails after three tries                                                           |
-| responds with items and an error, or with an empty body | the same, unless \`trustResponse\` is true                                                                         |
+| responds with items and an error, or with an empty body  | the same, unless \`trustResponse\` is true                                                          |
 | has \`more\` true, but no next page                        | blocked; \`once\` fails at once                                                                     |
 | has pages that circle, stay empty or exceed \`maxPages\`   | the same                                                                                          |
-| seems to have more, as by \`has_more\` or \`total\`          | the same, unless \`trustResponse\` is true |
+| seems to have more, as by \`has_more\` or \`total\`          | the same, unless \`trustResponse\` is true                                                          |
 
 \`headers\`, \`body\`, the token of \`oauth2\` and the user of \`url\` go only to its own scheme, host and port, not to others that a next page or a
 redirect names. A response has a [size limit](../limits.md#http-sources). It is requested without compression, unless \`headers\` has
