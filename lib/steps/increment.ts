@@ -18,6 +18,8 @@ export type LoadRules = {
   readonly checks: LoadChecks;
   /** Whether one table or query gives the same records as on a node, which has no list. */
   readonly isPolled: boolean;
+  /** Whether a step drops the records that earlier runs have had. */
+  readonly dropsRepeats: boolean;
   /** The key by which all sinks update rows, if their options name one. */
   readonly key: readonly string[];
   /** Whether all sinks update rows, by `key` or by the key of the source's table. */

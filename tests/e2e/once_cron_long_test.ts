@@ -34,10 +34,10 @@ Deno.test("dedupe remembers the rows of earlier runs, but not those that were de
       assert.equal(first.code, 3, first.err);
       await write(folder, "in.jsonl", '{"id":2,"n":2}\n{"id":1,"n":1}\n');
       const { code, err } = await once(folder, STATE);
-      assert.equal(code, 0);
+      assert.equal(code, dlq === "" ? 3 : 0);
       assert.match(
         err,
-        /^(warning: dead letters of earlier runs .*\n)?warning: job.source: in.jsonl is read from its start, since it differs .*\n$/,
+        /^warning: job.source: in.jsonl is read from its start, since it differs .*\n(.* of earlier runs.*\n)?$/,
       );
       assert.equal(await read(folder, "out.jsonl"), '{"id":1,"n":1}\n{"id":2,"n":2}\n');
     });
@@ -107,6 +107,7 @@ Deno.test("a sink does not get its records again because another one has failed"
       ]);
       // As after a run with --from-start that was killed at its beginning.
       await write(folder, "state/from-start", '["job"]');
+      await write(folder, "out.jsonl", "");
       assert.match((await once(folder, STATE)).out, /2 accepted: 2 delivered/);
     } finally {
       await server.shutdown();
@@ -156,7 +157,7 @@ Deno.test("--from-start reads everything once, and leaves other pipelines alone"
     assert.equal(failed.code, 1);
     assert.match(
       failed.err,
-      /^warning: .* the steps have changed.*\njob\/lookup: none.csv: does not exist\n.* 2 records waiting/,
+      /^warning: .* the steps have changed.*\n.* of earlier runs.*\njob\/lookup: none.csv: does not exist\n.* 2 records waiting/,
     );
     await pipeline(folder, dedupe, "sink: { file: new.jsonl }");
     const { code, err } = await once(folder, [...STATE, "--from-start"]);

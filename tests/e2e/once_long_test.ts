@@ -30,7 +30,7 @@ Deno.test("dead letters go to the file of rejects once, also thousands in a row"
         waiting: 0,
       }],
     });
-    assert.equal((await once(folder, args)).code, 0);
+    assert.equal((await once(folder, args)).code, 3);
     const letters = (await read(folder, "rejects.jsonl")).trim().split("\n").map((it) =>
       JSON.parse(it)
     );

@@ -21,6 +21,7 @@ import { requireColumns } from "./table_rules.ts";
 const WITHOUT_LIST: LoadRules = {
   checks: "refuse",
   isPolled: true,
+  dropsRepeats: false,
   key: [],
   updates: false,
   canReplace: false,

@@ -10,6 +10,8 @@ import { type ListedFile, loadedUpTo, newFileLoad } from "./listed_file.ts";
 export type MatchRules = {
   readonly hasKey: boolean;
   readonly hasAppend: boolean;
+  /** Whether other content under a loaded name is read, also without a key. */
+  readonly readsReplaced?: boolean;
   /** Whether all that the files have now counts as loaded. */
   readonly skipsAll?: boolean;
   /** Whether rows get the name of their file, so that those of a copy differ. */
@@ -108,12 +110,12 @@ class Matcher {
   /** Finds the entry of a file that was touched, has grown, was compressed or is spelled in another way. */
   async matchName(changed: Changed, spelling: "exact" | "other"): Promise<void> {
     const { file, content } = changed;
-    const { hasKey, hasAppend } = this.rules;
+    const { hasKey, hasAppend, readsReplaced } = this.rules;
     const named = this.#named(file).filter((it) =>
       (it.name === file.name) === (spelling === "exact")
     );
     // With these flags, an earlier content that comes back is news.
-    const loads = this.#unclaimed(hasKey || hasAppend ? named.slice(-1) : named);
+    const loads = this.#unclaimed(hasKey || hasAppend || readsReplaced ? named.slice(-1) : named);
     const same = loads.findLast(({ digest }) => digest === content.digest);
     if (same !== undefined) {
       const other = same.name;
@@ -130,9 +132,9 @@ class Matcher {
   /** Finds the entry of a file that was renamed. A file that could also be a new export needs an equal time. */
   async matchMoved(changed: Changed): Promise<void> {
     const { file, content } = changed;
-    const { hasKey, hasAppend, hasFileColumn } = this.rules;
+    const { hasKey, hasAppend, hasFileColumn, readsReplaced } = this.rules;
     const canBeNew = hasAppend || hasFileColumn ||
-      (hasKey && this.#isLast(file)) || (hasKey && this.#named(file).length > 0);
+      (hasKey && this.#isLast(file)) || ((hasKey || readsReplaced) && this.#named(file).length > 0);
     const isMoved = (load: FileLoad): boolean => !canBeNew || hasTime(file, load);
     const same = this.#unclaimed(this.#withContent(changed)).filter(isMoved)
       .findLast(({ digest = content.digest }) => digest === content.digest);
@@ -149,7 +151,7 @@ class Matcher {
 
   async matchRest(changed: Changed): Promise<void> {
     const { file, content } = changed;
-    const { hasKey, hasAppend, hasFileColumn, skipsAll } = this.rules;
+    const { hasKey, hasAppend, hasFileColumn, readsReplaced, skipsAll } = this.rules;
     const fresh = this.#newLoad(changed);
     const end = content.head === undefined ? undefined : content.end;
     const skipped = { ...loadedUpTo(fresh, end?.offset ?? 0), mark: end, isComplete: true };
@@ -158,13 +160,15 @@ class Matcher {
     const isReplaced = before !== undefined && (before.rows > 0 || before.settled > 0);
     const original = this.#withContent(changed)
       .findLast((it) => it.isComplete || this.#claimed.has(it.id));
-    if (original !== undefined && !(isReplaced && hasKey)) {
+    if (original !== undefined && !(isReplaced && (hasKey || readsReplaced))) {
       const other = original.name;
       const kind = this.#judgeCopy(file, original, isReplaced);
       const copy = { ...skipped, copyOf: other };
       return this.#addNew(changed, kind === "copy" ? copy : fresh, { kind, other });
     }
-    const start = hasKey ? undefined : await this.#findStart(file, this.#withHead(changed));
+    const start = hasKey || (isReplaced && readsReplaced)
+      ? undefined
+      : await this.#findStart(file, this.#withHead(changed));
     if (start !== undefined && !start.isMidLine) {
       const { mark, load: { name: other, detected } } = start;
       if (hasAppend || hasFileColumn) {
@@ -174,7 +178,7 @@ class Matcher {
       return this.#addNew(changed, rest, { kind: "longer", other });
     }
     if (!isReplaced) this.#addNew(changed, fresh, { kind: "new" });
-    else if (hasKey || hasAppend) {
+    else if (hasKey || hasAppend || readsReplaced) {
       this.#addNew(changed, fresh, { kind: "replaced" });
     } else this.#add(file, before, { kind: "refused" });
   }

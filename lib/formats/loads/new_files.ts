@@ -94,6 +94,7 @@ export class NewFiles {
     const rules = {
       hasKey: increment.rules.key.length > 0,
       hasAppend: increment.rules.checks === "none",
+      readsReplaced: increment.rules.dropsRepeats,
       skipsAll: listing.skipsExisting === true && increment.isFirstRun,
       hasFileColumn: Boolean(options.fileColumn) || increment.rules.readsFileNames,
       scopeOf: (name: string) => scopeOf(name, options),

@@ -63,7 +63,9 @@ export async function planFiles(
   const order = facts.loads.reduce((highest, it) => Math.max(highest, it.order), 0);
   const last = increment.listLastFiles();
   const earlier = new Map(last.map(([, digest], i) => [digest, order + i + 1]));
-  const lateRanks = new Map(Array.from(late, ([{ load }, { next }]) => [load.id, next.order - 0.5]));
+  const lateRanks = new Map(
+    Array.from(late, ([{ load }, { next }]) => [load.id, next.order - 0.5]),
+  );
   // What an earlier run has read keeps its order, also after a restore and a rename.
   const rankOf = ({ load, start }: PlannedFile): number => {
     const before = stored.get(load.id);
@@ -71,7 +73,8 @@ export async function planFiles(
     const newRank = order + last.length + 1;
     return load.isComplete
       ? newRank + 1
-      : lateRanks.get(load.id) ?? earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ?? newRank;
+      : lateRanks.get(load.id) ?? earlier.get(load.digest?.slice(0, last[0]?.[1].length) ?? "") ??
+        newRank;
   };
   const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));

@@ -38,15 +38,15 @@ async function openJob(files: Record<string, string> = {}) {
 Deno.test("a compressed or copied file is skipped, also while sinks come and go", async () => {
   await using job = await openJob({ "in/a.jsonl": rows(1, 4) });
   const table = "{ sqlite: { path: lake.db, table: t, create: true } }";
-  const runWith = async (sinks: string) => {
+  const runWith = async (sinks: string, code = 0) => {
     const steps = 'steps: [{ filter: "record.json.id % 2 == 1" }]';
     await writeManifest(job.path, `source: { file: "in/*" }, ${steps}, sinks: [${sinks}]`);
-    await job.run();
+    await job.run(code);
   };
   await runWith(table);
   await Deno.remove(job.at("in/a.jsonl"));
   await Deno.writeFile(job.at("in/a.jsonl.gz"), gzipSync(rows(1, 6)));
-  await runWith(`{ file: out.jsonl }, ${table}`);
+  await runWith(`{ file: out.jsonl }, ${table}`, 4);
   await Deno.writeTextFile(job.at("in/a (1).jsonl"), rows(1, 6));
   await Deno.writeTextFile(job.at("in/b.jsonl"), rows(7, 8));
   await runWith(table);
@@ -122,7 +122,7 @@ Deno.test("behind a step, tables fail alone, are filled again, and are replayed 
   await job.lake("drop trigger broken");
   const letter = await read(job.path, "state/rejects.jsonl");
   await Deno.writeTextFile(job.at("state/rejects.jsonl"), letter.replace('"v":2', '"v":0'));
-  await job.run(0, "--replay");
+  await job.run(0, "--replay", "--force");
   await job.run();
   assert.deepEqual(await job.lake("select * from a, b, c"), ["1,2,1,1,1,0"]);
 });
@@ -203,7 +203,7 @@ Deno.test("sinks of one kind in two databases keep their replaced tables apart",
   await job.shop("create table a (v int primary key); create table b (id int)");
   await job.shop("insert into b values (2)");
   await first.run("create table b (id int); insert into b values (7)");
-  await writeManifest(job.path, tablesSpec("", sinks.join()).replace("refuse", "warn"));
+  await writeManifest(job.path, tablesSpec("", sinks.join()));
   await job.run();
   await job.shop("delete from b");
   await job.run();
@@ -237,18 +237,18 @@ Deno.test("a step that gives two rows one key is reported, and one that keeps ke
 Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async () => {
   await using job = await openJob();
   await job.shop("create table a (v int primary key, mail text); insert into a values (1, 'a@x')");
-  const runWith = async (spec: string) => {
+  const runWith = async (spec: string, code = 0) => {
     await writeManifest(job.path, spec);
-    return (await job.run()).err;
+    return (await job.run(code)).err;
   };
   const mask = "{ mask: [mail] }";
   assert.doesNotMatch(await runWith(tablesSpec("")), /warning/);
-  assert.match(await runWith(tablesSpec(mask)), /the steps have changed/);
+  assert.match(await runWith(tablesSpec(mask), 4), /still have the values that a new step hides/);
   assert.doesNotMatch(await runWith(tablesSpec(mask)), /warning/);
   const sinks = `${lakeSink()}, ${lakeSink("_second")}`;
-  assert.match(await runWith(tablesSpec(mask, sinks)), /this sink was not in the last run/);
-  const other = tablesSpec(mask, lakeSink("_third")).replace(", loadChecks: refuse", "");
-  assert.match(await runWith(other), /this sink was not in the last run/);
+  assert.match(await runWith(tablesSpec(mask, sinks), 4), /this sink was not in the last run/);
+  const other = tablesSpec(mask, lakeSink("_third"));
+  assert.match(await runWith(other, 1), /continues a copy to table/);
   await writeManifest(job.path, other, "renamed");
   assert.match((await once(job.path, STATE, "renamed")).err, /set metadata.name to job/);
 });

@@ -144,7 +144,7 @@ Deno.test("what exactlyOnce writes again", (t) =>
       assert.equal(await run(5), 0);
       restored.exec(`delete from t where id > 3; delete from conveyor_progress;
         insert into conveyor_progress select * from saved`);
-      assert.equal(await run(5), 0);
+      assert.equal(await run(5), 4);
       assert.deepEqual(restored.prepare("select id from t order by 1").all().map(({ id }) => id), [
         1,
         2,

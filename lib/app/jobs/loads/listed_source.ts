@@ -56,6 +56,7 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
       checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "refuse",
       // The notation of a directory's records must not change, and these two have always decided it.
       isPolled: !stage.config.has("loadChecks") && spec.id !== "copy",
+      dropsRepeats: keepsKeys,
       key: hasKey ? all.slice(0, 1).flatMap(keyOfSink) : [],
       // The keys of earlier runs would filter the rows that are read again.
       updates: !keepsKeys &&
