@@ -168,6 +168,16 @@ export class Targets {
     }
   }
 
+  /** Whether another source of this job writes to the same target, at the same time. */
+  get #hasOtherSources(): boolean {
+    const place = describeStep(this.stage);
+    const feeding = this.kept.options.job.pipelines.map(({ spec }) => spec.stages)
+      .filter((stages) =>
+        stages.some((it) => it.stageType === "sink" && describeStep(it) === place)
+      );
+    return feeding.flat().filter(({ stageType }) => stageType === "source").length > 1;
+  }
+
   #rulesFor({ action }: TablePlan): TargetRules {
     const { dataDir, advice, isFromStart, earlier, needsStore, job, source } = this.kept.options;
     const { reads, rules: { key, updates } } = source;
@@ -178,7 +188,8 @@ export class Targets {
       hasKey: action === "update" || key.length > 0 || updates,
       readsAgain: updates && reads !== "files" && job.input.kind !== "replay",
       isFromStart,
-      hasUnlistedRows: needsStore || (earlier !== undefined && earlier.state === undefined),
+      hasUnlistedRows: needsStore || this.#hasOtherSources ||
+        (earlier !== undefined && earlier.state === undefined),
     };
   }
 
