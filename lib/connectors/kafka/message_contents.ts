@@ -10,7 +10,6 @@ import {
 import { plainJson, unwrap } from "./registry/debezium.ts";
 import { type Decoded, type Message, MessageDecoder } from "./registry/message_decoder.ts";
 import type { ReadingOptions } from "./registry/options.ts";
-import { SkippedFields } from "./registry/skipped_fields.ts";
 import type { StepContext } from "../../steps/step.ts";
 
 export type ContentOptions = {
@@ -34,10 +33,9 @@ export class MessageContents {
     private readonly options: ContentOptions,
     private readonly topic: string,
     private readonly context: StepContext,
-    skipped: SkippedFields = new SkippedFields(),
   ) {
     this.#decoder = options.registry &&
-      new MessageDecoder(options.registry, topic, context, skipped);
+      new MessageDecoder(options.registry, topic, context);
   }
 
   /** Must precede `decode`. Throws StepUnavailableError. */

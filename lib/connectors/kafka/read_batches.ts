@@ -5,7 +5,8 @@ import { RecordError } from "../../model/record/mod.ts";
 import type { Work } from "../../steps/in_slices.ts";
 import type { SourceRecord } from "../../steps/step.ts";
 import type { Content, MessageContents } from "./message_contents.ts";
-import { toMetadata } from "./message_parts.ts";
+import { declaresCompression, unpackPayload } from "../../formats/message_encoding.ts";
+import { type MessageParts, toMetadata } from "./message_parts.ts";
 
 /** Attribute of a batch whose messages all have the time at which the broker appended it. */
 const HAS_APPEND_TIME = 0b1000;
@@ -67,17 +68,22 @@ function toRecord(
     return { sequence, position, payload, eventTimeMs, recordType, error };
   }
   let content: Content | undefined = message;
+  let { headers } = message;
   let error: string | undefined;
   try {
-    if (contents !== undefined) content = contents.decode(message);
+    const declared = headers.length === 0 ? undefined : headers.find(isDeclaration);
+    const value = declared && message.value && unpackPayload(message.value, `${declared[1]}`);
+    const unpacked = value ? { key: message.key, value } : message;
+    content = contents === undefined ? unpacked : contents.decode(unpacked);
+    if (value) headers = headers.filter((it) => !isDeclaration(it));
   } catch (thrown) {
     if (!(thrown instanceof RecordError)) throw thrown;
     error = `${placeOf(sequence, origin)}, cannot be read: ${thrown.message}`;
   }
   if (content === undefined) return undefined;
   const { key, value, shape } = content;
-  const isPlain = message.headers.length === 0 && value?.length !== 0 && key?.length !== 0;
-  const own = isPlain ? undefined : toMetadata({ key, value, headers: message.headers });
+  const isPlain = headers.length === 0 && value?.length !== 0 && key?.length !== 0;
+  const own = isPlain ? undefined : toMetadata({ key, value, headers });
   const metadata = own && content.metadata
     ? new Map([...own, ...content.metadata])
     : own ?? content.metadata;
@@ -94,6 +100,11 @@ function toRecord(
     shape,
     error,
   };
+}
+
+/** Kafka's own compression is that of a batch. A producer can also compress a value, and say so in a header. */
+function isDeclaration([name, value]: MessageParts["headers"][number]): boolean {
+  return declaresCompression(`${name}`, `${value}`);
 }
 
 function placeOf(sequence: bigint, { topic, partition }: Origin): string {

@@ -179,22 +179,23 @@ Deno.test("a schema of the manifest uses the types that it refers to", async () 
   assert.deepEqual(registry.schemas[1]?.references, references);
 });
 
-Deno.test("messages with fields that their schema lacks are read and counted", async () => {
+Deno.test("messages with fields that their schema lacks block, unless an option skips those", async () => {
   await using registry = new MockRegistry();
   const schema = 'syntax = "proto3"; message M { reserved 2; int32 a = 1; }';
   registry.add("t-value", { schema, schemaType: "PROTOBUF" });
   const status = new StageNotices(systemClock);
-  const options = { registry: { url: registry.url } };
+  const strict = new MessageContents({ registry: { url: registry.url } }, "t", testContext());
+  const unknown = { key: null, value: Buffer.from("00000000010008011005", "hex") };
+  await strict.prepare([unknown], signal);
+  assert.throws(() => strict.decode(unknown), /field 2 of M.*skipUnknownFields: true/);
+  const options = { registry: { url: registry.url, skipUnknownFields: true } };
   const contents = new MessageContents(options, "t", testContext({ status }));
   for (const fields of ["10050801", "0801", "08011005"]) {
     const message = { key: null, value: Buffer.from(`000000000100${fields}`, "hex") };
     await contents.prepare([message], signal);
     assert.equal(`${contents.decode(message)?.value}`, '{"a":1}');
   }
-  assert.match(
-    status.warnings.join(),
-    /in 2 of the values and keys of t, last field 2 of M in schema 1/,
-  );
+  assert.deepEqual(status.warnings, []);
 });
 
 Deno.test("the events of Debezium become changes", async () => {

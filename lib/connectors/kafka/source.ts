@@ -13,7 +13,6 @@ import { PartitionReader } from "./partition_reader.ts";
 import { withoutNext } from "./position.ts";
 import { blockOf, firstNumbers, locate } from "./topics.ts";
 import { READING, REGISTRY_META } from "./registry/options.ts";
-import { SkippedFields } from "./registry/skipped_fields.ts";
 import {
   type PartitionRead,
   PermanentError,
@@ -63,7 +62,7 @@ and move when a node is down. Partitions that are added later are read from thei
 sequence number n + 1.
 
 The value becomes the payload, the key the key, headers metadata, and the timestamp the event time. Messages
-of aborted transactions are left out.
+of aborted transactions are left out. A value with a header such as \`content-encoding: gzip\` is [unpacked](../queues.md#compressed-messages).
 
 Reading starts at the first message of each partition whose time is \`since\` or later; with \`latest\`, at the
 partition's end when the source first starts.
@@ -104,8 +103,6 @@ is empty instead of null. With these two, the sink makes an exact copy.`,
 });
 
 class KafkaSource implements SourceStep {
-  readonly #skipped = new SkippedFields();
-
   constructor(private readonly options: Options, private readonly context: SourceContext) {}
 
   partitions(signal: AbortSignal): Promise<readonly number[]> {
@@ -141,7 +138,7 @@ class KafkaSource implements SourceStep {
     const since = text === undefined || text === "latest" ? text : Date.parse(text);
     const [connection, recordType] = [{ ...options, topic }, options.topics && topic];
     const contents = (options.registry ?? options.unwrap) &&
-      new MessageContents(options, topic, context, this.#skipped);
+      new MessageContents(options, topic, context);
     await this.#withConsumer((consumer) => {
       consumer.topics.track(topic);
       const reader = new PartitionReader({

@@ -1,6 +1,7 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { messageOf } from "../../base/mod.ts";
 import { encodePosition } from "../../steps/servers/stream_progress.ts";
+import { unpackMessage } from "../../formats/message_encoding.ts";
 import type { SourceRecord } from "../../steps/step.ts";
 import type { Position } from "./position.ts";
 import type { Pulled } from "./pull.ts";
@@ -47,7 +48,13 @@ export function toContent({ message, sequence, timeNs }: Pulled, stream: string)
     error = `message ${sequence} of ${stream}: ${messageOf(cause)}; correct its sender`;
   }
   const eventTimeMs = Number(timeNs.slice(0, -6));
-  return { payload: message.data, recordType: message.subject, eventTimeMs, metadata, error };
+  return unpackMessage({
+    payload: message.data,
+    recordType: message.subject,
+    eventTimeMs,
+    metadata,
+    error,
+  });
 }
 
 /** The client replaces bytes that are not UTF-8, and has the original ones only in a field of its own. */

@@ -1,6 +1,7 @@
 import type { Channel, ConsumeMessage, Message } from "amqplib";
 import { formatValue } from "../../base/config/mod.ts";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
+import { unpackMessage } from "../../formats/message_encoding.ts";
 import { consumeQueue } from "../../steps/queues/consume_queue.ts";
 import type { Queue, QueueDepth, QueueMessage } from "../../steps/queues/queue.ts";
 import type { PartitionRead, SourceContext } from "../../steps/step.ts";
@@ -12,7 +13,6 @@ import { checkQueueKind, toStreamError } from "./queue_kind.ts";
 
 /** A quorum queue drops a message that has been returned more often, unless it has another `delivery-limit`. */
 const DEFAULT_DELIVERY_LIMIT = 20;
-const COMPRESSED = /^(gzip|deflate|br|zstd|bzip2|lz4|snappy)/i;
 
 type Receipt = {
   readonly tag: number;
@@ -103,12 +103,10 @@ class RabbitQueue implements Queue<Receipt> {
   }
 
   #toMessage(message: ConsumeMessage): QueueMessage<Receipt> {
-    const { fields: { deliveryTag: tag, redelivered }, properties: { headers, contentEncoding } } =
-      message;
+    const { fields: { deliveryTag: tag, redelivered }, properties: { headers } } = message;
     if (headers?.["x-stream-offset"] !== undefined) throw toStreamError(this.queue);
-    if (COMPRESSED.test(contentEncoding ?? "")) this.#reportCompressed(contentEncoding);
     return {
-      content: toContent(message, this.#onChangedHeader),
+      content: unpackMessage(toContent(message, this.#onChangedHeader)),
       id: undefined,
       isRedelivered: redelivered,
       receipt: {
@@ -117,18 +115,6 @@ class RabbitQueue implements Queue<Receipt> {
         isTooLarge: message.content.length > STEP_LIMITS.sourceRecordBytes,
       },
     };
-  }
-
-  #reportCompressed(encoding: string): void {
-    this.context.status.report({
-      kind: "count",
-      code: "format_doubtful",
-      key: "compressed",
-      unit: "record",
-      count: 1,
-      text: `passed on compressed, first with the content encoding ${formatValue(encoding)}`,
-      remedy: "unless the sink takes such bytes, have them sent without compression",
-    });
   }
 
   /** A queue with auto-delete, which `checkQueueKind` could not see, ends in this way. */

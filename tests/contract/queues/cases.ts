@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { gzipSync } from "node:zlib";
 import { systemClock } from "../../../lib/base/system.ts";
 import { findStep, openSource } from "../../../lib/engine/catalog/mod.ts";
 import {
@@ -29,6 +30,15 @@ async function read(name: string, options: object, count: number) {
 }
 
 export const CASES: Readonly<Record<string, (brokers: Brokers) => Promise<void>>> = {
+  async "rabbitmq: a message that declares its compression is unpacked"({ rabbit }) {
+    const queue = await rabbit.createQueue();
+    await rabbit.add(queue, ['{"n":1}']);
+    (await rabbit.channel()).sendToQueue(queue, gzipSync('{"n":2}'), { contentEncoding: "gzip" });
+    await rabbit.add(queue, ['{"n":3}']);
+    const { payloads, warnings } = await read("rabbitmq", { url: rabbit.url, queue }, 3);
+    assert.deepEqual([payloads, warnings], [['{"n":1}', '{"n":2}', '{"n":3}'], []]);
+  },
+
   async "redis: the entries of a dead consumer arrive, and a deleted one is reported"({ redis }) {
     const [, deleted] = await redis.add("dead", ["a", "b", "c", "d"]);
     await redis.run("XGROUP", "CREATE", "dead", "g", "0");

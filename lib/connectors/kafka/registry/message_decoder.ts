@@ -6,11 +6,10 @@ import { type FieldType, RecordError } from "../../../model/record/mod.ts";
 import { ByteReader } from "../../../formats/schemas/bytes.ts";
 import type { Codec, Decoder } from "../../../formats/schemas/codec.ts";
 import { JsonBytes } from "../../../formats/schemas/json_bytes.ts";
-import { PermanentError, type StepContext } from "../../../steps/step.ts";
+import { DecisionError, PermanentError, type StepContext } from "../../../steps/step.ts";
 import { adviseOnKeys, RegistryClient } from "./client.ts";
 import { codecOf, HEADER_BYTES } from "./codecs.ts";
 import type { ReadingOptions } from "./options.ts";
-import type { SkippedFields } from "./skipped_fields.ts";
 import { KAFKA_LIMITS } from "../limits.ts";
 
 export type Decoded = { readonly json: string; readonly type: FieldType | undefined };
@@ -35,10 +34,9 @@ export class MessageDecoder {
   #waitsUntil: Millis | undefined;
 
   constructor(
-    options: ReadingOptions,
+    private readonly options: ReadingOptions,
     private readonly topic: string,
     private readonly context: StepContext,
-    private readonly skipped: SkippedFields,
   ) {
     this.#client = new RegistryClient(options, context);
     this.#hasKeySchema = options.keys;
@@ -92,8 +90,12 @@ export class MessageDecoder {
       const decoded = read(codec.open(input), input);
       if (!input.isAtEnd) throw new RecordError(`it has ${input.end - input.at} more bytes`);
       const field = this.#skippedField;
-      if (field !== undefined) this.skipped.report(this.topic, id, field, this.context.status);
-      return decoded;
+      if (field === undefined || this.options.skipUnknownFields) return decoded;
+      throw new DecisionError(
+        `a ${part} of ${this.topic} has ${field}, which schema ${id} lacks, so its value would be ` +
+          "lost; have the producer register the schema that it uses, and set " +
+          "registry.skipUnknownFields: true to read on without such fields",
+      );
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       throw new RecordError(`the ${part} does not fit schema ${id}: ${error.message}`);
