@@ -102,13 +102,14 @@ Deno.test("lookup adds rows, follows its file, and blocks while that is invalid"
     const isBlocked = (message: RegExp) => (error: unknown) =>
       error instanceof StepUnavailableError && message.test(error.message);
     await assert.rejects(find(1), isBlocked(/t.csv: does not exist/));
-    await Deno.writeTextFile(file, '\ufeffid;name\r\n7;old\r\n7;"a;b"');
-    assert.deepEqual(await find(7, "7", 8), [
+    await Deno.writeTextFile(file, '\ufeffid;name\r\n7;"a;b"\r\n9;old\r\n9;new\r\n7;"a;b"');
+    assert.deepEqual(await find(7, "7", 8, 9), [
       '{"k":7,"row":{"id":"7","name":"a;b"}}',
       '{"k":"7","row":{"id":"7","name":"a;b"}}',
       `${file} has no row whose id is "8"; add one, or set missing to null`,
+      `${file} has several rows whose id is "9"; remove all but one, or add a column to the key`,
     ]);
-    assert.match(status.warnings.join(), /line 3 repeats the key "7"/);
+    assert.deepEqual(status.warnings, []);
     await Deno.writeTextFile(file, "id,name\n8,new\n");
     assert.deepEqual(await find(8), ['{"k":8,"row":{"id":"8","name":"new"}}']);
     for (

@@ -51,13 +51,18 @@ export function lookUpInFile(
     evaluating((record, _, values) => {
       const parts = evaluateParts(options.key, columns.length, values);
       const key = toKey(parts);
-      const row = key && table.current?.find(key);
-      if (row === undefined && missing === "dead_letter") {
-        const wanted = columns.map((name, i) =>
-          `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`
-        );
+      const [row, other] = key && table.current?.find(key) || [];
+      if (other !== undefined) {
         throw new RecordError(
-          `${file} has no row whose ${wanted.join(" and ")}; add one, or set missing to null`,
+          `${file} has several rows whose ${describeKey(columns, parts)}; remove all but one, or ` +
+            "add a column to the key",
+        );
+      }
+      if (row === undefined && missing === "dead_letter") {
+        throw new RecordError(
+          `${file} has no row whose ${
+            describeKey(columns, parts)
+          }; add one, or set missing to null`,
         );
       }
       const nullRow = missing === "dead_letter" ? undefined : table.current?.nullRow;
@@ -73,6 +78,11 @@ export function lookUpInFile(
     probe: (signal) => table.use(signal, () => Promise.resolve()),
     close: () => table.close(),
   };
+}
+
+function describeKey(columns: readonly string[], parts: ReturnType<typeof evaluateParts>): string {
+  return columns.map((name, i) => `${name} is ${formatValue(toKey([parts[i]])?.[0]?.text ?? null)}`)
+    .join(" and ");
 }
 
 type OutputShapes = {
@@ -168,12 +178,6 @@ class CurrentTable {
       this.#granted.bytes = Math.max(this.#granted.bytes, table.takenBytes);
       this.current = table;
       this.#state = state;
-      status.report({
-        kind: "warning",
-        code: "format_doubtful",
-        key: name,
-        text: table.warning && `${name}: ${table.warning}`,
-      });
       status.report({ kind: "wait", key: name, text: undefined });
     } catch (error) {
       status.report({ kind: "wait", key: name, text: undefined });

@@ -24,8 +24,6 @@ const READ_BYTES = 8 * 1_024;
 const DECODER = new TextDecoder();
 
 export class LookupTable {
-  /** Says which key is in several rows, of which the last counts. */
-  warning: string | undefined;
   takenBytes = 0;
   /** The first row in JSON, with null for each value. */
   nullRow: string | undefined;
@@ -48,15 +46,16 @@ export class LookupTable {
     }
   }
 
-  /** The row as a JSON object. */
-  find(key: Key): string | undefined {
-    let byValue: string | undefined;
+  /** The different rows with this key, as JSON objects. The table keeps at most two. */
+  find(key: Key): string[] {
+    const exact: string[] = [];
+    const byValue: string[] = [];
     for (const row of this.#rows.find(hashOf(key))) {
       const match = compareKeys(key, toKey(this.#keyValuesOf(JsonObject.parse(row)!))!);
-      if (match === "exact") return row;
-      if (match === "by_value") byValue ??= row;
+      if (match === "exact") exact.push(row);
+      else if (match === "by_value") byValue.push(row);
     }
-    return byValue;
+    return exact.length > 0 ? exact : byValue;
   }
 
   /** The last call. */
@@ -81,10 +80,7 @@ export class LookupTable {
         if (unseen.size > 0) keyColumns.forEach((name, i) => values[i] && unseen.delete(name));
         const key = toKey(values);
         if (key === undefined) continue;
-        if (this.warning === undefined && this.find(key) !== undefined) {
-          this.warning = `line ${line} repeats the key ${values.join(", ")}; the last row with ` +
-            "a key counts";
-        }
+        if (this.#isKnown(key, row)) continue;
         this.#rows.add(hashOf(key), row);
         count++;
       }
@@ -95,6 +91,16 @@ export class LookupTable {
     const hint = didYouMean(closestMatch(column, names)) ||
       `; it has ${names.slice(0, 20).join(", ")}`;
     throw new ContentError(`has no column ${column}${hint}`);
+  }
+
+  /** Whether the row changes no result: an equal one is there, or its key is ambiguous already. */
+  #isKnown(key: Key, row: JsonObject): boolean {
+    const twins = this.find(key).map((it) => JsonObject.parse(it)!)
+      .filter((it) => compareKeys(key, toKey(this.#keyValuesOf(it))!) === "exact");
+    const isEqual = (twin: JsonObject): boolean =>
+      twin.names.length === row.names.length &&
+      row.names.every((name) => twin.get(name)?.trim() === row.get(name)?.trim());
+    return twins.length > 1 || twins.some(isEqual);
   }
 
   #keyValuesOf(row: JsonObject): (string | undefined)[] {
