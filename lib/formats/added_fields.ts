@@ -42,12 +42,6 @@ export function addingFields(
     Array.from(records, (record) => extendRecord(record, extendText, extendShape, status));
 }
 
-/** Those of `names` that the payload does not have. */
-export function lackedBy(payload: Uint8Array, names: readonly string[]): string[] {
-  const object = JsonObject.parse(Buffer.from(payload).toString());
-  return names.filter((name) => object?.get(name) === undefined);
-}
-
 function textExtender(added: readonly AddedField[]): ExtendText {
   const members = added.map(({ field: { name }, json }) => {
     const key = JSON.stringify(name);

@@ -1,4 +1,5 @@
 /** What other programs keep in the folder of a data set, beside its rows. */
+import type { Message } from "../base/mod.ts";
 
 export type TableFormat = "Delta Lake" | "Iceberg" | "Hudi";
 
@@ -56,7 +57,10 @@ export function withoutPartitions(folder: string): string {
   return folder.replace(/(?<=^|\/)([^/=]+=[^/]*\/)+$/, "");
 }
 
-export function describeTable(name: string, format: TableFormat): string {
-  return `${name} is a table of ${format}, whose log is not read, so deleted and replaced rows ` +
-    "are delivered too; export the table as plain Parquet, and read that";
+export function describeTable(name: string, format: TableFormat): Message {
+  return {
+    text: `${name} is a table of ${format}, whose log is not read, so deleted and replaced rows ` +
+      "would be delivered too; export the table as plain Parquet, or set ignoreTableLog: true",
+    options: [["ignoreTableLog", "true"]],
+  };
 }

@@ -43,6 +43,9 @@ export class ContentError extends FileError {
   }
 }
 
+/** The file can be read in two ways, and an option must decide. Its records wait, and none becomes a dead letter. */
+export class DoubtError extends ContentError {}
+
 /** A record, a dead letter with `error`, or with neither something that is skipped. */
 export type Cut = {
   /** Behind its last character. */
@@ -69,6 +72,8 @@ export type Incomplete = { readonly waitsFor: string };
 export const NO_LINE_END: Incomplete = { waitsFor: "the end of the line" };
 /** With `multiline`, only the next line or a timeout ends a record. */
 export const NO_NEXT_LINE: Incomplete = { waitsFor: "the next line" };
+/** The format has to `scan` the whole text before it can cut this record. */
+export const NO_SCAN: Incomplete = { waitsFor: "the closing quote of a value" };
 
 /** `detected` of a file that is read with `items`. Its lines count the items. */
 export const LIST_ITEMS = "items";
@@ -90,6 +95,12 @@ export type PlainLines = {
   readonly matcher?: LayoutMatcher;
 };
 
+/** Consecutive parts of a text, with one character per byte. */
+export type TextParts = AsyncIterable<string>;
+
+/** `count`: the number of its lines that have a value. */
+export type DoubtfulFooter = { readonly count: number; readonly refusal: Message };
+
 export interface RecordFormat {
   /** Where the first record starts. */
   readonly start: number;
@@ -104,8 +115,15 @@ export interface RecordFormat {
   cut(text: FileText, start: number, line?: number): Cut | Incomplete;
   /** Whether the records so far are the items of a list that has not been closed. */
   readonly isInList?: (() => boolean) | undefined;
-  /** Gets the last lines of a complete file. The first can be cut. */
-  readonly checkEnd?: ((lines: readonly string[]) => void) | undefined;
+  /** Gets the last whole lines of the text, and finds those among them that can be a footer. */
+  readonly findFooter?: ((lines: readonly string[]) => DoubtfulFooter | undefined) | undefined;
+  /** Gets the text from its start, after `cut` has returned `NO_SCAN`. */
+  scan?(parts: TextParts, isFinal: boolean): Promise<void>;
+  /**
+   * Gets the text from the start of a record above the limit, and returns the length of that record. Undefined if its
+   * end is not written yet. Without this method, the record ends with its line. Throws FileError.
+   */
+  measureLong?(parts: TextParts, isFinal: boolean, line: number): Promise<number | undefined>;
 }
 
 /** Creates the format of a file from its beginning; undefined if that is too short yet. */

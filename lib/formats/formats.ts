@@ -4,7 +4,7 @@ import type { BlockFile } from "./block_reader.ts";
 import { withoutCompression } from "./compression.ts";
 import { csvRows } from "./csv/csv_format.ts";
 import type { DetectFormat } from "./file_text.ts";
-import { withDocumentHints, withListHint } from "./items/document_hints.ts";
+import { withDocumentHints } from "./items/document_hints.ts";
 import { JSON_LIST_OUTPUT } from "./json/json_list_output.ts";
 import { ITEM_LINES, jsonValues } from "./json/json_format.ts";
 import { linesOf } from "./lines/joined_lines.ts";
@@ -52,7 +52,7 @@ const JSON_LINES: Format = {
   ...{ kind: "text", extensions: [], contentType: /nd-?json|json-?l/i },
   record: "each value, also an array",
   cut: (options) => {
-    const lines = options.items ? ITEM_LINES : withListHint(jsonValues("never"), options);
+    const lines = options.items ? ITEM_LINES : jsonValues("never");
     return withTyping(lines, options.typing);
   },
 };
@@ -82,7 +82,7 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     output: CSV_OUTPUT,
   },
   tsv: {
-    ...{ kind: "text", extensions: [], contentType: /tab-separated/i },
+    ...{ kind: "text", extensions: ["tab"], contentType: /tab-separated/i },
     record: "as `csv`, with tabs",
     cut: (options) => csvRows({ ...options, delimiter: options.delimiter ?? "\t" }),
   },
@@ -100,10 +100,8 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "blocks", extensions: ["parquet"], contentType: /parquet/i },
     record: "each row, as an object with [exact values](../formats.md#parquet)",
     magic: /^50415231(15|$)/,
-    async open(file, { typing, notices }) {
-      const blocks = await (await import("./parquet/read.ts")).openParquet(file);
-      return typing ? typedBlocks(blocks, typing, notices) : blocks;
-    },
+    open: async (file, options) =>
+      withOptions(await (await import("./parquet/read.ts")).openParquet(file), options),
     output: {
       ...{ extension: ".parquet", contentType: "application/vnd.apache.parquet", isBinary: true },
       async load(options, missing) {
@@ -116,10 +114,8 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     ...{ kind: "blocks", extensions: ["avro"], contentType: /avro/i },
     record: "each value of a container file, as [JSON](../kafka.md#reading)",
     magic: /^4f626a01/,
-    async open(file, { typing, notices }) {
-      const blocks = await (await import("./avro_file.ts")).openAvro(file);
-      return typing ? typedBlocks(blocks, typing, notices) : blocks;
-    },
+    open: async (file, options) =>
+      withOptions(await (await import("./avro_file.ts")).openAvro(file), options),
   },
   xlsx: {
     kind: "blocks",
@@ -131,6 +127,14 @@ export const FORMATS: Readonly<Record<FormatName, Format>> = {
     open: async (file, options) => await (await import("./xlsx/read.ts")).openXlsx(file, options),
   },
 };
+
+function withOptions(
+  blocks: BlockFile,
+  { typing, notices, checkColumns }: FormatOptions,
+): BlockFile {
+  if (blocks.shape) checkColumns?.(blocks.shape.fields.map(({ name }) => name), false);
+  return typing ? typedBlocks(blocks, typing, notices) : blocks;
+}
 
 function withTyping(lines: DetectFormat, typing: Typing | undefined): DetectFormat {
   return typing ? typedLines(lines, typing) : lines;

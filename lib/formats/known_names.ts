@@ -1,19 +1,10 @@
 /** The extensions of files that are read without an option for their format. */
-import { extensionOf, type FormatName } from "./formats.ts";
+import { extensionOf } from "./formats.ts";
 
-/** The options of a source, by extension. */
-export const READ_BY_NAME: Readonly<Record<string, { readonly format?: FormatName }>> = {
-  csv: {},
-  tsv: {},
-  tab: { format: "tsv" },
-  json: {},
-  jsonl: { format: "jsonl" },
-  ndjson: { format: "jsonl" },
-  parquet: {},
-  avro: {},
-  xlsx: {},
-  xlsm: {},
-};
+export const READ_BY_NAME: readonly string[] = [
+  ...["csv", "tsv", "tab", "json", "jsonl", "ndjson"],
+  ...["parquet", "avro", "xlsx", "xlsm"],
+];
 
 /** The markers of Spark and Hadoop, and what Windows keeps in a folder. */
 export const NO_DATA =
@@ -22,7 +13,7 @@ export const NO_DATA =
 const SHOWN_FILES = 10;
 
 export function isReadByName(name: string): boolean {
-  return Object.hasOwn(READ_BY_NAME, extensionOf(name));
+  return READ_BY_NAME.includes(extensionOf(name));
 }
 
 /** The first names in their order, for a message. */

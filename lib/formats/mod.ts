@@ -13,5 +13,6 @@ export { checkReplaceable, explainBusy } from "./files/busy_file.ts";
 export { isStandardInput, StandardInput } from "./files/standard_input.ts";
 export { wouldRead } from "./files/path_patterns.ts";
 export { isReadByName } from "./known_names.ts";
-export { readOptionsOf } from "./options/file_names.ts";
+export { checkReadable } from "./options/file_names.ts";
 export { destinationOf } from "./files/real_path.ts";
+export { outputFormatOf } from "./output_names.ts";

@@ -4,10 +4,23 @@ import { parseJson } from "../model/expressions/mod.ts";
 import type { Field, FieldType, SourceRecords } from "../model/record/mod.ts";
 import { daysOf } from "../model/values/mod.ts";
 import type { StepStatus } from "../steps/step.ts";
-import { type AddedField, addingFields, lackedBy } from "./added_fields.ts";
+import { type AddedField, addingFields } from "./added_fields.ts";
+import { withoutPartitions } from "./data_sets.ts";
 import { columnsInPath, NULL_FOLDER } from "./hive_paths.ts";
 
+export type PathOptions = {
+  readonly partitions?: boolean | undefined;
+  readonly format?: string | undefined;
+  /** The patterns of a `file` source. */
+  readonly path?: string | readonly string[] | undefined;
+  /** The start of the keys of an `s3` source. */
+  readonly prefix?: string | undefined;
+};
+
 export type Extend = (records: SourceRecords) => SourceRecords;
+
+/** GNOME mounts a share at a folder such as `smb-share:server=nas,share=data`. */
+const NO_COLUMN = /:/;
 
 const STRING: FieldType = { kind: "string" };
 const DATE: FieldType = { kind: "date" };
@@ -45,15 +58,22 @@ export class PathColumns {
   readonly #inferred = new Map<string, FieldType>();
   /** The columns whose writer has a folder of its own for null. */
   readonly #withNullFolder = new Set<string>();
-  #hasWarned = false;
+  readonly #isOn: boolean;
+  /** The names in folders that only say where the data set is. */
+  readonly #ignored: ReadonlySet<string> | undefined;
 
-  /** `isOn`: the option. Undefined warns of the columns. */
-  constructor(private readonly isOn: boolean | undefined, private readonly status: StepStatus) {}
+  constructor(options: PathOptions, private readonly status: StepStatus) {
+    const { partitions, format, path, prefix } = options;
+    // Lines that are read as they are get no fields, unless the option says so.
+    this.#isOn = partitions ?? (format !== "raw" && format !== "container");
+    this.#ignored = partitions
+      ? undefined
+      : new Set([path ?? prefix ?? []].flat().flatMap(namesAbove));
+  }
 
   /** Call for all listed files before the first is read, so that they agree on the types. */
   note(path: string): void {
-    if (!this.isOn) return;
-    for (const [name, value] of columnsInPath(path)) {
+    for (const [name, value] of this.#columnsOf(path)) {
       if (value === null) this.#withNullFolder.add(name);
       if (value === null || hasNullWord(path, name)) continue;
       const type = inferType(value);
@@ -63,9 +83,8 @@ export class PathColumns {
 
   /** For the records of one file. `storedTypes`: its entry `PATH_TYPES_KEY`. */
   open(path: string, storedTypes: string | undefined): Extend {
-    const columns = columnsInPath(path);
-    if (columns.size === 0 || this.isOn === false) return (records) => records;
-    if (this.isOn === undefined) return (records) => this.#warn(path, [...columns.keys()], records);
+    const columns = this.#columnsOf(path);
+    if (columns.size === 0) return (records) => records;
     this.note(path);
     const stored = new Map(
       Object.entries(STORED_TYPES.safeParse(parseJson(storedTypes)).data ?? {}),
@@ -96,22 +115,20 @@ export class PathColumns {
     return isNull;
   }
 
-  #warn(path: string, names: readonly string[], records: SourceRecords): SourceRecords {
-    const first = this.#hasWarned ? undefined : records.at(0);
-    const lacked = first === undefined || first.error ? [] : lackedBy(first.payload, names);
-    if (lacked.length === 0) return records;
-    this.#hasWarned = true;
-    this.status.report({
-      kind: "warning",
-      code: "input_left_out",
-      key: "partitions",
-      text: `the records lack ${lacked.join(", ")}, which only the path has, as in ${
-        path.slice(0, path.lastIndexOf("/") + 1)
-      }; set partitions: true to read these columns, or false to ignore them`,
-      options: [["partitions", "true"]],
-    });
-    return records;
+  #columnsOf(path: string): ReadonlyMap<string, string | null> {
+    const ignored = this.#ignored;
+    const columns = columnsInPath(this.#isOn ? path : "");
+    if (ignored === undefined || columns.size === 0) return columns;
+    return new Map(
+      columns.entries().filter(([name]) => !ignored.has(name) && !NO_COLUMN.test(name)),
+    );
   }
+}
+
+/** The columns in the fixed start of a pattern, except those of the folders directly above its first wildcard or file. */
+function namesAbove(pattern: string): string[] {
+  const [folder = ""] = /^(?:[^*?[{/]*\/)*/.exec(pattern) ?? [];
+  return [...columnsInPath(withoutPartitions(folder)).keys()];
 }
 
 /** With an escape, the word is a string. */

@@ -1,5 +1,7 @@
 import type { Message, ProblemCode } from "../base/mod.ts";
 import type { RecordError } from "../model/record/mod.ts";
+import { withoutQuoted } from "../steps/quoted_values.ts";
+import { DoubtError } from "./file_text.ts";
 import type { StepStatus } from "../steps/step.ts";
 import type { Multiline } from "./lines/multiline.ts";
 import type { Typing, TypingOptions } from "./typing/typing.ts";
@@ -31,6 +33,14 @@ export function noticesFor(status: StepStatus, input: string): ReadNotices {
   };
 }
 
+/** Returns the refusal of a file whose message can quote its rows. */
+export function doubtOf(
+  message: Message,
+  { hidesRows }: Pick<FormatOptions, "hidesRows">,
+): DoubtError {
+  return new DoubtError(hidesRows ? { ...message, text: withoutQuoted(message.text) } : message);
+}
+
 export type CsvOptions = {
   readonly delimiter?: string | undefined;
   /** The character that quotes values, or `none`. */
@@ -52,13 +62,20 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   readonly skipRows?: number;
   /** Lines with a value at its end that are ignored. */
   readonly skipFooter?: number | undefined;
+  readonly allowMissingColumns?: boolean | undefined;
   readonly multiline?: Multiline | undefined;
   /** The path of the list in a JSON document whose items are the records. */
   readonly items?: string | undefined;
-  /** Whether the step has that option, so that a message can name it. */
+  /** Whether the step has the options of `FILE_DIALECT`, such as `items`, so that a message can name them. */
   readonly offersItems?: boolean | undefined;
-  /** Whether a header that is in doubt ends the read, as in the first pass of a job. Else it gets a warning. */
-  readonly refusesDoubt?: boolean;
+  /** Whether this is the first pass of a job, which makes no records. */
+  readonly isFirstPass?: boolean;
+  /** Whether a later step hides data. A message then quotes no row. */
+  readonly hidesRows?: boolean | undefined;
+  /** Whether the input cannot be read a second time. */
+  readonly isForwardOnly?: boolean;
+  /** Gets the columns of a header or schema. `isResumed`: the file has had records. Throws FileError. */
+  readonly checkColumns?: ((names: readonly string[], isResumed: boolean) => void) | undefined;
   /** Whether a quote or JSON value that is open at the end of the file ends the read. Else it becomes a dead letter. */
   readonly refusesOpenEnd?: boolean;
   /** Of a workbook. */
@@ -75,3 +92,9 @@ export type FormatOptions = CsvOptions & TypingOptions & {
   /** Ends a first pass, which can read for long without a record. */
   readonly signal?: AbortSignal | undefined;
 };
+
+/** Says what was skipped above a header: in the first pass, if there is one. */
+export function noteSkipped(text: string, { typing, notices }: FormatOptions): void {
+  if (typing === undefined) notices?.onNote(text);
+  else typing.note(text);
+}

@@ -1,16 +1,19 @@
 import { Buffer } from "node:buffer";
-import type { FormatOptions } from "./read_options.ts";
+import { doubtOf, type FormatOptions } from "./read_options.ts";
 import { STEP_LIMITS } from "../base/mod.ts";
 import { type Fit, type LayoutMatcher, MAX_MATCHED_CHARS } from "../model/record/mod.ts";
 import { advance, FileRecords } from "./file_records.ts";
 import {
   ContentError,
   type DetectFormat,
+  type DoubtfulFooter,
   type Ending,
   FileText,
   NO_LINE_END,
   NO_NEXT_LINE,
+  NO_SCAN,
   type RecordFormat,
+  type TextParts,
 } from "./file_text.ts";
 import { findFooter } from "./footer.ts";
 import type { FileEnding, Mark, ReadableFile, RecordReader } from "./input.ts";
@@ -21,11 +24,13 @@ import type { LinePattern } from "./typing/pattern_chain.ts";
 
 const READ_BYTES = STEP_LIMITS.pushBytes / 4;
 const TAIL_BYTES = 8 * 1_024;
+const MAX_KEPT_BYTES = 4 * STEP_LIMITS.sourceRecordBytes;
 const EMPTY = Buffer.alloc(0);
 const START: Mark = { offset: 0, lineBreaks: 0, checksum: 0 };
 
 type TextOptions =
-  & Pick<FormatOptions, "notices" | "skipFooter" | "items" | "refusesDoubt" | "refusesOpenEnd">
+  & Pick<FormatOptions, "notices" | "skipFooter" | "items" | "refusesOpenEnd">
+  & Pick<FormatOptions, "offersItems" | "follow" | "hidesRows" | "isForwardOnly">
   & {
     readonly detectFormat: DetectFormat;
     readonly encoding?: string | undefined;
@@ -44,8 +49,12 @@ export class TextReader implements RecordReader {
   #format: RecordFormat | undefined;
   /** The beginning of a line above the limit, while its end is searched. */
   #longLine: { readonly excerpt: Uint8Array; readonly start: Mark } | undefined;
-  /** The end of the text that has had records, for a format that checks it. */
+  /** The end of the text before `#mark`, for a format that looks for a footer. */
   #tail: Buffer = EMPTY;
+  /** The lines at the end of `#buffer` that are held back, since they can be a footer. */
+  #footer: DoubtfulFooter | undefined;
+  /** What the format needs of the text after `#buffer`, before it can cut the next record. */
+  #need: "scan" | "measure" | undefined;
   readonly #skipped = new SkippedRows();
   waitsFor = "";
 
@@ -95,6 +104,7 @@ export class TextReader implements RecordReader {
       if (this.#buffer.length === 0) return false;
       const text = this.#toText(isEnd ? "growing" : "more");
       const count = Math.min(offset - this.#mark.offset, withoutLastReturns(text));
+      this.#keepTail(count);
       this.#advance(count, text.countLineBreaks(0, count));
     }
     return true;
@@ -112,12 +122,21 @@ export class TextReader implements RecordReader {
   async read(fileEnding: FileEnding): Promise<FileRecords> {
     this.#format ??= await this.#detectFormat(fileEnding);
     if (this.#format === undefined) return FileRecords.NONE;
+    let isScanned = false;
     for (let isEnd = false;;) {
       const isFull = this.#buffer.length > STEP_LIMITS.sourceRecordBytes;
       const { offset } = this.#mark;
       const records = isEnd
         ? this.#cutEnd(this.#format, fileEnding)
         : this.#cut(this.#format, isFull ? "limit" : "more");
+      const need = records.length === 0 ? this.#need : undefined;
+      if (need === "measure") return await this.#skipLongRecord(this.#format, fileEnding);
+      if (need === "scan") {
+        if (isScanned) return records;
+        await this.#format.scan?.(this.#readAhead(START), fileEnding === "final");
+        isScanned = true;
+        continue;
+      }
       if (records.length === 0 && isEnd) this.#endText(fileEnding);
       if (records.length > 0 || isEnd) return records;
       this.options.signal?.throwIfAborted();
@@ -138,7 +157,9 @@ export class TextReader implements RecordReader {
     }
     const records = this.#cut(format, "resting");
     if (records.length > 0) return records;
-    if (["", NO_LINE_END.waitsFor].includes(this.waitsFor)) return this.#cut(format, fileEnding);
+    if (this.#need !== undefined || ["", NO_LINE_END.waitsFor].includes(this.waitsFor)) {
+      return this.#cut(format, fileEnding);
+    }
     throw new ContentError(
       `line ${
         this.#mark.lineBreaks + 1
@@ -148,8 +169,10 @@ export class TextReader implements RecordReader {
 
   /** Only the end of a complete file says which lines are its footer. */
   #endText(fileEnding: FileEnding): void {
-    const { skipFooter, notices, refusesDoubt } = this.options;
-    if (refusesDoubt && fileEnding === "final" && this.#format?.isInList?.()) {
+    const { skipFooter, notices, offersItems, follow } = this.options;
+    // A resumed reader can start after the closing bracket.
+    const knowsList = offersItems && !follow && this.detectedBefore === undefined;
+    if (knowsList && fileEnding === "final" && this.#format?.isInList?.()) {
       throw new ContentError("ends before the ] of its list, so items can be missing; complete it");
     }
     if (skipFooter && this.#buffer.length > 0 && this.waitsFor === "") {
@@ -159,10 +182,9 @@ export class TextReader implements RecordReader {
         this.#advance(length, this.#toText("final").countLineBreaks(0, length));
       } else this.waitsFor = "the end of the file";
     }
-    if (fileEnding === "final" && this.#tail.length > 0) {
-      const lines = new TextDecoder(this.stream.decoder?.encoding).decode(this.#tail);
-      this.#format?.checkEnd?.(lines.split(/[\r\n]+/));
-      this.#tail = EMPTY;
+    if (this.#footer !== undefined && this.#buffer.length > 0) {
+      if (fileEnding === "final") throw doubtOf(this.#footer.refusal, this.options);
+      this.waitsFor = "the end of the file";
     }
     const note = this.#skipped.take();
     if (note !== undefined) notices?.onNote(note);
@@ -191,8 +213,19 @@ export class TextReader implements RecordReader {
         : "the end of the line";
       return undefined;
     }
+    // A short file is refused before its first record.
+    const isNew = all.ending === "final" && this.detectedBefore === undefined;
+    const footer = isNew ? this.#findFooter(format, text.bytes) : undefined;
+    if (footer !== undefined && this.#mark.offset === 0) {
+      throw doubtOf(footer.refusal, this.options);
+    }
     if (this.#mark.offset === 0) format.skippedAbove?.forEach((it) => this.#skipped.add(it));
     await this.skipTo(head.#mark.offset + start + format.start);
+    // After `seek`, the rows above a footer have not been read.
+    if (format.findFooter !== undefined && this.#tail.length === 0 && this.isPlain) {
+      const count = Math.min(TAIL_BYTES, this.#mark.offset);
+      this.#tail = await this.file.read(this.#mark.offset - count, count);
+    }
     return format;
   }
 
@@ -205,10 +238,9 @@ export class TextReader implements RecordReader {
   }
 
   /** Returns false at the end of the file. */
-  async #fill(): Promise<boolean> {
+  async #fill(readBytes: number = this.options.readBytes ?? READ_BYTES): Promise<boolean> {
     // A long record is searched again after each read, so reads grow with it.
     const room = STEP_LIMITS.sourceRecordBytes + 1 - this.#buffer.length;
-    const { readBytes = READ_BYTES } = this.options;
     const bytes = await this.#read(Math.max(readBytes, Math.min(this.#buffer.length, room)));
     // The copy frees the large buffer of a file at rest.
     const isWhole = this.#buffer.length === 0 && bytes.length > 0;
@@ -218,7 +250,8 @@ export class TextReader implements RecordReader {
 
   #cut(format: RecordFormat, ending: Ending): FileRecords {
     const isLong = ending === "limit" || this.#longLine !== undefined;
-    const part = isLong ? this.#buffer : this.#withoutFooter(this.#buffer);
+    const part = isLong ? this.#buffer : this.#holdFooter(format, ending);
+    this.#need = undefined;
     const text = new FileText(part, ending, this.stream.decoder);
     if (this.#longLine !== undefined) return this.#skipLongLine(text, this.#longLine);
     const { bytes } = text;
@@ -251,7 +284,12 @@ export class TextReader implements RecordReader {
       const cut = format.cut(text, start, lineBreaks + 1);
       if ("waitsFor" in cut) {
         this.waitsFor = cut.waitsFor;
-        if (ending !== "limit" || start > 0) break;
+        if (cut === NO_SCAN) this.#need = "scan";
+        if (ending !== "limit" || start > 0 || cut === NO_SCAN) break;
+        if (format.measureLong !== undefined) {
+          this.#need = "measure";
+          break;
+        }
         this.#longLine = { excerpt: excerptOf(bytes), start: from };
         return this.#skipLongLine(text, this.#longLine);
       }
@@ -272,13 +310,67 @@ export class TextReader implements RecordReader {
       // The limit concerns the first record only.
       if (ending === "limit") break;
     }
-    if (format.checkEnd !== undefined && records.length > 0) {
-      const last = bytes.subarray(Math.max(0, at - TAIL_BYTES), at);
-      this.#tail = Buffer.concat([this.#tail.subarray(-TAIL_BYTES), last]).subarray(-TAIL_BYTES);
-    }
+    if (format.findFooter !== undefined) this.#keepTail(at);
     this.#advance(at, lineBreaks - from.lineBreaks);
     records.end = this.#mark;
     return records;
+  }
+
+  /** The mark moves only once the end is known, so that no position is within the record. */
+  async #skipLongRecord(format: RecordFormat, fileEnding: FileEnding): Promise<FileRecords> {
+    const start = this.#mark;
+    const line = start.lineBreaks + 1;
+    const length = await format.measureLong?.(this.#readAhead(start), fileEnding === "final", line);
+    if (length === undefined) return FileRecords.NONE;
+    const excerpt = excerptOf(this.#buffer);
+    await this.skipTo(start.offset + length);
+    this.#tail = EMPTY;
+    this.waitsFor = "";
+    const error = `the row is ${length} bytes; the limit is ${STEP_LIMITS.sourceRecordBytes}`;
+    return FileRecords.ofOne(excerpt, error, line, this.#mark);
+  }
+
+  /** Reads the text from `mark` on a second time. */
+  async *#readAhead(mark: Mark): TextParts {
+    if (this.options.isForwardOnly) return yield* this.#readIntoBuffer();
+    const other = await TextReader.open(this.file, this.options);
+    if (other.isPlain) other.seek(mark);
+    else await other.skipTo(mark.offset);
+    for (let bytes = other.#buffer;; this.options.signal?.throwIfAborted()) {
+      yield bytes.toString("latin1");
+      if ((bytes = await other.#read(READ_BYTES)).length === 0) return;
+    }
+  }
+
+  /** A stream cannot be read again, so it is kept up to a limit. Throws FileError. */
+  async *#readIntoBuffer(): TextParts {
+    for (let at = 0; at < this.#buffer.length || await this.#fill(MAX_KEPT_BYTES / 8);) {
+      if (at > MAX_KEPT_BYTES) {
+        throw new ContentError(
+          `line ${this.#mark.lineBreaks + 1} starts a row of more than ${MAX_KEPT_BYTES} bytes; ` +
+            "correct it, or save the input as a file",
+        );
+      }
+      yield this.#buffer.toString("latin1", at, at = this.#buffer.length);
+    }
+  }
+
+  /** Returns `#buffer` without its footer, or without the lines that are one if nothing follows. */
+  #holdFooter(format: RecordFormat, ending: Ending): Buffer {
+    if (format.findFooter === undefined) return this.#withoutFooter(this.#buffer);
+    const buffer = this.#buffer;
+    const whole = ending === "final" ? buffer : buffer.subarray(0, buffer.lastIndexOf("\n") + 1);
+    const footer = this.#footer = this.#findFooter(format, whole);
+    return footer ? buffer.subarray(0, findFooter(whole, footer.count).start) : buffer;
+  }
+
+  /** `bytes` follow `#tail`. */
+  #findFooter(format: RecordFormat, bytes: Buffer): DoubtfulFooter | undefined {
+    if (format.findFooter === undefined || bytes.length === 0) return undefined;
+    const last = Buffer.concat([this.#tail, bytes.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
+    const lines = new TextDecoder(this.stream.decoder?.encoding).decode(last).split(/[\r\n]+/);
+    // The first line can be cut.
+    return format.findFooter(last.length < TAIL_BYTES ? lines : lines.slice(1));
   }
 
   #skipLongLine(
@@ -300,6 +392,12 @@ export class TextReader implements RecordReader {
   #withoutFooter(bytes: Buffer): Buffer {
     const { skipFooter } = this.options;
     return skipFooter ? bytes.subarray(0, findFooter(bytes, skipFooter).start) : bytes;
+  }
+
+  /** Call it before `count` bytes of `#buffer` are passed. */
+  #keepTail(count: number): void {
+    const last = this.#buffer.subarray(Math.max(0, count - TAIL_BYTES), count);
+    this.#tail = Buffer.concat([this.#tail, last]).subarray(-TAIL_BYTES);
   }
 
   #toText(ending: Ending): FileText {

@@ -186,13 +186,13 @@ Deno.test("lookup has the options that its messages advise", async () => {
   const cases: [string, string, RegExp, object, string][] = [
     [
       "t.csv",
-      "Title\nk,n\n1,a\n",
-      /set skipRows: 1/,
+      "Spend,June,\nk,n,sum\n1,a,3\n",
+      /skipRows: 1/,
       { skipRows: 1 },
-      '{"k":"1","n":"a"}',
+      '{"k":"1","n":"a","sum":"3"}',
     ],
     ["t.csv", "k;a,b\n1;2,5\n", /set delimiter: ";"/, { delimiter: ";" }, '{"k":"1","a,b":"2,5"}'],
-    ["t.csv", "1,a\n2,b\n", /has no column k/, { columns: ["k", "n"] }, '{"k":"1","n":"a"}'],
+    ["t.csv", "1,a\n2,b\n", /set header: false/, { columns: ["k", "n"] }, '{"k":"1","n":"a"}'],
     ["t.txt", "a\n1\n", /format to csv, text/, { format: "text", column: "line" }, '{"line":"1"}'],
   ];
   for (const [name, content, message, remedy, row] of cases) {

@@ -4,9 +4,9 @@ import { join } from "@std/path";
 import { copy, jobFolder, once, rows, start, writeManifest } from "../support/jobs.ts";
 import { runProgram } from "../support/nodes.ts";
 
-Deno.test("a path from a variable is shown by its name, and a wrong extension is a warning", async () => {
+Deno.test("a path from a variable is shown by its name", async () => {
   await using folder = await jobFolder();
-  const sink = JSON.stringify(join(folder.path, "out.avro"));
+  const sink = JSON.stringify(join(folder.path, "out.jsonl"));
   await writeManifest(
     folder.path,
     `source: { file: { path: { env: INPUT } } }, sink: { file: ${sink} }`,
@@ -14,7 +14,6 @@ Deno.test("a path from a variable is shown by its name, and a wrong extension is
   const env = { INPUT: join(folder.path, "missing.jsonl") };
   const { stderr } = await runProgram(["once", "-f", join(folder.path, "job.yaml")], { env });
   assert.match(stderr, /^job\/source: \$INPUT does not exist/m);
-  assert.match(stderr, /ends with .avro, but the sink writes JSON lines/);
 });
 
 Deno.test("one mistake is printed ten times and counted, unless the output is the only copy", async () => {

@@ -90,7 +90,10 @@ Deno.test("the columns in a path reach the records of every format", () =>
     ]);
     assert.equal(warnings, "");
     const path = "zip=01067/n=-2/a.csv";
-    assert.match((await read(folder, path)).warnings, /lack zip, n,.*set partitions: true/);
+    assert.deepEqual((await read(folder, path)).rows, ['{"id":"3","zip":"01067","n":-2}']);
+    await create(folder, { "run=7/in/k=a/b.csv": "id\n4\n" });
+    assert.deepEqual((await read(folder, "run=7/in/*/*.csv")).rows, ['{"id":"4","k":"a"}']);
+    assert.deepEqual((await read(folder, "run=*/**/*.csv")).rows, ['{"id":"4","run":7,"k":"a"}']);
     const { rows: plain, warnings: none } = await read(folder, path, { partitions: false });
     assert.deepEqual([plain, none], [['{"id":"3"}'], ""]);
   }));
@@ -104,7 +107,7 @@ Deno.test("what partitionBy writes comes back equal, in Parquet with its types",
     ]);
     const back = await read(folder, "a/**", { partitions: true });
     assert.deepEqual([back.rows, typesOf(back, "at")], [[row], ["timestamp"]]);
-    assert.deepEqual((await read(folder, "a/**")).rows, ['{"id":1}']);
+    assert.deepEqual((await read(folder, "a/**", { partitions: false })).rows, ['{"id":1}']);
 
     const values = ["../x", "a\\b\n", "%41", "null", "", null];
     for (const format of ["jsonl", "csv"]) {
@@ -166,7 +169,7 @@ Deno.test("partitions share their types if the source has several", () =>
       typed({ k: "b", n: 52.5200066123 }, { n: { kind: "float", bits: 64 } }),
     ]);
     const { rows, records } = await read(folder, "**/*");
-    assert.deepEqual(rows, ['{"n":1.5}', '{"n":52.5200066123}']);
+    assert.deepEqual(rows, ['{"n":1.5,"k":"a"}', '{"n":52.5200066123,"k":"b"}']);
     assert.deepEqual(records[0]?.shape, records[1]?.shape);
   }));
 
@@ -209,7 +212,7 @@ Deno.test("unfinished work is read only if the pattern names it", () =>
     assert.deepEqual((await read(folder, "_temp*/**/*.json")).rows, ["2", "3"]);
   }));
 
-Deno.test("a table with a log is named", () =>
+Deno.test("a table with a log is refused", () =>
   withFolder(async (folder) => {
     for (const path of ["delta/ab/x.parquet", "ice/data/x.parquet", "plain/x.parquet"]) {
       await write(folder, { path }, recordsOf({ id: 1 }));
@@ -219,13 +222,11 @@ Deno.test("a table with a log is named", () =>
       "ice/metadata/v1.metadata.json": "{}",
       "plain/metadata/notes.json": "{}",
     });
-    const { rows, warnings } = await read(folder, "**/*.parquet");
-    assert.equal(rows.length, 3);
-    assert.match(
-      warnings,
-      /^.*delta\/ is a table of Delta Lake.*\n.*ice\/ is a table of Iceberg.*$/,
-    );
-    assert.match((await read(folder, "ice/data/x.parquet")).warnings, /Iceberg/);
+    await assert.rejects(read(folder, "**/*.parquet"), /delta\/ is a table of Delta Lake.*ignoreTableLog/);
+    await assert.rejects(read(folder, "ice/data/x.parquet"), /ice\/ is a table of Iceberg/);
+    assert.equal((await read(folder, "plain/*.parquet")).rows.length, 1);
+    const { rows, warnings } = await read(folder, "**/*.parquet", { ignoreTableLog: true });
+    assert.deepEqual([rows.length, warnings], [3, ""]);
   }));
 
 Deno.test("changes adds operation, order and the names of unchanged values", () =>
@@ -253,7 +254,7 @@ Deno.test("changes adds operation, order and the names of unchanged values", () 
     assert.match(results[3]!, /has the field _op.*rename it/);
     assert.match(warnings, /tables public.t and eu.t go to the same files/);
     const csv = { path: "x.csv", format: "csv" };
-    assert.match((await write(folder, csv, records)).warnings, /large values of \["note"\]/);
+    await assert.rejects(write(folder, csv, records), /large values of \["note"\].*changes: false/);
     assert.equal((await write(folder, { ...csv, changes: false }, records)).warnings, "");
   }));
 

@@ -4,7 +4,13 @@ import type { Millis } from "../../base/mod.ts";
 import { isLockFile, isWorkFolder, namesHidden } from "../../formats/data_sets.ts";
 import { matching } from "../../formats/files/path_patterns.ts";
 import { listNames } from "../../formats/known_names.ts";
-import { endsWithInput, PermanentError, type StepContext } from "../../steps/step.ts";
+import { sortByName } from "../../formats/name_order.ts";
+import {
+  DecisionError,
+  endsWithInput,
+  PermanentError,
+  type StepContext,
+} from "../../steps/step.ts";
 import { excluding, excludingFolders } from "./exclusions.ts";
 import { FolderListings, isDenied } from "./folder_listings.ts";
 import { LinkedFiles } from "./linked_files.ts";
@@ -94,7 +100,7 @@ export class FilePattern {
       this.#links.clear();
       this.#nearMisses.clear();
       await this.#folders.keepListed(() => this.#walkAll(found));
-      const files = [...found].filter((path) => !this.#isExcluded(path)).sort();
+      const files = sortByName([...found].filter((path) => !this.#isExcluded(path)), String);
       await this.#checkLinks(files);
       return this.#files = files;
     });
@@ -138,6 +144,7 @@ export class FilePattern {
     for (const [item, hasFiles] of items) this.#checkItem(item, hasFiles);
   }
 
+  /** A job fails. A node shows as blocked, and reads the files that match. */
   #checkNearMisses(found: ReadonlySet<string>): void {
     const missed = [...this.#nearMisses].filter((path) => !this.#isExcluded(path));
     const read = new Set(missed.length > 0 ? found.values().map((path) => resolve(path)) : []);
@@ -151,7 +158,11 @@ export class FilePattern {
       : `${listNames(unread)} ${unread.length === 1 ? "is" : "are"} not read, since the ` +
         "pattern differs in letter case or Unicode form; rename the files, put * or " +
         "[cC] for the letters that differ, or exclude them";
-    this.context.status.report({ kind: "warning", code: "input_left_out", key: "spelling", text });
+    const { mode, status } = this.context;
+    if (text !== undefined && endsWithInput(mode)) {
+      throw new DecisionError({ text, options: [["exclude"]] });
+    }
+    status.report({ kind: "wait", key: "spelling", text, failureKind: "input_file" });
   }
 
   /** A load fails at once, since it could replace a table with a part of its input. A job on logs fails at its end. */

@@ -1,40 +1,41 @@
-/** Warns of the tables of Delta Lake, Iceberg and Hudi whose files a source reads. */
+/** Refuses the files of the tables of Delta Lake, Iceberg and Hudi. */
+import type { Message } from "../../base/mod.ts";
 import { describeTable, findTable, foldersOfRows, TABLE_FOLDERS } from "../../formats/data_sets.ts";
-import type { StepContext } from "../../steps/step.ts";
+import { DecisionError, type StepContext } from "../../steps/step.ts";
 
-export class TableWarnings {
+export class TableGuard {
   /** The root folders of the last listing. Each folder is searched once. */
   #roots = new Set<string>();
 
-  constructor(private readonly context: StepContext) {}
+  constructor(
+    private readonly options: { readonly ignoreTableLog?: boolean | undefined },
+    private readonly context: StepContext,
+  ) {}
 
+  /** Throws DecisionError. */
   async check(paths: readonly string[]): Promise<void> {
-    const searched = this.#roots;
-    this.#roots = new Set();
+    if (this.options.ignoreTableLog) return;
+    const roots = new Set<string>();
     for (const folder of foldersOfRows(paths)) {
-      for (const { index } of folder.matchAll(/(?<=^|\/)/g)) {
-        const root = folder.slice(0, index);
-        if (this.#roots.has(root)) continue;
-        this.#roots.add(root);
-        if (searched.has(root)) continue;
-        for (const name of TABLE_FOLDERS.keys()) await this.#search(root, name).catch(() => {});
+      for (const { index } of folder.matchAll(/(?<=^|\/)/g)) roots.add(folder.slice(0, index));
+    }
+    for (const root of roots.difference(this.#roots)) {
+      for (const name of TABLE_FOLDERS.keys()) {
+        const refusal = await this.#search(root, name).catch(() => undefined);
+        if (refusal !== undefined) throw new DecisionError(refusal);
       }
     }
+    this.#roots = roots;
   }
 
   /** Throws if the folder does not exist, or must not be listed. */
-  async #search(root: string, folder: string): Promise<void> {
-    const { files, status } = this.context;
+  async #search(root: string, folder: string): Promise<Message | undefined> {
+    const { files } = this.context;
     await Deno.stat(root + folder);
     for await (const { name } of Deno.readDir(await files.resolve(root + folder, "list"))) {
       const table = findTable(`${folder}/${name}`);
-      if (table === undefined) continue;
-      return status.report({
-        kind: "warning",
-        code: "target_differs",
-        key: `table ${root}`,
-        text: describeTable(root || "./", table.format),
-      });
+      if (table !== undefined) return describeTable(root || "./", table.format);
     }
+    return undefined;
   }
 }

@@ -16,6 +16,8 @@ export const CHOICE_OPTIONS: readonly string[] = [
   "since",
   "exclude",
   "loadChecks",
+  "allowMissingColumns",
+  "ignoreTableLog",
 ];
 
 export function checksumOfOptions(options: SourceOptions): number {

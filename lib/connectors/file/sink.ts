@@ -2,9 +2,9 @@ import { refuseName, toSlashes } from "../../base/paths/mod.ts";
 import * as z from "zod";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sink } from "../../steps/define_step.ts";
-import { compressionOfName } from "../../formats/compression.ts";
 import { FILE_OUTPUT_NAMES, hasColumns, outputOf } from "../../formats/formats.ts";
 import { outerCompression } from "../../formats/output.ts";
+import { outputFormatOf, withNamedOptions } from "../../formats/output_names.ts";
 import { toLine } from "../../steps/lines.ts";
 import { Encoders } from "../../formats/objects/encoders.ts";
 import { FileLayout, optionsOfFiles } from "../../formats/objects/file_layout.ts";
@@ -19,7 +19,14 @@ import {
   whyWholeNeedsJob,
 } from "../../steps/options/job_target.ts";
 import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/layout_options.ts";
-import { checkWorkbook, OUTPUT_OPTIONS, SHEET, size } from "../../steps/options/output_options.ts";
+import {
+  checkWorkbook,
+  DROP_SHEETS,
+  OUTPUT_OPTIONS,
+  SHEET,
+  size,
+  WHOLE_WORKBOOK,
+} from "../../steps/options/output_options.ts";
 import { duration, integer } from "../../steps/options/schema.ts";
 import {
   checkTemplate,
@@ -28,13 +35,14 @@ import {
   TEMPLATE_DETAILS,
 } from "../../steps/options/template.ts";
 import type { SinkContext, Step } from "../../steps/step.ts";
+import { EarlierNotation } from "./write/earlier_notation.ts";
 import { FileStore } from "./write/file_store.ts";
 import { LineSink } from "./write/line_sink.ts";
 import { restrictFiles } from "./write/restrict_files.ts";
 import { TargetPaths } from "./write/target_paths.ts";
 import { NameTwins } from "./write/name_twins.ts";
 import { samplePath } from "./sample_path.ts";
-import { checkFormat, checkStream, formatOf } from "./write/sink_checks.ts";
+import { checkFormat, checkStream } from "./write/sink_checks.ts";
 
 const PERIODS = { hour: 3_600_000, day: 86_400_000 } as const satisfies Record<string, Millis>;
 
@@ -42,10 +50,11 @@ const OPTIONS = z.strictObject({
   path: template().meta({ description: "Path of the file, which is created; it can have `${…}`" }),
   format: z.enum(FILE_OUTPUT_NAMES).optional().meta({
     description:
-      "See [formats](../formats.md#writing); by the name `parquet`, or `xlsx` for a whole file; else `jsonl`",
+      "See [formats](../formats.md#writing); by default that of the extension, else `jsonl`",
   }),
   ...OUTPUT_OPTIONS,
   sheet: SHEET,
+  dropSheets: DROP_SHEETS,
   ...LAYOUT_OPTIONS,
   ...wholeOptions("the file"),
   maxBytes: size().optional().meta({
@@ -60,7 +69,8 @@ const OPTIONS = z.strictObject({
     description: "Number of earlier files to keep; all by default",
   }),
   reasons: z.boolean().optional().meta({
-    description: "For a `dlq`: whether each payload is written with its [reason](#dead-letters)",
+    description:
+      "For a `dlq`: whether each payload is written with its [reason](#dead-letters); by default it is",
   }),
 });
 
@@ -72,6 +82,9 @@ export const FILE_SINK = sink({
   details:
     `A record is delivered when its line is on disk. After a crash the last records may be written
 again. A line that the crash has cut is removed first, with a warning.
+
+The [name](../formats.md#writing) chooses the format, as \`out.csv\` or \`out.tsv.gz\` does. If such a file has JSON lines, the stage blocks until
+\`format\` is set or the file is moved away.
 
 With \`maxBytes\` or \`every\`, the file is renamed, for example to \`orders-20261217T101500000Z.jsonl\`, and a
 new one is started. Other programs may rename or remove the file, and several sinks may share it.
@@ -107,8 +120,11 @@ Text is written unchanged, but [a formula](../formats.md#formulas-in-csv) is a d
 
 ### Dead letters
 
-As the \`dlq\` of a pipeline, the sink writes only the payloads, and warns of that unless \`reasons\` is set. With \`reasons: true\`, each line has \`id\`, \`pipeline_id\`,
+As the \`dlq\` of a pipeline, the sink writes lines with \`id\`, \`pipeline_id\`,
 \`stage_id\`, \`error\`, \`attempts\` and \`payload\`. A payload that is not JSON is in \`payload_text\` or \`payload_base64\`. The file has mode 600.
+
+With \`reasons: false\`, or with \`columns\`, \`types\` or \`partitionBy\`, it writes only the payloads. A file that has only payloads blocks the stage until
+\`reasons\` is set or the file is moved away.
 
 ### A file per value
 
@@ -127,21 +143,34 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkStream(written.path),
     ...checkFormat(written),
     ...checkWhole(written),
-    ...checkWorkbook({ ...written, format: formatOf(written) }),
+    ...isNamedWorkbook(written) ? [] : checkWorkbook({ ...written, format: outputFormatOf(String(written.path), written) }),
     ...checkLayout(written, "path"),
   ],
   isBulk: true,
   files: { isLocal: true, outputPath: samplePath },
-  whyJobOnly: ({ format, replace, requireEmpty }) =>
-    whyWholeNeedsJob({ replace: format === "xlsx" && replace, requireEmpty }),
+  whyJobOnly(written) {
+    if (isNamedWorkbook(written)) return WHOLE_WORKBOOK;
+    const { path, replace, requireEmpty } = written;
+    const isWorkbook = outputFormatOf(String(path), written) === "xlsx";
+    return whyWholeNeedsJob({ replace: isWorkbook && replace, requireEmpty });
+  },
   target: {
     rules: { value: FILE_NAME },
     ...wholeTarget("path"),
     logsChanges: (config) =>
-      logsChanges(config, formatOf({ format: config.get("format"), path: config.get("path") })),
+      logsChanges(
+        config,
+        outputFormatOf(config.get("path") ?? "", { format: config.get("format") }),
+      ),
   },
   create: createSink,
 });
+
+/** A workbook by its name alone, and not whole. A job that replaces its targets can still make it whole. */
+function isNamedWorkbook(written: Readonly<Record<string, unknown>>): boolean {
+  const { path, format, replace, requireEmpty } = written;
+  return format === undefined && !replace && !requireEmpty && outputFormatOf(String(path), {}) === "xlsx";
+}
 
 async function createSink(given: Options, context: SinkContext): Promise<Step> {
   const {
@@ -152,21 +181,29 @@ async function createSink(given: Options, context: SinkContext): Promise<Step> {
     maxBytes = STEP_LIMITS.objectBytes,
     every = STEP_LIMITS.objectMs,
   } = given;
-  const format = formatOf({ ...given, path: path.source }) as NonNullable<Options["format"]>;
-  const compression = given.compression ?? compressionOfName(path.source);
-  const options = optionsOfFiles({ ...given, compression });
+  const options = optionsOfFiles(withNamedOptions(path.source, given));
+  const { format } = options;
+  // These options name fields of the payload.
+  const namesFields = (given.columns ?? given.types ?? given.partitionBy) !== undefined;
+  const reasons = given.reasons ?? (context.takesDeadLetters === true && !namesFields);
+  const notation = new EarlierNotation({
+    writesCsv: format === "csv" && given.format === undefined,
+    writesTabs: options.delimiter === "\t" && given.delimiter === undefined,
+    writesReasons: reasons && given.reasons === undefined,
+  });
   const layout = new FileLayout({
     ...given,
     target: path.mapTexts(toSlashes),
     escapesLastDot: refuseName("a.") !== undefined,
     kind: "path",
     hasColumns: hasColumns(format),
-    offersReasons: true,
+    reasons,
   });
   const paths = new TargetPaths(
     layout,
     context.files,
     context.keep("names", () => new NameTwins()),
+    replace || requireEmpty ? undefined : notation,
   );
   if (context.takesDeadLetters && layout.fixed !== undefined && !context.mode.job?.isDryRun) {
     await restrictFiles(layout.fixed, context.files);
@@ -181,7 +218,13 @@ async function createSink(given: Options, context: SinkContext): Promise<Step> {
   );
   const rules = fileRules(given, hasColumns(format));
   if (format === "xlsx") {
-    return openWorkbookSink({ layout, sheet: given.sheet, store, rules }, context);
+    return openWorkbookSink({
+      layout,
+      sheet: given.sheet,
+      dropSheets: given.dropSheets,
+      store,
+      rules,
+    }, context);
   }
   return objectStep({
     layout,

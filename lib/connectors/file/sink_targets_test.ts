@@ -199,12 +199,13 @@ Deno.test("a file with another header costs only its records", () =>
     assert.match((await send("eu", "xx", "eu")).join("\n"), /^done\n.*from columns.*\ndone$/);
   }));
 
-Deno.test("a path that is meant as standard output is refused, and commas in .tsv cause a warning", () => {
+Deno.test("a path that is meant as standard output, or names a format that is not written, is refused", () => {
   const check = (options: object) =>
     checkOptions(FILE_SINK, options).map((it) => `${it.severity}: ${it.message}`).join();
   assert.match(check({ path: "-" }), /^error: .*stdout: \{\}/);
   assert.match(check({ path: "/dev/stdout" }), /^error: .*stdout: \{\}/);
-  assert.match(check({ path: "a.tsv", format: "csv" }), /^warning: .*delimiter: tab/);
+  assert.match(check({ path: "a.avro" }), /^error: ends with .avro/);
+  assert.match(`${FILE_SINK.whyJobOnly?.({ path: "a.xlsx" })}`, /^a workbook cannot be appended to/);
   assert.equal(
     check({ path: "./-" }) + check({ path: "a.tsv", format: "csv", delimiter: "," }),
     "",

@@ -27,10 +27,11 @@ With \`format: container\`, the source reads the files of Docker's \`json-file\`
 ### Choosing files and lines
 
 Every file that matches a pattern is a partition of its own, so the order between files is not kept. Without \`follow\`, a job with
-\`detectTypes\` or \`--data-dir\` reads all files as one partition, in the order of their names.
+\`detectTypes\` or \`--data-dir\` reads all files as one partition, and so does one whose sink has a key.
+It reads them in the order of their names, with \`part-10\` after \`part-2\`.
 
 A wildcard skips [folders of unfinished work](../lake.md#what-is-not-read).
-A node waits for the first match in an existing folder. A name that [differs only in letter case](../paths.md#patterns) is read or named in a warning.
+A node waits for the first match in an existing folder. A name that [differs only in letter case](../paths.md#patterns) is read, or refused until it is renamed or excluded.
 
 A list such as \`path: [app.log, "jobs/*.log"]\` works like one pattern, and a file that two items match is read once. An item
 without a match gets a warning, and fails a job without \`--data-dir\`. If you add items, also to a single path, each file continues at its offset.

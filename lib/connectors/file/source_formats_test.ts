@@ -136,20 +136,23 @@ Deno.test("a bad CSV row costs that row, and names its line", async () => {
   }
 });
 
+Deno.test("the table below a title has its own delimiter", async () => {
+  const cases: [content: string, first: string][] = [
+    ["Stock report\nid,name\n1,Ana\n", '{"id":"1","name":"Ana"}'],
+    ["Stock\nMarch\n\nid;name\n1;Ana\n", '{"id":"1","name":"Ana"}'],
+    ["Stock\nMarch\n\nid;net\n1;2,50\n2;3,50\n3;4,50\n", '{"id":"1","net":"2,50"}'],
+    ["Stock\nMarch\n\nid;net;tax\n1;2;0\n2;3,50;1\n3;4,50;1\n", '{"id":"1","net":"2","tax":"0"}'],
+    ["Stock, all\nMarch\n\nid;net\n1;2,50\n2;3,50\n3;4,50\n", '{"id":"1","net":"2,50"}'],
+    ["Stock report,,\n,,\nid,name,n\n1,Ana,2\n", '{"id":"1","name":"Ana","n":"2"}'],
+    ["Stock\nid,name\n1,Ana\nEnd\n", '{"id":"1","name":"Ana"}'],
+  ];
+  for (const [content, first] of cases) assert.equal((await read("a.csv", content))[0], first, content);
+});
+
 Deno.test("a file that can only be guessed at is refused with its name and the option", async () => {
   const cases: [content: string | Uint8Array, message: RegExp][] = [
     ["id;price, net\n1;2,50\n", /^a.csv: both "," and ";" can separate .*; set delimiter: ";"/],
-    [
-      "Stock report\nid,name\n1,Ana\n",
-      /^a.csv: the first row, "Stock report", .* set skipRows: 1,/,
-    ],
-    ["Stock\nMarch\n\nid;name\n1;Ana\n", /skipRows: 3,/],
-    ["Stock\nMarch\n\nid;net\n1;2,50\n2;3,50\n3;4,50\n", /skipRows: 3,/],
-    ["Stock\nMarch\n\nid;net;tax\n1;2;0\n2;3,50;1\n3;4,50;1\n", /skipRows: 3,/],
-    ["Stock, all\nMarch\n\nid;net\n1;2,50\n2;3,50\n3;4,50\n", /skipRows: 3,/],
-    ["Stock report,,\n,,\nid,name,n\n1,Ana,2\n", /skipRows: 2,/],
-    ["Item,,Stock,\nid,name,n,unit\n1,Ana,2,kg\n", /skipRows: 1,/],
-    ["Stock\nid,name\n1,Ana\nEnd\n", /skipRows: 1,/],
+    ["Spend,June,\nwho,day,sum\na,b,3\n", /skipRows: 1/],
     [Buffer.from("id,Straße\n1,a\n", "latin1"), /^a.csv: the header .* set encoding/],
     ["PK\x03\x04…", /^a.csv is a zip archive or an Excel workbook/],
   ];
@@ -214,15 +217,15 @@ Deno.test("what is not JSON costs that value, unless the format is raw", async (
   assert.deepEqual(await read("a.log", 'a"\r', { format: "text" }), ['{"line":"a\\""}']);
 });
 
-Deno.test("a line above the limit, or an open quote before it, is one dead letter", async () => {
+Deno.test("a line above the limit is one dead letter, and an open quote before it is refused", async () => {
   const long = "x".repeat(9 << 20);
   const error = "2: the line is 9437184 bytes; the limit is 8384512";
   assert.deepEqual(await read("a.jsonl", `1\r\n${long}\r\n3\r\n`), ["1", error, "3"]);
   assert.deepEqual(await read("a.jsonl.gz", gzipSync(`1\n${long}\n3\n`)), ["1", error, "3"]);
   const rows = `2,${"y".repeat(100_000)}\n`.repeat(100);
-  const [dead, ...others] = await read("a.csv", `id,name\n1,"Ana\n${rows}`);
-  assert.match(dead!, /^2: a quote is not closed/);
-  assert.equal(others.filter((it) => it.startsWith('{"id":"2"')).length, 100);
+  const [refusal, ...others] = await read("a.csv", `id,name\n1,"Ana\n${rows}`);
+  assert.match(refusal!, /line 2 has a quote that is not closed .* quote: none/);
+  assert.deepEqual(others, []);
 });
 
 Deno.test("a file that is written byte by byte gives the records of the whole file", () =>

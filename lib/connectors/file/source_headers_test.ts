@@ -87,7 +87,7 @@ Deno.test("a first row in doubt is refused with the option that reads the file",
   }
 });
 
-Deno.test("a clear title is skipped with a note, and without types refused with the number of its lines", async () => {
+Deno.test("a clear title is skipped with a note, also without types", async () => {
   const cases: [table: string, skipRows: number, names: string][] = [
     ["Spend in June,,, / Supplier,Paid,Amount, / Tools,yes,310.00,", 1, "Amount,Paid,Supplier"],
     ["# station 4, hourly / day,mm / a,4", 1, "day,mm"],
@@ -97,9 +97,8 @@ Deno.test("a clear title is skipped with a note, and without types refused with 
   ];
   for (const [table, skipRows, names] of cases) {
     const untyped = await readCsv(table, { detectTypes: false });
-    assert.match(untyped.error, new RegExp(`skipRows: ${skipRows},`), table);
     assert.equal(namesOf(await readCsv(table, { skipRows })), names);
-    for (const result of [await readCsv(table), await readSheet(table)]) {
+    for (const result of [untyped, await readCsv(table), await readSheet(table)]) {
       assert.deepEqual([namesOf(result), result.rows.length], [names, 1], table);
       assert.match(result.notes.join(), /skipped the title/);
     }
@@ -108,7 +107,7 @@ Deno.test("a clear title is skipped with a note, and without types refused with 
     skipRows: 5,
     detectTypes: false,
   });
-  assert.match(long.error, /skipRows: 80,/);
+  assert.match(long.notes.join(), /the header is line 81/);
 });
 
 Deno.test("remarks beside the rows of a sheet make no header", async () => {
@@ -120,17 +119,25 @@ Deno.test("remarks beside the rows of a sheet make no header", async () => {
   assert.match(many.error, /skipRows: 3, else set header: true/);
 });
 
-Deno.test("a header that may be data gets a warning where a refusal could break a pipeline", async () => {
-  const scale = await readCsv("size,10,20,30 / a,4,1,7 / b,2,9,3");
-  const untyped = await readCsv("1,Ann / 2,Bo", { detectTypes: false });
-  for (const { error, warnings } of [scale, untyped]) {
-    assert.equal(error, "");
-    assert.match(warnings.join(), /has values such as "10?"; set header: false/);
+Deno.test("a header that may be data is refused, also without types", async () => {
+  const cases: [table: string, refusal: RegExp][] = [
+    ["size,10,20,30 / a,4,1,7 / b,2,9,3", /has values such as "10"; set header: false/],
+    ["Ann,Oslo / Bo,Oslo / Cy,Oslo", /has values such as "Oslo"/],
+    ["id,name,,, / 1,Ann,x,y, / 2,Bo,x,y,", /does not name the 4 columns/],
+    ["id,t / ,(C) / a,4.5", /headerRows: 2/],
+  ];
+  for (const [table, refusal] of cases) {
+    assert.match((await readCsv(table, { detectTypes: false })).error, refusal);
+    assert.equal((await readCsv(table, { header: true })).error, "");
   }
-  const sparse = await readCsv("id,name,,, / 1,Ann,x,y, / 2,Bo,x,y,", { detectTypes: false });
-  assert.equal(sparse.rows.length, 2);
-  assert.match(sparse.warnings.join(), /does not name the 4 columns/);
-  assert.deepEqual((await readCsv("1,Ann / 2,Bo", { header: true })).warnings, []);
+});
+
+Deno.test("a first row of measured values is data", async () => {
+  for (const read of [readCsv, readSheet]) {
+    const result = await read("1,ok,0.50276 / 2,ok,0.53014 / 3,ok,0.52608");
+    assert.deepEqual([namesOf(result), result.rows.length], ["column_1,column_2,column_3", 3]);
+    assert.match((await read("Ann,0.50276 / Bo,0.53014 / Cy,0.52608")).error, /header: false/);
+  }
 });
 
 Deno.test("the row names of R get a column", async () => {
@@ -154,11 +161,11 @@ Deno.test("rows that are left out are counted", async () => {
   );
 });
 
-Deno.test("a footer gets a warning, and skipFooter leaves it out of rows and types", async () => {
+Deno.test("a footer is refused, and skipFooter leaves it out of rows and types", async () => {
   const many = Array.from({ length: 30_000 }, (_, i) => `${i},1`).join(" / ");
   for (const [read, body] of [[readCsv, many], [readSheet, "1,1 / 2,1"]] as const) {
     const table = `id,n / ${body} / Total,3 / Source: us,`;
-    assert.match((await read(table)).warnings.join(), /footer, "Total,3"; set skipFooter: 2 /);
+    assert.match((await read(table)).error, /footer, "Total,3"; set skipFooter: 2 /);
     const { rows, declared, warnings, notes } = await read(table, { skipFooter: 2 });
     assert.equal(rows.length, body.split(" / ").length);
     assert.deepEqual([declared, warnings], [["id int64, n int64"], []]);
@@ -184,10 +191,11 @@ Deno.test("quote, escape and padShortRows read other dialects", async () => {
   }
 });
 
-Deno.test("a value in quotes that spans whole rows gets a warning", async () => {
+Deno.test("a value in quotes that spans whole rows is refused", async () => {
   const swallowed = await readCsv('id\ttitle / 1\t"Big Day / 2\tPlain / 3\tSingle 12"');
-  assert.match(swallowed.warnings.join(), /look like whole rows.*set quote: none/);
-  assert.deepEqual((await readCsv('id,address / 1,"Main St / Rome, Italy"')).warnings, []);
+  assert.match(swallowed.error, /look like whole rows.*set quote: none/);
+  assert.match((await readCsv('id,size / 1,"12 / 2,14 / 3,15"')).error, /set quote: none/);
+  assert.equal((await readCsv('id,address / 1,"Main St / Rome,Italy"')).rows.length, 1);
 });
 
 Deno.test("a row of several cells above a wider one is no clear title of a sheet", async () => {
@@ -209,15 +217,13 @@ Deno.test("headerRows takes no row of data", async () => {
   }
 });
 
-Deno.test("a header that is likely right gets a warning, and loses no row", async () => {
+Deno.test("a header that is likely right loses no row", async () => {
   const tables = [
     "name,score,age / Ann,absent,unknown / Bo,12,30 / Cy,14,31 / Di,15,40 / Ed,11,22",
     "country,2019,2020,2021 / AT,1995,2010,2030 / BE,1980,2001,2050",
   ];
   for (const table of tables) {
-    const { rows, warnings } = await readCsv(table);
-    assert.equal(rows.length, table.split(" / ").length - 1);
-    assert.match(warnings.join(), /header: true/);
+    assert.equal((await readCsv(table)).rows.length, table.split(" / ").length - 1);
   }
 });
 

@@ -6,6 +6,7 @@ import {
   FILE_DIALECT,
   FORMAT_DESCRIPTION,
   FORMAT_OPTIONS,
+  IGNORE_TABLE_LOG,
   PARTITIONS,
   UNZIP,
 } from "../../formats/options/format_options.ts";
@@ -64,6 +65,7 @@ export const SOURCE_OPTIONS = z.strictObject({
   }),
   loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
+  ignoreTableLog: IGNORE_TABLE_LOG,
   unzip: UNZIP,
   ...FORMAT_OPTIONS,
   format: z.enum([...FORMAT_NAMES, "container"]).optional().meta({

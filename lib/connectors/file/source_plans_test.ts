@@ -246,11 +246,11 @@ Deno.test("the option that a first run has named corrects its column in a replac
   assert.deepEqual(targets, ["retyped date", "existing string"]);
 });
 
-Deno.test("a name with other punctuation in a later file gets a warning", async () => {
+Deno.test("a name with other punctuation in a later file is refused", async () => {
   const files = { "a.csv": "id,Province/State\n1,a\n", "b.csv": "id,Province_State\n2,b\n" };
   assert.match(
-    `${(await readFiles(files)).warnings}`,
-    /"Province_State" where earlier files have "Province\/State"/,
+    (await readFiles(files)).error,
+    /lacks the column "Province\/State".* but has "Province_State"; set snakeCase/,
   );
   assert.deepEqual((await readFiles(files, { snakeCase: true })).warnings, []);
   assert.deepEqual(

@@ -53,15 +53,11 @@ Deno.test("brackets in the working directory are no wildcard", () => {
 for (const follow of [true, false]) {
   const how = follow ? "with follow" : "without follow";
 
-  testRuns(`a file or folder in another spelling is read or named, ${how}`, async (runs) => {
+  testRuns(`a file or folder in another spelling is read or refused, ${how}`, async (runs) => {
     runs.append({ "in-1/a.csv": "1\n", "in-1/B.CSV": "2\n", "IN-2/c.csv": "3\n" });
-    const read = (await runs.read("in-*/*.csv", { follow })).sort();
-    if (matchKey("A") === "a") return assert.deepEqual([read, runs.reports], [["1", "2", "3"], []]);
-    assert.deepEqual(read, ["1"]);
-    assert.match(
-      runs.reports.join(),
-      /^IN-2\/, in-1\/B.CSV are not read, since the pattern differs/,
-    );
+    const reading = runs.read("in-*/*.csv", { follow });
+    if (matchKey("A") === "a") return assert.deepEqual((await reading).sort(), ["1", "2", "3"]);
+    await assert.rejects(reading, /IN-2\/, .*in-1\/B.CSV are not read, since the pattern differs/);
   });
 
   testRuns(

@@ -83,7 +83,7 @@ Deno.test("what can be read in two ways stays a string, and a warning names the 
   assert.match(await readColumn("1|NA"), /^string "1" "NA" column x .*nulls: \["NA"\]/);
   assert.equal(await readColumn("1|NA|-9", { nulls: ["NA", "-9"] }), "int64 1 null null");
   assert.match(
-    await readColumn("1|2|Total"),
+    await readColumn("1|2|Total", { skipFooter: 0 }),
     /column x stays a string: it has "Total" among numbers/,
   );
   assert.match(await readColumn("$1|$2|$3|$4"), /formatted numbers such as "\$1"/);
@@ -127,7 +127,7 @@ Deno.test("the files of a table share its types, and with tables each has its ow
     "b.csv.gz": gzipSync("zip,id,note\n01067,2,x\n"),
     "c.csv": "id\n",
   };
-  const one = await readFiles(files);
+  const one = await readFiles(files, { allowMissingColumns: true });
   assert.deepEqual(one.notes, ["columns: id int64, zip string, note string"]);
   assert.deepEqual(one.rows, ['{"id":1,"zip":"10115"}', '{"zip":"01067","id":2,"note":"x"}']);
   assert.deepEqual([describeShape(one.records[0]?.shape)], one.declared);

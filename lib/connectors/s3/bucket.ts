@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import { Readable } from "node:stream";
 import {
+  DeleteObjectCommand,
   GetObjectCommand,
   ListObjectsV2Command,
   PutObjectCommand,
@@ -181,6 +182,11 @@ export class Bucket {
       }
       return true;
     });
+  }
+
+  async delete(key: string, signal: AbortSignal): Promise<void> {
+    const command = new DeleteObjectCommand({ ...this.#common, Key: key });
+    await this.#send(`delete ${key} from`, 0, signal, (client, it) => client.send(command, it));
   }
 
   close(): void {

@@ -6,7 +6,7 @@ import { tlsSettingNames, toTlsError } from "../../steps/tls_option.ts";
 import type { BucketOptions, EncryptionOptions } from "./options.ts";
 
 /** Stands between `cannot` and the bucket. */
-export type Action = "list" | `read ${string} in` | `write ${string} to`;
+export type Action = "list" | `read ${string} in` | `write ${string} to` | `delete ${string} from`;
 
 /** One object cannot be read, and others can. */
 export class ObjectError extends Error {

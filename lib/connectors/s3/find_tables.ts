@@ -1,4 +1,4 @@
-/** Warns of the tables of Delta Lake, Iceberg and Hudi whose objects a source reads. */
+/** Refuses the objects of the tables of Delta Lake, Iceberg and Hudi. */
 import {
   describeTable,
   findTable,
@@ -6,15 +6,21 @@ import {
   TABLE_FOLDERS,
   withoutPartitions,
 } from "../../formats/data_sets.ts";
-import type { StepStatus } from "../../steps/step.ts";
+import type { Message } from "../../base/mod.ts";
+import { DecisionError } from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 
-export class TableWarnings {
-  readonly #tables = new Map<string, string>();
+export class TableGuard {
+  readonly #tables = new Map<string, Message>();
   /** Of the wanted objects. */
   readonly #folders = new Set<string>();
 
-  constructor(private readonly bucketName: string, private readonly status: StepStatus) {}
+  constructor(
+    private readonly options: {
+      readonly bucket: string;
+      readonly ignoreTableLog?: boolean | undefined;
+    },
+  ) {}
 
   /** For a prefix within a table, whose listing lacks the log. */
   async searchAbove(bucket: Bucket, prefix: string, signal: AbortSignal): Promise<void> {
@@ -33,23 +39,18 @@ export class TableWarnings {
     for (const { key } of listed) {
       const table = findTable(key);
       if (table === undefined || this.#tables.has(table.root)) continue;
-      const name = `s3://${this.bucketName}/${table.root}`;
+      const name = `s3://${this.options.bucket}/${table.root}`;
       this.#tables.set(table.root, describeTable(name, table.format));
     }
     for (const folder of foldersOfRows(wanted.map(({ key }) => key))) this.#folders.add(folder);
   }
 
-  /** After a whole listing. */
-  report(): void {
-    for (const [root, warning] of this.#tables) {
-      const isRead = this.#folders.values().some((folder) => folder.startsWith(root));
-      this.status.report({
-        kind: "warning",
-        code: "target_differs",
-        key: `table ${root}`,
-        text: isRead ? warning : undefined,
-      });
-    }
+  /** Call it after a whole listing. Throws DecisionError. */
+  check(): void {
+    const folders = [...this.#folders];
     this.#folders.clear();
+    for (const [root, refusal] of this.options.ignoreTableLog ? [] : this.#tables) {
+      if (folders.some((folder) => folder.startsWith(root))) throw new DecisionError(refusal);
+    }
   }
 }

@@ -5,6 +5,7 @@ import { ArchivedError } from "../../formats/loads/archived_files.ts";
 import { type ListedFile, loadedUpTo, newFileLoad } from "../../formats/loads/listed_file.ts";
 import type { WholeOptions } from "../../formats/files/whole_files.ts";
 import { type Listing, NewFiles } from "../../formats/loads/new_files.ts";
+import { sortByName } from "../../formats/name_order.ts";
 import type { FileLoad } from "../../steps/loads.ts";
 import type {
   EarlierProgress,
@@ -15,7 +16,7 @@ import type {
 } from "../../steps/step.ts";
 import { Bucket, type Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
-import { TableWarnings } from "./find_tables.ts";
+import { TableGuard } from "./find_tables.ts";
 import { finishedBy, needOf, Survey } from "./finished.ts";
 import { ObjectFile } from "./object_file.ts";
 import { BUCKET_OPTIONS, findHiddenRows, hasContent, keyFilter, warnOfHidden } from "./options.ts";
@@ -23,8 +24,12 @@ import { decodePosition, type Position } from "./position.ts";
 
 type Options = WholeOptions & ConstructorParameters<typeof Bucket>[0] & {
   readonly prefix: string;
+  readonly ignoreTableLog?: boolean | undefined;
   readonly match?: string | undefined;
 };
+
+/** The options that choose objects, and do not decide which lines are dead letters. */
+const CHOICE_OPTIONS = ["match", "loadChecks", "allowMissingColumns", "ignoreTableLog"];
 
 /** The connection of the source's current run. */
 type Access = { bucket: Bucket; signal: AbortSignal };
@@ -53,7 +58,7 @@ export async function readNewObjects(
 async function listObjects(options: Options, access: Access, status: StepStatus): Promise<Listing> {
   const { bucket, prefix, match } = options;
   const fits = keyFilter(prefix, match);
-  const tables = new TableWarnings(bucket, status);
+  const tables = new TableGuard(options);
   await tables.searchAbove(access.bucket, prefix, access.signal);
   const files = new Map<Listed, ListedFile>();
   let hidden: string | undefined;
@@ -64,14 +69,14 @@ async function listObjects(options: Options, access: Access, status: StepStatus)
     }
     tables.note(objects, objects.filter((it) => files.has(it)));
   }
-  tables.report();
+  tables.check();
   warnOfHidden(status, hidden);
   const deciding = Object.entries(options).filter(([name]) =>
-    !(name in BUCKET_OPTIONS || name === "match" || name === "loadChecks")
+    !(name in BUCKET_OPTIONS || CHOICE_OPTIONS.includes(name))
   );
   const text = `s3://${bucket}/${prefix} has no objects`;
   return {
-    files: [...files.values()],
+    files: sortByName([...files.values()], ({ name }) => name),
     optionsChecksum: crc32(JSON.stringify(deciding)),
     rejectsFiles: true,
     onEmpty(hasLoaded) {

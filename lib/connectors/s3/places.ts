@@ -1,4 +1,5 @@
 import { isWorkbook, parseFileTarget, planFile } from "../../formats/options/file_names.ts";
+import { withNamedOptions } from "../../formats/output_names.ts";
 import {
   asLiteral,
   type Location,
@@ -39,19 +40,30 @@ export const S3_PLACES: Places = {
         id: location.text,
         isWorkbook: (given) => isWorkbook(target, given),
         stepFor(table, existing, given) {
-          const { path, options } = planFile(target, table, existing, given);
+          const { path, name, options } = planFile(target, table, existing, given);
           const adds = existing.kind === "append" || existing.kind === "continue";
           if (adds && target.kind === "file") {
             throw new PlaceError("an object cannot be appended to; give a prefix that ends with /");
           }
           const objects = adds
-            ? { prefix: `${asLiteral(target.start)}${table}/` }
+            ? { prefix: `${asLiteral(target.start)}${table}/`, ...optionsOfName(name, given) }
             : { object: path, ...wholeOptionsFor(existing) };
           return { name: "s3", options: { ...address.options, ...objects, ...options } };
         },
       };
     }),
 };
+
+/** A prefix has no extension that could imply them. */
+function optionsOfName(
+  name: string,
+  { format: given }: WrittenStep["options"],
+): WrittenStep["options"] {
+  const { format, delimiter, compression } = withNamedOptions<WrittenStep["options"]>(name, {
+    format: given,
+  });
+  return { format, delimiter: delimiter && "tab", compression };
+}
 
 function addressOf({ text, env }: Location): Address | undefined {
   if (!text.startsWith("s3://")) return undefined;

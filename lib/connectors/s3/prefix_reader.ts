@@ -3,15 +3,22 @@ import { Buffer } from "node:buffer";
 import { type Millis, STEP_LIMITS } from "../../base/mod.ts";
 import { sleep } from "../../base/wait.ts";
 import type { SourceRecord, SourceRecords } from "../../model/record/mod.ts";
-import { ContentError, FileError } from "../../formats/file_text.ts";
+import { ContentError, DoubtError, FileError } from "../../formats/file_text.ts";
 import { fileOf, type FileOrigin } from "../../formats/input.ts";
 import { openReader, type ReadOptions } from "../../formats/record_reader.ts";
 import { noticesFor } from "../../formats/read_options.ts";
 import { PathColumns } from "../../formats/path_columns.ts";
+import { orderKeyOf, sortByName } from "../../formats/name_order.ts";
+import { ColumnGuard } from "../../formats/typing/column_guard.ts";
 import { type InputFile, InputTables } from "../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../formats/typing/typing.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
-import { type PartitionRead, PermanentError, type SourceContext } from "../../steps/step.ts";
+import {
+  DecisionError,
+  type PartitionRead,
+  PermanentError,
+  type SourceContext,
+} from "../../steps/step.ts";
 import type { Bucket, Listed } from "./bucket.ts";
 import { ObjectError } from "./errors.ts";
 import {
@@ -23,7 +30,7 @@ import {
   type Pass,
   Survey,
 } from "./finished.ts";
-import { TableWarnings } from "./find_tables.ts";
+import { TableGuard } from "./find_tables.ts";
 import type { ListedDigests } from "./listed_digests.ts";
 import { ObjectFile } from "./object_file.ts";
 import { encodePosition, isBehind, type ListingCursor, type Position } from "./position.ts";
@@ -37,6 +44,7 @@ export type PrefixOptions = Omit<ReadOptions, "name"> & {
   /** Identifies what the position belongs to. */
   readonly scope: string;
   readonly match?: string | undefined;
+  readonly ignoreTableLog?: boolean | undefined;
   readonly partitions?: boolean | undefined;
   /** Undefined to end with the objects that are there. */
   readonly intervalMs: Millis | undefined;
@@ -71,7 +79,8 @@ export class PrefixReader {
   readonly #pathColumns: PathColumns;
   /** A whole job reads each key once, and has none. */
   #readKeys: ReadKeys | undefined;
-  readonly #tables: TableWarnings;
+  readonly #tables: TableGuard;
+  readonly #columns: ColumnGuard;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
 
@@ -82,8 +91,9 @@ export class PrefixReader {
   ) {
     this.#number = run.firstNumber;
     this.#fits = keyFilter(options.prefix, options.match);
-    this.#pathColumns = new PathColumns(options.partitions, run.context.status);
-    this.#tables = new TableWarnings(options.bucket, run.context.status);
+    this.#pathColumns = new PathColumns(options, run.context.status);
+    this.#tables = new TableGuard(options);
+    this.#columns = new ColumnGuard(options, run.context);
     this.#inputs = hasTyping(options) ? new InputTables(options, run.context) : undefined;
   }
 
@@ -143,7 +153,7 @@ export class PrefixReader {
         `s3://${options.bucket}/${options.prefix} has no objects that match`,
       );
     }
-    await this.#inputs.survey(files, signal);
+    await this.#inputs.survey(sortByName(files, ({ name }) => name), signal);
   }
 
   #toInputFile(object: Listed): InputFile {
@@ -179,6 +189,7 @@ export class PrefixReader {
     const stored = match.length <= S3_LIMITS.storedMatchChars ? match : undefined;
     let survey: Survey | undefined;
     let skipped: string | undefined;
+    let first: Listed | undefined;
     let [nowMs, pageCount, count] = [0, 0, 0];
     for await (const page of this.bucket.list(prefix, undefined, signal)) {
       survey ??= new Survey(finished, (nowMs = page.nowMs) - S3_LIMITS.settleMs, stored, before);
@@ -195,13 +206,17 @@ export class PrefixReader {
         const isFinished = () => wasRead?.(object) ?? survey?.countsAsFinished(object) === true;
         this.#readKeys?.onListed(object.key, isFinished);
         wanted.push(object);
+        if (first === undefined && isFinished()) first = object;
         this.#pathColumns.note(object.key);
       }
       this.#tables.note(page.objects, wanted);
       [pageCount, count] = [pageCount + 1, count + wanted.length];
     }
     this.#readKeys?.endListing();
-    this.#tables.report();
+    this.#tables.check();
+    if (first !== undefined && this.#columns.wants(first.key) && (wasRead || survey?.dueCount)) {
+      await this.#columns.startWith(this.#toInputFile(first));
+    }
     warnOfHidden(context.status, skipped);
     return { survey: survey as Survey, nowMs, pageCount, count };
   }
@@ -222,14 +237,13 @@ export class PrefixReader {
     listed: readonly Listed[] | undefined,
     from: ListingCursor | undefined,
   ): Promise<Millis> {
-    const { bucket, options: { prefix }, run: { signal } } = this;
+    const { bucket, run: { signal } } = this;
     if (from?.offset !== undefined) {
       await this.#readObject(pass, new ObjectFile(from.object, bucket, signal), from);
     }
-    const pages = listed ? [{ objects: listed }] : bucket.list(prefix, from?.object.key, signal);
     const queue: ObjectFile[] = [];
     let [room, waitingMs] = [S3_LIMITS.knownObjects - pass.known.size, Infinity];
-    for await (const { objects } of pages) {
+    for await (const { objects } of this.#listAfter(from?.object.key, listed)) {
       this.#noteWaiting(pass, objects);
       for (const object of objects) {
         const need = this.#isWanted(object) ? needOf(pass, object) : "nothing";
@@ -242,6 +256,25 @@ export class PrefixReader {
     await this.#push([]);
     this.#mark(pass);
     return waitingMs;
+  }
+
+  /** A stored position relies on the byte order of the listing. A whole job stores none, so it sorts digits as numbers. */
+  async *#listAfter(
+    key: string | undefined,
+    listed: readonly Listed[] | undefined,
+  ): AsyncGenerator<{ readonly objects: readonly Listed[] }> {
+    const { bucket, options: { prefix }, run: { signal, context } } = this;
+    const isSorted = context.mode.kind === "whole_job";
+    const pages = listed
+      ? [{ objects: listed }]
+      : bucket.list(prefix, isSorted ? undefined : key, signal);
+    if (!isSorted) return yield* pages;
+    const after = key === undefined ? "" : orderKeyOf(key);
+    const rest: Listed[] = [];
+    for await (const { objects } of pages) {
+      for (const it of objects) if (this.#isWanted(it) && orderKeyOf(it.key) > after) rest.push(it);
+    }
+    yield { objects: sortByName(rest, (it) => it.key) };
   }
 
   /** Objects are read in the order of their keys, so a later one can have waited longer. */
@@ -270,7 +303,7 @@ export class PrefixReader {
       const options = { ...this.options, follow: false, name: object.key, typing, notices };
       const reader = await openReader(
         file,
-        { ...options, offersItems: true },
+        { ...options, ...this.#columns.readOptions, offersItems: true },
         from?.detected || undefined,
       );
       const extend = this.#pathColumns.open(object.key, reader.pathTypes);
@@ -292,6 +325,11 @@ export class PrefixReader {
       }
       if (reader.waitsFor !== "") throw new ContentError(`ends before ${reader.waitsFor}`);
     } catch (error) {
+      if (error instanceof DoubtError) {
+        // The position stays before this object, or within it, until an option decides.
+        await this.#push([]);
+        throw new DecisionError(error.about(name));
+      }
       if (error instanceof FileError) {
         failure = error.about(name).text;
         status.report({ kind: "error", ...error.data });

@@ -84,10 +84,14 @@ export class S3Store implements ObjectStore {
       }
     } catch (error) {
       if (!(error instanceof DeniedError)) throw error;
-      const text = `stale objects are not named: ${error.message}`;
+      const text = `stale objects are not found: ${error.message}`;
       this.context.status.report({ kind: "warning", code: "check_unavailable", key: "list", text });
     }
     return keys;
+  }
+
+  async remove(key: string, signal: AbortSignal): Promise<void> {
+    await (await this.#open()).delete(key, signal);
   }
 
   async put(prefix: string, content: Content, state: PutState, signal: AbortSignal): Promise<void> {

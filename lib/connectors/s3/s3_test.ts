@@ -270,10 +270,10 @@ Deno.test("s3 source: all keys decide the types of partitions, also after a rest
     '{"id":3,"a":2,"zip":"01067"}',
   ]);
   assert.deepEqual((await read(s3, records[0], { partitions: true })).payloads, payloads.slice(1));
-  assert.match((await read(s3)).warnings.join(), /lack a, zip.*a=1.*partitions: true/);
+  assert.deepEqual((await read(s3)).payloads, payloads);
 });
 
-Deno.test("s3 source: unfinished work is read only if match names it, and a table is named", async () => {
+Deno.test("s3 source: unfinished work is read only if match names it, and a table is refused", async () => {
   await using s3 = new MockS3();
   const folders = ["_2024", "_temporary/0", ".spark-staging-1", "_delta_log"];
   folders.forEach((folder, i) => s3.put(`t/${folder}/x.json`, `${i}`));
@@ -287,8 +287,10 @@ Deno.test("s3 source: unfinished work is read only if match names it, and a tabl
   s3.put("u/metadata/00001-a.metadata.json", "{}");
   const tables = { "t/": "Delta Lake", "t/k=1/": "Delta Lake", u: "Iceberg", "u/data": "Iceberg" };
   for (const [prefix, format] of Object.entries(tables)) {
-    const { warnings } = await read(s3, undefined, { prefix, match: "*.parquet" });
-    assert.match(warnings.join(), new RegExp(`s3://lake/${prefix[0]}/ is a table of ${format}`));
+    const options = { prefix, match: "*.parquet" };
+    const refusal = new RegExp(`s3://lake/${prefix[0]}/ is a table of ${format}`);
+    await assert.rejects(read(s3, undefined, options), refusal);
+    await read(s3, undefined, { ...options, ignoreTableLog: true });
   }
 });
 
@@ -349,4 +351,33 @@ Deno.test("s3 source: the lag counts from the oldest unread object", async () =>
   s3.put("in/a.jsonl", "{}\n".repeat(20_000), oldest + 60_000);
   s3.put("in/b.jsonl", "{}\n", oldest);
   assert.equal(await findWaitingSince(openSource(S3_SOURCE, s3.options, testContext())), oldest);
+});
+
+Deno.test("s3 source: an object in doubt blocks, and is read once an option decides", async () => {
+  const cases: [text: string, refusal: RegExp, options: object, rows: string[]][] = [
+    ["id,n\nb,2\nTotal,2\n", /skipFooter: 1/, { skipFooter: 1 }, ['{"id":"b","n":"2"}']],
+    ["id\nb\n", /lacks the column "n"/, { allowMissingColumns: true }, ['{"id":"b"}']],
+  ];
+  for (const [text, refusal, options, rows] of cases) {
+    await using s3 = new MockS3();
+    s3.put("a.csv", "id,n\na,1\n");
+    const { point } = await read(s3);
+    s3.put("b.csv", text);
+    await assert.rejects(read(s3, point), refusal);
+    assert.deepEqual((await read(s3, point, options)).payloads, rows);
+  }
+});
+
+Deno.test("s3 source: a job reads part-10 after part-2, also when it resumes", async () => {
+  await using s3 = new MockS3();
+  for (const n of [1, 10, 2]) s3.put(`part-${n}.jsonl`, `${n}\n`);
+  const readFrom = async (from?: ResumePoint): Promise<SourceRun> => {
+    const context = testContext({ mode: { kind: "whole_job", job: {} } });
+    const run = new SourceRun(openSource(S3_SOURCE, s3.options, context), { from });
+    await run.finished;
+    return run;
+  };
+  const all = await readFrom();
+  assert.deepEqual(all.payloads, ["1", "2", "10"]);
+  assert.deepEqual((await readFrom(all.resumeAfter(1))).payloads, ["10"]);
 });

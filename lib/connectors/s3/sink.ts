@@ -4,6 +4,7 @@ import { sink } from "../../steps/define_step.ts";
 import { COMPRESSIONS } from "../../formats/compression.ts";
 import { FILE_OUTPUT_NAMES, hasColumns, outputOf, WORKBOOK_FILE } from "../../formats/formats.ts";
 import { outerCompression } from "../../formats/output.ts";
+import { outputFormatOf, withNamedOptions } from "../../formats/output_names.ts";
 import { Encoders } from "../../formats/objects/encoders.ts";
 import { FileLayout, optionsOfFiles } from "../../formats/objects/file_layout.ts";
 import { objectStep } from "../../formats/objects/object_sink.ts";
@@ -21,6 +22,7 @@ import { checkLayout, LAYOUT_OPTIONS, logsChanges } from "../../steps/options/la
 import {
   checkOutput,
   checkWorkbook,
+  DROP_SHEETS,
   OUTPUT_OPTIONS,
   SHEET,
   size,
@@ -50,8 +52,9 @@ const OPTIONS = z.strictObject({
     description: "For `once`, in place of `prefix`: key of the one object; it can have `${…}`",
   }),
   ...wholeOptions("`object`"),
-  format: z.enum(FILE_OUTPUT_NAMES).default("jsonl").meta({
-    description: "See [formats](../formats.md#writing)",
+  format: z.enum(FILE_OUTPUT_NAMES).optional().meta({
+    description:
+      "See [formats](../formats.md#writing); by default that of the extension of `object`, else `jsonl`",
   }),
   every: duration().refine((ms) => ms <= DAY_MS, { error: "must be at most 24h" }).prefault("1m")
     .meta({
@@ -65,6 +68,7 @@ const OPTIONS = z.strictObject({
   ...ENCRYPTION_OPTIONS,
   ...OUTPUT_OPTIONS,
   sheet: SHEET,
+  dropSheets: DROP_SHEETS,
 });
 
 export const S3_SINK = sink({
@@ -117,8 +121,8 @@ control character or a leading dot. Slashes that are written in the expression m
     ...checkAccess(written),
     ...checkPrefix(written),
     ...checkLayout(written, "prefix"),
-    ...checkOutput(written, written.format ?? "jsonl"),
-    ...checkWorkbook(written),
+    ...checkOutput(written, formatOf(written)),
+    ...checkWorkbook({ ...written, format: formatOf(written) }),
   ],
   isBulk: true,
   whyJobOnly: whyWholeNeedsJob,
@@ -133,10 +137,12 @@ control character or a leading dot. Slashes that are written in the expression m
       }`;
       return { ...written, object: String(prefix).replace(/\/?$/, ending), replace: true };
     },
-    logsChanges: (config) => logsChanges(config, config.get("format")),
+    logsChanges: (config) =>
+      logsChanges(config, formatOf({ format: config.get("format"), object: config.get("object") })),
   },
   inspect: (options, context) => inspectAccess(options, context),
-  create(options, context) {
+  create(given, context) {
+    const options = withNamedOptions(given.object?.source ?? "", given);
     const { object, prefix = parseTemplate(""), format, maxBytes, every: everyMs } = options;
     const target = object ?? prefix;
     const output = format === "xlsx" ? WORKBOOK_FILE : outputOf(format);
@@ -155,12 +161,22 @@ control character or a leading dot. Slashes that are written in the expression m
     const stage = isWhole(options, context) ? store.stage.bind(store) : undefined;
     const rules = fileRules(options, hasColumns(format));
     if (format === "xlsx") {
-      return openWorkbookSink({ layout, sheet: options.sheet, store, rules }, context);
+      return openWorkbookSink({
+        layout,
+        sheet: options.sheet,
+        dropSheets: options.dropSheets,
+        store,
+        rules,
+      }, context);
     }
     const encoders = new Encoders(outputOf(format), optionsOfFiles(options), toLine);
     return objectStep({ layout, encoders, store, rules, maxBytes, everyMs, stage }, context);
   },
 });
+
+function formatOf(written: Readonly<Record<string, unknown>>): unknown {
+  return outputFormatOf(String(written.object ?? ""), written);
+}
 
 function checkObject(
   { object, prefix, replace, requireEmpty }: Readonly<Record<string, unknown>>,

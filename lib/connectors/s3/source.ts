@@ -8,6 +8,7 @@ import {
   checkFileDialect,
   FILE_DIALECT,
   FORMAT_OPTIONS,
+  IGNORE_TABLE_LOG,
   PARTITIONS,
 } from "../../formats/options/format_options.ts";
 import { checkTyping, TYPING } from "../../formats/options/typing_options.ts";
@@ -35,6 +36,7 @@ const OPTIONS = z.strictObject({
   }),
   loadChecks: LOAD_CHECKS_OPTION,
   partitions: PARTITIONS,
+  ignoreTableLog: IGNORE_TABLE_LOG,
   ...CONNECTION,
   ...FORMAT_OPTIONS,
   ...FILE_DIALECT,
@@ -49,6 +51,8 @@ export const S3_SOURCE = source({
 again, with a warning. The metadata \`bucket\`, \`key\` and \`line\` say where a record is from. Without \`match\`, names that start
 with \`_\` or \`.\` after the prefix are left out, such as \`_SUCCESS\`. With it, [folders of unfinished work](../lake.md#what-is-not-read) are. A source that would read the objects of its own
 pipeline is refused.
+
+A job reads \`part-10\` after \`part-2\`. A node reads in the byte order of the keys, so pad such numbers with zeros there.
 
 Without \`follow\`, the source ends with the objects that are there, and its next start reads the new ones. A job with
 \`--data-dir\` continues by its [list of loads](../nightly-reference.md#files) instead. In a cluster, one node reads at a time. After a crash, reading continues
@@ -73,6 +77,7 @@ memory, and blocks if the prefix has more than ${groupDigits(S3_LIMITS.directory
 | Situation                                               | Result                                                                                       |
 | ------------------------------------------------------- | -------------------------------------------------------------------------------------------- |
 | wrong credentials, region or bucket; throttling         | the stage is blocked, and names the cause                                                    |
+| [a header, footer or column in doubt](../formats.md#the-header) | the stage is blocked, and names the option |
 | a line, row or row group cannot be read                 | a dead letter; the rest of the object is read                                                |
 | an object is truncated, archived or in another format   | a dead letter with its key; store it again to have it read                                   |
 | an object is removed or replaced before its end is read | a [notice](../troubleshooting.md#input-that-has-vanished); a new version is read from byte 0 |

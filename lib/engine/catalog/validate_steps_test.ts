@@ -107,10 +107,7 @@ Deno.test("a source that would read its pipeline's output is refused, and blocks
     "path: matches ./d/clean.jsonl, which a sink of this pipeline writes; write to another folder",
   ]);
   assert.deepEqual(check("d/*.jsonl", "d/out/clean.jsonl"), [0]);
-  assert.deepEqual(check("d/*.jsonl", "out.csv"), [
-    0,
-    "path: ends with .csv, but the sink writes JSON lines; set format: csv, or name the file .jsonl",
-  ]);
+  assert.deepEqual(check("d/*.jsonl", "out.csv"), [0]);
 });
 
 Deno.test("a sink with a key that would keep the deleted rows of postgres_changes gets a warning", () => {

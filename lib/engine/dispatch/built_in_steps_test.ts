@@ -62,7 +62,7 @@ Deno.test("dead letters are written by a built-in sink, and copies are kept", as
     const payload = '{"status":"new","net":"much"}';
     await pipeline.node.push([order(1, "new"), { sequence: 2, payload }]);
     await eventually("both are committed", () => pipeline.node.committedOffset() === 2n);
-    assert.equal(await Deno.readTextFile(path), `${payload}\n`);
+    assert.deepEqual(JSON.parse(await Deno.readTextFile(path)).payload, JSON.parse(payload));
     assert.equal(pipeline.deadLetters().length, 1);
     const { delivered, dead } = pipeline.node.ledger;
     assert.deepEqual([delivered, dead], [1, 1]);

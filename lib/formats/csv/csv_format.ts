@@ -1,24 +1,29 @@
 /** The rows of a CSV file as JSON objects. */
 import { Buffer } from "node:buffer";
 import type { NamedOption } from "../../base/mod.ts";
-import { parseCsvRow } from "./csv.ts";
+import { parseCsvRow, trySplitRow } from "./csv.ts";
 import { Layout, quoteString, RecordError } from "../../model/record/mod.ts";
-import { readCsvHeader, skipTitle } from "./csv_header.ts";
-import { type Dialect, readRow, spansWholeRows } from "./csv_row.ts";
-import { type CsvHead, filledWidthOf, readCsvHead, textOf } from "./csv_sample.ts";
+import { readCsvHeader, refuseMarkup, skipTitle } from "./csv_header.ts";
+import { type CsvHead, type Dialect, filledWidthOf, readRow, spansWholeRows } from "./csv_row.ts";
+import { readCsvHead, textOf } from "./csv_sample.ts";
+import { measureLongRow } from "./long_row.ts";
+import { hasOpeningQuote, TabQuotes } from "./tab_quotes.ts";
 import {
   type Cut,
   cutAt,
   type DetectFormat,
+  type DoubtfulFooter,
   type FileText,
   type Incomplete,
   NO_LINE_END,
+  NO_SCAN,
   type PlainLines,
   quote,
   type RecordFormat,
+  type TextParts,
 } from "../file_text.ts";
-import { describeFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
-import type { FormatOptions } from "../read_options.ts";
+import { findDoubtfulFooter, looksForFooter, mayEndFooter } from "../header/find_footer.ts";
+import { doubtOf, type FormatOptions } from "../read_options.ts";
 import type { SkipReason } from "../skipped_rows.ts";
 import { literalPattern } from "../typing/reading.ts";
 import { typedPlainRows } from "../typing/typed_rows.ts";
@@ -33,6 +38,7 @@ const HEADER_OPTIONS: readonly NamedOption[] = [["skipRows", "LINES"], ["delimit
 
 export function csvRows(options: FormatOptions): DetectFormat {
   return (text, detected) => {
+    if (detected === undefined) refuseMarkup(text, options);
     const head = readCsvHead(text, options, detected);
     if (head === undefined) return undefined;
     return new CsvFormat(text, skipTitle(text, head, options), options, detected !== undefined);
@@ -44,9 +50,11 @@ class CsvFormat implements RecordFormat {
   /** The delimiter. */
   readonly detected: string;
   readonly label: TableLabel | undefined;
-  readonly checkEnd: RecordFormat["checkEnd"];
+  readonly findFooter: RecordFormat["findFooter"];
   readonly skippedAbove: readonly SkipReason[];
-  readonly #dialect: Dialect;
+  #dialect: Dialect;
+  /** See `CsvHead`. */
+  #isQuoteOpen: boolean;
   readonly #typed: RowTyping | undefined;
   /** Undefined if no row is plain. */
   readonly #patterns: RowPatterns | undefined;
@@ -66,7 +74,6 @@ class CsvFormat implements RecordFormat {
   readonly #hint: string;
   /** The first row, if it is not clear whether it is data. */
   readonly #doubtful: string | undefined;
-  #hasWarnedOfQuotes = false;
 
   constructor(
     text: FileText,
@@ -74,11 +81,12 @@ class CsvFormat implements RecordFormat {
     private readonly options: FormatOptions,
     isResumed: boolean,
   ) {
-    const { rows, ...dialect } = head;
+    const { rows, isQuoteOpen = false, ...dialect } = head;
     const { delimiter } = dialect;
     const { typing, comment } = options;
     const header = readCsvHeader(text, head, options, isResumed);
     const { names } = header;
+    if (names.length > 0) options.checkColumns?.(names.slice(0, header.namedCount), isResumed);
     const [first] = rows;
     const values = first?.values ?? [];
     const hasHeader = header.rows.length > 0;
@@ -86,12 +94,14 @@ class CsvFormat implements RecordFormat {
     this.start = header.rows.at(-1)?.end ?? first?.start ?? text.bytes.length;
     this.detected = delimiter;
     this.#dialect = dialect;
+    this.#isQuoteOpen = isQuoteOpen;
     this.skippedAbove = text.chars.slice(0, first?.start).split(/[\r\n]+/).flatMap((line) => {
       if (comment !== undefined && line.startsWith(comment)) return "comment";
       // Above a header, such a row is only a margin.
       return !hasHeader && line.startsWith(delimiter) ? "empty" : [];
     });
-    this.checkEnd = looksForFooter(options) ? (lines) => this.#checkFooter(lines) : undefined;
+    const hasFooter = looksForFooter(options) && names.length > 1;
+    this.findFooter = hasFooter ? (lines) => this.#findFooter(lines) : undefined;
     this.#prefixes = names.map((name, i) => `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`);
     this.#namedCount = header.namedCount;
     this.#headers = header.rows.flatMap(({ values = [] }) => values.length > 1 ? [values] : []);
@@ -108,7 +118,9 @@ class CsvFormat implements RecordFormat {
     const isRegular = this.#namedCount === names.length && !this.#isPadded &&
       this.#doubtful === undefined && new Set(names).size === names.length;
     const starts = [...this.#headers.map(([name = ""]) => name), ...comment ? [comment] : []];
-    this.#patterns = isRegular ? patternsOf(names, dialect, starts) : undefined;
+    // While the use of quotes is open, a row that has one is not plain.
+    const plainDialect = isQuoteOpen ? { ...dialect, quote: undefined } : dialect;
+    this.#patterns = isRegular ? patternsOf(names, plainDialect, starts) : undefined;
     if (typing === undefined) {
       this.#plain = this.#patterns && plainRows(names, delimiter, this.#patterns);
     } else if (names.length > 0) {
@@ -133,6 +145,7 @@ class CsvFormat implements RecordFormat {
       const end = text.lineEnd(start);
       return end < 0 ? NO_LINE_END : { end, skipped: "comment" };
     }
+    if (this.#isQuoteOpen && this.#needsScan(text, start)) return NO_SCAN;
     const row = readRow(text, start, this.#dialect, this.#prefixes.length);
     if ("waitsFor" in row) return row;
     const skipped = row.values && this.#whySkipped(row.values);
@@ -149,19 +162,45 @@ class CsvFormat implements RecordFormat {
     });
   }
 
-  #checkFooter(lines: readonly string[]): void {
-    const { comment, notices } = this.options;
-    const rows = lines.filter((line) => !(comment && line.startsWith(comment))).map((line) => {
-      try {
-        return parseCsvRow(line, this.detected, undefined, this.#dialect);
-      } catch (error) {
-        if (!(error instanceof RecordError)) throw error;
-        // The line is a part of a row, so it is no footer.
-        return ["…", "…"];
-      }
-    });
-    const footer = describeFooter(rows.filter((row) => row.some(Boolean)).slice(-LAST_ROWS));
-    if (footer !== undefined) notices?.onWarning("format_doubtful", footer);
+  async scan(parts: TextParts, isFinal: boolean): Promise<void> {
+    const quotes = new TabQuotes();
+    for await (const part of parts) quotes.add(part, false);
+    const { use, hasOpenQuote } = quotes.add("", isFinal);
+    if (use !== undefined || !hasOpenQuote) this.#settleQuotes(use === "text");
+  }
+
+  measureLong(parts: TextParts, isFinal: boolean, line: number): Promise<number | undefined> {
+    return measureLongRow(parts, this.#dialect, isFinal, line);
+  }
+
+  /** A log or stream cannot be scanned, so the text at hand decides. */
+  #needsScan(text: FileText, start: number): boolean {
+    const end = text.lineEnd(start);
+    if (end < 0 || !hasOpeningQuote(text.chars.slice(start, end))) return false;
+    if (!this.options.follow && !this.options.isForwardOnly) return true;
+    const { use } = new TabQuotes().add(text.chars.slice(start), text.ending === "final");
+    if (use !== undefined) this.#settleQuotes(use === "text");
+    return false;
+  }
+
+  #settleQuotes(areText: boolean): void {
+    this.#isQuoteOpen = false;
+    if (areText) this.#dialect = { ...this.#dialect, quote: undefined };
+  }
+
+  #findFooter(lines: readonly string[]): DoubtfulFooter | undefined {
+    const { comment, padShortRows } = this.options;
+    const toValues = (line: string): readonly string[] => {
+      const values = trySplitRow(line, this.detected, this.#dialect.quote);
+      // Such a line is a part of a row, so it is no footer.
+      return typeof values === "string" ? ["…", "…"] : values;
+    };
+    const filled = lines.filter((line) => /[^\s,;|"]/.test(line));
+    if (!mayEndFooter(toValues(filled.at(-1) ?? ""))) return undefined;
+    const isLoaded = (row: readonly string[]): boolean =>
+      !(comment && row[0]?.startsWith(comment)) &&
+      (padShortRows === true || row.length >= this.#namedCount);
+    return findDoubtfulFooter(filled.map(toValues), isLoaded);
   }
 
   #whySkipped(values: readonly string[]): SkipReason | undefined {
@@ -173,18 +212,18 @@ class CsvFormat implements RecordFormat {
     return isHeader ? "header" : undefined;
   }
 
-  /** A file that never quotes can have a value that starts with a quote, and a later one that ends with one. */
+  /** A file that never quotes can have a value that starts with a quote, and a later one that ends with one. Throws FileError. */
   #checkQuotes(text: FileText, start: number, end: number): void {
-    const { notices, quote: given } = this.options;
-    if (this.#hasWarnedOfQuotes || notices === undefined || given !== undefined) return;
+    if (this.options.quote !== undefined) return;
     if (!spansWholeRows(text.chars.slice(start, end), this.detected, this.#prefixes.length)) return;
-    this.#hasWarnedOfQuotes = true;
-    notices.onWarning("format_doubtful", {
+    // The other steps have no option that could decide.
+    if (!this.options.offersItems) return;
+    throw doubtOf({
       text: `a value in quotes spans lines that look like whole rows, ${
         quote(text.decode(start, end))
-      }; if they are, set quote: none on a file or s3 source`,
-      options: [["quote", "none"]],
-    });
+      }; set quote: none if they are, or quote: '"' if they are one value`,
+      options: [["quote", "none"], ["quote", '"']],
+    }, this.options);
   }
 
   #pad(values: readonly string[]): readonly string[] {

@@ -1,12 +1,13 @@
 /** The columns of a CSV file. */
 import { parseCsvRow } from "./csv.ts";
-import { type CsvHead, filledWidthOf, type SampleRow, textOf } from "./csv_sample.ts";
+import { type CsvHead, filledWidthOf, type SampleRow } from "./csv_row.ts";
+import { textOf } from "./csv_sample.ts";
 import { ContentError, FileError, type FileText } from "../file_text.ts";
 import { guessKind, type HeadRow, isMost } from "../header/cells.ts";
-import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_header.ts";
-import { findHeader, mayStartList } from "../header/find_header.ts";
+import { checkHeader, checkHeaderRows, isHeaderless, isHeaderOpen } from "../header/refuse_header.ts";
+import { findHeader, hasUnitRow, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
-import type { FormatOptions } from "../read_options.ts";
+import { type FormatOptions, noteSkipped } from "../read_options.ts";
 
 export type CsvHeader = {
   readonly names: readonly string[];
@@ -18,10 +19,10 @@ export type CsvHeader = {
   readonly doubtful: readonly string[] | undefined;
 };
 
-/** Returns the head without a clear title above its header. As for a sheet, only `detectTypes` skips one. */
+/** Returns the head without a clear title above its header. The first rows of a log come one by one, so its title is never clear. */
 export function skipTitle(text: FileText, head: CsvHead, options: FormatOptions): CsvHead {
   const { rows } = head;
-  if (!options.detectTypes || !isHeaderOpen(options) || hasRowNames(text, head)) return head;
+  if (options.follow || !isHeaderOpen(options) || hasRowNames(text, head)) return head;
   const sample = toHeadRows(text, rows, options.skipRows ?? 0);
   const finding = findHeader(sample);
   if (finding.kind !== "title" || !finding.isCertain) return head;
@@ -30,8 +31,21 @@ export function skipTitle(text: FileText, head: CsvHead, options: FormatOptions)
   if (hasBrokenRow || mayStartList(sample, index)) return head;
   const title = textOf(text, rows[0] as SampleRow);
   const line = (sample[index] as HeadRow).linesAbove + 1;
-  options.typing?.note(`skipped the title ${title}; the header is line ${line}`);
+  noteSkipped(`skipped the title ${title}; the header is line ${line}`, options);
   return { ...head, rows: rows.slice(index) };
+}
+
+const PAGE = /^\s*<(!doctype\s|html[\s>]|\?xml\s)/i;
+/** A part of a page, as servers send it for an error. A header such as `<DATE>,<OPEN>` has no closing tag. */
+const FRAGMENT =
+  /^\s*<(!--|br ?\/?>|(head|body|h1|title|script|meta|center|div|pre|error)[\s>][^]*<\/)/i;
+
+/** Throws FileError for a page that was saved in place of the file. */
+export function refuseMarkup({ chars }: FileText, { header, columns }: FormatOptions): void {
+  const start = chars.slice(0, 4_096);
+  if (PAGE.test(start) || (header === undefined && columns === undefined && FRAGMENT.test(start))) {
+    throw new FileError("is HTML or XML, not CSV; check how it was downloaded");
+  }
 }
 
 /** `isResumed`: a file that has been read in part is not refused any more. Throws FileError. */
@@ -45,14 +59,11 @@ export function readCsvHeader(
   const [first] = head.rows;
   const values = first?.values ?? [];
   const lacksName = columns === undefined && header !== false && hasRowNames(text, head);
-  if (first?.values && isHeaderOpen(options) && !isResumed && !lacksName) {
-    checkText(values);
-    const sample = toHeadRows(text, head.rows, options.skipRows ?? 0);
-    checkHeader(findHeader(sample), sample, `the first row, ${textOf(text, first)},`, options);
-  }
+  const isOpen = first?.values !== undefined && isHeaderOpen(options) && !lacksName;
+  const isData = isOpen && startsWithData(text, head, options, isResumed);
   if (headerRows > 1 && !isResumed) checkHeaderRows(toHeadRows(text, head.rows, 0), "", options);
   const match = columns && matchColumns(columns, values);
-  const hasHeader = header ?? (match === undefined || match === "header" || headerRows > 1);
+  const hasHeader = header ?? ((match === undefined && !isData) || match === "header" || headerRows > 1);
   const rows = hasHeader ? head.rows.slice(0, headerRows) : [];
   if (columns !== undefined) {
     const isDoubtful = header === undefined && !hasHeader && match === "partly";
@@ -72,7 +83,30 @@ export function readCsvHeader(
     options.notices?.onNote(`the header has no name for the first column, which is ${names[0]}`);
   }
   const namedCount = hasHeader ? filledWidthOf({ values: titles }) : names.length;
-  return { names, namedCount, rows, doubtful: undefined };
+  const units = isOpen && hasHeader ? findUnitRow(text, head, options) : [];
+  return { names, namedCount, rows: [...rows, ...units], doubtful: undefined };
+}
+
+function findUnitRow(text: FileText, { rows }: CsvHead, options: FormatOptions): SampleRow[] {
+  const [, second] = rows;
+  if (second?.values === undefined || !hasUnitRow(toHeadRows(text, rows, 0))) return [];
+  noteSkipped(`skipped the row of units ${textOf(text, second)}`, options);
+  return [second];
+}
+
+/** Throws FileError if that is in doubt. */
+function startsWithData(
+  text: FileText,
+  { rows }: CsvHead,
+  options: FormatOptions,
+  isResumed: boolean,
+): boolean {
+  const first = rows[0] as SampleRow;
+  const sample = toHeadRows(text, rows, options.skipRows ?? 0);
+  const finding = findHeader(sample);
+  if (isResumed) return isHeaderless(finding, options);
+  checkText(first.values ?? []);
+  return !checkHeader(finding, sample, `the first row, ${textOf(text, first)},`, options);
 }
 
 function checkText(values: readonly string[]): void {

@@ -3,12 +3,23 @@ import type { Message, NamedOption } from "../../base/mod.ts";
 import { parseCsvRow, type Quoting } from "./csv.ts";
 import { RecordError } from "../../model/record/mod.ts";
 import { type FileText, type Incomplete, NO_LINE_END } from "../file_text.ts";
+import { guessKind } from "../header/cells.ts";
 
 export type Dialect = Quoting & { readonly delimiter: string };
 
 export type Row =
   | { readonly end: number; readonly values: readonly string[]; readonly error?: never }
   | { readonly end: number; readonly values?: never; readonly error: Message };
+
+/** A row at the beginning of a file. */
+export type SampleRow = Row & { readonly start: number };
+
+export type CsvHead = Dialect & {
+  /** The first row, which can be a header, and some that follow it. */
+  readonly rows: readonly SampleRow[];
+  /** Whether only later text can show if quotes are plain text. */
+  readonly isQuoteOpen?: boolean;
+};
 
 const NO_CLOSING_QUOTE: Incomplete = { waitsFor: "the closing quote of a value" };
 const STRAY_QUOTE = "a quote is not closed; close it, and write a quote within a value as two";
@@ -44,11 +55,23 @@ export function readRow(
 
 /** Whether each line of a row that has several would be a whole row if quotes were plain text. */
 export function spansWholeRows(row: string, delimiter: string, columnCount: number): boolean {
-  const lines = row.split(/[\r\n]+/);
-  // A comma in a sentence has a space after it.
-  const countOf = (line: string): number =>
-    line.split(delimiter).filter((it, i) => i === 0 || delimiter === "\t" || it[0] !== " ").length;
-  return columnCount > 1 && lines.length > 1 && lines.every((it) => countOf(it) === columnCount);
+  const lines = row.split(/[\r\n]+/).map((line) => line.split(delimiter));
+  if (columnCount < 2 || lines.length < 2) return false;
+  if (lines.some((values) => values.length !== columnCount)) return false;
+  if (delimiter === "\t") return true;
+  // Other delimiters are common within text, so a column must also have a number or time in each line.
+  return (lines[0] ?? []).some((_, i) =>
+    lines.every((values) => /number|time/.test(guessKind(values[i] ?? "")))
+  );
+}
+
+export function widthOf(row: Pick<Row, "values"> | undefined): number {
+  return row?.values?.length ?? 0;
+}
+
+/** Without empty values at its end. */
+export function filledWidthOf(row: Pick<Row, "values"> | undefined): number {
+  return (row?.values?.findLastIndex((value) => value.trim() !== "") ?? -1) + 1;
 }
 
 function quoteError(text: string, line: string, { quote, escape }: Dialect): Message {
@@ -95,7 +118,7 @@ function isStrayQuote(
   delimiter: string,
   columnCount: number | undefined,
 ): boolean {
-  if (text.ending === "final" || text.ending === "limit") return true;
+  if (text.ending === "final") return true;
   if (text.ending !== "resting" || columnCount === 1) return false;
   const next = text.nextLine(lineEnd);
   const end = text.lineEnd(next);

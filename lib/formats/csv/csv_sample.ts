@@ -1,16 +1,10 @@
 /** Finds the delimiter of a CSV file from its first rows, and refuses to guess where that is ambiguous. */
-import { type Dialect, readRow, type Row } from "./csv_row.ts";
+import { type CsvHead, type Dialect, readRow, type SampleRow, widthOf } from "./csv_row.ts";
+import { findTitled } from "./find_table.ts";
+import { TabQuotes } from "./tab_quotes.ts";
 import { ContentError, type FileText, quote } from "../file_text.ts";
 import { isComment, SAMPLE_ROWS } from "../header/find_header.ts";
 import type { CsvOptions } from "../read_options.ts";
-
-/** A row at the beginning of a file. */
-export type SampleRow = Row & { readonly start: number };
-
-export type CsvHead = Dialect & {
-  /** The first row, which can be a header, and some that follow it. */
-  readonly rows: readonly SampleRow[];
-};
 
 const DELIMITERS = ["\t", ",", ";", "|"];
 /** The limit of `skipRows`. */
@@ -30,7 +24,9 @@ export function readCsvHead(
   const start = announced === undefined ? first : head.nextLine(lineEnd);
   const given = options.delimiter ?? announced ?? known;
   const samples = (given === undefined ? DELIMITERS : [given]).map((delimiter): CsvHead => {
-    const dialect = dialectOf(delimiter, options);
+    const dialect = delimiter === "\t" && options.quote === undefined && !options.escape
+      ? findTabDialect(head, start)
+      : dialectOf(delimiter, options);
     return { ...dialect, rows: readSample(head, start, dialect, options.comment) };
   });
   // With the first row of data, more is known about the header.
@@ -47,6 +43,17 @@ function dialectOf(delimiter: string, { quote = '"', escape }: CsvOptions): Dial
     // A doubled quote is always read as one.
     escape: escape === quote ? undefined : escape,
   };
+}
+
+function findTabDialect(head: FileText, start: number): Omit<CsvHead, "rows"> {
+  const dialect = dialectOf("\t", {});
+  const text = head.chars.slice(start);
+  // Only a writer of CSV encloses the names.
+  const hasQuotedNames = /^("[^"\t\r\n]*"\t)+"[^"\t\r\n]*"[\r\n]/.test(text);
+  if (hasQuotedNames || !text.includes("\t")) return dialect;
+  const { use } = new TabQuotes().add(text, head.ending === "final");
+  if (use === "text") return { ...dialect, quote: undefined };
+  return { ...dialect, isQuoteOpen: use === undefined && head.ending !== "final" };
 }
 
 function readSample(
@@ -90,7 +97,9 @@ function chooseDelimiter(
     return titled?.sample ?? samples.find(({ delimiter }) => delimiter === ",")!;
   }
   // A comma in the title can fit the decimal commas of the rows, but not their header.
-  if (titled?.isRegular && widthOf(best.rows.find(({ start }) => start === titled.start)) === 1) {
+  const isTable = titled !== undefined &&
+    (titled.isRegular || titled.isNamed || best.delimiter === ",");
+  if (isTable && widthOf(best.rows.find(({ start }) => start === titled.start)) === 1) {
     return titled.sample;
   }
   // Tabs do not occur in names by chance, and bars rarely separate values.
@@ -102,44 +111,6 @@ function chooseDelimiter(
       `delimiter: ${other} or delimiter: ${one}`,
     options: [["delimiter", other], ["delimiter", one]],
   });
-}
-
-/** The delimiter whose table starts first. Decimal commas also look like a table, but without the header. */
-function findTitled(
-  samples: readonly CsvHead[],
-): { readonly sample: CsvHead; readonly start: number; readonly isRegular: boolean } | undefined {
-  const found = samples.flatMap((sample) => {
-    const header = findTable(sample.rows);
-    if (header === undefined) return [];
-    const { start } = header;
-    // The very last row can be a footer.
-    const isRegular = sample.rows.slice(0, -1)
-      .every((row) => row.start < start || widthOf(row) === widthOf(header));
-    return { sample, start, isRegular };
-  });
-  return found.sort((a, b) => Number(b.isRegular) - Number(a.isRegular) || a.start - b.start)[0];
-}
-
-/** The first of the rows at the end that are all wider than the first row. */
-function findTable(rows: readonly SampleRow[]): SampleRow | undefined {
-  // The very last row can be a footer.
-  const width = Math.max(widthOf(rows.at(-1)), widthOf(rows.at(-2)));
-  const table = rows.slice(rows.findIndex((row) => widthOf(row) === width));
-  const headerWidth = rows[0]?.values?.length ?? Infinity;
-  const fitsHeader = (row: SampleRow) => filledWidthOf(row) <= headerWidth;
-  const isTable = table.length >= 2 &&
-    !table.slice(0, Math.max(2, table.length - 1)).some(fitsHeader) &&
-    table.filter((row) => widthOf(row) === width).length > table.length / 2;
-  return isTable ? table[0] : undefined;
-}
-
-function widthOf(row: Row | undefined): number {
-  return row?.values?.length ?? 0;
-}
-
-/** Without empty values at its end. */
-export function filledWidthOf(row: Pick<Row, "values"> | undefined): number {
-  return (row?.values?.findLastIndex((value) => value.trim() !== "") ?? -1) + 1;
 }
 
 export function textOf({ bytes }: FileText, { start, end }: SampleRow): string {

@@ -6,6 +6,7 @@ import { isLockFile } from "../data_sets.ts";
 import { FileError } from "../file_text.ts";
 import { extensionOf } from "../formats.ts";
 import { isReadByName, listNames, NO_DATA } from "../known_names.ts";
+import { sortByName } from "../name_order.ts";
 import { PATTERN_OPTIONS } from "./path_patterns.ts";
 
 export type NamedEntry = { readonly name: string; readonly isLink: boolean };
@@ -38,7 +39,7 @@ export function chooseEntries<Entry extends NamedEntry>(
   const matching = matchingBy(matchKey);
   const isRead = ({ name, isLink }: Entry): boolean =>
     !isLink && (pattern !== undefined || (isReadByName(name) && !isInHiddenFolder(name)));
-  const chosen = matching.filter(isRead).sort((a, b) => a.name < b.name ? -1 : 1);
+  const chosen = sortByName(matching.filter(isRead), ({ name }) => name);
   if (chosen.length === 0) throw nothingToRead(namesOf(files), pattern);
   const twice = chosen.find(({ name }, i) => name === chosen[i + 1]?.name);
   if (twice) throw new FileError(`has two files with the name ${twice.name}; pack it again`);

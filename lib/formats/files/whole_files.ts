@@ -5,6 +5,7 @@ import type { FileEnding, ReadableFile } from "../input.ts";
 import { PathColumns } from "../path_columns.ts";
 import { noticesFor } from "../read_options.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
+import { ColumnGuard } from "../typing/column_guard.ts";
 import { InputTables } from "../typing/input_tables.ts";
 import { hasTyping } from "../typing/typing.ts";
 import { baseNumber } from "../../steps/numbering.ts";
@@ -33,7 +34,8 @@ export async function readWholeFiles(
     files.map(({ name, content }) => ({ name, version: "", use: (read) => read(content) })),
     signal,
   );
-  const pathColumns = new PathColumns(options.partitions, status);
+  const pathColumns = new PathColumns(options, status);
+  const { readOptions } = new ColumnGuard(options, context);
   for (const { name } of files) pathColumns.note(name);
   const sizes = await Promise.all(files.map(({ content }) => content.readSize()));
   const totalBytes = sizes.reduce((sum, size) => sum + size, 0);
@@ -43,7 +45,7 @@ export async function readWholeFiles(
     await explainingFile(name, async () => {
       const typing = inputs?.typingOf(name);
       const notices = noticesFor(status, name);
-      const own = { ...options, name, typing, notices, offersItems: true };
+      const own = { ...options, ...readOptions, name, typing, notices, offersItems: true };
       const reader = await openReader(content, own);
       const extend = pathColumns.open(name, reader.pathTypes);
       for (let records; (records = await reader.read(ending)).length > 0;) {

@@ -1,34 +1,95 @@
-/** Recognizes totals and remarks below a table. They are loaded as rows, so the user must hear of them. */
-import type { Message } from "../../base/mod.ts";
-import { quote } from "../file_text.ts";
+/** Recognizes totals and remarks below a table, which would be loaded as rows. Pure. */
+import { type DoubtfulFooter, quote } from "../file_text.ts";
 import type { FormatOptions } from "../read_options.ts";
+import { guessKind } from "./cells.ts";
 
-/** Rows at the end that are looked at. */
+type Cells = readonly string[];
+
+/** A footer has at most so many rows. */
 export const LAST_ROWS = 12;
 
-const TOTAL = /^((grand )?totals?|sum|summe|gesamt|totale|totaal)\s*:?$/i;
+const TOTAL =
+  /^((grand |sub-?)?totals?( g[eé]n[eé]ral)?|sum|(gesamt)?summe|(ins)?gesamt|totale|totaal|итого|合[计計]|总计)\s*:?$/i;
+/** Such a label can also be a name, as `Total Recall` is. */
+const WITH_TOTAL = /\b((sub)?totals?|sum|summe|gesamt)\b/i;
 const REMARK = /^((sources?|notes?|quelle)\s*:|©)/i;
+const SENTENCE = /\S \S+ \S/;
 
-/** `skipFooter: 0` says that the last rows are data. */
-export function looksForFooter({ detectTypes, skipFooter, notices }: FormatOptions): boolean {
-  return detectTypes === true && skipFooter === undefined && notices !== undefined;
+/** `skipFooter: 0` says that the last rows are data. A log has no end. */
+export function looksForFooter({ offersItems, skipFooter, follow }: FormatOptions): boolean {
+  return offersItems === true && skipFooter === undefined && !follow;
 }
 
-/** `rows`: the texts of the last rows of data. Undefined if they look like the others. */
-export function describeFooter(rows: readonly (readonly string[])[]): Message | undefined {
-  const filled = rows.map((row) => row.flatMap((text) => text.trim() || []))
-    .filter((row) => row.length > 0);
-  const isWide = filled.some((row) => row.length > 2);
-  const isFooter = ([first = "", ...others]: readonly string[]): boolean =>
-    TOTAL.test(first) || REMARK.test(first) ||
-    (isWide && others.length === 0 && /\S \S+ \S/.test(first));
-  const start = filled.findLastIndex((row) => !isFooter(row)) + 1;
-  const count = filled.length - start;
-  if (start === 0 || count === 0) return undefined;
+/** A quick test of the last row. Without it, `findDoubtfulFooter` finds nothing. */
+export function mayEndFooter(row: Cells): boolean {
+  const filled = filledOf(row);
+  return filled.length === 1 || isTotalLabel(filled[0] ?? "");
+}
+
+/** `rows`: the last rows with a value. `isLoaded` is false for one that becomes a dead letter anyway. */
+export function findDoubtfulFooter(
+  rows: readonly Cells[],
+  isLoaded: (row: Cells) => boolean = () => true,
+): DoubtfulFooter | undefined {
+  let start = rows.length;
+  const first = Math.max(1, rows.length - LAST_ROWS);
+  const dataEnd = rows.findLastIndex((row) => filledOf(row).length > 1 && !hasTotalLabel(row)) + 1;
+  const data = rows.slice(0, dataEnd);
+  if (data.length === 0) return undefined;
+  for (; start > first; start--) {
+    const row = rows[start - 1] as Cells;
+    const isLine = !isLoaded(row) && filledOf(row).length === 1;
+    if (!isLine && !isTotal(row, data) && !isRemark(row, data)) break;
+  }
+  const footer = rows.slice(start);
+  if (!footer.some(isLoaded)) return undefined;
+  const { length: count } = footer;
   const subject = count === 1 ? "the last row looks" : `the last ${count} rows look`;
-  return {
-    text: `${subject} like a footer, ${quote(filled[start]?.join() ?? "")}; set skipFooter: ` +
-      `${count} to leave it out, or skipFooter: 0 if it is data`,
-    options: [["skipFooter", `${count}`], ["skipFooter", "0"]],
-  };
+  const text = `${subject} like a footer, ${quote(filledOf(footer[0] ?? []).join())}; set ` +
+    `skipFooter: ${count} to leave it out, or skipFooter: 0 if it is data`;
+  const options = [["skipFooter", `${count}`], ["skipFooter", "0"]] as const;
+  return { count, refusal: { text, options } };
+}
+
+function isTotal(row: Cells, data: readonly Cells[]): boolean {
+  const [label = "", ...values] = filledOf(row);
+  if (!isTotalLabel(label)) return false;
+  // A label that other rows have too is a category, as in `Male`, `Female` and `Total` for each year.
+  if (data.some((it) => filledOf(it)[0] === label)) return false;
+  if (hasSum(row, data)) return true;
+  // The company `Total` has a text where the other rows have one.
+  const texts = values.filter((it) => guessKind(it) === "text" && !/\d|^all$/i.test(it));
+  return TOTAL.test(label) && texts.length === 0;
+}
+
+function hasSum(row: Cells, data: readonly Cells[]): boolean {
+  return row.some((cell, i) => {
+    const numbers = data.map((it) => Number(it[i])).filter((it) => it !== 0 && !Number.isNaN(it));
+    const sum = numbers.reduce((total, it) => total + it, 0);
+    return numbers.length > 1 && Math.abs(sum - Number(cell)) < 1e-9 * Math.abs(sum);
+  });
+}
+
+function isRemark(row: Cells, data: readonly Cells[]): boolean {
+  const [text = "", ...others] = filledOf(row);
+  if (others.length > 0) return false;
+  if (REMARK.test(text)) return true;
+  // Below sentences or sparse rows, it is one more of them.
+  const column = row.findIndex((it) => it.trim() !== "");
+  const isUnlike = (it: Cells): boolean =>
+    filledOf(it).length > 1 && !(it[column]?.trim() ?? "").includes(" ");
+  return SENTENCE.test(text) && data.some((it) => filledOf(it).length > 2) &&
+    data.slice(1).slice(-LAST_ROWS).every(isUnlike);
+}
+
+function hasTotalLabel(row: Cells): boolean {
+  return isTotalLabel(filledOf(row)[0] ?? "");
+}
+
+function isTotalLabel(text: string): boolean {
+  return TOTAL.test(text) || WITH_TOTAL.test(text);
+}
+
+function filledOf(row: Cells): string[] {
+  return row.flatMap((text) => text.trim() || []);
 }

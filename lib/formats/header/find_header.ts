@@ -19,12 +19,12 @@ export type HeaderFinding =
   | { readonly kind: "sparse" }
   /** The first row is a title, or names the groups of columns whose names repeat in the second. */
   | { readonly kind: "groups" }
-  /** The first `count` rows are no data: names and units, groups and names, or a title and names. `mayBeData`: the last has few words. */
-  | { readonly kind: "several"; readonly count: number; readonly mayBeData: boolean }
+  /** The first `count` rows are no data: names and units, groups and names, or a title and names. */
+  | { readonly kind: "several"; readonly count: number }
   /** Another table with its own header starts at `index`. */
   | { readonly kind: "second"; readonly index: number }
-  /** The first row looks like those below it. `mayBeNames`: it also looks like a scale, such as `10,20,30`. */
-  | { readonly kind: "data"; readonly example: string; readonly mayBeNames: boolean }
+  /** The first row looks like those below it. `isCertain`: it has measured values, and nothing that could be a name. */
+  | { readonly kind: "data"; readonly example: string; readonly isCertain: boolean }
   /** Each row has one value more than the first row has names. */
   | { readonly kind: "short" };
 
@@ -39,6 +39,9 @@ const MAX_TITLE_LINES = 3;
 const MIN_SCALE_LENGTH = 6;
 /** Fewer words in a row of numbers can be stray values. */
 const MIN_SECOND_NAMES = 3;
+/** A long fraction, or a date with a time that is not a full minute. */
+const MEASURED = /^-?\d*\.\d{4}|\d[T ]\d\d:\d\d:(?!00)/;
+const UNIT = /^([$€£¥%]|EUR|USD|GBP|CHF|°[CF]|[kcm]m|[km]g|kWh|ms|pcs)$/;
 
 export function findHeader(sample: readonly HeadRow[]): HeaderFinding {
   const [first, ...rest] = sample;
@@ -60,6 +63,14 @@ export function mayStartList(rows: readonly HeadRow[], index: number): boolean {
   const [row, ...below] = rows.slice(index);
   if (row === undefined || index <= MAX_TITLE_LINES || below.length === 0) return false;
   return countOf(row) === 2 && compare(row, below).unlike.length === 0;
+}
+
+/** Whether the second row has nothing but units such as `$`, each above a column of numbers. No value is lost without it. */
+export function hasUnitRow([first, second, ...below]: readonly HeadRow[]): boolean {
+  if (first === undefined || second === undefined || countOf(second) === 0) return false;
+  const { unlike } = compare(second, below);
+  return unlike.length === countOf(second) && unlike.length < countOf(first) &&
+    unlike.every(({ text }) => UNIT.test(text.trim()));
 }
 
 export function isComment(text: string): boolean {
@@ -213,7 +224,7 @@ function findData(first: HeadRow, below: readonly HeadRow[]): HeaderFinding | un
     (values.length > 1 || below.every(({ cells }) => cells.some(({ text }) => text.includes("."))));
   if (below.length === 0) {
     const isData = values.length >= countOf(first) / 2 && !values.every(isYear);
-    return isData ? dataFinding(values, isCounted) : undefined;
+    return isData && !isCounted ? dataFinding(values) : undefined;
   }
   const { alike, unlike } = compare(first, below);
   if (unlike.length > 0) return undefined;
@@ -221,17 +232,28 @@ function findData(first: HeadRow, below: readonly HeadRow[]): HeaderFinding | un
     const repeated = first.cells.filter(({ text }, i) =>
       columnOf(below, i).filter((cell) => cell.text === text).length > 1
     );
-    return repeated.length > 0 ? dataFinding(repeated, true) : undefined;
+    return repeated.length > 0 ? dataFinding(repeated) : undefined;
   }
   // A matrix has no name in its corner.
   const isMatrix = first.cells[0]?.kind === "empty" && columnOf(below, 0).length === below.length;
   const hasScales = isMost(below, (row) => isScale(row.cells.filter(isValue)));
-  const isNamedScale = isScale(values) && (!hasScales || areNextYears(values));
-  return dataFinding(alike, isMatrix || isCounted || isNamedScale);
+  // A short scale such as `10,20,30` can be data too.
+  const isClear = values.length >= MIN_SCALE_LENGTH || values.every(isYear);
+  const isNamedScale = isScale(values) && isClear && (!hasScales || areNextYears(values));
+  if (isMatrix || isCounted || isNamedScale) return FIRST;
+  return dataFinding(alike, !isScale(values) && hasNoName(first, alike, below));
 }
 
-function dataFinding(cells: readonly HeadCell[], mayBeNames: boolean): HeaderFinding {
-  return { kind: "data", example: cells[0]?.text ?? "", mayBeNames };
+/** Whole numbers and dates can be names, and so can a text that its column does not repeat. */
+function hasNoName(first: HeadRow, alike: readonly HeadCell[], below: readonly HeadRow[]): boolean {
+  const isRepeated = ({ text }: HeadCell, i: number): boolean =>
+    columnOf(below, i).filter((it) => it.text === text).length > 1;
+  return below.length > 1 && alike.some(({ text }) => MEASURED.test(text)) &&
+    first.cells.every((it, i) => it.kind === "empty" || alike.includes(it) || isRepeated(it, i));
+}
+
+function dataFinding(cells: readonly HeadCell[], isCertain: boolean = false): HeaderFinding {
+  return { kind: "data", example: cells[0]?.text ?? "", isCertain };
 }
 
 /** Numbers in order, such as years, sizes or wavelengths. */
@@ -266,7 +288,7 @@ function findSeveral(first: HeadRow, below: readonly HeadRow[]): HeaderFinding |
   // Such a row has a value of its own in a column of text, as `Ann,absent,unknown` has.
   const hasOwnText = countOf(last) > unlike.length;
   const mayBeData = !isClear && start === 1 && hasOwnText && wordCount < MIN_SECOND_NAMES;
-  return { kind: "several", count: start + 1, mayBeData };
+  return mayBeData ? undefined : { kind: "several", count: start + 1 };
 }
 
 /** Measurements often follow a small table that describes the station or the query. */
@@ -284,8 +306,12 @@ function findSecond(
 
 /** Years and dates are names if their columns have other values. */
 function hasNames(row: HeadRow, below: readonly HeadRow[]): boolean {
-  const { unlike } = compare(row, below);
-  return row.cells.filter(isValue).every((cell) => unlike.includes(cell));
+  const { alike, unlike } = compare(row, below);
+  const values = row.cells.filter(isValue);
+  // Questions are numbered from 1, above answers that are text.
+  const isNumbered = alike.length === 0 && values.length >= MIN_SCALE_LENGTH &&
+    values.every(({ text }, i) => text.trim() === `${i + 1}`);
+  return isNumbered || values.every((cell) => unlike.includes(cell));
 }
 
 /** In `Spend, by month`, the comma is no delimiter. */

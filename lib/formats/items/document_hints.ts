@@ -5,23 +5,8 @@ import { firstObjectIn } from "../json/json_format.ts";
 import type { FormatOptions } from "../read_options.ts";
 import { ItemScanner } from "./item_scanner.ts";
 
+const LINES_NAME = /\.(jsonl|ndjson)(\.\w+)?$/i;
 const LIST_OF_OBJECTS = /"\s*:\s*\[\s*\{/;
-/** A list of objects, and no line that starts another list. */
-const ONLY_LIST = /^\s*\[\s*\{(?![^]*[\r\n]\[)/;
-
-/** For JSON lines, in which a list is one record. */
-export function withListHint(detect: DetectFormat, options: FormatOptions): DetectFormat {
-  return (head, detected) => {
-    const format = detect(head, detected);
-    if (format !== undefined && options.detectTypes && ONLY_LIST.test(head.chars)) {
-      options.notices?.onWarning("format_doubtful", {
-        text: "a whole JSON list is one record; to read its items, set format to json",
-        options: [["format", "json"]],
-      });
-    }
-    return format;
-  };
-}
 
 export function withDocumentHints(detect: DetectFormat, options: FormatOptions): DetectFormat {
   return (head, detected) => {
@@ -31,7 +16,7 @@ export function withDocumentHints(detect: DetectFormat, options: FormatOptions):
     const remedy = remedyFor(head);
     const hasList = LIST_OF_OBJECTS.test(head.chars);
     const warnOfList = (): void => {
-      if (!options.detectTypes || !hasList) return;
+      if (!options.detectTypes || !hasList || LINES_NAME.test(options.name ?? "")) return;
       const text = `a whole JSON document is one record; ${remedy.text}`;
       options.notices?.onWarning("format_doubtful", { ...remedy, text });
     };
@@ -68,7 +53,7 @@ function watchingLimit(
       const cut = format.cut(part, start);
       if (!isFirst) return cut;
       if (part.ending === "limit" && !("payload" in cut)) {
-        if (options.refusesDoubt) throw new FileError({ ...remedy, text });
+        if (options.isFirstPass) throw new FileError({ ...remedy, text });
         options.notices?.onWarning("format_doubtful", { ...remedy, text });
       } else if ("waitsFor" in cut) return cut;
       else onWithinLimit();

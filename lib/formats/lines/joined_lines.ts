@@ -26,7 +26,7 @@ export function linesOf(name: "text" | "raw", { multiline, notices }: FormatOpti
   if (multiline === undefined) return single;
   const joining = toJoining(
     multiline,
-    (text) => notices?.onWarning("line_split", { text, isEvent: true }),
+    (text) => notices?.onWarning("line_incomplete", { text, isEvent: true }),
   );
   const toPayload = name === "text" ? toText : toRaw;
   const cut = (text: FileText, start: number): Cut | Incomplete => {

@@ -9,7 +9,7 @@ import {
   type StepRecord,
 } from "../../model/record/mod.ts";
 import { OpenTargets } from "../../steps/options/open_targets.ts";
-import type { StepStatus } from "../../steps/step.ts";
+import { DecisionError, type StepStatus } from "../../steps/step.ts";
 
 export const CHANGE_TYPES: ReadonlyMap<string, FieldType> = new Map<string, FieldType>([
   ["_op", { kind: "string" }],
@@ -71,23 +71,18 @@ function findUnchanged(record: StepRecord, inPath: readonly string[]): string[] 
   );
 }
 
-/** For a sink without `changes`, whose format has no absent values. */
-export function warnOfUnchanged(records: RecordList, status: StepStatus): void {
+/** For a sink without `changes`, whose format has no absent values. Throws DecisionError. */
+export function refuseUnchanged(records: RecordList): void {
   const isChange = (position: number): boolean =>
     (records.at(position).change.op ?? "read") !== "read";
   // Other batches are not searched, since that costs time for each record.
   if (records.length === 0 || !(isChange(0) || isChange(records.length - 1))) return;
   for (const { change: { table, unchanged } } of records) {
     if (unchanged === undefined) continue;
-    return void status.report({
-      kind: "warning",
-      code: "values_missing",
-      isEvent: true,
-      key: "unchanged",
-      text: `an update of table ${table} lacks the large values of ${unchanged}, which ` +
-        "did not change and are written as null; set changes: true, or give the table replica " +
-        "identity full",
-      options: [["changes", "true"]],
+    throw new DecisionError({
+      text: `an update of table ${table} lacks the large values of ${unchanged}, which did not ` +
+        "change; set changes: true to mark them, or changes: false to write them as null",
+      options: [["changes", "true"], ["changes", "false"]],
     });
   }
 }

@@ -1,6 +1,5 @@
 import { Buffer, isUtf8 } from "node:buffer";
-import { isJson, type RecordList, type StepRecord } from "../../model/record/mod.ts";
-import type { StepStatus } from "../../steps/step.ts";
+import { isJson, type StepRecord } from "../../model/record/mod.ts";
 
 /** A dead letter as a JSON object, with the names that `dead export` uses. Throws RecordError if that is too large. */
 export function withFailure(record: StepRecord): StepRecord {
@@ -14,17 +13,6 @@ export function withFailure(record: StepRecord): StepRecord {
     attempts: Number(metadata.get("conveyor.attempts") ?? 0),
   });
   return record.withPayload(`${head.slice(0, -1)},${payloadField(record.payload)}}`);
-}
-
-export function warnOfMissingReasons(records: RecordList, status: StepStatus): void {
-  if (records.length === 0 || !records.at(0).metadata.has("conveyor.attempts")) return;
-  status.report({
-    kind: "warning",
-    code: "option_doubtful",
-    key: "reasons",
-    text: "dead letters are written without their reason, stage and id; set `reasons: true`, or " +
-      "`reasons: false` for the payload alone",
-  });
 }
 
 function payloadField(payload: Uint8Array): string {

@@ -18,9 +18,10 @@ import {
 } from "../../steps/options/template.ts";
 import { type InputTable, rejected, type StepContext } from "../../steps/step.ts";
 import { isTombstone, NO_ROW } from "../../steps/tombstone.ts";
-import { CHANGE_TYPES, ChangeLog, warnOfUnchanged } from "./change_log.ts";
-import { warnOfMissingReasons, withFailure } from "./failure_line.ts";
+import { CHANGE_TYPES, ChangeLog, refuseUnchanged } from "./change_log.ts";
+import { withFailure } from "./failure_line.ts";
 import { PartitionFolders } from "./partition_folders.ts";
+import { StalePartitions } from "./stale_partitions.ts";
 
 export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "types"> & {
   readonly target: Template;
@@ -30,8 +31,6 @@ export type FileLayoutOptions = LayoutOptions & Pick<OutputOptions, "types"> & {
   readonly hasColumns: boolean;
   /** The records are dead letters, and are written with the reason. */
   readonly reasons?: boolean | undefined;
-  /** Whether the sink has that option. */
-  readonly offersReasons?: boolean;
   /** For a file system that drops a dot at the end of a folder's name. */
   readonly escapesLastDot?: boolean;
 };
@@ -74,6 +73,14 @@ export class FileLayout {
     return this.#folders === undefined ? targets : new Map();
   }
 
+  /** For `replace`. Undefined if the sink has no partitions, or keeps them. */
+  findStale(tables: readonly InputTable[]): StalePartitions | undefined {
+    const { target, partitionBy, keepPartitions } = this.options;
+    if (partitionBy === undefined || keepPartitions) return undefined;
+    const names = [...targetsOfTables(target, tables, FILE_NAME).keys()];
+    return new StalePartitions(partitionBy, names, keepPartitions === false);
+  }
+
   /** See `JobSink.listTargets`, and `ObjectStore.list`. */
   async listTargets(
     list: (folder: string, depth: number) => Promise<readonly string[]>,
@@ -90,8 +97,7 @@ export class FileLayout {
   *place(given: RecordList, { clock, status }: StepContext): Work<Placed> {
     const { target, kind, changes, hasColumns, reasons } = this.options;
     const { targetAt, results } = yield* findTargets(given, target, FILE_NAME, { clock, status });
-    if (changes === undefined && hasColumns) warnOfUnchanged(given, status);
-    if (reasons === undefined && this.options.offersReasons) warnOfMissingReasons(given, status);
+    if (changes === undefined && hasColumns) refuseUnchanged(given);
     if (this.#folders === undefined && this.#log === undefined && !reasons) {
       return { records: given, targetAt, results, pathTypesAt: () => "" };
     }

@@ -21,6 +21,7 @@ import type { SinkRules } from "../../steps/plan/facts.ts";
 import { shapeOfPlan } from "../../steps/plan/plan.ts";
 import { planFiles } from "../../steps/plan/plan_files.ts";
 import { WriteError } from "../../steps/write_records.ts";
+import { listNames } from "../known_names.ts";
 import type { Content } from "./content.ts";
 import type { Encoders, ReadFile } from "./encoders.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
@@ -41,6 +42,8 @@ export interface ObjectStore {
   sizeOf(target: string, signal: AbortSignal): Promise<number | undefined>;
   /** Lists the files in a folder, and in its folders down to `depth`. Their names start with `folder`. */
   list?(folder: string, depth: number, signal: AbortSignal): Promise<readonly string[]>;
+  /** Removes a file that `list` has returned. */
+  remove?(name: string, signal: AbortSignal): Promise<void>;
   close?(): void;
 }
 
@@ -64,6 +67,7 @@ export type ObjectSinkOptions = {
 
 /** A shorter run of cells saves little. */
 const MIN_RUN_ROWS = 8;
+const NEVER_ABORTED: AbortSignal = new AbortController().signal;
 
 /** It outlives the instances of its step: `update` gives it the newest options. */
 class ObjectSink implements JobOutput {
@@ -77,6 +81,9 @@ class ObjectSink implements JobOutput {
   readonly #committed = new Set<string>();
   /** With `stage`: the targets that are written also without records. */
   readonly #expected = new Map<string, Shape | undefined>();
+  #tables: DeclaredTables["tables"] = [];
+  /** The earlier files that the commit removes. */
+  #stale: readonly string[] = [];
   #wake = () => {};
 
   constructor(private options: ObjectSinkOptions, private readonly context: StepContext) {
@@ -113,6 +120,7 @@ class ObjectSink implements JobOutput {
 
   plan(input: DeclaredTables, signal: AbortSignal): Promise<LoadPlan> {
     const { layout, store, rules } = this.options;
+    this.#tables = input.tables;
     const check = (target: string) => this.#ofJob && store.check(target, signal);
     return planFiles(
       input,
@@ -153,6 +161,12 @@ class ObjectSink implements JobOutput {
         await (stage as Stage)(object.target, objects.encode(object)),
       );
     }
+    const { layout, rules, store } = this.options;
+    const partitions = rules.mode === "replace" ? layout.findStale(this.#tables) : undefined;
+    this.#stale = await partitions?.find(
+      new Set(this.#staged.keys()),
+      async (...it) => await store.list?.(...it, NEVER_ABORTED) ?? [],
+    ) ?? [];
   }
 
   async commit(): Promise<void> {
@@ -160,6 +174,10 @@ class ObjectSink implements JobOutput {
       await staged.commit();
       this.#committed.add(target);
     }
+    for (const name of this.#stale) await this.options.store.remove?.(name, NEVER_ABORTED);
+    if (this.#stale.length === 0) return;
+    const text = `removed the files of partitions without records: ${listNames(this.#stale)}`;
+    this.context.status.report({ kind: "note", text });
   }
 
   get filledTargets(): string[] {

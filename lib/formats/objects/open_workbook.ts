@@ -23,6 +23,11 @@ export class OpenWorkbook {
     return this.#bytes > 0;
   }
 
+  /** As they were asked for. */
+  get sheetNames(): string[] {
+    return this.#sheets.size === 0 ? [DEFAULT_SHEET] : [...this.#sheets.keys()];
+  }
+
   /** Throws SheetLimitError. */
   sheet(wanted: string): Sheet {
     const known = this.#sheets.get(wanted);

@@ -27,7 +27,7 @@ import {
 import { isTombstone, NO_ROW } from "../../steps/tombstone.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import type { FileLayout, Placed } from "./file_layout.ts";
-import { findLostSheets } from "./lost_sheets.ts";
+import { refuseLostSheets } from "./lost_sheets.ts";
 import type { ObjectStore, Stage, Staged } from "./object_sink.ts";
 import { DEFAULT_SHEET, OpenWorkbook } from "./open_workbook.ts";
 import { Spool } from "./spool.ts";
@@ -35,6 +35,7 @@ import { Spool } from "./spool.ts";
 export type WorkbookSinkOptions = {
   readonly layout: FileLayout;
   readonly sheet: Template | undefined;
+  readonly dropSheets: boolean | undefined;
   readonly store: Pick<ObjectStore, "check" | "close" | "readFirst"> & { readonly stage: Stage };
   readonly rules: SinkRules;
 };
@@ -104,12 +105,11 @@ class WorkbookSink implements JobOutput {
       const { target } = this.#planned.get(name) as Place;
       return checked.size < checked.add(target).size ? store.check(target, signal) : undefined;
     });
-    const warnings = [...plan.warnings];
     for (const [target, places] of Map.groupBy(this.#planned.values(), (it) => it.target)) {
-      warnings.push(...await findLostSheets(store, target, places.map((it) => it.sheet), signal));
+      await this.#checkSheets(target, places.map((it) => it.sheet), signal);
     }
     const sheets = plan.tables.map((it) => ({ ...it, sheetOf: this.#planned.get(it.name) }));
-    return { ...plan, tables: sheets, warnings };
+    return { ...plan, tables: sheets };
   }
 
   /** The sheets get the order of the tables, whichever has the first row. */
@@ -131,6 +131,8 @@ class WorkbookSink implements JobOutput {
     if (fixed !== undefined) this.#workbookOf(fixed);
     for (const [sheet, names] of this.#declared) if (!sheet.hasColumns) sheet.addColumns(names);
     for (const [target, workbook] of this.#workbooks) {
+      // Records can choose their sheet, and another program can have added one since the plan.
+      await this.#checkSheets(target, workbook.sheetNames, new AbortController().signal);
       this.#staged.set(target, await store.stage(target, workbook.encode()));
     }
   }
@@ -154,6 +156,16 @@ class WorkbookSink implements JobOutput {
     for (const staged of this.#staged.values()) await staged.discard();
     await this.#spool.close();
     this.options.store.close?.();
+  }
+
+  /** Throws DecisionError. */
+  async #checkSheets(
+    target: string,
+    sheets: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { store, dropSheets } = this.options;
+    if (!dropSheets) await refuseLostSheets(store, target, sheets, signal);
   }
 
   /** Gives a result to the records whose target cannot be used. */

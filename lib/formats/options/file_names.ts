@@ -1,7 +1,7 @@
 /** What the name of a file or object says about its format. */
-import { compressionOfName } from "../compression.ts";
 import { extensionOf } from "../formats.ts";
 import { isReadByName, READ_BY_NAME } from "../known_names.ts";
+import { WRITTEN_BY_NAME } from "../output_names.ts";
 import {
   asLiteral,
   type Existing,
@@ -14,16 +14,6 @@ type Options = WrittenStep["options"];
 /** The source refuses them with a remedy. */
 const OTHER_WORKBOOKS = ["xls", "xlsb", "ods"];
 
-const WRITTEN: Readonly<Record<string, Options>> = {
-  csv: { format: "csv" },
-  tsv: { format: "csv", delimiter: "tab" },
-  jsonl: { format: "jsonl" },
-  ndjson: { format: "jsonl" },
-  json: { format: "json" },
-  parquet: { format: "parquet" },
-  xlsx: { format: "xlsx" },
-};
-
 /** The formats whose files cannot grow, with what to do in place of `--append`. */
 const NOT_APPENDED: Readonly<Record<string, { readonly noun: string; readonly remedy: string }>> = {
   json: { noun: "a JSON list", remedy: "use --replace, or JSON lines with --write format=jsonl" },
@@ -34,13 +24,13 @@ const NOT_APPENDED: Readonly<Record<string, { readonly noun: string; readonly re
 };
 
 /** Throws PlaceError if neither the name nor `given` has the format. */
-export function readOptionsOf(name: string, given: Options): Options {
+export function checkReadable(name: string, given: Options): void {
   const extension = extensionOf(name);
-  if (isReadByName(name)) return READ_BY_NAME[extension] as Options;
+  if (isReadByName(name)) return;
   // Documents such as `.geojson` and `.har` are JSON.
-  if (given.items !== undefined) return {};
+  if (given.items !== undefined) return;
   const isOpen = name === "" || /[*?\]}]$/.test(name);
-  if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return {};
+  if (isOpen || given.format !== undefined || OTHER_WORKBOOKS.includes(extension)) return;
   throw unknownFormat(name, READ_BY_NAME, "--read format=csv");
 }
 
@@ -64,32 +54,29 @@ export function isWorkbook({ kind, start }: FileTarget, given: Options): boolean
   return kind === "file" && (given.format ?? extensionOf(start)) === "xlsx";
 }
 
-/** The template for the path, and the options of its format. Throws PlaceError. */
+/** The template for the path, and the name that its files have. Throws PlaceError. */
 export function planFile(
   { kind, start, end }: FileTarget,
   table: string,
   existing: Existing,
   given: Options,
-): { readonly path: string; readonly options: Options } {
+): { readonly path: string; readonly name: string; readonly options: Options } {
   if (existing.kind === "update") {
     throw new PlaceError("--key needs a database, since a file has no key; use --replace");
   }
   const { format: wanted = "parquet" } = given;
-  const known = Object.values(WRITTEN).find((it) => it.format === wanted)?.format;
-  const ending = end || `.${known ?? "parquet"}`;
+  const ending = end || `.${WRITTEN_BY_NAME.has(String(wanted)) ? wanted : "parquet"}`;
   const name = kind === "file" ? start : `*${ending}`;
   const extension = extensionOf(name);
-  if (!Object.hasOwn(WRITTEN, extension) && given.format === undefined) {
-    throw unknownFormat(name, WRITTEN, "--write format=jsonl; a folder ends with /");
+  if (!WRITTEN_BY_NAME.has(extension) && given.format === undefined) {
+    const known = [...WRITTEN_BY_NAME.keys()];
+    throw unknownFormat(name, known, "--write format=jsonl; a folder ends with /");
   }
-  const options = given.format === undefined || WRITTEN[extension]?.format === given.format
-    ? WRITTEN[extension]
-    : {};
   const path = asLiteral(start) + (kind === "file" ? "" : table + asLiteral(ending));
-  const format = String(given.format ?? options?.format);
+  const format = String(given.format ?? WRITTEN_BY_NAME.get(extension));
   refuseGrowth(format, existing);
   const sheet = format === "xlsx" && table !== "" ? table : undefined;
-  return { path, options: { ...options, sheet, compression: compressionOfName(name) } };
+  return { path, name, options: { sheet } };
 }
 
 function refuseGrowth(format: string, { kind }: Existing): void {
@@ -100,7 +87,7 @@ function refuseGrowth(format: string, { kind }: Existing): void {
   throw new PlaceError(`${noun} cannot grow, as --data-dir needs; write .csv, .jsonl or .parquet`);
 }
 
-function unknownFormat(name: string, known: Options, flag: string): PlaceError {
+function unknownFormat(name: string, known: readonly string[], flag: string): PlaceError {
   if (/["'\s]$/.test(name)) {
     return new PlaceError(
       "the name ends with a quote or a space; in cmd.exe, use double quotes, and no backslash before the last one",
@@ -108,7 +95,7 @@ function unknownFormat(name: string, known: Options, flag: string): PlaceError {
   }
   const extension = extensionOf(name);
   const problem = extension === "" ? "the name has no extension" : `.${extension} is not supported`;
-  const extensions = Object.keys(known).map((it) => `.${it}`).join(", ");
+  const extensions = known.map((it) => `.${it}`).join(", ");
   return new PlaceError(
     `${problem}; use ${extensions} or .db for SQLite, or name the format with ${flag}`,
   );

@@ -60,6 +60,7 @@ type DialectShape = {
   readonly escape: z.ZodType<string | undefined>;
   readonly comment: z.ZodType<string | undefined>;
   readonly padShortRows: z.ZodType<boolean | undefined>;
+  readonly allowMissingColumns: z.ZodType<boolean | undefined>;
   readonly sheets: z.ZodType<string[] | undefined>;
   readonly excludeSheets: z.ZodType<string[] | undefined>;
   readonly items: z.ZodType<string | undefined>;
@@ -88,6 +89,11 @@ export const FILE_DIALECT: DialectShape = {
   padShortRows: z.boolean().optional().meta({
     description: "Whether a CSV row with too few values gets empty ones; else it is a dead letter",
   }),
+  allowMissingColumns: z.boolean().optional().meta({
+    description:
+      "Whether a file can lack [a column of all earlier files](../formats.md#several-tables)",
+    since: 9,
+  }),
   sheets: z.array(SHEET).min(1).optional().meta({
     description: "Names or patterns of [sheets](../formats.md#sheets), which can be one table",
   }),
@@ -108,7 +114,13 @@ export const UNZIP: z.ZodType<boolean | string | undefined> = switchOrString(
 
 export const PARTITIONS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
   description:
-    "Whether records get the [columns in their path](../lake.md#read-partitions), such as `country=DE/`",
+    "Whether records get the [columns in their path](../lake.md#read-partitions), such as `country=DE/`; by default they do",
+});
+
+export const IGNORE_TABLE_LOG: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
+  description:
+    "Whether to read all files of [a table with a log](../lake.md#what-is-not-read), also those with deleted rows",
+  since: 9,
 });
 
 /** Checks the options of `FILE_DIALECT` and of the formats. */

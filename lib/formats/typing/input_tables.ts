@@ -12,9 +12,9 @@ import { FileError, isListFormat } from "../file_text.ts";
 import type { ReadableFile } from "../input.ts";
 import { openReader, type ReadOptions } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
+import { CommonColumns } from "./common_columns.ts";
 import { addFileColumn } from "./file_column.ts";
 import { FlatColumns } from "./flat_columns.ts";
-import { hasReadRecords, type HeaderRules } from "./header_rules.ts";
 import {
   decodeKeptTypes,
   describeTypeChange,
@@ -23,7 +23,6 @@ import {
   updateTable,
 } from "./kept_types.ts";
 import { tableNameOf } from "./names.ts";
-import { findOtherColumns } from "./other_columns.ts";
 import { type Pass, reshapeObjects } from "./reshaped_objects.ts";
 import { TableSurvey } from "./table_survey.ts";
 import { checkDeclared, TypedTable } from "./typed_table.ts";
@@ -71,8 +70,8 @@ export class InputTables {
   readonly #store: KeptText | undefined;
   /** What earlier runs of the job have found. */
   #kept: KeptTypes | undefined;
-  /** Both passes over a file must have the same rules. */
-  #headerRules: HeaderRules;
+  /** By the key of their table. */
+  readonly #commonColumns = new Map<string, CommonColumns>();
 
   constructor(
     private readonly options: Omit<ReadOptions, "name"> & { readonly arePages?: boolean },
@@ -80,7 +79,6 @@ export class InputTables {
   ) {
     const { mode, pipelineId, stageId } = context;
     this.#store = options.detectTypes ? mode.job?.keptTypes?.(pipelineId, stageId) : undefined;
-    this.#headerRules = { acceptsDoubt: false, hidesRows: context.feedsMask?.() === true };
   }
 
   /**
@@ -116,7 +114,7 @@ export class InputTables {
       objects: (shape) => tableOf().objects(shape),
       note: () => {},
     };
-    return { ...this.#reshape(typing, file, "second"), headerRules: this.#headerRules };
+    return this.#reshape(typing, file, "second");
   }
 
   /** Applies `flatten`, and then `fileColumn`. */
@@ -154,6 +152,7 @@ export class InputTables {
       // The next attempt must not know the columns of a file that is corrected by then.
       this.#tables.clear();
       this.#flatColumns.clear();
+      this.#commonColumns.clear();
       for (const name of this.#files.keys()) this.#fresh.add(name);
       if (isFirst && error instanceof PermanentError) this.#refusal = { listing, error };
       throw error;
@@ -173,8 +172,6 @@ export class InputTables {
     const text = this.#store.earlier;
     const kept = this.#kept = text === undefined ? undefined : decodeKeptTypes(text);
     for (const sheet of kept?.sharedSheets ?? []) this.#sharedSheets.add(sheet);
-    const acceptsDoubt = kept ? kept.acceptsDoubt === true : hasReadRecords(this.context);
-    this.#headerRules = { ...this.#headerRules, acceptsDoubt };
   }
 
   /** Call it before the first record. */
@@ -197,10 +194,10 @@ export class InputTables {
         });
       }
       const table = { name, dialect: survey.dialect, paths: this.#flatColumns.get(name)?.paths };
-      tables.set(name, updateTable(tables.get(name), table, found));
+      const common = this.#commonColumns.get(name)?.names ?? tables.get(name)?.common;
+      tables.set(name, updateTable(tables.get(name), { ...table, common }, found));
     }
-    const { acceptsDoubt } = this.#headerRules;
-    const kept = { tables, sharedSheets: this.#sharedSheets, acceptsDoubt };
+    const kept = { tables, sharedSheets: this.#sharedSheets };
     await this.#store.save(encodeKeptTypes(kept));
   }
 
@@ -214,20 +211,13 @@ export class InputTables {
       rows: (header) => {
         isEmpty = false;
         const survey = this.#surveyOf(name, header);
-        const warning = findOtherColumns(name, header, survey);
-        if (warning) {
-          this.context.status.report({
-            kind: "warning",
-            code: "format_doubtful",
-            key: `columns of ${name}`,
-            ...warning,
-          });
-        }
+        this.#checkColumns(name, header, header.names.slice(0, header.namedCount));
         return survey.rows(header);
       },
       objects: (shape) => {
         isEmpty &&= shape === undefined;
         readsOn = shape === undefined && Boolean(needsRows || snakeCase || flatten || fileColumn);
+        if (shape) this.#checkColumns(name, undefined, shape.fields.map((it) => it.name));
         const objects = this.#surveyOf(name, undefined).objects(shape);
         const convert = objects.convert && ((json: string) => {
           isEmpty = false;
@@ -243,14 +233,15 @@ export class InputTables {
     };
     try {
       await file.use(async (content) => {
-        const refusesDoubt = endsWithInput(this.context.mode);
+        const isFirstPass = endsWithInput(this.context.mode);
         const reshaped = this.#reshape(typing, name, "first");
         const options = {
           ...this.options,
           name,
-          typing: { ...reshaped, headerRules: this.#headerRules },
+          typing: reshaped,
+          hidesRows: this.context.feedsMask?.(),
           signal,
-          refusesDoubt,
+          isFirstPass,
           // The next run would continue within the value.
           refusesOpenEnd: incrementOf(this.context) !== undefined,
           offersItems: true,
@@ -271,6 +262,16 @@ export class InputTables {
       }
       if (!(error instanceof FileError || error instanceof FileChangedError)) throw error;
     }
+  }
+
+  /** On a node, the reader of each file compares its columns. Throws FileError. */
+  #checkColumns(file: string, header: Header | undefined, names: readonly string[]): void {
+    if (!endsWithInput(this.context.mode)) return;
+    const key = this.#keyOf(file, header);
+    const columns = this.#commonColumns.get(key) ??
+      new CommonColumns(this.options, this.#kept?.tables.get(key)?.common);
+    this.#commonColumns.set(key, columns);
+    columns.check(names, false);
   }
 
   #surveyOf(file: string, header: Header | undefined): TableSurvey {

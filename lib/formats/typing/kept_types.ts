@@ -20,13 +20,14 @@ const TABLE = z.object({
   /** See `TableSurvey.dialect`. */
   dialect: z.string(),
   columns: z.array(COLUMN),
+  /** The columns that all files have had. Releases up to 0.8.0 have not kept them. */
+  common: z.array(z.string()).readonly().optional(),
   /** With `flatten`: the fields that lead to each column. */
   paths: z.array(z.array(z.string()).readonly()).optional(),
 });
 const KEPT = z.object({
-  /** Version 2 adds `acceptsDoubt`, and is written only with it. */
+  /** Version 2 has a further field, which is ignored. */
   v: z.literal([1, 2]),
-  acceptsDoubt: z.boolean().optional(),
   tables: z.array(TABLE),
   /** Sheets whose tables have the names of their workbooks. */
   sharedSheets: z.array(z.string()),
@@ -44,8 +45,6 @@ export type KeptTable = Readonly<z.output<typeof TABLE>>;
 export type KeptTypes = {
   readonly tables: ReadonlyMap<string, KeptTable>;
   readonly sharedSheets: ReadonlySet<string>;
-  /** See `HeaderRules`. */
-  readonly acceptsDoubt?: boolean | undefined;
 };
 
 /** What a run has found in a column. */
@@ -58,11 +57,10 @@ export type FoundColumn = {
 /** Throws PermanentError. */
 export function decodeKeptTypes(text: string): KeptTypes {
   try {
-    const { tables, sharedSheets, acceptsDoubt } = KEPT.parse(JSON.parse(text));
+    const { tables, sharedSheets } = KEPT.parse(JSON.parse(text));
     return {
       tables: new Map(tables.map((it) => [it.name, it])),
       sharedSheets: new Set(sharedSheets),
-      acceptsDoubt,
     };
   } catch {
     throw new PermanentError(
@@ -72,15 +70,14 @@ export function decodeKeptTypes(text: string): KeptTypes {
   }
 }
 
-export function encodeKeptTypes({ tables, sharedSheets, acceptsDoubt }: KeptTypes): string {
-  const head = acceptsDoubt ? { v: 2, acceptsDoubt } : { v: 1 };
-  return JSON.stringify({ ...head, tables: [...tables.values()], sharedSheets: [...sharedSheets] });
+export function encodeKeptTypes({ tables, sharedSheets }: KeptTypes): string {
+  return JSON.stringify({ v: 1, tables: [...tables.values()], sharedSheets: [...sharedSheets] });
 }
 
 /** Adds the findings of a run. Columns that its files lack are kept. */
 export function updateTable(
   earlier: KeptTable | undefined,
-  { name, dialect, paths }: Omit<KeptTable, "columns">,
+  { name, dialect, paths, common }: Omit<KeptTable, "columns">,
   found: readonly FoundColumn[],
 ): KeptTable {
   const columns = new Map(earlier?.columns.map((it) => [it.name, it]));
@@ -93,7 +90,8 @@ export function updateTable(
       notation: shown === undefined || shown === notation ? notation : "mixed",
     });
   }
-  return { name, dialect: earlier?.dialect ?? dialect, columns: [...columns.values()], paths };
+  const table = { name, dialect: earlier?.dialect ?? dialect, columns: [...columns.values()] };
+  return { ...table, paths, common };
 }
 
 /** Gives a column the type of earlier runs, or a wider one if its values need that. */

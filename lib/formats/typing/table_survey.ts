@@ -10,8 +10,7 @@ import {
 } from "../../model/record/mod.ts";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import { widen } from "../../model/values/mod.ts";
-import { lettersOf } from "../../steps/names.ts";
-import { ContentError, FileError } from "../file_text.ts";
+import { ContentError } from "../file_text.ts";
 import { ColumnSurvey, STRING, type TableMarks, type Verdict } from "./column_survey.ts";
 import { type KeptColumn, type KeptTable, withKeptType } from "./kept_types.ts";
 import { ColumnNames } from "./names.ts";
@@ -28,7 +27,6 @@ import type {
   TypingOptions,
 } from "./typing.ts";
 
-const MARKUP = /^<(!doctype\s|html[\s>]|\?xml\s)/i;
 const NO_LABEL: TableLabel = { name: undefined, shape: undefined };
 /** Beyond them, a pattern is slow to compile. */
 const MAX_PATTERN_FIELDS = 100;
@@ -92,33 +90,11 @@ export class TableSurvey {
     return this.#twins.has(name);
   }
 
-  /** Whether the table has columns, and the header has none of them. */
-  hasOnlyOtherColumns({ names }: Header): boolean {
-    const isKnown = (name: string): boolean => this.#foldedNames.has(name.toLowerCase());
-    return this.#columns.size > 0 && !new ColumnNames(this.options).of(names).some(isKnown);
-  }
-
-  /** Returns a column that the header lacks, and a new one of the header that differs from it only in its punctuation. */
-  findRespelling(header: Header): readonly [string, string] | undefined {
-    const names = new ColumnNames(this.options).of(header.names);
-    const given = new Set(names.map((name) => name.toLowerCase()));
-    const lacking = this.#columns.keys().filter((name) => !given.has(name.toLowerCase()));
-    const byLetters = new Map(lacking.map((name) => [lettersOf(name), name]));
-    for (const name of names.filter((name) => !this.#foldedNames.has(name.toLowerCase()))) {
-      const earlier = byLetters.get(lettersOf(name));
-      if (earlier !== undefined) return [earlier, name];
-    }
-    return undefined;
-  }
-
   rows({ names: originals, namedCount, delimiter }: Header): RowTyping {
     // Without detection, the cells of a workbook keep their own kinds.
     this.hasHeader ||= delimiter !== undefined || this.options.detectTypes === true;
     this.#hasSemicolons ||= delimiter === ";";
     this.#hasOtherDelimiters ||= delimiter !== undefined && delimiter !== ";";
-    if (delimiter !== undefined && MARKUP.test(originals[0] ?? "")) {
-      throw new FileError("is HTML or XML, not CSV; check how it was downloaded");
-    }
     const names = new ColumnNames(this.options).of(originals);
     this.#noteTwins(names);
     const columns = names.slice(0, namedCount).map((name) => this.#columnOf(name));

@@ -1,7 +1,6 @@
 /** What a format needs to give its records names and types. The first pass has the same interface, and makes no records. */
 import type { CellNotation, Layout, Shape } from "../../model/record/mod.ts";
 import type { Family } from "../../steps/plan/facts.ts";
-import type { HeaderRules } from "./header_rules.ts";
 import type { LinePattern } from "./pattern_chain.ts";
 import type { DecimalMark } from "./number_reading.ts";
 import type { ToJson } from "./reading.ts";
@@ -105,7 +104,6 @@ export interface ObjectTyping {
 
 /** For one file. Its methods throw FileError. */
 export interface Typing {
-  readonly headerRules?: HeaderRules;
   rows(header: Header): RowTyping;
   /** `shape`: that of the file, if it has one. */
   objects(shape: Shape | undefined): ObjectTyping;

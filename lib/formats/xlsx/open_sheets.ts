@@ -1,9 +1,10 @@
 /** Opens the sheets that are read, and reports those that are not. */
 import type { Message } from "../../base/mod.ts";
 import { whyExclusionFails } from "../../steps/unused_exclusion.ts";
-import { ContentError, quote } from "../file_text.ts";
+import { ContentError, DoubtError, quote } from "../file_text.ts";
 import { SAMPLE_ROWS } from "../header/find_header.ts";
-import type { FormatOptions } from "../read_options.ts";
+import { type FormatOptions, noteSkipped } from "../read_options.ts";
+import { nameColumns } from "../header/names.ts";
 import { tableNameOf } from "../typing/names.ts";
 import {
   findMainSheet,
@@ -41,6 +42,7 @@ export async function openSheets(workbook: Workbook, options: FormatOptions): Pr
   if (!options.tables) checkOneTable(headed);
   const file = tableNameOf(options.name ?? "");
   return headed.map(({ sheet, header }) => {
+    options.checkColumns?.(nameColumns(header.titles), false);
     const naming = nameTable(sheet, all, file, isOnlySheet);
     return { sheet, records: new SheetRecords(sheet.name, naming, header, options) };
   });
@@ -110,12 +112,12 @@ function reportBlank(all: readonly Sheet[], blank: readonly Sheet[], options: Fo
 function readHeader({ sheet, sample }: Sampled, isOnly: boolean, options: FormatOptions): Headed {
   try {
     const header = readSheetHeader(sheet.name, sample, options);
-    if (header.note !== undefined) options.typing?.note(header.note);
+    if (header.note !== undefined) noteSkipped(header.note, options);
     return { sheet, header };
   } catch (error) {
     if (isOnly || !(error instanceof ContentError)) throw error;
     // Such an option would apply to the other sheets too, and take rows from them.
-    throw new ContentError({
+    throw new DoubtError({
       text:
         `${error.message}; such an option applies to all sheets, so read this one separately: ` +
         "select it with sheet, and the others with excludeSheets",

@@ -3,15 +3,17 @@ import { crc32 } from "node:zlib";
 import { STEP_LIMITS } from "../../base/mod.ts";
 import type { Block, BlockFile } from "../block_reader.ts";
 import { quote } from "../file_text.ts";
-import { describeFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
+import { findDoubtfulFooter, LAST_ROWS, looksForFooter } from "../header/find_footer.ts";
 import type { ReadableFile } from "../input.ts";
-import type { FormatOptions } from "../read_options.ts";
+import { doubtOf, type FormatOptions } from "../read_options.ts";
 import { SkippedRows } from "../skipped_rows.ts";
 import { type OpenSheet, openSheets } from "./open_sheets.ts";
 import type { SheetRecord } from "./sheet_records.ts";
 import { readRows, type SheetRow } from "./sheet_rows.ts";
 import { openWorkbook, type Sheet, type Workbook } from "./workbook.ts";
 
+/** The rows above a footer show whether it is one. */
+const CHECKED_ROWS = 10 * LAST_ROWS;
 const BLOCK_CHARS = STEP_LIMITS.pushBytes / 4;
 
 /** Throws FileError. */
@@ -81,7 +83,7 @@ async function* blocksOf(
   );
 }
 
-/** Holds back the rows of `skipFooter`, and without it warns of a footer. */
+/** Holds back the rows of `skipFooter`. Without it, throws FileError before the rows of a footer. */
 async function* withoutFooter(
   all: AsyncIterable<SheetRow[]>,
   { name }: Sheet,
@@ -89,24 +91,23 @@ async function* withoutFooter(
   options: FormatOptions,
 ): AsyncGenerator<SheetRow[]> {
   const { skipFooter = 0, notices } = options;
+  const isChecked = looksForFooter(options);
+  const heldCount = isChecked ? CHECKED_ROWS : skipFooter;
   let held: SheetRow[] = [];
-  let last: SheetRow[] = [];
   for await (const rows of all) {
     const data = [...held, ...rows.filter(({ number }) => number > headerRow)];
-    held = data.splice(Math.max(0, data.length - skipFooter));
-    last = [...last, ...data.slice(-LAST_ROWS)].slice(-LAST_ROWS);
+    held = data.splice(Math.max(0, data.length - heldCount));
     yield data;
+  }
+  if (isChecked) {
+    const texts = held.map(({ cells }) => Array.from(cells, (cell) => cell?.text ?? ""));
+    const { refusal } = findDoubtfulFooter(texts.filter((row) => row.some((it) => it.trim()))) ??
+      {};
+    if (refusal === undefined) return yield held;
+    throw doubtOf({ ...refusal, text: `sheet ${quote(name)}: ${refusal.text}` }, options);
   }
   const skipped = new SkippedRows();
   skipped.add("footer", held.length);
   const note = skipped.take();
   if (note !== undefined) notices?.onNote(`sheet ${quote(name)}: ${note}`);
-  if (!looksForFooter(options)) return;
-  const footer = describeFooter(last.map(({ cells }) => cells.flatMap((cell) => cell?.text ?? [])));
-  if (footer) {
-    notices?.onWarning("format_doubtful", {
-      ...footer,
-      text: `sheet ${quote(name)}: ${footer.text}`,
-    });
-  }
 }

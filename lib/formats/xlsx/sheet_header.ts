@@ -1,11 +1,10 @@
 /** Finds the columns of a sheet from its first rows. */
-import { ContentError, quote } from "../file_text.ts";
+import { DoubtError, quote } from "../file_text.ts";
 import { type HeadCell, type HeadRow, kindOfText } from "../header/cells.ts";
-import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/check_header.ts";
+import { checkHeader, checkHeaderRows, isHeaderOpen } from "../header/refuse_header.ts";
 import { findHeader, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import type { FormatOptions } from "../read_options.ts";
-import { findEarlierStart } from "./earlier_header.ts";
 import type { SheetCell, SheetRow } from "./sheet_rows.ts";
 
 export type SheetHeader = {
@@ -26,9 +25,7 @@ export function readSheetHeader(
   options: FormatOptions,
 ): SheetHeader {
   const { columns, header, headerRows = 1 } = options;
-  const start = isHeaderOpen(options)
-    ? findAcceptedStart(sheet, sample, options) ?? findStart(sheet, sample, options)
-    : 0;
+  const { start = 0, isData = false } = isHeaderOpen(options) ? findStart(sheet, sample, options) : {};
   const rows = sample.slice(start);
   if (headerRows > 1) checkHeaderRows(toHeadRows(rows), ` of sheet ${quote(sheet)}`, options);
   const first = rows[0] as SheetRow;
@@ -38,9 +35,9 @@ export function readSheetHeader(
     top.map(({ cells }) => Array.from(cells.slice(firstColumn), (cell) => cell?.text ?? "")),
   );
   const match = columns && matchColumns(columns, texts);
-  const hasHeader = header ?? (match === undefined || match === "header" || headerRows > 1);
+  const hasHeader = header ?? ((match === undefined && !isData) || match === "header" || headerRows > 1);
   if (header === undefined && !hasHeader && match === "partly") {
-    throw new ContentError({
+    throw new DoubtError({
       text: `row ${first.number} of sheet ${
         quote(sheet)
       } looks like a header; set header to true or false`,
@@ -60,53 +57,30 @@ export function readSheetHeader(
   };
 }
 
-/** Returns the index of the header of 0.5.0, if the job is that old and a new one would refuse the sheet. Throws FileError. */
-function findAcceptedStart(
-  sheet: string,
-  sample: readonly SheetRow[],
-  options: FormatOptions,
-): number | undefined {
-  if (!options.typing?.headerRules?.acceptsDoubt) return undefined;
-  try {
-    findStart(sheet, sample, { detectTypes: true, refusesDoubt: true });
-    return undefined;
-  } catch (error) {
-    const start = findEarlierStart(sample);
-    if (start === undefined || !(error instanceof ContentError)) throw error;
-    const { number } = sample[start] as SheetRow;
-    const text =
-      `row ${number} is read as the header, since the job was started before 0.6.0, but ${error.message}`;
-    options.notices?.onWarning("format_doubtful", { ...error.data, text });
-    return start;
-  }
-}
-
-/** The index of the header. Only `detectTypes` skips a title. Throws FileError. */
-function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOptions): number {
+/** Returns the index of the first row below a clear title, and whether that row is data. Throws FileError. */
+function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOptions): { readonly start?: number; readonly isData?: boolean } {
   const filled = sample.filter((row) => titleOf(row) !== "");
   let rows = filled;
   let finding = findHeader(toHeadRows(rows));
-  // A node skips a row of groups as a title, so that stored pipelines continue to read such workbooks.
-  const skipsGroups = finding.kind === "groups" && !options.refusesDoubt;
-  const start = finding.kind === "title" && finding.isCertain ? finding.index : skipsGroups ? 1 : 0;
-  if (start > 0 && options.refusesDoubt && mayStartList(toHeadRows(rows), start)) {
+  const start = finding.kind === "title" && finding.isCertain ? finding.index : 0;
+  if (start > 0 && mayStartList(toHeadRows(rows), start)) {
     const { number } = filled[start] as SheetRow;
-    throw new ContentError({
+    throw new DoubtError({
       text: `row ${number} of sheet ${quote(sheet)} can be a header or data; set skipRows: ` +
         `${number - 1}, and header: false if it is data`,
       options: [["skipRows", `${number - 1}`]],
     });
   }
-  if (start > 0 && options.detectTypes) {
+  if (start > 0) {
     rows = filled.slice(start);
     finding = findHeader(toHeadRows(rows));
   }
   const [first] = rows;
-  if (first === undefined) return 0;
+  if (first === undefined) return {};
   const place = rows === filled ? "the first row" : `row ${first.number}`;
   const subject = `${place} of sheet ${quote(sheet)}, ${quote(titleOf(first))},`;
-  checkHeader(finding, toHeadRows(rows), subject, options);
-  return sample.indexOf(first);
+  const isData = !checkHeader(finding, toHeadRows(rows), subject, options);
+  return { start: sample.indexOf(first), isData };
 }
 
 function toHeadRows(rows: readonly SheetRow[]): HeadRow[] {

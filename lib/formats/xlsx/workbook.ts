@@ -63,19 +63,6 @@ export async function openWorkbook(
   return { archive, sheets, strings, styles, is1904, isUncalculated, hasDataModel };
 }
 
-/** Reads no cells and no strings. Throws FileError. */
-export async function readSheetNames(file: ReadableFile): Promise<string[]> {
-  const archive = await Archive.open(file);
-  const read = partReader(archive, STEP_LIMITS.workbookMemoryBytes);
-  const names: string[] = [];
-  await read(await findMainPart(archive, read), {
-    open(name, attributes) {
-      if (name === "sheet") names.push(unescapeText(decodeXml(attributes().name ?? "")));
-    },
-  });
-  return names;
-}
-
 function partReader(archive: Archive, maxBytes: number): ReadPart {
   return async (part, handler) => {
     for await (const _ of parseXml(part, archive.read(part, maxBytes), handler));

@@ -122,7 +122,7 @@ Deno.test("sparse rows, margins and prefixed strict XML give the same rows", asy
 
 Deno.test("skipRows, header, columns and sheet choose what is read", async () => {
   const titled = workbookOf({ S: rowsOf(["Report"], [], ["a", "b"], [1, 2]), Empty: "" });
-  await assert.rejects(read(titled), /sheet "S", "Report", does not name .* skipRows: 2/);
+  assert.deepEqual(await read(titled), ['{"a":1,"b":2}']);
   assert.deepEqual(await read(titled, { skipRows: 2 }), ['{"a":1,"b":2}']);
   assert.deepEqual(await read(titled, { skipRows: 3, header: false }), [
     '{"column_1":1,"column_2":2}',

@@ -15,6 +15,11 @@ export const LAYOUT_OPTIONS = {
     description:
       "Fields that become [folders](../lake.md#write-partitions) such as `country=DE/`, in place of columns",
   }),
+  keepPartitions: z.boolean().optional().meta({
+    description:
+      "Whether `replace` [keeps the partitions](../lake.md#replace-partitions) that get no records",
+    since: 9,
+  }),
   changes: z.boolean().optional().meta({
     description:
       "Whether each row gets its [operation and order](../lake.md#changes-of-a-database), so that a query gives the table",

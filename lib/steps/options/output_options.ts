@@ -87,6 +87,11 @@ export const SHEET: z.ZodType<Template | undefined> = template().optional().meta
   description: "Name of the sheet in a [workbook](../formats.md#writing-excel); it can have `${…}`",
 });
 
+export const DROP_SHEETS: z.ZodType<boolean | undefined> = z.boolean().optional().meta({
+  description: "Whether `replace` may drop the sheets of a workbook that the job does not write",
+  since: 9,
+});
+
 /** Checks the options of a sink that can write workbooks. */
 export function checkWorkbook(written: Readonly<Record<string, unknown>>): Finding[] {
   const { format = "jsonl", sheet, compression = "none", replace, requireEmpty } = written;

@@ -22,16 +22,16 @@ export const LAKE_CASES: Cases = {
     await lake.equal("t", ["id"]);
   },
 
-  "Parquet without changes warns of what it lacks": async (m) => {
+  "Parquet without changes names what it lacks": async (m) => {
     await m.from(WITH_NOTES);
     const file = { path: join(m.mirrors.folder, `${m.name}.parquet`), every: "100ms" };
     await m.apply({}, {}, { sink: { file } });
     await until("the first file", () => Deno.stat(file.path).catch(() => undefined));
     await waitForEndOfRead(m);
+    await m.from("alter table t add c int default 5; insert into t (id) values (9)");
+    await m.says(/table public.t was altered.*changes: true.*reread/);
     await m.from("update t set v = 'x'");
     await m.says(/lacks the large values of \["note"\].*set changes: true/);
-    await m.from("alter table t add c int default 5");
-    await m.says(/table public.t was altered.*changes: true.*reread/);
   },
 
   "a job does not wait for the time of an object": async (m) => {

@@ -4,7 +4,7 @@ import { jobFolder, once, read, writeManifest } from "../../support/jobs.ts";
 import { runProgram } from "../../support/nodes.ts";
 import { PostingNode } from "../../support/posting_node.ts";
 
-Deno.test("a file as dlq has the reasons on request, and otherwise warns", async () => {
+Deno.test("a file as dlq has the reasons unless an option leaves them out", async () => {
   await using folder = await jobFolder({ "in.jsonl": '{"n":"x","d":1.10}\n{"n":1}\nbroken\n' });
   const run = async (options: string): Promise<string> => {
     const flow =
@@ -12,9 +12,9 @@ Deno.test("a file as dlq has the reasons on request, and otherwise warns", async
     await writeManifest(folder.path, `${flow}, dlq: { sink: { file: { ${options} } } }`);
     return (await once(folder.path)).err;
   };
-  assert.match(await run("path: plain"), /warning: .* without their reason, stage and id/);
+  await run("path: plain, reasons: false");
   assert.equal(await read(folder.path, "plain"), '{"n":"x","d":1.10}\nbroken\n');
-  assert.doesNotMatch(await run("path: full, reasons: true"), /without their reason/);
+  await run("path: full");
   const [first = "", second = ""] = (await read(folder.path, "full")).split("\n");
   assert.match(first, /^\{"id":"job\/source\/0\/\d+","pipeline_id":"job","stage_id":"parse",/);
   assert.match(JSON.parse(first).error, /is not a number/);

@@ -46,14 +46,17 @@ export const SEPARATOR_CASES: readonly Case[] = [
     },
   },
   {
-    name: "the files of a Delta table get a warning of deleted rows",
+    name: "the files of a Delta table are refused",
     async run(work) {
       work.write("orders.jsonl", formatRows(ROWS));
       await work.run("copy", "orders.jsonl", "lake/orders/part-0.parquet");
       work.write("lake/orders/_delta_log/00000000000000000000.json", "{}\n");
-      const { stdout, stderr } = await work.run("copy", join("lake", "orders", "*.parquet"), "-");
+      const args = ["copy", join("lake", "orders", "*.parquet"), "-"];
+      const refused = await work.attempt(...args);
+      assert.deepEqual([refused.code, refused.stdout], [1, ""]);
+      assert.match(refused.stderr, /orders.* is a table of Delta Lake/);
+      const { stdout } = await work.run(...args, "--read", "ignoreTableLog=true");
       assert.deepEqual(parseRows(stdout), ROWS);
-      assert.match(stderr, /orders.* is a table of Delta Lake/);
     },
   },
   {

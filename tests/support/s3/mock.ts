@@ -88,6 +88,10 @@ export class MockS3 {
       if (isUnsupported) return s3Error(501, "NotImplemented");
     }
     if (key === "") return this.#list(searchParams);
+    if (method === "DELETE") {
+      this.objects.delete(key);
+      return new Response(null, { status: 204 });
+    }
     if (method === "PUT") {
       const isNewer = [...headers].some((it) =>
         /^x-amz-(checksum|trailer)|aws-chunked/.test(it.join())

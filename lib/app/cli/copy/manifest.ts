@@ -1,6 +1,6 @@
 /** The manifest of a copy. */
 import { formatDuration } from "../../../base/mod.ts";
-import { isReadByName, readOptionsOf } from "../../../formats/mod.ts";
+import { checkReadable, isReadByName } from "../../../formats/mod.ts";
 import {
   asLiteral,
   type Existing,
@@ -150,10 +150,10 @@ function planFiles(
   if (exclude.length > 0 && !mayBeWorkbook) {
     throw new UsageError("--exclude: needs a database or a workbook as FROM");
   }
+  checkName(name, read);
   const joinsSheets = mayBeWorkbook && into?.includes("${") === false && read.sheet === undefined &&
     (read.format ?? "xlsx") === "xlsx";
   const options = {
-    ...FORMAT_OPTIONSOf(name, read),
     detectTypes: true,
     sheets: joinsSheets ? ["*"] : undefined,
     excludeSheets: exclude.length > 0 ? exclude : undefined,
@@ -173,9 +173,9 @@ function planFiles(
     : { options: { ...options, tables: true }, table: into ?? SOURCE_TABLE };
 }
 
-function FORMAT_OPTIONSOf(name: string, read: Options): Options {
+function checkName(name: string, read: Options): void {
   try {
-    return readOptionsOf(name, read);
+    checkReadable(name, read);
   } catch (error) {
     throw explainFor("FROM", error);
   }

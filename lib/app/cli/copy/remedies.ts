@@ -1,4 +1,5 @@
 /** The remedies for a user of `copy`, who has flags but no steps. */
+import { outputFormatOf } from "../../../formats/mod.ts";
 import type { Advice } from "../../../steps/mod.ts";
 import type { CopySteps } from "./manifest.ts";
 import { hasOption, withValue } from "./option_flags.ts";
@@ -24,6 +25,7 @@ const FOR_FILES = {
 
 export function adviceFor(steps: CopySteps): Advice {
   const { options } = steps.sink;
+  const format = outputFormatOf(String(options.path ?? options.object ?? ""), options);
   const sync = readsDatabase(steps) ? " --sync to make it equal," : "";
   const update = "createKey" in options ? " --key COLUMNS to update it," : "";
   return {
@@ -47,7 +49,7 @@ export function adviceFor(steps: CopySteps): Advice {
     declare: (column, conversion) => `add ${withValue("--convert", `${column}=${conversion}`)}`,
     setInSink: (option, value) => `add --write ${option}=${value}`,
     startAgain: "add --from-start",
-    useFilledTarget: options.format === "xlsx" || options.format === "json"
+    useFilledTarget: format === "xlsx" || format === "json"
       ? "add --replace, or give TO another name"
       : `add --append to keep it,${update}${sync} or --replace`,
   };

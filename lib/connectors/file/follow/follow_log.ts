@@ -189,6 +189,7 @@ function createReading(run: LogRun, container: ContainerLog | undefined): LogRea
           notices,
           skipsHole: true,
           offersItems: true,
+          hidesRows: run.context.feedsMask?.(),
         }, detected),
     optionsChecksum: checksumOfOptions(options),
     clock,

@@ -13,7 +13,7 @@ import {
 } from "../../../steps/step.ts";
 import { type FilePattern, pathOf, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodeUnread, lastChangeOf } from "../file_position.ts";
-import { TableWarnings } from "../find_tables.ts";
+import { TableGuard } from "../find_tables.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
 import { wasRemoved } from "../gone_files.ts";
 import { FILE_LIMITS } from "../limits.ts";
@@ -33,7 +33,7 @@ type Context = SourceContext<"forgetsPartitions" | "exactlyOnce">;
 export class LogSource implements SourceStep {
   readonly #pattern: FilePattern | undefined;
   readonly #pathColumns: PathColumns;
-  readonly #tables: TableWarnings;
+  readonly #tables: TableGuard;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
   #matched: readonly string[] | undefined;
@@ -42,8 +42,8 @@ export class LogSource implements SourceStep {
   constructor(private readonly options: SourceOptions, private readonly context: Context) {
     const { format } = options;
     this.#pattern = patternOf(options, context);
-    this.#pathColumns = new PathColumns(options.partitions, context.status);
-    this.#tables = new TableWarnings(context);
+    this.#pathColumns = new PathColumns(options, context.status);
+    this.#tables = new TableGuard(options, context);
     const isTyped = hasTyping(options) && format !== "container";
     this.#inputs = isTyped ? new InputTables({ ...options, format }, context) : undefined;
   }

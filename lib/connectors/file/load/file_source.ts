@@ -5,7 +5,7 @@ import { Semaphore } from "../../../base/concurrency.ts";
 import { sleep } from "../../../base/wait.ts";
 import { type FilePattern, pathOf, patternOf } from "../file_pattern.ts";
 import { isUnfinished, lastChangeOf } from "../file_position.ts";
-import { TableWarnings } from "../find_tables.ts";
+import { TableGuard } from "../find_tables.ts";
 import { PathColumns } from "../../../formats/path_columns.ts";
 import { FileWatcher } from "../file_watcher.ts";
 import { FirstRun, MARKER_PARTITION } from "../first_run.ts";
@@ -14,6 +14,7 @@ import { FileLoader } from "./file_loader.ts";
 import { prepareForPause, toPartitions, warnIfForgotten } from "../path_partitions.ts";
 import { checksumOfOptions } from "../repair.ts";
 import { noticesFor } from "../../../formats/read_options.ts";
+import { ColumnGuard } from "../../../formats/typing/column_guard.ts";
 import { InputTables } from "../../../formats/typing/input_tables.ts";
 import { hasTyping } from "../../../formats/typing/typing.ts";
 import { findInputFiles } from "./input_files.ts";
@@ -57,7 +58,8 @@ export class FileSource implements SourceStep {
   readonly #path: string;
   readonly #pattern: FilePattern | undefined;
   readonly #pathColumns: PathColumns;
-  readonly #tables: TableWarnings;
+  readonly #tables: TableGuard;
+  readonly #columns: ColumnGuard;
   /** Set if an option names or types the columns. */
   readonly #inputs: InputTables | undefined;
   #matched: readonly string[] = [];
@@ -73,8 +75,9 @@ export class FileSource implements SourceStep {
     private readonly context: SourceContext<"forgetsPartitions">,
   ) {
     this.#path = pathOf(options);
-    this.#pathColumns = new PathColumns(options.partitions, context.status);
-    this.#tables = new TableWarnings(context);
+    this.#pathColumns = new PathColumns(options, context.status);
+    this.#tables = new TableGuard(options, context);
+    this.#columns = new ColumnGuard(options, context);
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
     this.#shared = context.keep("runs", () => ({
       slots: new Semaphore(FILE_LIMITS.filesAtOnce),
@@ -105,6 +108,7 @@ export class FileSource implements SourceStep {
       await this.#tables.check(matched);
       await this.#inputs?.retain(matched);
       await this.#survey(matched, signal);
+      await this.#learnColumns(matched);
     }
     if (this.#readsInOrder(matched)) {
       this.#shared.ordered = this.#matched = matched;
@@ -196,11 +200,12 @@ export class FileSource implements SourceStep {
     return this.context.keep("first run", () => new FirstRun(true, this.context));
   }
 
-  /** A job that has to read all files for their types also keeps their order. */
+  /** A job keeps the order of its files if it has to read all for their types, or if the last row of a key wins. */
   #readsInOrder({ length }: readonly string[]): boolean {
-    const { options: { detectTypes }, context: { mode } } = this;
+    const { options: { detectTypes }, context: { mode, pipelineId } } = this;
     if (mode.kind !== "whole_job" || length === 0) return false;
-    return detectTypes !== undefined || length > FILE_LIMITS.files;
+    return detectTypes !== undefined || length > FILE_LIMITS.files ||
+      mode.job.hasKey?.(pipelineId) === true;
   }
 
   async #readPath(
@@ -231,6 +236,7 @@ export class FileSource implements SourceStep {
         watcher,
         clock: context.clock,
         ...format,
+        ...this.#columns.readOptions,
         after,
         existing: since === "latest" && !from ? this.#firstRun.findExisting(name) : undefined,
         pathColumns: this.#pathColumns,
@@ -269,6 +275,16 @@ export class FileSource implements SourceStep {
 
   async #survey(names: readonly string[], signal: AbortSignal): Promise<void> {
     await this.#inputs?.survey(await findInputFiles(names, this.context.files), signal);
+  }
+
+  /** Files are read at the same time, so the first one must be known before. */
+  async #learnColumns(names: readonly string[]): Promise<void> {
+    for (const name of names.length > 1 ? names : []) {
+      if (!this.#columns.wants(name)) continue;
+      const [file] = await findInputFiles([name], this.context.files);
+      // The reader of a file that must not be opened reports that.
+      if (file !== undefined) await this.#columns.startWith(file).catch(() => {});
+    }
   }
 
   /** Reports the loss of a file that no longer matches. Only a run can note that in its position. */

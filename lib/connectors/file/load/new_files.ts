@@ -24,7 +24,7 @@ import {
 import { isPattern, pathOf, patternOf } from "../file_pattern.ts";
 import { decodeFilePosition, decodePending, decodeUnread, isUnfinished } from "../file_position.ts";
 import { SETTLE_MS } from "../file_reading.ts";
-import { TableWarnings } from "../find_tables.ts";
+import { TableGuard } from "../find_tables.ts";
 import { FILE_LIMITS } from "../limits.ts";
 import { partitionOf } from "../path_partitions.ts";
 import { QuickStat } from "../quick_stat.ts";
@@ -59,7 +59,7 @@ async function listFiles(
     if (skipsExisting && hasFolder) return;
     if (!hasLoaded || !hasFolder) throw new PermanentError(text);
   };
-  await new TableWarnings(context).check(paths);
+  await new TableGuard(options, context).check(paths);
   const stat = new QuickStat();
   const folder = folderOf(pathOf(options));
   const files: ListedFile[] = [];

@@ -77,11 +77,10 @@ Deno.test("an archive that cannot be trusted delivers no row", async () => {
   assert.deepEqual(atLimit.rows, ['{"id":1}']);
 });
 
-Deno.test("the folders of an archive give their columns, or a warning", async () => {
+Deno.test("the folders of an archive give their columns", async () => {
   const archive = zipOf({ "region=north/a.csv": "id\n1\n", "region=7/a.csv": "id\n2\n" });
-  const { rows } = await readZip(archive, { tables: false, partitions: true });
+  const { rows } = await readZip(archive, { tables: false });
   assert.deepEqual(rows, ['{"id":2,"region":"7"}', '{"id":1,"region":"north"}']);
-  assert.match((await readZip(archive, { tables: false })).warnings.join(), /records lack region/);
 });
 
 Deno.test("an archive is read with bytes after its end", async () => {

@@ -40,7 +40,13 @@ export async function readStandardInput(
     for (let isDue = false;;) {
       const { state, size } = input;
       if (reader?.detected === undefined) {
-        reader = await openReader(input, { ...options, notices: noticesFor(context.status, NAME) });
+        const notices = noticesFor(context.status, NAME);
+        reader = await openReader(input, {
+          ...options,
+          notices,
+          offersItems: true,
+          isForwardOnly: true,
+        });
       }
       for (;; isDue = false) {
         const records = await reader.read(endingOf(state, options, isDue));

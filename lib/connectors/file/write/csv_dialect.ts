@@ -3,7 +3,8 @@ import { Buffer, isUtf8 } from "node:buffer";
 import { formatValue } from "../../../base/config/mod.ts";
 import { parseCsvRow } from "../../../formats/csv/csv.ts";
 import type { CsvOutput, FileStyle } from "../../../formats/csv/csv_output.ts";
-import { type CsvHead, readCsvHead } from "../../../formats/csv/csv_sample.ts";
+import type { CsvHead } from "../../../formats/csv/csv_row.ts";
+import { readCsvHead } from "../../../formats/csv/csv_sample.ts";
 import { FileError, FileText } from "../../../formats/file_text.ts";
 import { TargetError } from "../../../steps/write_records.ts";
 
@@ -16,6 +17,7 @@ export type CsvDialect = FileStyle & {
   readonly header: string;
 };
 
+const QUOTED = { quote: '"' };
 const MARK_BYTES = 3;
 const DECIMAL_COMMA = /^-?(\d+|\d{1,3}(\.\d{3})+),\d+$/;
 /** Numbers whose point or comma can also separate thousands. */
@@ -66,7 +68,7 @@ export function detectDialect(
 function findDelimiter(text: FileText, csv: CsvOutput): CsvHead | undefined {
   const given = csv.options.delimiter;
   // A line `sep=;` overrides the last argument.
-  const own = readCsvHead(text, {}, csv.delimiter);
+  const own = readCsvHead(text, QUOTED, csv.delimiter);
   const [first] = own?.rows ?? [];
   if (own === undefined || first === undefined) return undefined;
   const isSplit = (first.values?.length ?? 0) > 1;
@@ -85,7 +87,7 @@ function findDelimiter(text: FileText, csv: CsvOutput): CsvHead | undefined {
 
 function detectDelimiter(text: FileText): CsvHead | undefined {
   try {
-    return readCsvHead(text, {}, undefined);
+    return readCsvHead(text, QUOTED, undefined);
   } catch (error) {
     throw error instanceof FileError ? new TargetError(error.message) : error;
   }

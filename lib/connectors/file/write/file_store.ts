@@ -1,6 +1,6 @@
 /** Local files that appear whole or not at all. */
 import { adviceOf } from "../../../steps/advice.ts";
-import { basename, dirname, join, looseKey } from "../../../base/paths/mod.ts";
+import { basename, dirname, join, looseKey, readRealPath } from "../../../base/paths/mod.ts";
 import { hash } from "node:crypto";
 import { randomHex } from "../../../base/system.ts";
 import {
@@ -66,6 +66,21 @@ export class FileStore implements ObjectStore {
       else if (depth > 0) names.push(...await this.list(`${folder}${name}/`, depth - 1));
     }
     return names;
+  }
+
+  /** Its partitions go too, if they are empty then. */
+  async remove(name: string): Promise<void> {
+    await this.context.files.resolve(name, "write");
+    // A file system that folds letter case lists a written file under its old spelling.
+    const path = await readRealPath(name);
+    for (const written of this.#replaced.get(looseKey(path)) ?? []) {
+      if (await areTwins(path, written)) return;
+    }
+    await explained(name, () => retryWhileBusy(this.context.timers, () => Deno.remove(name)));
+    await syncFolder(name);
+    for (let folder = dirname(name); basename(folder).includes("="); folder = dirname(folder)) {
+      await Deno.remove(folder).catch(() => {});
+    }
   }
 
   /** The first file gets the name, and later ones have the time in it. */

@@ -1,7 +1,10 @@
 /** Likely mistakes in the options of the sink. */
 import { withoutCompression } from "../../../formats/compression.ts";
+import { outputFormatOf } from "../../../formats/output_names.ts";
 import { checkOutput } from "../../../steps/options/output_options.ts";
 import type { Finding } from "../../../steps/step.ts";
+
+const UNWRITTEN = /\.(xls|ods|avro|orc|arrow|feather|xml|sql|sqlite3?|db|zip)$/i;
 
 export function checkStream(path: unknown): Finding[] {
   if (path !== "-" && path !== "/dev/stdout") return [];
@@ -10,40 +13,19 @@ export function checkStream(path: unknown): Finding[] {
   return [{ severity: "error", path: "path", message }];
 }
 
-/** Only a sink that writes one whole file can write a workbook. Any other writes JSON lines, with a warning. */
-export function formatOf(
-  { format, path, replace, requireEmpty }: Readonly<Record<string, unknown>>,
-): unknown {
-  const isWorkbook = /\.xlsx$/i.test(String(path)) && (replace === true || requireEmpty === true);
-  return format ?? (isWorkbook ? "xlsx" : /\.parquet$/i.test(String(path)) ? "parquet" : "jsonl");
-}
-
 export function checkFormat(written: Readonly<Record<string, unknown>>): Finding[] {
-  const [path, format] = [withoutCompression(String(written.path)), formatOf(written)];
+  const path = withoutCompression(String(written.path));
+  const format = outputFormatOf(path, written);
   const findings = checkOutput(written, format);
   const whole = ["replace", "requireEmpty"].find((name) => written[name] === true);
   for (const name of whole ? ["maxBytes", "every", "keep"] : []) {
     const message = `has no effect with ${whole}, which writes one file; remove it`;
     if (name in written) findings.push({ severity: "error", path: name, message });
   }
-  const warn = (
-    message: string,
-  ): Finding[] => [...findings, { severity: "warning", path: "path", message }];
-  if (format === "csv" && !("delimiter" in written) && /\.(tsv|tab)$/i.test(path)) {
-    return warn(
-      'names a file with tabs, but the sink writes commas; set delimiter: tab, or delimiter: ","',
-    );
-  }
-  const [extension] =
-    /\.(csv|tsv|xlsx?|ods|parquet|avro|orc|arrow|feather|xml|sql|sqlite3?|db|zip)$/i.exec(path) ??
-      [];
-  if (format !== "jsonl" || extension === undefined) return findings;
-  const remedy = /sv$/i.test(extension)
-    ? `set format: csv${/t/i.test(extension) ? " and delimiter: tab" : ""}, or `
-    : /xlsx/i.test(extension)
-    ? "set format: xlsx, or "
-    : "";
-  return warn(
-    `ends with ${extension}, but the sink writes JSON lines; ${remedy}name the file .jsonl`,
-  );
+  const [extension] = UNWRITTEN.exec(path) ?? [];
+  if (written.format !== undefined || extension === undefined) return findings;
+  const message =
+    `ends with ${extension}, which the sink cannot write; name the file .jsonl, .csv ` +
+    "or .parquet, or set format";
+  return [...findings, { severity: "error", path: "path", message }];
 }

@@ -4,6 +4,7 @@ import type { FileLayout } from "../../../formats/objects/file_layout.ts";
 import { type FileAccess, StepUnavailableError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
 import { FILE_LIMITS } from "../limits.ts";
+import type { EarlierNotation } from "./earlier_notation.ts";
 import { NameTwins } from "./name_twins.ts";
 
 export class TargetPaths {
@@ -14,6 +15,7 @@ export class TargetPaths {
     private readonly layout: Pick<FileLayout, "fixed" | "sample">,
     private readonly files: FileAccess,
     private readonly twins: NameTwins = new NameTwins(),
+    private readonly notation?: EarlierNotation,
   ) {
     const hasValues = layout.sample("\0").split("/").map((name) => name.includes("\0"));
     this.#fixed = { first: hasValues.indexOf(true), last: hasValues.toReversed().indexOf(true) };
@@ -21,6 +23,12 @@ export class TargetPaths {
 
   /** The real path. Throws WriteError if only the values of records make it unusable. */
   async resolve(name: string): Promise<string> {
+    const path = await this.#claim(name);
+    await this.notation?.check(name, path);
+    return path;
+  }
+
+  async #claim(name: string): Promise<string> {
     if (this.layout.fixed !== undefined) return await this.files.resolve(name, "write");
     const path = await this.#resolveWithValues(name);
     const names = name.split("/");

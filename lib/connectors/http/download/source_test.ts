@@ -203,15 +203,14 @@ Deno.test("a download reads all pages that JSON links to, and refuses a part of 
   }
 });
 
-Deno.test("JSON lines that are one list of objects get a warning", async () => {
+Deno.test("JSON lines that are one list of objects give its items", async () => {
   await using server = await serve({
     "/one.jsonl": answer('[{"id":1},{"id":2}]\n'),
     "/two.jsonl": answer('[{"id":1}]\n[{"id":2}]\n'),
   });
-  const one = await download(`http://${server.host}/one.jsonl`, { format: "jsonl" });
-  assert.match(one.warnings, /a whole JSON list is one record.*set format to json/);
-  assert.equal(
-    (await download(`http://${server.host}/two.jsonl`, { format: "jsonl" })).warnings,
-    "",
-  );
+  const countOf = async (name: string, options = {}): Promise<number> =>
+    (await download(`http://${server.host}/${name}`, options)).rows.length;
+  assert.equal(await countOf("one.jsonl"), 2);
+  assert.equal(await countOf("one.jsonl", { format: "jsonl" }), 1);
+  assert.deepEqual((await download(`http://${server.host}/two.jsonl`)).rows, ['[{"id":1}]', '[{"id":2}]']);
 });

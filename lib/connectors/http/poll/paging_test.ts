@@ -77,7 +77,7 @@ Deno.test("CSV and JSON lines are items, and a bad row is a dead letter", async 
   assert.deepEqual(csv.payloads, ['{"id":"1","name":"a\\nb"}', '{"id":"3","name":"c"}']);
   assert.match(csv.dead.join(), /^row 2 from \S+ the row has 1 value for 2 columns$/);
   const titled = as("text/csv", "Report\n\nid;v\n1;2\n3;4\n");
-  assert.match((await runWith(titled)).failure, /skipRows/);
+  assert.deepEqual((await runWith(titled)).ids, ["1", "3"]);
   assert.deepEqual((await runWith(titled, { skipRows: 2 })).ids, ["1", "3"]);
   const latin = Uint8Array.from("id\tb\n\xe4\t", (it) => it.charCodeAt(0));
   const tsv = await runWith(as("text/plain; charset=iso-8859-1", latin), { format: "tsv" });

@@ -70,7 +70,7 @@ Deno.test("copy reads all tables, some, one or a query", async () => {
   const url = { env: "SHOP" };
   assert.deepEqual(await stepsOf("env:SHOP", "out/", "--exclude", "log*", "--replace"), [
     { mysql: { url, serverSettings: true, tables: ["*"], exclude: ["log*"] } },
-    { file: { path: `out/${BY_NAME}.parquet`, format: "parquet", replace: true } },
+    { file: { path: `out/${BY_NAME}.parquet`, replace: true } },
   ]);
   assert.deepEqual(await stepsOf("env:SHOP", "s3://lake/a.tsv.gz", "--table", "orders"), [
     { mysql: { url, serverSettings: true, table: "orders" } },
@@ -79,9 +79,6 @@ Deno.test("copy reads all tables, some, one or a query", async () => {
         bucket: "lake",
         object: "a.tsv.gz",
         requireEmpty: true,
-        format: "csv",
-        delimiter: "tab",
-        compression: "gzip",
       },
     },
   ]);

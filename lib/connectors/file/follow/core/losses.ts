@@ -139,7 +139,7 @@ function* reportLoneFile({ settings, search, claim }: Findings): Generator<Repor
   if (!settings.spansFiles || !isRead || !isRotatedName(search)) return;
   const text = `the rotated file ${settings.name} is read as a log of its own, so a long line or ` +
     "a trace at its start or end can arrive in parts; use a path that matches no rotated files";
-  yield { kind: "warning", code: "line_split", key: "rotated file", text };
+  yield { kind: "warning", code: "line_incomplete", key: "rotated file", text };
 }
 
 /** A position of 0.6.0, or of a source without `follow`, knows one file, and not its fingerprint. */

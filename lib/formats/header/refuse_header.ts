@@ -1,8 +1,8 @@
-/** Turns what the search for the header has found into a refusal or a warning. */
+/** Refuses a table whose header is in doubt, and names the options that decide. */
 import { withoutQuoted } from "../../steps/quoted_values.ts";
 import type { Message } from "../../base/mod.ts";
-import { ContentError, quote } from "../file_text.ts";
-import type { FormatOptions } from "../read_options.ts";
+import { quote } from "../file_text.ts";
+import { doubtOf, type FormatOptions, noteSkipped } from "../read_options.ts";
 import { compare, filledColumns, type HeadRow } from "./cells.ts";
 import type { HeaderFinding } from "./find_header.ts";
 import { nameColumns } from "./names.ts";
@@ -15,48 +15,54 @@ export function isHeaderOpen({ columns, header, headerRows }: FormatOptions): bo
   return columns === undefined && header === undefined && headerRows === undefined;
 }
 
-/** `subject` names the first row, such as `the first row, "a,b",`. Throws FileError. */
+/** Returns false if the table has no header. `subject` names the first row, such as `the first row, "a,b",`. Throws FileError. */
 export function checkHeader(
   finding: HeaderFinding,
   rows: readonly HeadRow[],
   subject: string,
-  { detectTypes, refusesDoubt, notices, typing }: FormatOptions,
-): void {
-  const show = (message: Message): Message =>
-    typing?.headerRules?.hidesRows ? { ...message, text: withoutQuoted(message.text) } : message;
-  const refuse = (message: Message): ContentError => new ContentError(show(message));
-  const doubt = (message: Message, isStrong: boolean): void => {
-    const isStrict = detectTypes && refusesDoubt && !typing?.headerRules?.acceptsDoubt;
-    if (isStrong && isStrict) throw refuse(message);
-    notices?.onWarning("format_doubtful", show(message));
-  };
+  options: FormatOptions,
+): boolean {
+  if (isHeaderless(finding, options)) {
+    noteSkipped("the first row is data, so the columns are column_1, column_2 and so on", options);
+    return false;
+  }
+  const refusal = describeFinding(finding, rows, subject);
+  if (refusal !== undefined) throw doubtOf(refusal, options);
+  const { detectTypes, isFirstPass, hidesRows, typing } = options;
+  if (!detectTypes || !isFirstPass || !hasOnlyText(rows)) return true;
+  const text =
+    `${subject} is read as the header, but all columns are text; if it is data, set header: false`;
+  typing?.noteOnce?.(hidesRows ? withoutQuoted(text) : text);
+  return true;
+}
+
+/** A log or a request without a header has rather lost it. */
+export function isHeaderless(finding: HeaderFinding, { offersItems, follow }: FormatOptions): boolean {
+  return finding.kind === "data" && finding.isCertain && offersItems === true && !follow;
+}
+
+function describeFinding(
+  finding: HeaderFinding,
+  rows: readonly HeadRow[],
+  subject: string,
+): Message | undefined {
   switch (finding.kind) {
     case "first":
-      if (detectTypes && refusesDoubt && hasOnlyText(rows)) {
-        const text =
-          `${subject} is read as the header, but all columns are text; if it is data, set header: false`;
-        typing?.noteOnce?.(show({ text }).text);
-      }
-      return;
+      return undefined;
     case "title":
-      throw refuse(describeTitle(subject, rows.slice(0, finding.index + 1)));
+      return describeTitle(subject, rows.slice(0, finding.index + 1));
     case "short":
-      throw refuse(describeShort(subject, rows));
+      return describeShort(subject, rows);
     case "sparse":
-      return doubt(describeTitle(subject, rows.slice(0, 2)), true);
+      return describeTitle(subject, rows.slice(0, 2));
     case "groups":
-      if (!detectTypes) throw refuse(describeTitle(subject, rows.slice(0, 2)));
-      throw refuse(describeSeveral(subject, rows.slice(0, 2)));
+      return describeSeveral(subject, rows.slice(0, 2));
     case "several":
-      // Without types, such a row changes no other row.
-      if (!detectTypes) return;
-      return doubt(describeSeveral(subject, rows.slice(0, finding.count)), !finding.mayBeData);
+      return describeSeveral(subject, rows.slice(0, finding.count));
     case "second":
-      if (detectTypes) doubt(describeSecond(subject, rows[finding.index] as HeadRow), true);
-      return;
+      return describeSecond(subject, rows[finding.index] as HeadRow);
     case "data":
-      if (finding.mayBeNames && !detectTypes) return;
-      return doubt(describeData(subject, finding.example), !finding.mayBeNames);
+      return describeData(subject, finding.example);
     default: {
       const rest: never = finding;
       return rest;
@@ -70,7 +76,7 @@ export function checkHeaderRows(
   place: string,
   options: FormatOptions,
 ): void {
-  const { headerRows = 1, header, detectTypes, refusesDoubt, notices } = options;
+  const { headerRows = 1, header } = options;
   const last = rows[headerRows - 1];
   if (headerRows < 2 || header !== undefined || last === undefined) return;
   const { alike, unlike } = compare(last, rows.slice(headerRows));
@@ -80,13 +86,14 @@ export function checkHeaderRows(
       "headerRows, or set header: true if it has names",
     options: [["headerRows", `${headerRows - 1}`], ["header", "true"]],
   };
-  if (detectTypes && refusesDoubt) throw new ContentError(message);
-  notices?.onWarning("format_doubtful", message);
+  throw doubtOf(message, options);
 }
 
 /** Nothing then distinguishes a header from a row of data. */
 function hasOnlyText([first, ...below]: readonly HeadRow[]): boolean {
-  return first !== undefined && below.length > 0 && compare(first, below).unlike.length === 0;
+  if (first === undefined || below.length === 0) return false;
+  const { alike, unlike } = compare(first, below);
+  return alike.length === 0 && unlike.length === 0;
 }
 
 function describeTitle(subject: string, rows: readonly HeadRow[]): Message {
