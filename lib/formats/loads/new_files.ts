@@ -9,7 +9,7 @@ import {
   PermanentError,
   type StepContext,
 } from "../../steps/step.ts";
-import { ContentError, FileError } from "../file_text.ts";
+import { ContentError, DoubtError, FileError } from "../file_text.ts";
 import { type WholeOptions } from "../files/whole_files.ts";
 import { columnsInPath } from "../hive_paths.ts";
 import type { ReadableFile } from "../input.ts";
@@ -17,6 +17,7 @@ import { PathColumns } from "../path_columns.ts";
 import { noticesFor } from "../read_options.ts";
 import { openReader } from "../record_reader.ts";
 import { FileChangedError } from "../text_stream.ts";
+import { ColumnGuard } from "../typing/column_guard.ts";
 import { type InputFile, InputTables } from "../typing/input_tables.ts";
 import { hasTyping } from "../typing/typing.ts";
 import { tableNameOf } from "../typing/names.ts";
@@ -47,6 +48,7 @@ export type Listing = {
 export class NewFiles {
   readonly #inputs: InputTables | undefined;
   readonly #pathColumns: PathColumns;
+  readonly #columns: ColumnGuard;
   /** The files that are not read to their end yet, the next one last. */
   #queue: PlannedFile[] | undefined;
   /** The end of the last record that was pushed of the next file. */
@@ -63,7 +65,8 @@ export class NewFiles {
     private readonly increment: FileIncrement,
   ) {
     this.#inputs = hasTyping(options) ? new InputTables(options, context) : undefined;
-    this.#pathColumns = new PathColumns(options.partitions, context.status);
+    this.#pathColumns = new PathColumns(options, context.status);
+    this.#columns = new ColumnGuard(options, context);
   }
 
   async read(list: () => Promise<Listing>, read: PartitionRead): Promise<void> {
@@ -130,6 +133,10 @@ export class NewFiles {
     }
     this.#totalBytes = due.reduce((sum, { file }) => sum + file.size, 0);
     for (const { path } of filled) this.#pathColumns.note(path);
+    const [first] = due.length > 0 ? matches.filter(({ load }) => load.isComplete) : [];
+    if (first !== undefined && this.#columns.wants(first.file.path)) {
+      await this.#columns.startWith({ name: first.file.path, use: first.file.use });
+    }
     // 0.5.0 kept no types, and found them in all files at each run.
     const surveyed = isConverted && this.#lacksKeptTypes()
       ? filled.filter((file) => !this.#archived.has(file))
@@ -177,8 +184,9 @@ export class NewFiles {
   /** Throws the error, unless the other files can be read without this one. With types, they all decide together. */
   #skip(file: ListedFile, error: unknown): void {
     if (this.#inputs !== undefined || !(error instanceof UnreadableError)) throw error;
-    if (this.#listing?.rejectsFiles) this.#archived.set(file, error.message);
-    else this.increment.addError(this.context.redact?.(error.message) ?? error.message);
+    if (this.#listing?.rejectsFiles && !(error.cause instanceof DoubtError)) {
+      this.#archived.set(file, error.message);
+    } else this.increment.addError(this.context.redact?.(error.message) ?? error.message);
   }
 
   async #push(
@@ -189,7 +197,14 @@ export class NewFiles {
     const { status } = this.context;
     const typing = this.#inputs?.typingOf(name);
     const notices = noticesFor(status, name);
-    const options = { ...this.options, name, typing, notices, offersItems: true };
+    const options = {
+      ...this.options,
+      ...this.#columns.readOptions,
+      name,
+      typing,
+      notices,
+      offersItems: true,
+    };
     const reader = await openReader(content, options, load.detected || undefined);
     const extend = this.#pathColumns.open(name, reader.pathTypes);
     let start = this.#pushed ?? 0;
@@ -221,7 +236,9 @@ class UnreadableError extends PermanentError {}
 /** Throws UnreadableError if the file is damaged or gone. */
 function useFile<T>(file: ListedFile, read: (content: ReadableFile) => Promise<T>): Promise<T> {
   return file.use(read).catch((error: unknown) => {
-    if (error instanceof FileError) throw new UnreadableError(error.about(file.path));
+    if (error instanceof FileError) {
+      throw Object.assign(new UnreadableError(error.about(file.path)), { cause: error });
+    }
     if (!(error instanceof FileChangedError)) throw error;
     throw new UnreadableError(`${file.path} has changed while it was read; run the job again`);
   });
