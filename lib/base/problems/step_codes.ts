@@ -66,7 +66,7 @@ export const STEP_CODES = {
   },
   line_split: {
     effect: "changed",
-    meaning: "A line, or a record of joined lines, has arrived as several records.",
+    meaning: "A last line was continued after it was read, so its first part has arrived as a record too.",
     remedy: "join or remove the partial records in the target",
   },
   out_of_order: {
