@@ -34,7 +34,8 @@ export const ADVICE_CODES = {
   },
   line_incomplete: {
     effect: "advice",
-    meaning: "A file ends within a line or a record, or a long entry of a log has arrived in parts.",
+    meaning:
+      "A file ends within a line or a record, or a long entry of a log has arrived in parts.",
     remedy: "check the program that writes the file",
   },
   format_doubtful: {

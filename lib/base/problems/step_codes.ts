@@ -66,7 +66,8 @@ export const STEP_CODES = {
   },
   line_split: {
     effect: "changed",
-    meaning: "A last line was continued after it was read, so its first part has arrived as a record too.",
+    meaning:
+      "A last line was continued after it was read, so its first part has arrived as a record too.",
     remedy: "join or remove the partial records in the target",
   },
   out_of_order: {

@@ -222,7 +222,10 @@ Deno.test("a table with a log is refused", () =>
       "ice/metadata/v1.metadata.json": "{}",
       "plain/metadata/notes.json": "{}",
     });
-    await assert.rejects(read(folder, "**/*.parquet"), /delta\/ is a table of Delta Lake.*ignoreTableLog/);
+    await assert.rejects(
+      read(folder, "**/*.parquet"),
+      /delta\/ is a table of Delta Lake.*ignoreTableLog/,
+    );
     await assert.rejects(read(folder, "ice/data/x.parquet"), /ice\/ is a table of Iceberg/);
     assert.equal((await read(folder, "plain/*.parquet")).rows.length, 1);
     const { rows, warnings } = await read(folder, "**/*.parquet", { ignoreTableLog: true });

@@ -143,7 +143,9 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
     ...checkStream(written.path),
     ...checkFormat(written),
     ...checkWhole(written),
-    ...isNamedWorkbook(written) ? [] : checkWorkbook({ ...written, format: outputFormatOf(String(written.path), written) }),
+    ...isNamedWorkbook(written)
+      ? []
+      : checkWorkbook({ ...written, format: outputFormatOf(String(written.path), written) }),
     ...checkLayout(written, "path"),
   ],
   isBulk: true,
@@ -169,7 +171,8 @@ ${TEMPLATE_DETAILS} For folders such as \`country=DE/\`, use [\`partitionBy\`](.
 /** A workbook by its name alone, and not whole. A job that replaces its targets can still make it whole. */
 function isNamedWorkbook(written: Readonly<Record<string, unknown>>): boolean {
   const { path, format, replace, requireEmpty } = written;
-  return format === undefined && !replace && !requireEmpty && outputFormatOf(String(path), {}) === "xlsx";
+  return format === undefined && !replace && !requireEmpty &&
+    outputFormatOf(String(path), {}) === "xlsx";
 }
 
 async function createSink(given: Options, context: SinkContext): Promise<Step> {

@@ -205,7 +205,10 @@ Deno.test("a path that is meant as standard output, or names a format that is no
   assert.match(check({ path: "-" }), /^error: .*stdout: \{\}/);
   assert.match(check({ path: "/dev/stdout" }), /^error: .*stdout: \{\}/);
   assert.match(check({ path: "a.avro" }), /^error: ends with .avro/);
-  assert.match(`${FILE_SINK.whyJobOnly?.({ path: "a.xlsx" })}`, /^a workbook cannot be appended to/);
+  assert.match(
+    `${FILE_SINK.whyJobOnly?.({ path: "a.xlsx" })}`,
+    /^a workbook cannot be appended to/,
+  );
   assert.equal(
     check({ path: "./-" }) + check({ path: "a.tsv", format: "csv", delimiter: "," }),
     "",

@@ -43,7 +43,10 @@ async function readOnNode(files: Files, options: object): Promise<Outcome> {
     for (const partition of await source.partitions(new AbortController().signal)) {
       status.partitions = [partition];
       const run = new SourceRun(source, { partition });
-      await until("the end of the file", () => status.isFinished || status.wait || run.error || undefined);
+      await until(
+        "the end of the file",
+        () => status.isFinished || status.wait || run.error || undefined,
+      );
       error ||= status.wait?.reason ?? "";
       await run.stop().catch(() => {});
       rows.push(...run.payloads.map((it, i) => toRow(run.records[i]?.error ?? it)));
@@ -92,10 +95,21 @@ const READ: readonly [name: string, text: string, rows: readonly string[]][] = [
 ];
 
 const REFUSED: readonly [files: Files, refusal: RegExp, options?: object, rows?: string[]][] = [
-  [{ "a.csv": "who,n\nAnn,10\nBob,20\nTotal,30\n" }, /skipFooter: 1/, { skipFooter: 1 }, ["Ann|10", "Bob|20"]],
-  [{ "a.csv": "who,n\nAnn,1\nBob,2\nTotal sales,3" }, /skipFooter: 1/, { skipFooter: 0 }, ["Ann|1", "Bob|2", "Total sales|3"]],
+  [{ "a.csv": "who,n\nAnn,10\nBob,20\nTotal,30\n" }, /skipFooter: 1/, { skipFooter: 1 }, [
+    "Ann|10",
+    "Bob|20",
+  ]],
+  [{ "a.csv": "who,n\nAnn,1\nBob,2\nTotal sales,3" }, /skipFooter: 1/, { skipFooter: 0 }, [
+    "Ann|1",
+    "Bob|2",
+    "Total sales|3",
+  ]],
   [{ "a.csv": "1,Ann\n2,Bob\n" }, /header: false/, { header: false }, ["1|Ann", "2|Bob"]],
-  [{ "a.tsv": 'id\tsize\n1\t"12\n2\tx\n3\t15"\n' }, /quote: none/, { quote: "none" }, ['1|"12', "2|x", '3|15"']],
+  [{ "a.tsv": 'id\tsize\n1\t"12\n2\tx\n3\t15"\n' }, /quote: none/, { quote: "none" }, [
+    '1|"12',
+    "2|x",
+    '3|15"',
+  ]],
   [{ "a.csv": "<html>expired</html>" }, /is HTML/],
   [{ "a.csv": "\n<!DOCTYPE html>\n<html>\n<p>Gone</p>\n</html>\n" }, /is HTML/],
   [{ "a.csv": "<h1>Not Found</h1>\n" }, /is HTML/],
@@ -133,7 +147,9 @@ for (const [way, read] of Object.entries(WAYS)) {
       const { rows } = await read(files);
       assert.deepEqual([rows[0], rows.at(-1)], ['1|"Whole"', '2|"Heroes" live']);
     }
-    const { rows, error } = await read({ "a.tsv": `id\ttitle\n1\t"Whole"\n${MANY_ROWS}Total\t9\n` });
+    const { rows, error } = await read({
+      "a.tsv": `id\ttitle\n1\t"Whole"\n${MANY_ROWS}Total\t9\n`,
+    });
     assert.match(error, /skipFooter: 1/);
     assert.ok(rows.every((it) => it === "1|Whole" || it.startsWith("7|")));
   });
@@ -142,7 +158,10 @@ for (const [way, read] of Object.entries(WAYS)) {
     const lines = `${"a".repeat(1_000)},""b"",c\n`.repeat(STEP_LIMITS.sourceRecordBytes / 1_000);
     const start = `id,name,attachment\n1,Ann,x\n2,Bo,"${lines}`;
     const { rows } = await read({ "a.csv": `${start}"\n3,Cy,y\n` });
-    assert.match(rows.join("\n"), /^1\|Ann\|x\ndead the row is \d+ bytes; the limit is \d+\n3\|Cy\|y$/);
+    assert.match(
+      rows.join("\n"),
+      /^1\|Ann\|x\ndead the row is \d+ bytes; the limit is \d+\n3\|Cy\|y$/,
+    );
     const open = await read({ "a.csv": start });
     assert.match(open.error, /line 3 has a quote that is not closed/);
     assert.ok(open.rows.every((it) => it === "1|Ann|x"));
@@ -156,7 +175,9 @@ Deno.test("a restart before a footer still refuses it", () =>
     // A position is trusted without a second read only if its file was old when it was read.
     const clock = { ...systemClock, wall: () => systemClock.wall() + 60_000 };
     const run = (options: object, from?: ResumePoint): SourceRun =>
-      new SourceRun(openSource(FILE_SOURCE, { path, ...options }, testContext({ folder, clock })), { from });
+      new SourceRun(openSource(FILE_SOURCE, { path, ...options }, testContext({ folder, clock })), {
+        from,
+      });
     const first = run({ skipFooter: 1 });
     await first.finished;
     const second = run({}, first.resumeAfter(1));

@@ -146,7 +146,9 @@ Deno.test("the table below a title has its own delimiter", async () => {
     ["Stock report,,\n,,\nid,name,n\n1,Ana,2\n", '{"id":"1","name":"Ana","n":"2"}'],
     ["Stock\nid,name\n1,Ana\nEnd\n", '{"id":"1","name":"Ana"}'],
   ];
-  for (const [content, first] of cases) assert.equal((await read("a.csv", content))[0], first, content);
+  for (const [content, first] of cases) {
+    assert.equal((await read("a.csv", content))[0], first, content);
+  }
 });
 
 Deno.test("a file that can only be guessed at is refused with its name and the option", async () => {

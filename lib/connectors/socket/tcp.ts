@@ -152,7 +152,13 @@ export class TcpReceiver {
     if (multiline === undefined) return undefined;
     const joining = toJoining(multiline, (problem) => {
       const text = `${peer}: ${problem}`;
-      status.report({ kind: "warning", code: "line_incomplete", isEvent: true, key: problem, text });
+      status.report({
+        kind: "warning",
+        code: "line_incomplete",
+        isEvent: true,
+        key: problem,
+        text,
+      });
     });
     return new JoinedFrames(
       joining,

@@ -4,7 +4,12 @@ import { type CsvHead, filledWidthOf, type SampleRow } from "./csv_row.ts";
 import { textOf } from "./csv_sample.ts";
 import { ContentError, FileError, type FileText } from "../file_text.ts";
 import { guessKind, type HeadRow, isMost } from "../header/cells.ts";
-import { checkHeader, checkHeaderRows, isHeaderless, isHeaderOpen } from "../header/refuse_header.ts";
+import {
+  checkHeader,
+  checkHeaderRows,
+  isHeaderless,
+  isHeaderOpen,
+} from "../header/refuse_header.ts";
 import { findHeader, hasUnitRow, mayStartList } from "../header/find_header.ts";
 import { joinHeaderRows, matchColumns, nameColumns } from "../header/names.ts";
 import { type FormatOptions, noteSkipped } from "../read_options.ts";
@@ -63,7 +68,8 @@ export function readCsvHeader(
   const isData = isOpen && startsWithData(text, head, options, isResumed);
   if (headerRows > 1 && !isResumed) checkHeaderRows(toHeadRows(text, head.rows, 0), "", options);
   const match = columns && matchColumns(columns, values);
-  const hasHeader = header ?? ((match === undefined && !isData) || match === "header" || headerRows > 1);
+  const hasHeader = header ??
+    ((match === undefined && !isData) || match === "header" || headerRows > 1);
   const rows = hasHeader ? head.rows.slice(0, headerRows) : [];
   if (columns !== undefined) {
     const isDoubtful = header === undefined && !hasHeader && match === "partly";

@@ -37,7 +37,10 @@ export function checkHeader(
 }
 
 /** A log or a request without a header has rather lost it. */
-export function isHeaderless(finding: HeaderFinding, { offersItems, follow }: FormatOptions): boolean {
+export function isHeaderless(
+  finding: HeaderFinding,
+  { offersItems, follow }: FormatOptions,
+): boolean {
   return finding.kind === "data" && finding.isCertain && offersItems === true && !follow;
 }
 

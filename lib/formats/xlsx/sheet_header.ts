@@ -25,7 +25,9 @@ export function readSheetHeader(
   options: FormatOptions,
 ): SheetHeader {
   const { columns, header, headerRows = 1 } = options;
-  const { start = 0, isData = false } = isHeaderOpen(options) ? findStart(sheet, sample, options) : {};
+  const { start = 0, isData = false } = isHeaderOpen(options)
+    ? findStart(sheet, sample, options)
+    : {};
   const rows = sample.slice(start);
   if (headerRows > 1) checkHeaderRows(toHeadRows(rows), ` of sheet ${quote(sheet)}`, options);
   const first = rows[0] as SheetRow;
@@ -35,7 +37,8 @@ export function readSheetHeader(
     top.map(({ cells }) => Array.from(cells.slice(firstColumn), (cell) => cell?.text ?? "")),
   );
   const match = columns && matchColumns(columns, texts);
-  const hasHeader = header ?? ((match === undefined && !isData) || match === "header" || headerRows > 1);
+  const hasHeader = header ??
+    ((match === undefined && !isData) || match === "header" || headerRows > 1);
   if (header === undefined && !hasHeader && match === "partly") {
     throw new DoubtError({
       text: `row ${first.number} of sheet ${
@@ -58,7 +61,11 @@ export function readSheetHeader(
 }
 
 /** Returns the index of the first row below a clear title, and whether that row is data. Throws FileError. */
-function findStart(sheet: string, sample: readonly SheetRow[], options: FormatOptions): { readonly start?: number; readonly isData?: boolean } {
+function findStart(
+  sheet: string,
+  sample: readonly SheetRow[],
+  options: FormatOptions,
+): { readonly start?: number; readonly isData?: boolean } {
   const filled = sample.filter((row) => titleOf(row) !== "");
   let rows = filled;
   let finding = findHeader(toHeadRows(rows));

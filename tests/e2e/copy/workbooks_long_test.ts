@@ -15,7 +15,15 @@ Deno.test("copy writes a sheet per table, also for an empty one, and never appen
   await copy(folder.path, ["all.xlsx", "out/*.csv"]);
   assert.equal(await read(folder.path, "out/a_b.csv"), "id\n");
   assert.equal(await read(folder.path, "out/orders.csv"), "id,zip\n1,01067\n");
-  await copy(folder.path, ["out/orders.csv", "all.xlsx", "--into", "Notes", "--replace", "--write", "dropSheets=true"]);
+  await copy(folder.path, [
+    "out/orders.csv",
+    "all.xlsx",
+    "--into",
+    "Notes",
+    "--replace",
+    "--write",
+    "dropSheets=true",
+  ]);
   const replaced = await copy(folder.path, ["shop.db", "all.xlsx", "--replace"]);
   assert.match(replaced.err, /would lose these sheets: Notes; .*\n.*--write dropSheets=true/);
   assert.equal((await copy(folder.path, ["all.xlsx", "-", "--sheet", "Notes"])).code, 0);

@@ -180,7 +180,11 @@ Deno.test("one of several files that renames a masked column is refused", async 
     "raw.csv": "1,ann@x.org\n2,bob@x.org\n",
   });
   const flags = ["out.db", "--into=t", "--mask=t.email=stars"];
-  const { code, err } = await copy(folder.path, ["in/*.csv", ...flags, "--read=allowMissingColumns=true"]);
+  const { code, err } = await copy(folder.path, [
+    "in/*.csv",
+    ...flags,
+    "--read=allowMissingColumns=true",
+  ]);
   assert.match(err, /2\.csv lacks the masked column email of in\/1\.csv, and has contact/);
   assert.equal(code, 1);
   const headless = await copy(folder.path, ["raw.csv", ...flags]);

@@ -171,6 +171,12 @@ export class ContainerLog {
   }
 
   #warnOfSplit(key: string, text: string): void {
-    this.context.status.report({ kind: "warning", code: "line_incomplete", isEvent: true, key, text });
+    this.context.status.report({
+      kind: "warning",
+      code: "line_incomplete",
+      isEvent: true,
+      key,
+      text,
+    });
   }
 }

@@ -18,7 +18,9 @@ export type Defaults = {
 type EarlierOption = "format" | "delimiter" | "reasons";
 
 /** By option: what a file has, and the value that continues it. */
-const EARLIER: Readonly<Record<EarlierOption, { readonly content: string; readonly value: string }>> = {
+const EARLIER: Readonly<
+  Record<EarlierOption, { readonly content: string; readonly value: string }>
+> = {
   format: { content: "JSON lines, but its name says CSV", value: "jsonl" },
   delimiter: { content: "commas, but its name says tabs", value: '","' },
   reasons: { content: "dead letters without their reasons", value: "false" },

@@ -15,7 +15,7 @@ export class TargetPaths {
     private readonly layout: Pick<FileLayout, "fixed" | "sample">,
     private readonly files: FileAccess,
     private readonly twins: NameTwins = new NameTwins(),
-    private readonly notation?: EarlierNotation,
+    private readonly notation: EarlierNotation | undefined = undefined,
   ) {
     const hasValues = layout.sample("\0").split("/").map((name) => name.includes("\0"));
     this.#fixed = { first: hasValues.indexOf(true), last: hasValues.toReversed().indexOf(true) };

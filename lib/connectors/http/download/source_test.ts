@@ -212,5 +212,8 @@ Deno.test("JSON lines that are one list of objects give its items", async () => 
     (await download(`http://${server.host}/${name}`, options)).rows.length;
   assert.equal(await countOf("one.jsonl"), 2);
   assert.equal(await countOf("one.jsonl", { format: "jsonl" }), 1);
-  assert.deepEqual((await download(`http://${server.host}/two.jsonl`)).rows, ['[{"id":1}]', '[{"id":2}]']);
+  assert.deepEqual((await download(`http://${server.host}/two.jsonl`)).rows, [
+    '[{"id":1}]',
+    '[{"id":2}]',
+  ]);
 });

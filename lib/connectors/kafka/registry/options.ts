@@ -22,7 +22,10 @@ const CONNECTION = {
   keys: z.boolean().optional(),
 };
 
-export const READING = z.strictObject({ ...CONNECTION, skipUnknownFields: z.boolean().optional().meta({ since: 9 }) });
+export const READING = z.strictObject({
+  ...CONNECTION,
+  skipUnknownFields: z.boolean().optional().meta({ since: 9 }),
+});
 
 export const WRITING = z.strictObject({
   ...CONNECTION,
