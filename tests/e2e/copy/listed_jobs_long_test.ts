@@ -182,7 +182,12 @@ Deno.test("a replaced table empties the targets that get no row this time", asyn
       await job.shop("create table a (v int primary key); create table b (id int)");
       await job.shop("insert into b values (41)");
       const sink = `{ file: "\${record.metadata.table}.${format}" }`;
-      await writeManifest(job.path, tablesSpec(filter, sink));
+      // A table that continues by a cursor cannot go to a workbook.
+      const spec = tablesSpec(filter, sink);
+      await writeManifest(
+        job.path,
+        format === "xlsx" ? spec.replace(/, cursors: .*?\}\]/, "") : spec,
+      );
       await job.run();
       assert.match((await copy(job.path, [`b.${format}`, "-"])).out, /41/);
       await job.shop("delete from b");

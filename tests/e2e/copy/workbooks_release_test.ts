@@ -67,7 +67,12 @@ Deno.test("a sheet takes rows up to its limit, and one more leaves the old file"
   const ids = Array.from({ length: STEP_LIMITS.sheetRows - 1 }, (_, i) => `${i}\n`).join("");
   await using folder = await jobFolder({ "full.csv": `id\n${ids}`, "more.csv": `id\n${ids}1\n` });
   assert.equal((await copy(folder.path, ["full.csv", "out.xlsx"])).code, 0);
-  const { code, err } = await copy(folder.path, ["more.csv", "out.xlsx", "--replace"]);
+  const { code, err } = await copy(folder.path, [
+    "more.csv",
+    "out.xlsx",
+    "--into=full",
+    "--replace",
+  ]);
   assert.equal(code, 1);
   assert.match(
     err,
