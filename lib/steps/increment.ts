@@ -16,8 +16,11 @@ export type Increment = FileIncrement | TableIncrement;
 /** What the rest of its pipeline means for a source. */
 export type LoadRules = {
   readonly checks: LoadChecks;
-  /** Whether one table or query gives the same records as on a node, which has no list. */
-  readonly isPolled: boolean;
+  /**
+   * Whether the pipeline comes from `copy`, as its name or `loadChecks` shows. A copy reads its input again in place of storing waiting
+   * records. Any other pipeline can also run on a node, so one table or query gives the same records as there.
+   */
+  readonly isCopy: boolean;
   /** Whether a step drops the records that earlier runs have had. */
   readonly dropsRepeats: boolean;
   /** The key by which all sinks update rows, if their options name one. */

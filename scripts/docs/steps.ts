@@ -82,6 +82,7 @@ and only to the origin of \`url\`. \`kafka\` uses SASL. \`s3\` has [\`credential
 | a sink refuses one record, and accepts the next           | a dead letter; the others are written once                    |
 | a sink refuses every record, or cannot be reached         | the stage is blocked until that is repaired                   |
 | another system takes more than 5 s to answer              | the stage says what it waits for, until the call's time limit |
+| \`keep\` misses a field, and a record has a similar one | a dead letter |
 | a step names a field that was in no record                | a warning                                                     |
 | a stored pipeline has options that \`validate\` now refuses | the stage is blocked, and names the option                    |
 
@@ -113,7 +114,7 @@ In a cluster, a [pipeline](../pipelines.md#fields-of-a-pipeline) with ${LOCAL_ST
 
 The option that names the target of a sink, such as \`path\`, \`table\`, \`topic\` or \`url\`, can contain \`\${…}\`: an [expression](../expressions.md) that
 returns a string, a number or a bool. If it fails, or returns null or an empty string, the record becomes a dead letter.
-\`\${"$"}{\` is a literal \`\${\`.
+\`\${"$"}{\` is a literal \`\${\`. In an option that evaluates nothing, such as \`query\`, \`\${…}\` is an error.
 
 If one target refuses a record, the stage shows the reason and tries later records. Once another target accepts one,
 the refused record becomes a dead letter. While all targets refuse, the stage is blocked and no dead letters are created.

@@ -19,6 +19,7 @@ const PLATFORM_PAGES: readonly string[] = ["docs/kubernetes.md", "docs/container
 
 /** By release and page: the exit codes of the commands that fail there, in their order. */
 const FAILURES: Readonly<Record<string, readonly number[]>> = {
+  "0.8.0 docs/once.md": [3],
   "0.8.0 docs/pipelines.md": [1],
   "0.8.0 docs/replace.md": [1],
   "0.8.0 docs/services.md": [124],
@@ -29,7 +30,7 @@ const FAILURES: Readonly<Record<string, readonly number[]>> = {
 const CHANGED_LINES: readonly (readonly [RegExp, string])[] = [
   // Tables have new columns at their end.
   [/^NODE .* MATCH INDEX.*|^\d .* leader +yes .*\d$/, "$&…"],
-  [/^load: 1 accepted.*/, "warning: dead letters of earlier runs wait for --replay: 1\n$&"],
+  [/^load: 1 accepted.*/, "state/rejects.jsonl has 1 dead letter of earlier runs; …\n$&"],
   [/^sales: unchanged$/, "sales: no new rows"],
   // The one change of data: `round(x, 2)` gives two digits after the point, which is the same number.
   [/(?<="gross":|gross: expected |gross: expected \d+, got )\d+(?=[},]|$)/g, "$&.00"],

@@ -78,6 +78,6 @@ export async function checkJobs(program: Program, startsIdle: boolean): Promise<
   assert.deepEqual(await rowsOf("sales"), days.toSpliced(1, 0, "1,2026-04-01"));
   await shop("update items set version = 3 where id = 1");
   await lake("delete from items where id = 2");
-  assert.match(await expect(0, COPY_TABLE), /from 2 to 1 rows/);
+  assert.match(await expect(4, COPY_TABLE), /from 2 to 1 rows/);
   assert.deepEqual(await rowsOf("items"), ["1,3"]);
 }

@@ -72,7 +72,7 @@ Examples:
   conveyor-etl-router delete group billing
 
 Flags:
-      --force                 Proceed even if records can be lost or skip a step
+      --force                 Proceed even if records can be lost, skip a step or overwrite newer rows
   -o, --output FORMAT         Output format: table, json, yaml (default table)
   -s, --server HOST:PORT,...  Addresses of nodes, tried in order (default $CONVEYOR_SERVER or 127.0.0.1:50051)
       --token TOKEN           Token for clusters with authentication (default $CONVEYOR_TOKEN)

@@ -14,7 +14,7 @@ export function findChangeWarnings({ specs, earlierSpecs, records }: JobNode): P
       return waitingCount === 0 ? [] : createProblem("earlier_state", { text });
     }
     const listed = after.stages.flatMap((it) => findListedSource(after, it) ?? []);
-    if (waitingCount === 0 && listed.some(({ isDirect }) => isDirect)) {
+    if (waitingCount === 0 && listed.some(({ rules, isDirect }) => rules.isCopy && isDirect)) {
       return [];
     }
     // A source with a list of loads says itself what an edit makes it read.

@@ -63,7 +63,7 @@ async function markRestart(dataDir: string, spec: PipelineSpec): Promise<void> {
     if (state === undefined) continue;
     if (source === undefined) await Deno.remove(path);
     else if (state.v === 1) await writeState(path, { ...state, isRestarting: true });
-    else if (state.storedUpTo !== undefined || state.isTakenOver) {
+    else if (!source.rules.isCopy || state.storedUpTo !== undefined || state.isTakenOver) {
       await writeState(path, { ...state, v: 3, isRestarting: true });
     }
   }

@@ -20,7 +20,7 @@ import { requireColumns } from "./table_rules.ts";
 
 const WITHOUT_LIST: LoadRules = {
   checks: "refuse",
-  isPolled: true,
+  isCopy: false,
   dropsRepeats: false,
   key: [],
   updates: false,
@@ -59,7 +59,7 @@ function rulesOf(
   const { table, exclude } = options;
   const rules = list?.rules ?? WITHOUT_LIST;
   const isWhole = mode.kind === "whole_job" && !rules.syncs;
-  const isPolled = tables === undefined && rules.isPolled && !rules.syncs;
+  const isPolled = tables === undefined && !rules.isCopy && !rules.syncs;
   return {
     ...rules,
     form: isWhole ? "whole" : isPolled ? "polled" : "copied",

@@ -12,7 +12,7 @@ import type { Millis } from "../../base/mod.ts";
 /** What the options of a source, and the rest of its pipeline, say about its tables. */
 export type TableRules = LoadRules & {
   /**
-   * `whole` keeps no position. `polled` is one table or query on a node, or with `isPolled`. Its stored positions
+   * `whole` keeps no position. `polled` is one table or query on a node, or in a job that is no copy. Its stored positions
    * have only the primary key, and its records have the JSON of the server and no ids of columns.
    */
   readonly form: "whole" | "copied" | "polled";

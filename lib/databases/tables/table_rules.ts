@@ -67,11 +67,11 @@ export function chooseMethod(
   rules: TableRules,
   earlier: TableLoad | undefined,
 ): Method {
-  const { updates, checks, isPolled, hasSeveralTables, canReplace, advice: { options } } = rules;
+  const { updates, checks, isCopy, hasSeveralTables, canReplace, advice: { options } } = rules;
   const given = rules.syncs && !hasSeveralTables ? undefined : chooseCursor(table, rules);
   const own = keyOf(table, rules);
   const key = !updates ? [] : rules.key.length > 0 ? rules.key : own;
-  const needsKey = updates && (hasSeveralTables || !isPolled);
+  const needsKey = updates && (hasSeveralTables || isCopy);
   if (given !== undefined && (key.length > 0 || !needsKey)) {
     const cursor = [...new Set([...given, ...findColumns(table, own) ?? []])];
     if (cursor.length > 0) return { kind: "cursor", key, given, cursor };

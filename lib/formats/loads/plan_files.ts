@@ -78,8 +78,10 @@ export async function planFiles(
   };
   const ordered = planned.sort((a, b) => rankOf(a) - rankOf(b))
     .map((it, i) => ({ ...it, load: { ...it.load, order: order + i + 1 } }));
-  // If this run is killed, the next one must know of all files that are to be read again.
-  for (const { load } of ordered) if (stored.has(load.id)) increment.put(load);
+  // If this run is killed, the next one must know of all files that are to be read again, or that can vanish.
+  for (const { load } of ordered) {
+    if (stored.has(load.id) || (!load.isComplete && !increment.rules.isCopy)) increment.put(load);
+  }
   return ordered;
 }
 
@@ -206,7 +208,7 @@ async function reportUnfinished(
   const names = new Set(matches.map(({ file }) => file.name));
   for (const load of loads.filter(({ id, isComplete }) => !isComplete && !listed.has(id))) {
     const isReplaced = names.has(load.name);
-    const isCorrected = isReplaced && load.settled === 0;
+    const isCorrected = isReplaced && load.settled === 0 && increment.rules.isCopy;
     const text =
       `${load.name || "a file"} was ${
         isReplaced ? "replaced" : "removed"

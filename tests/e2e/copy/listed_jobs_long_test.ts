@@ -253,7 +253,7 @@ Deno.test("an edit of steps or sinks says what it leaves of earlier rows", async
   const sinks = `${lakeSink()}, ${lakeSink("_second")}`;
   assert.match(await runWith(tablesSpec(mask, sinks), 4), /this sink was not in the last run/);
   const other = tablesSpec(mask, lakeSink("_third"));
-  assert.match(await runWith(other, 1), /continues a copy to table/);
+  assert.match(await runWith(other, 4), /this sink was not in the last run/);
   await writeManifest(job.path, other, "renamed");
   assert.match((await once(job.path, STATE, "renamed")).err, /set metadata.name to job/);
 });

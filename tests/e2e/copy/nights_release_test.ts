@@ -258,7 +258,7 @@ Deno.test("the last file still wins after a restore with a rename, and after a r
   await Deno.rename(inbox.path("backup.db"), inbox.path("shop.db"));
   await inbox.load();
   assert.deepEqual(await inbox.run("select * from t order by id"), ["0,0", "1,50"]);
-  assert.match((await inbox.load()).err, /wait for --replay: 1\n/);
+  assert.match((await inbox.load()).err, /has 1 dead letter of earlier runs/);
   assert.doesNotMatch((await inbox.load("--null", "NA")).err, /--replay/);
   assert.deepEqual(await inbox.run("select * from t order by id"), ["0,0", "1,50", "2,"]);
 });

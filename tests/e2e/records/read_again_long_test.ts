@@ -117,7 +117,10 @@ Deno.test("a job delivers what its last run has read, also after the file was re
       .map((name) => join(folder, name)) as [string, string, string, string];
     const manifest = JSON.stringify({
       ...{ apiVersion: "conveyor.etl/v1", kind: "Pipeline", metadata: { name: "orders" } },
-      spec: { source: { file: input }, sink: { file: join(out, "out.jsonl") } },
+      spec: {
+        source: { file: { path: input, loadChecks: "none" } },
+        sink: { file: join(out, "out.jsonl") },
+      },
     });
     await Deno.writeTextFile(path, manifest);
     const run = () =>

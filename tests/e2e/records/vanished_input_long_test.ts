@@ -10,7 +10,7 @@ async function prepare(folder: string): Promise<string> {
   await Deno.writeTextFile(`${folder}/out`, "");
   await writeManifest(
     folder,
-    `source: { file: "${folder}/*.gz" }, sink: { file: ${folder}/out/rows }, maxBufferedRecords: 100`,
+    `source: { file: { path: "${folder}/*.gz", loadChecks: none } }, sink: { file: ${folder}/out/rows }, maxBufferedRecords: 100`,
   );
   return `${folder}/a.gz`;
 }

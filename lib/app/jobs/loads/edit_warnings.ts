@@ -53,11 +53,14 @@ function warnOfSinks(before: PipelineSpec, after: PipelineSpec): Problem[] {
         ? createProblem("target_differs", { ...place, text: NEW_MASK })
         : createProblem("earlier_state", { ...place, text: NEW_STEPS });
     }
-    // A run with another target is refused, but has stored its pipeline.
-    if (now.length === 1) return [];
-    const code = gone.length > 0 ? "earlier_state" : "target_differs";
-    return createProblem(code, { ...place, text: NEW_SINK });
+    // A copy with another target is refused, but has stored its pipeline.
+    if (now.length === 1 && isCopy(after)) return [];
+    return createProblem("target_differs", { ...place, text: NEW_SINK });
   });
+}
+
+function isCopy(spec: PipelineSpec): boolean {
+  return spec.stages.some((stage) => findListedSource(spec, stage)?.rules.isCopy);
 }
 
 function countHiding(spec: PipelineSpec): number {

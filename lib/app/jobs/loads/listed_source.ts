@@ -41,6 +41,7 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
   const lendsKeys = reads !== "files" && isOnly && !splits && all.some(takesSourceKey);
   const hasKey = all.every((it) => keyOfSink(it).length > 0);
   const targets = all.map(targetOf);
+  const checks = stage.config.get("loadChecks") as LoadChecks | undefined;
   return {
     spec,
     stage,
@@ -53,9 +54,8 @@ export function findListedSource(spec: PipelineSpec, stage: Stage): ListedSource
     needsIds: all.some(isExactlyOnce) ||
       (reads === "files" && (steps.includes(undefined) || !all.every(writesRows))),
     rules: {
-      checks: stage.config.get("loadChecks") as LoadChecks | undefined ?? "refuse",
-      // The notation of a directory's records must not change, and these two have always decided it.
-      isPolled: !stage.config.has("loadChecks") && spec.id !== "copy",
+      checks: checks ?? "refuse",
+      isCopy: spec.id === "copy" || checks === "refuse" || (checks === "none" && reads !== "files"),
       dropsRepeats: keepsKeys,
       key: hasKey ? all.slice(0, 1).flatMap(keyOfSink) : [],
       // The keys of earlier runs would filter the rows that are read again.

@@ -68,7 +68,7 @@ async function openKept(
   source: ListedSource,
 ): Promise<KeptList | undefined> {
   const { dataDir, input } = job;
-  const { spec, stage, sinks } = source;
+  const { spec, stage, sinks, rules } = source;
   const sourceId = stage.selector.serviceName;
   const statePath = statePathOf(dataDir, spec.id, stage.id);
   const found = await readState(statePath).catch((error: unknown) =>
@@ -78,7 +78,7 @@ async function openKept(
   const sink = sinks.find((it) => found && !findOtherSide(found, routeOf(source, it))) ??
     sinks.find(isDatabase) ?? sinks[0];
   const route = routeOf(source, sink);
-  if (found && !isFromStart) checkRoute(found, route, dataDir);
+  if (found && rules.isCopy && !isFromStart) checkRoute(found, route, dataDir);
   const points = await readPoints(node, sourceId);
   const listed = found?.v === 1 || found?.isTakenOver ? undefined : found;
   const state = listed && withPosition(listed, points.get(0));

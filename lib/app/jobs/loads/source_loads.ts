@@ -57,7 +57,7 @@ export abstract class SourceLoads implements PlanGuard {
     const { source, needsStore, job: { clock } } = kept.options;
     this.source = source;
     this.rules = source.rules;
-    this.mayStore = needsStore || !(source.rules.syncs || source.isDirect);
+    this.mayStore = needsStore || !(source.rules.syncs || (source.isDirect && source.rules.isCopy));
     const committed = node.plane.localState.offsets.get(this.sourceId)?.get(0)?.offset ?? 0n;
     const usedUpTo = this.#partition?.nextNumber ?? 0n;
     const base = baseNumber("records", clock.wall(), { sequence: committed }, { usedUpTo });
