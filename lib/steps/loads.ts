@@ -67,6 +67,7 @@ const TABLE = z.object({
     name: z.string(),
     oid: z.string().nullable(),
     files: z.tuple([z.string().nullable(), z.string().nullable()]).readonly(),
+    hasServerSettings: z.literal(true).optional(),
   }).optional(),
   /** The hashes of the rows around the position, if they are few. */
   recent: z.array(z.string()).readonly().optional(),

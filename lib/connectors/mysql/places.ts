@@ -8,6 +8,6 @@ export const MYSQL_PLACES: Places = databasePlaces("mysql", ({ text, written }) 
   const ids = addresses.map(({ host, port }) => serverId(host, port, database));
   return {
     id: `mysql ${parameters.get("socket") ?? ""}${ids}`,
-    options: { url: written, serverSettings: true },
+    options: { url: written },
   };
 });

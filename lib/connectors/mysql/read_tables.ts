@@ -26,7 +26,7 @@ import { toField } from "./columns/types.ts";
 import { whyNoZeroDates, withZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
 import { Client, Database } from "./connection/database.ts";
 import { parseQuery, partsOf, quoteTable, quoteText } from "./connection/quote.ts";
-import { applyServerSettings, passOnWarnings, UTC } from "./connection/session_settings.ts";
+import { applyServerSettings, findUnstatedSetting, passOnWarnings, UTC } from "./connection/session_settings.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 import {
   checkRepeatedHours,
@@ -137,7 +137,7 @@ class Session {
     const from = `${
       table ? quoteTable(table.sqlName) : `(${parseQuery(options.query ?? "", client.server).text})`
     } t`;
-    const isInZone = subject !== undefined && await this.#enter(subject);
+    const isInZone = subject !== undefined && await this.#enter();
     const list = table && options.excludeColumns ? table.columns.map(columnOf) : "t.*";
     const describe = async (): Promise<NamedColumn[]> =>
       (await client.link.describe(`select ${list} from ${from}`, client.wait).catch(
@@ -171,12 +171,11 @@ class Session {
       rowSql,
       checksumSql: `sum(crc32(${rowSql}))`,
       ...form !== "whole" && { lock },
-      ...subject && { enter: async () => void await this.#enter(subject) },
+      ...subject && { enter: async () => void await this.#enter() },
+      unstatedSetting: subject && findUnstatedSetting(client, options),
       orderBy(given) {
         const cursor = given.map((it) => typed[columns.indexOf(it)] as NamedColumn);
-        if (isInZone) {
-          checkRepeatedHours({ subject, columns: typed, cursor }, client.server, status);
-        }
+        if (isInZone) checkRepeatedHours(subject, cursor, client.server);
         return Promise.resolve(orderOf(cursor));
       },
       prepare: () =>
@@ -227,11 +226,14 @@ class Session {
     scan: Scan,
   ): AsyncGenerator<OrderedRows> {
     const { scanner, scanner: { client }, status } = this;
-    if (subject !== undefined && this.rules.form === "whole" && columns[0]?.isInZone) {
+    if (subject !== undefined && columns[0]?.isInZone) {
+      const rows = this.rules.form === "whole"
+        ? from
+        : `(select t.* ${clausesOf({ from }, scan)}) t`;
       const result: Result = {
         subject,
         columns: columns.map((it) => [columnOf({ name: it.name }), it]),
-        selectOf: (list) => `select ${list} from ${from}`,
+        selectOf: (list) => `select ${list} from ${rows}`,
       };
       // The select list gives the same times if this returns the session to UTC.
       await avoidRepeatedHours(client, result);
@@ -250,10 +252,10 @@ class Session {
   }
 
   /** Returns whether the session has left UTC. */
-  async #enter(subject: string): Promise<boolean> {
+  async #enter(): Promise<boolean> {
     const { client } = this.scanner;
     this.#ownMode ??= String((await client.rows("select @@sql_mode"))[0]?.[0]);
-    return await applyServerSettings(client, this.options, subject, this.status);
+    return await applyServerSettings(client, this.options);
   }
 }
 

@@ -32,7 +32,7 @@ export async function startQuery(
   const select = isOrdered || cursor.length === 0
     ? text
     : `select * from (${text}) t order by ${cursor.map(quoteName)}`;
-  const isInZone = await applyServerSettings(client, options, "the query", status);
+  const isInZone = await applyServerSettings(client, options);
   const inUtc = isInZone
     ? await toUtcQuery(client, { text: select, isOrdered: isOrdered || cursor.length > 0 })
     : undefined;

@@ -9,9 +9,5 @@ export const POSTGRES_PLACES: Places = databasePlaces("postgres", ({ text, writt
   // The search path decides which table a name means.
   const path = settings.get("search_path") ?? options.get("options") ?? "";
   const ids = servers.map(({ host, port }) => serverId(host, port, database));
-  return {
-    id: `postgres ${ids} ${path}`,
-    options: { url: written, serverSettings: true },
-    ofSink: { sequences: true },
-  };
+  return { id: `postgres ${ids} ${path}`, options: { url: written } };
 });

@@ -14,7 +14,7 @@ import {
 import type { SourceOptions } from "../../databases/tables/options.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import { numberRepeated } from "../../databases/tables/statement.ts";
-import { ENTER_SERVER_ZONE, needsServerZone, SERVER_ZONE } from "./connection/server_zone.ts";
+import { ENTER_SERVER_ZONE, chooseZone, SERVER_ZONE } from "./connection/server_zone.ts";
 import type { TypedColumn } from "./read/fields.ts";
 import { PostgresRows } from "./read/row_reader.ts";
 import { warnOfPolicies } from "./read/policies.ts";
@@ -51,6 +51,7 @@ type Source = {
   readonly from: string;
   readonly columns: readonly TypedColumn[];
   readonly isInZone: boolean;
+  readonly unstatedSetting?: SnapshotTable["unstatedSetting"];
   readonly key: readonly string[];
   readonly included?: readonly string[];
   readonly lock?: () => Promise<void>;
@@ -178,10 +179,18 @@ async function openTable(
     table,
     from: `${fromOf(table)} r`,
     columns: table.columns,
-    isInZone: isView && await needsServerZone(query, subject, options, status),
+    ...settingOf(isView ? await chooseZone(query, options) : undefined, options),
     ...rules.form === "polled" ? await readPrimaryKey(query, table.oid) : { key },
     ...!locksNow && { lock },
   };
+}
+
+function settingOf(
+  zone: string | undefined,
+  { serverSettings }: Reader["options"],
+): Pick<Source, "isInZone" | "unstatedSetting"> {
+  if (zone === undefined) return { isInZone: false };
+  return { isInZone: true, unstatedSetting: serverSettings ? undefined : `the time zone ${zone}` };
 }
 
 function keyOf({ key, deferredKey }: Table): readonly string[] {
@@ -201,7 +210,7 @@ async function openQuery(
     table: undefined,
     from: names.length > 0 ? `${from} (${names.map(quoteName)})` : from,
     columns: found.map((it, i) => ({ ...it, name: names[i] ?? it.name })),
-    isInZone: await needsServerZone(queryOf(link), "the query", options, status),
+    ...settingOf(await chooseZone(queryOf(link), options), options),
     key: [],
     async lock() {
       if (JSON.stringify(await describe()) !== JSON.stringify(found)) throw new CatalogChanged();

@@ -23,7 +23,7 @@ const OPTIONS = z.strictObject({
     description:
       "Whether triggers and foreign keys fire for the changes of a mirror, and with `replace`",
   }),
-  sequences: z.boolean().default(false).meta({
+  sequences: z.boolean().default(true).meta({
     description:
       "For `once`: whether the sequences of a table are advanced past its rows at the end",
   }),
@@ -43,7 +43,7 @@ records one by one.
 - A value that its column would round or cut, such as 1.2345 for \`numeric(9,2)\`, is a dead letter. [Types](../types.md) has
   the rules, and the conversions that allow it.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
-  is inserted, which advances its sequence only with \`sequences\`.
+  is inserted, and a job advances its sequence at the end.
 - A record whose row a trigger or rule skips counts as delivered, since that may have stored it elsewhere. A warning counts these.
 - \`null\` is SQL null, also in a JSON column, unless that column is \`not null\` or a database has given JSON null.
 

@@ -11,7 +11,7 @@ export const SQLITE_PLACES: Places = databasePlaces("sqlite", async ({ text }) =
   if (!hasScheme && /^[\w+.-]+:\/\//.test(text)) return undefined;
   const isDatabase = hasScheme || /\.(db3?|sqlite3?)$/i.test(path) || await hasMagic(path);
   if (!isDatabase) return undefined;
-  return { id: await fileIdOf(path), options: { path }, ofSink: { blobs: true } };
+  return { id: await fileIdOf(path), options: { path } };
 });
 
 async function hasMagic(path: string): Promise<boolean> {

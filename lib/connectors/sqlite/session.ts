@@ -12,6 +12,7 @@ import { quoteName } from "../../databases/sql/column_types.ts";
 import type { SqlOptions } from "../../databases/sql/options.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
+import { type BlobOptions, checkNotation, storesBlobs } from "./blobs.ts";
 import { unavailable } from "./errors.ts";
 import { hasRows } from "./replaced_tables.ts";
 import { listCreated, readRules, readTable, type SqliteColumn } from "./table.ts";
@@ -29,10 +30,11 @@ export interface SqliteSession extends Session<SqliteColumn> {
 export function sessionOf(
   database: DatabaseSync,
   databaseId: number,
-  options: SqlOptions & { readonly blobs?: boolean },
+  options: SqlOptions & BlobOptions,
   context: StepContext,
 ): SqliteSession {
   const run = <T>(work: Work<T>) => inSlices(context, work);
+  const blobs = storesBlobs(options);
   const order = new Semaphore(1);
   const slices = new Slices(context);
   // A batch can have hundreds of tables.
@@ -74,7 +76,7 @@ export function sessionOf(
     listCreated: () => now(() => listCreated(database)),
     use: (task) => now(() => task(database)),
     lock: () => Promise.resolve(),
-    typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, options.blobs))),
+    typesOf: (fields) => Promise.resolve(fields.map(({ type }) => typeOf(type, blobs))),
     alter: (...given) => run(alter(database, ...given)),
     readNotes: (owner, { name, text } = { name: "", text: "" }) =>
       now(() => {
@@ -96,9 +98,16 @@ export function sessionOf(
       }),
     execute: (statement, values) =>
       now(() => database.prepare(statement).all(...values) as TextRow[]),
-    write: (tables, rows, cells) => run(writeRows(database, tables, rows, cells, options)),
+    async write(tables, rows, cells) {
+      for (const [name, table] of tables) {
+        const row = rows.find((it) => it.table === name);
+        if (row !== undefined) checkNotation(database, options, table, row);
+      }
+      await run(writeRows(database, tables, rows, cells, { deletes: options.deletes, blobs }));
+    },
     async writeCells(table, placed, cells) {
-      await run(writeCells(database, table, placed, cells, options.blobs ?? false));
+      checkNotation(database, options, table, placed.first);
+      await run(writeCells(database, table, placed, cells, blobs));
       return true;
     },
   };

@@ -13,9 +13,13 @@ import { NAME_RULES } from "./table.ts";
 const OPTIONS = z.strictObject({
   path: z.string().min(1).meta({ description: "Path of the database file, which is created" }),
   ...tableOptions("Name of the table; can contain `${…}`"),
-  blobs: z.boolean().default(false).meta({
+  blobs: z.boolean().optional().meta({
     description:
-      "Whether fields of the type `bytes` are stored as blobs, unless their column is `text`",
+      "Whether fields of the type `bytes` are stored as blobs, unless their column is `text`; true by default, except with `deletes`",
+  }),
+  triggers: z.boolean().default(false).meta({
+    description: "Whether a mirror, a sync or a `replace` of several tables may fire triggers",
+    since: 9,
   }),
 });
 

@@ -19,7 +19,7 @@ export function* writeRows(
   shapes: ReadonlyMap<string, SqliteShape>,
   rows: readonly Row[],
   cells: Cells<SqliteColumn>,
-  { deletes, blobs = false }: { readonly deletes: boolean; readonly blobs?: boolean },
+  { deletes, blobs }: { readonly deletes: boolean; readonly blobs: boolean },
 ): Work<void> {
   const writers = new Map<string, WriteRow>();
   for (const part of splitByOperation(rows)) {

@@ -18,6 +18,8 @@ export type Origin = {
   readonly oid: string | null;
   /** The files of the table and of the cursor's sequence. `truncate … restart identity` replaces both. */
   readonly files: readonly [table: string | null, sequence: string | null];
+  /** Set if the rows were read with an `unstatedSetting`. Up to 0.8.0, they were read in UTC then. */
+  readonly hasServerSettings?: true | undefined;
 };
 
 /** What a node knows of the rows that it has read. See `TableLoad`. */
@@ -84,14 +86,15 @@ export function decodePosition(
         `change them back, or ${readAgainRemedy(advice)}`,
     );
   }
-  const { v, name, oid, files, seen } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
+  const { v, name, oid, files, hasServerSettings, seen } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
   // Earlier releases stored a null, which sorts last.
   const firstNull = columns.findIndex((column) => stored.get(column) === null);
   return {
     cursor: columns.slice(0, firstNull < 0 ? undefined : firstNull).map((it) =>
       stored.get(it) ?? ""
     ),
-    origin: v === ORIGIN_VERSION ? { name, oid, files } : undefined,
+    origin: v === ORIGIN_VERSION 
+      ? { name, oid, files, ...hasServerSettings && { hasServerSettings } } : undefined,
     ...typeof seen?.columns === "string" && { seen },
   };
 }

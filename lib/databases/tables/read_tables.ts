@@ -72,6 +72,7 @@ function rulesOf(
     overlapMs: overlap,
     timeoutMs: list?.timeoutMs ?? STEP_LIMITS.callTimeoutMs,
     advice: adviceOf(mode),
+    isCopy: mode.job?.advice !== undefined,
   };
 }
 

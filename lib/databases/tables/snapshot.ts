@@ -29,6 +29,8 @@ export type TableRules = LoadRules & {
   /** The time limit of a statement if the read repeats, and otherwise of the wait for a lock. */
   readonly timeoutMs: number;
   readonly advice: Advice;
+  /** Whether `copy` has made the pipeline. */
+  readonly isCopy: boolean;
 };
 
 export interface TableDatabase {
@@ -114,6 +116,8 @@ export interface SnapshotTable {
   readonly rows?: SnapshotRows | undefined;
   /** Keeps migrations out until `reset`. Throws CatalogChanged if there was one since the catalog was read. */
   lock?(): Promise<void>;
+  /** The setting of the server in which a view or query runs by default, such as `the time zone Europe/Berlin`. */
+  readonly unstatedSetting?: string | undefined;
   /** Gives the session the settings of a view or query, until `reset`. */
   enter?(): Promise<void>;
   orderBy(columns: readonly SnapshotColumn[]): Promise<Order>;

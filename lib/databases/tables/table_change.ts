@@ -1,6 +1,7 @@
 /** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
 import type { ProblemCode } from "../../base/mod.ts";
 import { PermanentError, type Reporter } from "../../steps/step.ts";
+import { unstatedSettings } from "../../steps/options/server_settings.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { compareOrigins, type Cursor, readAgainRemedy } from "./cursor.ts";
 import { setWarnings, warnByCatalog, warnByRows } from "./cursor_warnings.ts";
@@ -41,6 +42,7 @@ export async function findChange(known: TableFacts): Promise<Change | undefined>
   const { method: { key, given }, table, queries, earlier, rules, status } = known;
   const { overlapMs, advice: { options } } = rules;
   const { clock } = queries.order;
+  checkSettings(known);
   setWarnings(
     status,
     known,
@@ -65,6 +67,13 @@ export async function findChange(known: TableFacts): Promise<Change | undefined>
       : undefined,
   });
   return change;
+}
+
+/** The rows of one target must not change their time zone. `copy` has always had the settings of the server. */
+function checkSettings({ table, earlier, rules }: TableFacts): void {
+  if (table.unstatedSetting === undefined || earlier?.position === undefined) return;
+  if (earlier.origin?.hasServerSettings || rules.isCopy) return;
+  throw unstatedSettings(subjectOf(table), table.unstatedSetting);
 }
 
 async function decide(

@@ -97,7 +97,7 @@ export function describeTable(
   return {
     columns: table.columns.map(({ name, type }) => [name, type]),
     cursor: method.cursor.map(({ name }) => name),
-    origin: { name, oid, files },
+    origin: { name, oid, files, ...table.unstatedSetting && { hasServerSettings: true } },
   };
 }
 

@@ -4,7 +4,6 @@ export type FoundDatabase = {
   readonly id: string;
   /** How the source and the sink reach it. */
   readonly options: WrittenStep["options"];
-  readonly ofSink?: WrittenStep["options"];
 };
 
 /** For a connector whose source and SQL sink have this name. */
@@ -25,7 +24,7 @@ export function databasePlaces(
         stepFor(table, existing) {
           const key = existing.kind === "update" ? { key: existing.key } : { createKey: true };
           const exactlyOnce = existing.kind === "continue" || undefined;
-          const options = { ...found.options, table, create: true, ...found.ofSink };
+          const options = { ...found.options, table, create: true };
           return {
             name,
             options: { ...options, ...key, exactlyOnce, ...wholeOptionsFor(existing) },

@@ -69,7 +69,7 @@ const NO_TIME_LIMIT = "/*!80000 , max_execution_time = 0 */ /*M! , max_statement
 const SETTINGS = `set names utf8mb4, time_zone = '+00:00', autocommit = 1, completion_type = 0,
   sql_mode = concat_ws(',', 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION', ${KEPT_MODES}),
   sql_notes = 1, sql_safe_updates = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615,
-  foreign_key_checks = 1, unique_checks = 1, net_write_timeout = 3600,
+  foreign_key_checks = 1, unique_checks = 1, net_write_timeout = 3600, group_concat_max_len = 1073741824,
   lock_wait_timeout = ${LOCK_WAIT_S}, innodb_lock_wait_timeout = ${LOCK_WAIT_S}
   ${NO_TIME_LIMIT}`;
 const READ_COMMITTED = "set session transaction isolation level read committed";

@@ -1,10 +1,6 @@
 /** A connection is in UTC, with a mode of its own. The SQL of a user can run with the settings that other clients get. */
-import {
-  type ServerSettings,
-  warnOfMode,
-  warnOfZone,
-} from "../../../steps/options/server_settings.ts";
-import type { StepStatus } from "../../../steps/step.ts";
+import type { ServerSettings } from "../../../steps/options/server_settings.ts";
+import { PermanentError, type StepStatus } from "../../../steps/step.ts";
 import type { Client } from "./database.ts";
 import { quoteText } from "./quote.ts";
 
@@ -13,24 +9,31 @@ export const UTC = "+00:00";
 const RESULT_MODES =
   /NO_UNSIGNED_SUBTRACTION|REAL_AS_FLOAT|PAD_CHAR_TO_FULL_LENGTH|HIGH_NOT_PRECEDENCE|EMPTY_STRING_IS_NULL|ORACLE/;
 
+/** The warnings of a `group_concat` that is cut, and of a result that becomes null for its size. */
+const TOO_LONG: readonly number[] = [1260, 1301];
+
 export async function setZone({ execute }: Client, zone: string): Promise<void> {
   await execute(`set time_zone = ${quoteText(zone)}`);
+}
+
+/** Returns the setting of the server that can change a result, unless the options state whether it applies. */
+export function findUnstatedSetting(
+  { server: { zone, mode } }: Client,
+  { serverSettings }: ServerSettings,
+): string | undefined {
+  if (serverSettings !== undefined) return undefined;
+  if (zone !== undefined) return `the time zone ${zone.name}`;
+  const [found] = RESULT_MODES.exec(mode) ?? [];
+  return found && `the mode ${found}`;
 }
 
 /** Call before a query or view is read. Returns whether the session has left UTC. */
 export async function applyServerSettings(
   client: Client,
   { serverSettings }: ServerSettings,
-  subject: string,
-  status: StepStatus,
 ): Promise<boolean> {
+  if (serverSettings === false) return false;
   const { zone, mode } = client.server;
-  if (serverSettings === undefined) {
-    const [lost] = RESULT_MODES.exec(mode) ?? [];
-    if (zone !== undefined) warnOfZone(status, subject, zone.name);
-    if (lost !== undefined) warnOfMode(status, subject, lost);
-  }
-  if (!serverSettings) return false;
   // That mode changes no result. It only refuses queries, which have run without it before.
   const modes = mode.split(",").filter((it) => it !== "ONLY_FULL_GROUP_BY");
   await client.execute(
@@ -39,13 +42,22 @@ export async function applyServerSettings(
   return zone !== undefined;
 }
 
-/** Call right after the last row of a query or view. The server cuts or replaces values with only a warning. */
+/**
+ * Call right after the last row of a query or view. The server cuts or replaces values with only a warning. Throws
+ * PermanentError for a value that exceeds a limit.
+ */
 export async function passOnWarnings(
   { rows }: Client,
   subject: string,
   status: StepStatus,
 ): Promise<void> {
   const warnings = (await rows("show warnings")).filter(([level]) => level !== "Note");
+  const [, , cut] = warnings.find(([, code]) => TOO_LONG.includes(Number(code))) ?? [];
+  if (cut !== undefined) {
+    throw new PermanentError(
+      `MySQL has cut a value of ${subject}: ${cut}; raise max_allowed_packet, or select less`,
+    );
+  }
   for (const [code, [first]] of Map.groupBy(warnings, ([, code]) => Number(code))) {
     status.report({
       kind: "warning",

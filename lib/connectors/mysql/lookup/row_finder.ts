@@ -22,9 +22,11 @@ import { type Client, Database } from "../connection/database.ts";
 import { errorNumber, MISFITS, READ_ONLY, unavailable } from "../connection/errors.ts";
 import type { TextRow } from "../connection/link.ts";
 import { parseQuery, quoteTable } from "../connection/quote.ts";
-import { applyServerSettings } from "../connection/session_settings.ts";
-import { losesRepeatedHours, warnOfRepeatedHours } from "../read/repeated_hours.ts";
-import { type KeyLiterals, selectRows, type Source, splitKeys, toLiterals } from "./statement.ts";
+import { unstatedSettings, withJobSettings } from "../../../steps/options/server_settings.ts";
+import { applyServerSettings, findUnstatedSetting } from "../connection/session_settings.ts";
+import { avoidRepeatedHours } from "../read/repeated_hours.ts";
+import { columnOf } from "../read/row_reader.ts";
+import { type KeyLiterals, selectFound, selectRows, type Source, splitKeys, toLiterals } from "./statement.ts";
 
 type Relation = Source & { readonly format: RowFormat; readonly type: FieldType };
 
@@ -87,10 +89,12 @@ export class MysqlRowFinder implements RowFinder {
 
   /** Returns whether the session has left UTC. The rows of a table are the same in all zones. */
   async #applySettings(client: Client): Promise<boolean> {
-    const { options, options: { table }, context: { status } } = this;
+    const options = withJobSettings(this.options, this.context);
+    const { table } = options;
     if (table !== undefined && !this.#table?.isView) return false;
-    const subject = table === undefined ? "the query" : `view ${table}`;
-    return await applyServerSettings(client, options, subject, status);
+    const setting = findUnstatedSetting(client, options);
+    if (setting === undefined) return await applyServerSettings(client, options);
+    throw unstatedSettings(table === undefined ? "the query" : `view ${table}`, setting);
   }
 
   async #describe(client: Client): Promise<Relation> {
@@ -103,9 +107,6 @@ export class MysqlRowFinder implements RowFinder {
     const found: readonly NamedColumn[] = this.#table?.columns ??
       (await client.link.describe(`select t.* from ${from}`, client.wait)).map(toColumn);
     const columns = isInZone ? found.map((it) => ({ ...it, isInZone })) : found;
-    if (losesRepeatedHours(client.server) && isInZone && found.some(isTimestamp)) {
-      warnOfRepeatedHours(this.context.status, "its rows can have", client.server.zone?.name ?? "");
-    }
     if (columns.length === 0) throw new PermanentError(`there is no table ${table}`);
     const known = this.#relation;
     if (known && JSON.stringify(columns) === JSON.stringify(known.columns)) return known;
@@ -125,10 +126,6 @@ function findRemedy(number: number, message: string): string | undefined {
   if (READ_ONLY.includes(number)) return ONLY_READS;
   if (number === DUPLICATE_COLUMN) return "list the columns of the query, each with its own name";
   return number === SYNTAX_ERROR && /'[?:]/.test(message) ? NO_PARAMETERS : undefined;
-}
-
-function isTimestamp({ family }: NamedColumn): boolean {
-  return family === "timestamp";
 }
 
 /** Selects the rows. If an invalid key fails the statement, repeats it with only the valid keys. */
@@ -163,10 +160,18 @@ async function canCompare(
 
 /** The rows are streamed, and only the first of each key is kept. */
 async function select(
-  { link, wait }: Client,
+  client: Client,
   relation: Relation,
   keys: readonly KeyLiterals[],
 ): Promise<ReadonlyMap<number, Rows>> {
+  const { link, wait } = client;
+  if (relation.columns[0]?.isInZone) {
+    await avoidRepeatedHours(client, {
+      subject: "the lookup",
+      columns: relation.columns.map((it) => [columnOf(it), it]),
+      selectOf: (list) => selectFound(list, relation, keys),
+    });
+  }
   const found = new Map<number, Rows>();
   for await (const rows of link.stream(selectRows(relation, keys), wait)) {
     for (const [indexes, ...row] of rows) {

@@ -26,14 +26,22 @@ const LITERAL_OVERHEAD_BYTES = 64;
  * match one row, as `a` and `A` do, and only the server knows which.
  */
 export function selectRows(source: Source, keys: readonly KeyLiterals[]): string {
-  const { from, columns, keyColumns } = source;
+  const { columns, keyColumns } = source;
   const names = keyColumns.map(columnOf);
   const size = columns.map((it) => `coalesce(octet_length(${columnOf(it)}), 0)`).join(" + ");
   const texts = columns.map((it) =>
     `if(octet_length(${columnOf(it)}) > ${ANSWER_BYTES}, null, ${textOf(columnOf(it), it)})`
   );
-  return `select ${listIndexes(names, keys)}, convert(${size}, char), ${texts} from ${from}
-    where ${isOneOf(names, keys)}`;
+  return selectFound(`${listIndexes(names, keys)}, convert(${size}, char), ${texts}`, source, keys);
+}
+
+/** Returns a statement that selects `list` from the rows with these keys. */
+export function selectFound(
+  list: string,
+  { from, keyColumns }: Source,
+  keys: readonly KeyLiterals[],
+): string {
+  return `select ${list} from ${from} where ${isOneOf(keyColumns.map(columnOf), keys)}`;
 }
 
 /** The server searches a list of `in` quickly, so a row is compared only with the keys of the groups that have its value. */

@@ -2,13 +2,13 @@
 import { crc32 } from "node:zlib";
 import type { TableName } from "../../../databases/changes/selection.ts";
 import type { Facts, Order } from "../../../databases/tables/snapshot.ts";
-import { PermanentError, type StepStatus } from "../../../steps/step.ts";
+import { PermanentError } from "../../../steps/step.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
 import { DENIED, errorNumber, messageOf } from "../connection/errors.ts";
 import type { Server } from "../connection/link.ts";
 import { parseQuery, quoteText } from "../connection/quote.ts";
-import { losesRepeatedHours, warnOfRepeatedHours } from "./repeated_hours.ts";
+import { losesRepeatedHours } from "./repeated_hours.ts";
 
 export const CLOCKS: Readonly<Record<string, Order["clock"]>> = {
   timestamp: "instant",
@@ -68,26 +68,17 @@ export async function readFiles(
 
 /** For a view or query that is read in the server's zone. Throws PermanentError. */
 export function checkRepeatedHours(
-  { subject, columns, cursor }: {
-    readonly subject: string | undefined;
-    readonly columns: readonly NamedColumn[];
-    readonly cursor: readonly NamedColumn[];
-  },
+  subject: string | undefined,
+  cursor: readonly NamedColumn[],
   server: Server,
-  status: StepStatus,
 ): void {
-  const isTime = ({ family }: NamedColumn): boolean => family === "timestamp";
-  if (!losesRepeatedHours(server) || !columns.some(isTime)) return;
-  const zone = server.zone?.name ?? "";
-  if (cursor.some(isTime)) {
-    throw new PermanentError({
-      text:
-        `a timestamp as the cursor of ${subject} would miss rows in an hour that repeats in ${zone}; ` +
-        "make its unix_timestamp() the cursor, or set serverSettings: false to read in UTC",
-      options: [["serverSettings", "false"]],
-    });
-  }
-  warnOfRepeatedHours(status, `rows of ${subject} can have`, zone);
+  if (!losesRepeatedHours(server) || cursor.every(({ family }) => family !== "timestamp")) return;
+  throw new PermanentError({
+    text:
+      `a timestamp as the cursor of ${subject} would miss rows in an hour that repeats in ${server.zone?.name}; ` +
+      "make its unix_timestamp() the cursor, or set serverSettings: false to read in UTC",
+    options: [["serverSettings", "false"]],
+  });
 }
 
 export function explainRepeatedName(error: unknown): never {

@@ -2,7 +2,7 @@
  * MySQL, unlike MariaDB, passes a `timestamp` through a view or derived table as a local time. In the hour that
  * repeats when the clocks go back, that loses which instant it was.
  */
-import { PermanentError, type StepStatus } from "../../../steps/step.ts";
+import { PermanentError } from "../../../steps/step.ts";
 import type { NamedColumn } from "../columns/result_columns.ts";
 import type { Client } from "../connection/database.ts";
 import type { Server } from "../connection/link.ts";
@@ -53,6 +53,8 @@ export async function avoidRepeatedHours(
     );
     return row;
   };
+  // An earlier call can have returned the session to UTC.
+  await setZone(client, zone.setting);
   const [count, checksum] = await summarize((it) => it);
   if (Number(count) === 0) return true;
   await setZone(client, UTC);
@@ -62,23 +64,8 @@ export async function avoidRepeatedHours(
   if (inUtc === checksum) return false;
   await setZone(client, zone.setting);
   throw new PermanentError({
-    text: `${describe(`${count} rows of ${result.subject} have`, zone.name)}; ${REMEDY}`,
+    text: `${count} rows of ${result.subject} have a timestamp in an hour that repeats in ` +
+      `${zone.name}, which MySQL gives as the first of the two; ${REMEDY}`,
     options: [["serverSettings", "false"]],
   });
-}
-
-/** Gives the notice for rows that are read later, and so cannot be counted. `start`: the rows and a verb. */
-export function warnOfRepeatedHours(status: StepStatus, start: string, zone: string): void {
-  status.report({
-    kind: "warning",
-    code: "database_setup",
-    isEvent: true,
-    key: `repeated hours ${start}`,
-    text: `${describe(start, zone)}; ${REMEDY}`,
-    options: [["serverSettings", "false"]],
-  });
-}
-
-function describe(start: string, zone: string): string {
-  return `${start} a timestamp in an hour that repeats in ${zone}, which MySQL gives as the first of the two`;
 }

@@ -19,7 +19,7 @@ import type { SqlOptions } from "../../../databases/sql/options.ts";
 import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
 import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
-import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
+import { type ServerSettings, unstatedSettings } from "../../../steps/options/server_settings.ts";
 import { type StepContext, StepUnavailableError, type TableRules } from "../../../steps/step.ts";
 import { alter, collationOf, keyType, statementOf } from "./alterations.ts";
 import { findUsers, listCreated } from "./catalog_facts.ts";
@@ -399,7 +399,7 @@ class MysqlSession implements Session<MysqlColumn> {
     rows: readonly Row[],
     cells: Cells<MysqlColumn>,
   ): Promise<void> {
-    this.#warnOfZone(tables, rows);
+    this.#checkZone(tables, rows);
     return new RowWriter(this.client, this.options, cells, this.staging.nameOf).write(tables, rows);
   }
 
@@ -409,11 +409,11 @@ class MysqlSession implements Session<MysqlColumn> {
     cells: Cells<MysqlColumn>,
   ): Promise<boolean> {
     const { client, options, staging } = this;
-    this.#warnOfZone(new Map([[placed.first.table, table]]), [placed.first]);
+    this.#checkZone(new Map([[placed.first.table, table]]), [placed.first]);
     return new RowWriter(client, options, cells, staging.nameOf).writeCells(table, placed);
   }
 
-  #warnOfZone(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): void {
+  #checkZone(tables: ReadonlyMap<string, TableShape<MysqlColumn>>, rows: readonly Row[]): void {
     const { zone } = this.client.server;
     if (zone === undefined || this.options.serverSettings !== undefined) return;
     for (const [name, shape] of tables) {
@@ -424,10 +424,9 @@ class MysqlSession implements Session<MysqlColumn> {
           !written.has(it) && takesLocalTime(it, shape.table as MysqlTable)
         );
       if (column === undefined) continue;
-      warnOfZone(
-        this.context.status,
+      throw unstatedSettings(
         `the SQL that fills column "${column.name}" of table ${name}`,
-        zone.name,
+        `the time zone ${zone.name}`,
       );
     }
   }

@@ -2,13 +2,8 @@
  * A transaction starts in UTC, and notes the time zone that other clients get. A `TimeZone` in the URL replaces
  * both, so nothing is noted then.
  */
-import {
-  type ServerSettings,
-  UTC_NAMES,
-  warnOfZone,
-} from "../../../steps/options/server_settings.ts";
+import { type ServerSettings, UTC_NAMES } from "../../../steps/options/server_settings.ts";
 import type { Target } from "./url.ts";
-import type { StepStatus } from "../../../steps/step.ts";
 
 /** An expression for the noted zone; empty if it is UTC. */
 export const SERVER_ZONE = "coalesce(current_setting('conveyor.server_zone', true), '')";
@@ -25,16 +20,12 @@ export function noteServerZone({ settings }: Target): string {
     where ${!isInUrl} and current_setting('TimeZone') !~* '${UTC_NAMES}'`;
 }
 
-/** Whether a query or view must be read in another zone than UTC. The rows of a table are the same in all. */
-export async function needsServerZone(
+/** Returns the zone in which a query or view is read; undefined for UTC. The rows of a table are the same in all. */
+export async function chooseZone(
   query: (select: string) => Promise<readonly unknown[]>,
-  subject: string,
   { serverSettings }: ServerSettings,
-  status: StepStatus,
-): Promise<boolean> {
-  const zone = await readServerZone(query);
-  if (zone !== "" && serverSettings === undefined) warnOfZone(status, subject, zone);
-  return zone !== "" && serverSettings === true;
+): Promise<string | undefined> {
+  return serverSettings === false ? undefined : await readServerZone(query) || undefined;
 }
 
 /** Empty if it is UTC. */

@@ -1,4 +1,5 @@
 /** Finds the rows of a batch's keys in PostgreSQL, with one statement. */
+import { unstatedSettings, withJobSettings } from "../../../steps/options/server_settings.ts";
 import type { FieldType } from "../../../model/record/mod.ts";
 import {
   findColumns,
@@ -17,7 +18,7 @@ import { messageOf, sqlState, unavailable } from "../connection/errors.ts";
 import { readFields } from "../read/fields.ts";
 import { warnOfPolicies } from "../read/policies.ts";
 import { findComputed, readFrom } from "../read/relation.ts";
-import { needsServerZone } from "../connection/server_zone.ts";
+import { chooseZone } from "../connection/server_zone.ts";
 import {
   type FoundRow,
   type KeyColumn,
@@ -145,9 +146,15 @@ export class PostgresRowFinder implements RowFinder {
       description: JSON.stringify(described),
       keyColumns: findColumns(this.columns, columns, this.options),
       type: rowTypeOf(fields),
-      isInServerZone: computed !== undefined &&
-        await needsServerZone(query, computed, this.options, this.context.status),
+      isInServerZone: computed !== undefined && await this.#needsServerZone(query, computed),
     };
+  }
+
+  async #needsServerZone(query: Query, subject: string): Promise<boolean> {
+    const options = withJobSettings(this.options, this.context);
+    const zone = await chooseZone(query, options);
+    if (zone === undefined || options.serverSettings) return zone !== undefined;
+    throw unstatedSettings(subject, `the time zone ${zone}`);
   }
 
   #read<T>(

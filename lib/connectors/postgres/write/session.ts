@@ -15,7 +15,7 @@ import {
 import { quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
-import { type ServerSettings, warnOfZone } from "../../../steps/options/server_settings.ts";
+import { type ServerSettings, unstatedSettings } from "../../../steps/options/server_settings.ts";
 import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
@@ -196,7 +196,7 @@ export class PostgresSession implements Session<PostgresColumn> {
 
   async write(tables: Shapes, rows: readonly Row[], cells: Cells<PostgresColumn>): Promise<void> {
     const { options: { deletes } } = this.parts;
-    this.#warnOfZone(tables, rows);
+    this.#checkZone(tables, rows);
     const emptied = rows.filter((it) => it.op === "truncate" && this.#isRefill(it));
     for (const { table } of emptied) {
       if (tables.get(table)?.columns[0]?.hasTriggers) await refuseCascades(this.query, table);
@@ -275,7 +275,7 @@ export class PostgresSession implements Session<PostgresColumn> {
     const { first } = placed;
     // A `COPY` of lines can just have failed.
     if (!this.parts.loads.isOpen(first.table, shape)) return false;
-    this.#warnOfZone(new Map([[first.table, shape]]), [first]);
+    this.#checkZone(new Map([[first.table, shape]]), [first]);
     const copies = planCells(placed, cells.of(first, shape));
     return await this.#copyIfUnchanged(first.table, shape, copies, false);
   }
@@ -344,8 +344,8 @@ export class PostgresSession implements Session<PostgresColumn> {
     return answer;
   }
 
-  #warnOfZone(tables: Shapes, rows: readonly Row[]): void {
-    const { options, context } = this.parts;
+  #checkZone(tables: Shapes, rows: readonly Row[]): void {
+    const { options } = this.parts;
     for (const [name, shape] of options.serverSettings === undefined ? tables : []) {
       const clocks = shape.columns.filter((it) => it.serverZone !== "" && it.takesLocalTime);
       const row = clocks.length > 0
@@ -353,10 +353,9 @@ export class PostgresSession implements Session<PostgresColumn> {
         : undefined;
       const column = row && clocks.find((it) => !shape.fieldsOf(row).has(it));
       if (column === undefined) continue;
-      warnOfZone(
-        context.status,
+      throw unstatedSettings(
         `the SQL that fills column "${column.name}" of table ${name}`,
-        column.serverZone,
+        `the time zone ${column.serverZone}`,
       );
     }
   }
