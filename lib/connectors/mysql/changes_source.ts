@@ -22,6 +22,11 @@ const OPTIONS = z.strictObject({
     description:
       "Whether an update has the old row as JSON in the metadata `old`, and a delete the whole row",
   }),
+  acceptUnlogged: z.array(z.enum(["cascades", "statements", "replication"])).optional().meta({
+    description:
+      "The [changes that the log may lack](../mysql.md); otherwise the source blocks if it can lack them",
+    since: 9,
+  }),
   zeroDates: ZERO_DATES_OPTION,
 });
 

@@ -26,7 +26,12 @@ import { toField } from "./columns/types.ts";
 import { whyNoZeroDates, withZeroDates, type ZeroDates } from "./columns/zero_dates.ts";
 import { Client, Database } from "./connection/database.ts";
 import { parseQuery, partsOf, quoteTable, quoteText } from "./connection/quote.ts";
-import { applyServerSettings, findUnstatedSetting, passOnWarnings, UTC } from "./connection/session_settings.ts";
+import {
+  applyServerSettings,
+  findUnstatedSetting,
+  passOnWarnings,
+  UTC,
+} from "./connection/session_settings.ts";
 import { MYSQL_LIMITS } from "./limits.ts";
 import {
   checkRepeatedHours,
@@ -127,7 +132,7 @@ class Session {
 
   /** `table` is undefined for the query. */
   async open(table: Table | undefined): Promise<SnapshotTable> {
-    const { scanner: { client }, options, rules: { form, repeats }, status } = this;
+    const { scanner: { client }, options, rules: { form, repeats } } = this;
     if (table === undefined && form === "whole") return await this.#startQuery();
     const subject = table === undefined
       ? "the query"
@@ -263,7 +268,8 @@ function toSnapshotColumn(column: NamedColumn): SnapshotColumn {
   const { name, isNotNull } = column;
   const sql = columnOf(column);
   const type = JSON.stringify(toField(name, column, true).type);
-  return { name, type, isNullable: !isNotNull, sql, textSql: textOf(sql, column) };
+  const isNumber = column.family === "integer" || column.family === "decimal";
+  return { name, type, isNullable: !isNotNull, isNumber, sql, textSql: textOf(sql, column) };
 }
 
 function orderOf(cursor: readonly NamedColumn[]): Order {

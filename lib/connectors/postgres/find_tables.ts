@@ -83,9 +83,9 @@ async function findHiddenColumns(
 
 function whyUnreadable(table: Table, isListed: boolean): string | undefined {
   if (!/[rpvmfu]/.test(table.kind)) return `${table.sqlName} is not a table or view`;
-  if (!isListed) return whySchemaIsClosed(table) ?? whyRowsAreHidden({ ...table, isHidden: false });
   const problem = whySchemaIsClosed(table) ?? whyRowsAreHidden(table);
-  return problem && `${problem}, or add it to exclude`;
+  if (isListed) return problem && `${problem}, or add it to exclude`;
+  return table.isHidden ? `${problem}, or read the visible rows with a query` : problem;
 }
 
 async function findNamed(query: Query, name: string): Promise<Table> {

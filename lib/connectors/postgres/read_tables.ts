@@ -14,7 +14,7 @@ import {
 import type { SourceOptions } from "../../databases/tables/options.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import { numberRepeated } from "../../databases/tables/statement.ts";
-import { ENTER_SERVER_ZONE, chooseZone, SERVER_ZONE } from "./connection/server_zone.ts";
+import { chooseZone, ENTER_SERVER_ZONE, SERVER_ZONE } from "./connection/server_zone.ts";
 import type { TypedColumn } from "./read/fields.ts";
 import { PostgresRows } from "./read/row_reader.ts";
 import { warnOfPolicies } from "./read/policies.ts";
@@ -218,6 +218,9 @@ async function openQuery(
   };
 }
 
+/** The oids of `bigint`, `smallint`, `integer` and `numeric`. */
+const NUMBER_TYPES: readonly number[] = [20, 21, 23, 1700];
+
 function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
   const { link } = reader;
   const { table, isInZone, ...common } = source;
@@ -225,7 +228,15 @@ function toSnapshotTable(reader: Reader, source: Source): SnapshotTable {
   const columns = all.map(
     ({ name, type, modifier, id = 0, isNullable = true }): SnapshotColumn => {
       const sql = columnOf(name);
-      return { name, type: `${type} ${modifier} ${id}`, isNullable, sql, textSql: `${sql}::text` };
+      const isNumber = NUMBER_TYPES.includes(type);
+      return {
+        name,
+        type: `${type} ${modifier} ${id}`,
+        isNullable,
+        isNumber,
+        sql,
+        textSql: `${sql}::text`,
+      };
     },
   );
   const hash = `hashtextextended(row(${columns.map(({ sql }) => sql)})::text, 0)`;

@@ -33,7 +33,7 @@ export class CursorNotation {
   }
 
   /** Says why the order of the values is not that of their meaning; undefined if it is. */
-  findWarning(column: string): string | undefined {
+  whyUnsorted(column: string): string | undefined {
     const [first, second] = this.#examples.values();
     if (second === undefined && !this.#examples.has("text year last")) return undefined;
     const shown = second === undefined ? first : `${first} and ${second}`;

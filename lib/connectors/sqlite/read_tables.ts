@@ -100,7 +100,16 @@ function toSnapshotTable(table: SourceTable, reader: Reader): SnapshotTable {
   const columns = table.columns.map(({ name, type, isNotNull }): SnapshotColumn => {
     const sql = `r.${quoteName(name)}`;
     const isRowId = type === "integer" && `${key}` === name;
-    return { name, type, isNullable: !isNotNull && !isRowId, sql, textSql: `quote(${sql})` };
+    // `create` gives a column for numbers no type.
+    const isNumber = /int|num|dec|^$/.test(type);
+    return {
+      name,
+      type,
+      isNullable: !isNotNull && !isRowId,
+      isNumber,
+      sql,
+      textSql: `quote(${sql})`,
+    };
   });
   const names = columns.map((it) => quoteName(it.name));
   const from = name === undefined
@@ -123,7 +132,7 @@ function toSnapshotTable(table: SourceTable, reader: Reader): SnapshotTable {
 function readOrder(
   table: SnapshotTable,
   cursor: readonly SnapshotColumn[],
-  { database, run }: Reader,
+  { database }: Reader,
 ): Order {
   const { sql, name, type } = cursor[0] as SnapshotColumn;
   const form = `iif(typeof(${sql}) = 'text', length(${sql}) || substr(${sql}, 11, 1) || ` +
@@ -135,15 +144,10 @@ function readOrder(
   const notation = new CursorNotation();
   for (const [value] of examples) notation.add(value);
   const column = `column "${name}" of ${subjectOf(table)}`;
-  run.context.status.report({
-    kind: "warning",
-    code: "cursor_misses_rows",
-    key: column,
-    text: notation.findWarning(column),
-  });
   const { clock } = notation;
   return {
     clock,
+    whyUnsorted: notation.whyUnsorted(column),
     compare: (operator, values) => compareCursor(cursor.map((it) => it.sql), operator, values),
     isFuture(certainty, value = sql) {
       const limit = certainty === "possibly"

@@ -9,7 +9,7 @@ import {
 import { quoteName } from "../../databases/sql/column_types.ts";
 import type { TableOptions } from "../../databases/tables/options.ts";
 import { numberRepeated, parseStatement } from "../../databases/tables/statement.ts";
-import { PermanentError, type StepContext } from "../../steps/step.ts";
+import { DecisionError, PermanentError, type StepContext } from "../../steps/step.ts";
 import { foldCase, readTable, type SqliteColumn } from "./table.ts";
 import { applyExclusions } from "../../databases/tables/exclusions.ts";
 
@@ -72,12 +72,10 @@ export function findTables(
   });
   for (const { name } of virtual.matched.filter((it) => !isExcluded(it))) {
     if (names.some((it) => foldCase(it) === foldCase(name))) continue;
-    context.status.report({
-      kind: "warning",
-      code: "input_left_out",
-      key: `virtual ${name}`,
+    throw new DecisionError({
       text:
-        `virtual table ${name} is not read, and can have the only copy of its rows; name it too, or exclude it`,
+        `virtual table ${name} can have the only copy of its rows, and no pattern selects it; ` +
+        "name it too, or exclude it",
       options: [["tables", name], ["exclude", name]],
     });
   }

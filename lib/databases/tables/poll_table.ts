@@ -227,7 +227,8 @@ export class TablePoll {
       ? await queries.readDoubtful(ties.position)
       : undefined;
     if (startMs >= this.#checkAtMs) {
-      await inspectRows(known, last);
+      const error = await inspectRows(known, last);
+      if (error !== undefined) throw new PermanentError(error);
       const pauseMs = Math.min(CHECK.polls * this.intervalMs, CHECK.maxMs);
       this.#checkAtMs = startMs +
         Math.max(pauseMs, CHECK.durations * (clock.monotonic() - startMs));

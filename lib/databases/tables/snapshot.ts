@@ -91,6 +91,7 @@ export type SnapshotColumn = {
   /** Changes if the values of old rows can have changed. */
   readonly type: string;
   readonly isNullable: boolean;
+  readonly isNumber?: boolean;
   /** SQL for the column, and for its text in a cursor. */
   readonly sql: string;
   readonly textSql: string;
@@ -131,6 +132,8 @@ export type SnapshotRows = { readonly reader: RowReader; readonly sqlName: strin
 export type Order = {
   /** `instant` if the first column has a zone, `local` for a time in an unknown zone. */
   readonly clock: "instant" | "date" | "local" | undefined;
+  /** Set if the database does not sort the values by their meaning: why, and the remedy. */
+  readonly whyUnsorted?: string | undefined;
   /** Returns SQL that compares as many columns as `cursor` has values. */
   compare(operator: ">" | ">=" | "<=", cursor: Cursor): string;
   /**

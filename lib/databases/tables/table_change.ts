@@ -1,10 +1,16 @@
 /** Finds what a table with a cursor has that its target lacks. Runs the queries for change_rules.ts, and warns. */
 import type { ProblemCode } from "../../base/mod.ts";
-import { PermanentError, type Reporter } from "../../steps/step.ts";
+import { DecisionError, PermanentError, type Reporter } from "../../steps/step.ts";
 import { unstatedSettings } from "../../steps/options/server_settings.ts";
 import { reportReadAgain } from "../../steps/read_again.ts";
 import { compareOrigins, type Cursor, readAgainRemedy } from "./cursor.ts";
-import { setWarnings, warnByCatalog, warnByRows } from "./cursor_warnings.ts";
+import {
+  checkCatalog,
+  checkTimes,
+  setWarnings,
+  warnByCatalog,
+  warnByRows,
+} from "./cursor_warnings.ts";
 import {
   type Answers,
   decideInPoll,
@@ -21,7 +27,7 @@ import {
 } from "./change_rules.ts";
 import type { CursorQueries, Newest } from "./cursor_queries.ts";
 import { type Facts, type SnapshotTable, subjectOf, type TableRules } from "./snapshot.ts";
-import { isCoarse, isTime, subtract } from "./table_rules.ts";
+import { subtract } from "./table_rules.ts";
 
 export type TableFacts = KnownTable & {
   readonly table: SnapshotTable;
@@ -43,25 +49,17 @@ export async function findChange(known: TableFacts): Promise<Change | undefined>
   const { overlapMs, advice: { options } } = rules;
   const { clock } = queries.order;
   checkSettings(known);
-  setWarnings(
-    status,
-    known,
-    warnByCatalog(known, clock, rules.follows || earlier?.position !== undefined),
-  );
+  const readsAgain = rules.follows || earlier?.position !== undefined;
+  if (readsAgain) checkCatalog(known, queries.order);
+  setWarnings(status, known, warnByCatalog(known, clock, readsAgain));
   const traits = { overlapMs, hasClock: clock !== undefined };
   const change = key.length > 0 && !rules.repeats
     ? await decide(known, (answers) => decideWithKey(known, traits, answers))
     : await findAfterPosition(known);
   const values = (change?.newest ?? earlier?.position ?? []).slice(0, given.length);
   const [value = ""] = values;
-  const names = given.map(({ name }) => name);
+  if (readsAgain) checkTimes(known, values);
   setWarnings(status, known, {
-    times: values.length > 1 && values.every(isTime) && !isCoarse(value)
-      ? `${subjectOf(table)} is read in the order of "${names[0]}", so a row is missed if only ` +
-        `"${names[1]}" changes; make greatest(${
-          names.join(", ")
-        }) the cursor, with ${options.query}`
-      : undefined,
     overlap: !rules.hasSeveralTables && overlapMs > 0 && value && subtract(value, 0) === undefined
       ? `${options.overlap} has no effect, since the cursor of ${subjectOf(table)} is no time`
       : undefined,
@@ -129,7 +127,7 @@ async function findAfterPosition(known: TableFacts): Promise<Change | undefined>
     const next = range ?? { last, newest: undefined, hasDoubt: false };
     return await decide(known, (answers) => decideInPoll(known, next, rules.overlapMs, answers));
   }
-  if (last !== undefined) await warnOfEarlierRows(known, last);
+  if (last !== undefined) await checkEarlierRows(known, last);
   const error = rules.repeats ? undefined : await inspectRows(known, last);
   if (range === undefined && error !== undefined) throw new PermanentError(error);
   return range && { ...range, notes: describeDropped(known), error };
@@ -173,7 +171,7 @@ function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
   return true;
 }
 
-/** Reports the rows that are not read, which can scan the table. Returns the error of a job. */
+/** Finds the rows that are not read, which can scan the table. Returns the error for them. */
 export async function inspectRows(
   known: TableFacts,
   last: Cursor | undefined,
@@ -181,18 +179,16 @@ export async function inspectRows(
   const { table, queries, rules, status } = known;
   const found = await queries.inspect(last);
   setWarnings(status, known, warnByRows(known, found, readAgainRemedy(rules.advice)));
-  const count = found.nullCount;
-  const text = `rows of ${subjectOf(table)} with null in a cursor column (${listCursor(known)}) ` +
-    "are not read; give them a value";
-  if (rules.repeats) {
-    status.report({ kind: "skipped", code: "cursor_misses_rows", key: "null cursor", count, text });
-  }
-  if (count === 0) return undefined;
-  return `${count} ${text}, leave them out with a query, or run without --data-dir`;
+  if (found.nullCount === 0) return undefined;
+  const remedy = rules.repeats
+    ? "give them a value, or leave them out with a query"
+    : "give them a value, leave them out with a query, or run without --data-dir";
+  return `${found.nullCount} rows of ${subjectOf(table)} with null in a cursor column ` +
+    `(${listCursor(known)}) are not read; ${remedy}`;
 }
 
-/** A sink without a key would get rows twice, so a doubt can only be reported. */
-async function warnOfEarlierRows(known: TableFacts, last: Cursor): Promise<void> {
+/** A sink without a key would get rows twice if they were read again. Throws DecisionError if some are missing. */
+async function checkEarlierRows(known: TableFacts, last: Cursor): Promise<void> {
   const { table, queries, earlier, status, rules: { advice } } = known;
   const [value] = last;
   const warn = (code: ProblemCode, problem: string): void => {
@@ -207,14 +203,20 @@ async function warnOfEarlierRows(known: TableFacts, last: Cursor): Promise<void>
     });
   };
   const changed = findChangedColumns(known);
-  if (changed.length > 0) {
+  const hasValue = table.columns.filter(({ name }) => changed.includes(name))
+    .map(({ sql }) => `${sql} is not null`).join(" or ");
+  if (
+    hasValue !== "" &&
+    await queries.exists(`(${hasValue}) and ${queries.order.compare("<=", last)}`)
+  ) {
     warn("values_missing", `${describeChanged(changed)}, which the rows of earlier runs lack`);
   }
   const lateCount = await countLateRows(known);
   if (lateCount > 0) {
-    warn(
-      "cursor_misses_rows",
-      `rows that got the cursor ${value} after a run had passed it, and are not copied: ${lateCount}`,
+    throw new DecisionError(
+      `${lateCount} rows of ${subjectOf(table)} got the cursor ${value} after it was passed, and ` +
+        `would not be copied; give the sink ${advice.options.key}, so that they are read again, or ` +
+        `empty the target and ${advice.startAgain}`,
     );
   }
   const recent = earlier?.recent;

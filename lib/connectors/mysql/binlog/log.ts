@@ -29,7 +29,7 @@ import {
   waitUntilCommitted,
 } from "./server.ts";
 import { Transactions } from "./transactions.ts";
-import { checkCatalog, warnOfLostGtids } from "./warnings.ts";
+import { checkCatalog, refuseUnlogged, warnOfLostGtids } from "./warnings.ts";
 
 export type LogPorts = {
   readonly options: ReaderOptions;
@@ -114,6 +114,7 @@ export class MysqlLog implements ChangeLog<Table, Position> {
     } catch (error) {
       this.#noteGap(error);
     }
+    refuseUnlogged(this.tables.catalog, this.#settings, end, this.ports.options.acceptUnlogged);
     this.#unchecked = undefined;
   }
 

@@ -29,7 +29,9 @@ import type { Aliases } from "./stable_ids.ts";
 import { readTableMap, type Writer } from "./table_map.ts";
 import type { ServerOptions } from "../../../steps/login_options.ts";
 
-export type ReaderOptions = SharedOptions & ServerOptions;
+export type ReaderOptions = SharedOptions & ServerOptions & {
+  readonly acceptUnlogged?: readonly string[] | undefined;
+};
 
 /** How the rows that follow a table map become records. */
 export type LoggedRelation = Layout & Relation<Table>;

@@ -1,8 +1,8 @@
 /** What a source says about its server and tables. */
 import { STEP_LIMITS } from "../../../base/mod.ts";
 import { listNames } from "../../../databases/changes/selection.ts";
-import { PermanentError, type SourceContext } from "../../../steps/step.ts";
-import type { Catalog, Table } from "./catalog.ts";
+import { DecisionError, PermanentError, type SourceContext } from "../../../steps/step.ts";
+import type { Catalog } from "./catalog.ts";
 import { fitInPosition, type Position, POSITION_FORMAT } from "./position.ts";
 import { type LogEnd, type Settings, Unlogged } from "./server.ts";
 
@@ -36,12 +36,39 @@ export function explainHidden(
     `read before; run \`${missingGrants.join("; ")}\`, or name the tables in tables`;
 }
 
+/** Throws DecisionError if the log can lack a kind of changes that is not accepted. */
+export function refuseUnlogged(
+  { tables }: Pick<Catalog, "tables">,
+  { logsCascades, hidesReplicated }: Pick<Settings, "logsCascades" | "hidesReplicated">,
+  { isFiltered }: Pick<LogEnd, "isFiltered">,
+  accepted: readonly string[] = [],
+): void {
+  const cascading = logsCascades ? [] : tables.filter(({ facts }) => CASCADE.test(facts.version));
+  const problems = Object.entries({
+    replication: hidesReplicated && REPLICA,
+    statements: isFiltered &&
+      "the binary log lacks `truncate`, `alter table` and the like from a session whose current database it " +
+        "leaves out; remove binlog_do_db and binlog_ignore_db from the server's configuration",
+    cascades: cascading.length > 0 &&
+      `foreign keys of ${
+          listNames(cascading)
+        } delete or change rows that the binary log does not ` +
+        "show; use MySQL 9.6 without innodb_native_foreign_keys",
+  }).filter(([, text]) => text);
+  const [, text] = problems.find(([kind]) => !accepted.includes(kind)) ?? [];
+  if (text === undefined) return;
+  const kinds = problems.map(([kind]) => kind).join(", ");
+  throw new DecisionError(
+    `${text}, or set \`acceptUnlogged: [${kinds}]\` and run \`verify --repair\` after such changes`,
+  );
+}
+
 /** Throws if the log cannot have the changes of a table. */
 export function checkCatalog(
   { tables, sequences, missingGrants }: Catalog,
-  { logsCascades, hidesReplicated }: Settings,
-  { hasSchema, isFiltered }: LogEnd,
-  { status, pipelineId }: SourceContext,
+  { hidesReplicated }: Settings,
+  { hasSchema }: LogEnd,
+  { status }: SourceContext,
 ): void {
   const limit = STEP_LIMITS.changePositionBytes;
   if (!fitInPosition(tables.map(({ oid }) => oid))) {
@@ -59,38 +86,6 @@ export function checkCatalog(
     );
   }
   if (hidesReplicated === "all") throw new Unlogged(REPLICA);
-  status.report({
-    kind: "warning",
-    code: "changes_not_logged",
-    key: "replica",
-    text: hidesReplicated && REPLICA,
-  });
-  status.report({
-    kind: "warning",
-    code: "changes_not_logged",
-    key: "filter",
-    text: isFiltered
-      ? "the binary log lacks `truncate`, `alter table` and the like from a session whose current database it " +
-        "leaves out; remove binlog_do_db and binlog_ignore_db from the server's configuration, or run " +
-        `\`reread ${pipelineId} TABLE\` after such a statement`
-      : undefined,
-  });
-  const warn = (key: string, has: (table: Table) => boolean, text: (names: string) => string) => {
-    const names = listNames(tables.filter(has));
-    status.report({
-      kind: "warning",
-      code: "changes_not_logged",
-      key,
-      text: names === "" ? undefined : text(names),
-    });
-  };
-  warn(
-    "cascades",
-    ({ facts }) => !logsCascades && CASCADE.test(facts.version),
-    (names) =>
-      `foreign keys of ${names} delete or change rows that the binary log does not show; run ` +
-      `\`verify ${pipelineId} --repair\` after such changes, or use MySQL 9.6 without innodb_native_foreign_keys`,
-  );
   status.report({
     kind: "warning",
     code: "input_left_out",

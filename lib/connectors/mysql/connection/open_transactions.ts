@@ -1,6 +1,6 @@
 import { sleep } from "../../../base/wait.ts";
 import { type Transaction, waitUntilEnded } from "../../../databases/tables/open_transactions.ts";
-import type { StepContext } from "../../../steps/step.ts";
+import { DecisionError, type StepContext } from "../../../steps/step.ts";
 import type { Client } from "./database.ts";
 import { DENIED, errorNumber } from "./errors.ts";
 
@@ -21,28 +21,20 @@ export async function waitForTransactions(
   context: StepContext,
   limitMs: number,
 ): Promise<string | undefined> {
-  const { status } = context;
   try {
-    const reason = await waitUntilEnded(
+    return await waitUntilEnded(
       { product: "MySQL", step: "mysql" },
       [() => listWriters(client, context)],
       context,
       client.wait.signal,
       limitMs,
     );
-    status.report({ kind: "warning", key: "process", text: undefined });
-    return reason;
   } catch (error) {
     if (!DENIED.includes(errorNumber(error))) throw error;
-    status.report({
-      kind: "warning",
-      code: "cursor_misses_rows",
-      key: "process",
-      text:
-        "the user may not see open transactions, so rows that are committed out of order are not read; " +
+    throw new DecisionError(
+      "the user may not see open transactions, so rows that are committed out of order would not be read; " +
         `run \`grant process on *.* to ${client.server.account}\``,
-    });
-    return undefined;
+    );
   }
 }
 

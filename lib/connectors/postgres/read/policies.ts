@@ -4,7 +4,7 @@ import { sqlState } from "../connection/errors.ts";
 const INSUFFICIENT_PRIVILEGE = "42501";
 
 /**
- * Warns if row level security applies, and leaves it on for the rest of the transaction. One table, a view or a query can be
+ * Warns if row level security applies, and leaves it on for the rest of the transaction. A view, a query or a lookup can be
  * meant to give only what its role may see, so this is no error.
  */
 export async function warnOfPolicies(
