@@ -8,10 +8,12 @@ import {
   cutRow,
   type Field,
   type FieldType,
+  FLATTENED,
   joinRow,
   type JsonObject,
   type Layout,
   mapFields,
+  NO_SHAPE,
   NULL_ROWS,
   quoteString,
   QUOTIENTS,
@@ -32,7 +34,9 @@ export const FLATTEN = transform({
   details:
     '`{"customer": {"name": "Jane"}}` becomes `{"customer_name": "Jane"}`. Lists and empty ' +
     "objects stay as they are; [split](split.md) makes records of a list. A record in which two fields " +
-    "would get the same name becomes a dead letter.",
+    "would get the same name becomes a dead letter.\n\n" +
+    "In a SQL sink with a key, an object replaces all columns that start with its name and the separator. " +
+    "If `customer` is null or lacks `name`, `customer_name` becomes null. A record without `customer` leaves them as they are.",
   example: "flatten: {}",
   options: z.strictObject({
     separator: z.string().min(1).default(DEFAULT_SEPARATOR).meta({
@@ -41,15 +45,21 @@ export const FLATTEN = transform({
   }),
   create: ({ separator }, context) => {
     const shapeOf = flatShapes(separator);
+    const notes = new FlatNotes(separator);
     const toOutput: ToOutput = (record, object, flat) => {
       const output = record.withPayload(object.withRow(flat));
-      output.adoptShape(record.shape && shapeOf(record.shape)(object.row, flat));
+      output.adoptShape(notes.addTo(record.shape && shapeOf(record.shape)(object.row, flat)));
       return output;
     };
     return transformEach(context, (record) => {
       const { object, shape } = record;
       const row = shape === undefined ? object.row : withNullRows(object.row, shape, "");
-      if (!row.values.some((_, i) => isObjectAt(row, i))) return [record];
+      if (!notes.noteObjects(row)) {
+        if (!row.values.some((it) => it === "null" || it[0] === "{")) return [record];
+        const output = record.withPayload(object);
+        output.adoptShape(notes.addTo(shape));
+        return [output];
+      }
       if (record.isLarge) return flattenLarge(record, row, separator, toOutput);
       const flat = finish(flattenRow(row, separator));
       if (!flat.layout.isShared) flat.layout.names.forEach(refuseRepeats());
@@ -57,6 +67,39 @@ export const FLATTEN = transform({
     });
   },
 });
+
+/** Later objects are not noted, as if field names were data. */
+const MAX_NOTED_OBJECTS = 1_000;
+
+/** Tells a sink which columns belong to one object. Sinks cache by the identity of a shape, so the note rarely changes. */
+class FlatNotes {
+  #objects: ReadonlySet<string> = new Set();
+  #shapes = new WeakMap<Shape, Shape>();
+
+  constructor(private readonly separator: string) {}
+
+  /** Returns whether the row has an object to flatten. */
+  noteObjects(row: Row): boolean {
+    let hasObject = false;
+    for (let i = 0; i < row.values.length; i++) {
+      if (!isObjectAt(row, i)) continue;
+      hasObject = true;
+      const name = row.layout.names[i] as string;
+      if (this.#objects.has(name) || this.#objects.size >= MAX_NOTED_OBJECTS) continue;
+      this.#objects = new Set(this.#objects).add(name);
+      this.#shapes = new WeakMap();
+    }
+    return hasObject;
+  }
+
+  addTo(shape: Shape = NO_SHAPE): Shape {
+    const known = this.#shapes.get(shape);
+    if (known !== undefined) return known;
+    const noted = { ...shape, [FLATTENED]: { separator: this.separator, objects: this.#objects } };
+    this.#shapes.set(shape, noted);
+    return noted;
+  }
+}
 
 type ToOutput = (record: StepRecord, object: JsonObject, flat: Row) => StepRecord;
 

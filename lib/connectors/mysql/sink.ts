@@ -19,7 +19,7 @@ const OPTIONS = z.strictObject({
   ...tableOptions("Name of the table, or `database.table`; can contain `${…}`"),
   triggers: z.boolean().default(false).meta({
     description:
-      "Whether foreign keys are checked for the changes of a mirror; triggers always fire",
+      "Whether a mirror, a sync or a `replace` of several tables may fire triggers, which MySQL cannot turn off; a mirror then also checks foreign keys",
   }),
   serverSettings: SERVER_SETTINGS_OPTION,
   connections: integer(1, 64).default(4).meta({ description: "Maximum number of connections" }),

@@ -44,7 +44,7 @@ records one by one.
   the rules, and the conversions that allow it.
 - A field for a generated column is ignored. An identity column takes the value of the record when its row
   is inserted, and a job advances its sequence at the end.
-- A record whose row a trigger or rule skips counts as delivered, since that may have stored it elsewhere. A warning counts these.
+- A record whose row a trigger or rule skips is a dead letter. If that stores it elsewhere, set \`trustTriggers\`.
 - \`null\` is SQL null, also in a JSON column, unless that column is \`not null\` or a database has given JSON null.
 
 \`create\` uses the [types of the fields](../types.md), and widens its columns when needed. For a field without a type, the first value that is not null decides: \`numeric\`, \`text\`,

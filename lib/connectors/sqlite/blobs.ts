@@ -31,7 +31,9 @@ export function checkNotation(
     if (type.kind !== "bytes" || column === undefined || column.affinity === "text") continue;
     const sql = quoteName(column.name);
     const { value } = database.prepare(
-      `select substr(${sql}, 1, 100) as value from ${quoteName(name)} where ${sql} is not null limit 1`,
+      `select substr(${sql}, 1, 100) as value from ${
+        quoteName(name)
+      } where ${sql} is not null limit 1`,
     ).get() ?? {};
     if (typeof value !== "string" || !NOTATIONS[type.encoding].test(value)) continue;
     throw new DecisionError({

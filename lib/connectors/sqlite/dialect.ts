@@ -112,6 +112,7 @@ export class SqliteConnection implements Connection<SqliteColumn> {
       hold: async (names, isDryRun) =>
         isDryRun ? [] : await held.run((session) => session.use((it) => readLinks(it, names))),
       clear: (names) => held.run((session) => session.use((it) => tables.clear(it, names))),
+      firesTriggers: () => tables.firesTriggers,
       check: () => held.run((session) => session.use((it) => tables.check(it))),
       commit: () => held.commit(),
       close: () => held.close(),

@@ -47,6 +47,8 @@ export function readLinks(database: DatabaseSync, names: readonly string[]): Tab
 }
 
 export class ReplacedTables {
+  /** Whether a cleared table has a trigger. */
+  firesTriggers = false;
   readonly #names: string[] = [];
 
   constructor(private readonly proof: ReplaceProof) {}
@@ -69,6 +71,7 @@ export class ReplacedTables {
       if (hasRows(database, name)) this.proof.onRowsKept(name);
     }
     this.#names.push(...names);
+    this.firesTriggers ||= triggered.length > 0;
     return triggered;
   }
 

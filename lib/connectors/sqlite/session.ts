@@ -10,12 +10,14 @@ import {
 } from "../../databases/sql/dialect.ts";
 import { quoteName } from "../../databases/sql/column_types.ts";
 import type { SqlOptions } from "../../databases/sql/options.ts";
+import { firingTriggers } from "../../databases/sql/triggers.ts";
+import { adviceOf } from "../../steps/advice.ts";
 import type { StepContext } from "../../steps/step.ts";
 import { alter } from "./alterations.ts";
 import { type BlobOptions, checkNotation, storesBlobs } from "./blobs.ts";
 import { unavailable } from "./errors.ts";
 import { hasRows } from "./replaced_tables.ts";
-import { listCreated, readRules, readTable, type SqliteColumn } from "./table.ts";
+import { hasTriggers, listCreated, readRules, readTable, type SqliteColumn } from "./table.ts";
 import { typeOf } from "./values.ts";
 import { writeCells } from "./write_cells.ts";
 import { writeRows } from "./write_rows.ts";
@@ -60,7 +62,13 @@ export function sessionOf(
         throw error;
       }
     },
-    readTable: (table) => now(() => readTable(database, { ...options, table })),
+    readTable: (table, _, isMirror) =>
+      now(() => {
+        if (isMirror && !options.triggers && hasTriggers(database, table)) {
+          throw firingTriggers(`triggers of table ${table}`, "drop them", adviceOf(context.mode));
+        }
+        return readTable(database, { ...options, table });
+      }),
     hasRows: (name) => now(() => hasRows(database, name)),
     countRows: (name, limit) =>
       now(() => Number(database.prepare(selectCount(quoteName(name), limit)).get()?.total)),

@@ -31,7 +31,7 @@ export const SQLITE_SINK = sink({
 booleans as 1 and 0. With a \`key\`, a record that is repeated changes nothing, and fields that a record does
 not have keep their value. Without a \`key\` or \`exactlyOnce\`, a repeated record adds another row. Records are written in their
 order. A field for a generated column is ignored. A record whose row \`raise(ignore)\` or \`on conflict ignore\` skips in a table
-counts as delivered, with a warning.
+is a dead letter, unless the sink has \`trustTriggers\`.
 
 Numbers keep their digits. A number that fits neither a 64-bit integer nor a double is stored as text if \`create\` has made
 the column. In a column of yours for numbers, it is a dead letter, unless a [conversion](../types.md#conversions) allows

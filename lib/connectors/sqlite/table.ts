@@ -19,7 +19,11 @@ export type SqliteShape = TableShape<SqliteColumn>;
 /** A created column has an empty constraint, whose name stays when the column is renamed. */
 const CREATED_FOR = / constraint "field ((?:[^"]|"")*)" null/g;
 
-type Catalog = { readonly tableInfo: StatementSync; readonly definition: StatementSync };
+type Catalog = {
+  readonly tableInfo: StatementSync;
+  readonly definition: StatementSync;
+  readonly trigger: StatementSync;
+};
 
 /** The memory of a statement is freed only by a garbage collection, so these are prepared once. */
 const CATALOGS = new WeakMap<DatabaseSync, Catalog>();
@@ -32,6 +36,9 @@ function catalogOf(database: DatabaseSync): Catalog {
     definition: database.prepare(
       `select sql, case when sql like '%strict%' then (select strict from pragma_table_list(s.name)) end as strict
        from sqlite_schema s where type = 'table' and name = ? collate nocase limit 1`,
+    ),
+    trigger: database.prepare(
+      "select 1 from sqlite_schema where type = 'trigger' and tbl_name = ? collate nocase",
     ),
   };
   CATALOGS.set(database, catalog);
@@ -63,6 +70,10 @@ export function readTable(
   }));
   const uniqueKeys = options.deletes ? readUniqueKeys(database, options.table) : [];
   return { columns, createdFields, primaryKey, uniqueKeys };
+}
+
+export function hasTriggers(database: DatabaseSync, table: string): boolean {
+  return catalogOf(database).trigger.get(table) !== undefined;
 }
 
 function readUniqueKeys(database: DatabaseSync, table: string): string[][] {
@@ -97,15 +108,12 @@ export function readRules(database: DatabaseSync, table: string): TableRules | u
   const required = columns.filter((it) =>
     it.notnull === 1 && it.dflt_value === null && !(isRowId && it.pk !== 0)
   );
-  const hasTriggers =
-    all("select 1 from sqlite_schema where type = 'trigger' and tbl_name = ? collate nocase")
-      .length > 0;
   return {
     uniqueKeys: [
       ...key.length > 0 ? [key.map(({ name }) => String(name))] : [],
       ...indexes.map(({ names }): string[] => JSON.parse(String(names))),
     ],
-    requiredColumns: hasTriggers ? [] : required.map(({ name }) => String(name)),
+    requiredColumns: hasTriggers(database, table) ? [] : required.map(({ name }) => String(name)),
   };
 }
 

@@ -35,7 +35,7 @@ export function* writeCells(
   let writtenCount = jointCount > 0
     ? yield* insertJointly(database, table, readers, size, jointCount)
     : 0;
-  const write = createWriter(database, quoteName(table), columns, shape.key, false);
+  const write = createWriter(database, quoteName(table), columns, shape, false);
   for (let row = jointCount; row < rowCount; row++) {
     yield;
     if (write((column) => (readers.get(column) as ReadValue)(row * width))) writtenCount++;

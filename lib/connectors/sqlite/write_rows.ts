@@ -44,7 +44,7 @@ export function* writeRows(
       const id = [op, onlyUpdates, table, ...columns.map(({ name }) => name)].join("\0");
       const create = op === "delete" ? createDeleter : createWriter;
       const write = writers.get(id) ??
-        create(database, quoteName(table), columns, shape.key, onlyUpdates);
+        create(database, quoteName(table), columns, shape, onlyUpdates);
       writers.set(id, write);
       let skippedCount = 0;
       for (const row of rows) {
@@ -72,7 +72,7 @@ function createDeleter(
   database: DatabaseSync,
   table: string,
   columns: readonly SqliteColumn[],
-  keyNames: readonly string[],
+  { key: keyNames }: SqliteShape,
 ): WriteRow {
   if (keyNames.length > 0) {
     const remove = prepare(database, `delete from ${table} where ${keyCondition(columns)}`);
@@ -114,11 +114,11 @@ export function createWriter(
   database: DatabaseSync,
   table: string,
   columns: readonly SqliteColumn[],
-  keyNames: readonly string[],
+  { key: keyNames, keepsFirst }: SqliteShape,
   onlyUpdates: boolean,
 ): WriteRow {
   const inserted = columns.filter(({ isGenerated }) => !isGenerated);
-  const updated = inserted.filter(({ name }) => !keyNames.includes(name));
+  const updated = keepsFirst ? [] : inserted.filter(({ name }) => !keyNames.includes(name));
   const key = columns.filter(({ name }) => keyNames.includes(name));
   const insert = prepare(
     database,

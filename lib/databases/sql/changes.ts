@@ -1,12 +1,31 @@
 /** What `deletes` adds to a SQL sink: keys that come from the table, and rows that are to be deleted. */
 import { isUtf8 } from "node:buffer";
 import { JsonObject, quoteString } from "../../model/record/mod.ts";
-import { PermanentError } from "../../steps/step.ts";
+import { adviceOf } from "../../steps/advice.ts";
+import { DecisionError, PermanentError, type SinkContext } from "../../steps/step.ts";
 import { WriteError } from "../../steps/write_records.ts";
 import { isPartial, isSame, missingKey, type Row } from "./rows.ts";
 import type { Column, TableShape } from "./table_shape.ts";
 
 const DECODER = new TextDecoder();
+
+/** For a sink whose options do not say whether it deletes rows or is an archive. Throws DecisionError. */
+export function refuseDeletes(
+  rows: readonly (Row | undefined)[],
+  { mode, takesDeadLetters }: SinkContext,
+): void {
+  const first = rows.find((it) => it !== undefined);
+  // Reading the metadata of each row would slow down plain loads.
+  if (takesDeadLetters || first?.record.change.op === undefined) return;
+  const found = rows.find((it) => it?.record.change.op === "delete");
+  if (found === undefined) return;
+  throw new DecisionError(
+    `a record deletes a row of table ${found.table}; ${
+      adviceOf(mode).setInSink("deletes", "true")
+    } to ` +
+      "apply it, or false to keep deleted rows",
+  );
+}
 
 /** For `deletes`: the row with the key of its table. One that is to be deleted keeps only the fields that find it. */
 export function withKey(row: Row, shape: TableShape<Column>): Row {

@@ -99,7 +99,7 @@ export type RowCells<C> = ReadonlyMap<C, Cell>;
 export interface Cells<C extends Column> {
   /** Consecutive rows of one kind get the same map. */
   of(row: Row, table: TableShape<C>): RowCells<C>;
-  /** The database has skipped rows that it should have written or deleted, without an error. */
+  /** The database has skipped rows that it should have written or deleted, without an error. Throws WriteError unless that is allowed. */
   noteSkipped(table: string, count: number): void;
 }
 

@@ -19,13 +19,21 @@ export function tableOptions(tableDescription: string): typeof OTHERS & {
   return { table: template().meta({ description: tableDescription }), ...OTHERS };
 }
 
-export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>> & ServerSettings;
+export type SqlOptions = z.output<z.ZodObject<ReturnType<typeof tableOptions>>> & ServerSettings & {
+  readonly triggers?: boolean;
+};
 
 const OTHERS = {
   key: keyNames(z.string().min(1)).meta({
     description:
       "Columns that identify a row; a record with the same key replaces its fields. They " +
       "need a primary key or unique index",
+  }),
+  keep: z.enum(["first", "last"]).optional().meta({
+    description:
+      "Which row of a key stays; `first` also keeps a row that the table has. By default the last, " +
+      "but a job fails if such rows differ within one file",
+    since: 9,
   }),
   create: z.boolean().default(false).meta({
     description: "Whether to create the table and columns that are missing",
@@ -41,10 +49,12 @@ const OTHERS = {
   ...wholeOptions("the rows of the table"),
   trustTriggers: z.boolean().default(false).meta({
     description:
-      "Whether `replace` commits although triggers, rules or conflict clauses have added, kept or deleted rows",
+      "Whether a row that a trigger, rule or conflict clause skips counts as delivered, and " +
+      "`replace` commits although these have added, kept or deleted rows",
   }),
   deletes: z.boolean().default(false).meta({
-    description: "Whether records can delete rows; `key` then is the primary key by default",
+    description:
+      "Whether records can delete rows; `key` then is the primary key by default. Changes need it set either way",
   }),
   dropColumns: z.boolean().default(false).meta({
     description: "Whether `create` drops a column that the source's table has lost",
@@ -60,7 +70,18 @@ export function checkTableOptions(written: Readonly<Record<string, unknown>>): F
   const conflicts = (written.replace === true ? others : []).map((path): Finding => {
     return { severity: "error", path, message: "cannot be combined with replace; remove one" };
   });
-  return [...checkWhole(written), ...conflicts];
+  return [...checkWhole(written), ...conflicts, ...checkKeep(written)];
+}
+
+function checkKeep(
+  { keep, key, createKey, deletes }: Readonly<Record<string, unknown>>,
+): Finding[] {
+  const refuse = (message: string): Finding[] => [{ severity: "error", path: "keep", message }];
+  if (keep === "first" && deletes === true) {
+    return refuse("cannot be combined with deletes; remove one");
+  }
+  const hasKey = key !== undefined || createKey === true || deletes === true;
+  return keep === undefined || hasKey ? [] : refuse("needs key; set that, or remove it");
 }
 
 /** The part of the declaration that all SQL sinks share. */

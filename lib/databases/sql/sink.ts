@@ -21,9 +21,9 @@ import {
 import { NO_PLAN } from "../../steps/plan/plan.ts";
 import { type WriteError, writeRecords } from "../../steps/write_records.ts";
 import { Bulk } from "./write/bulk.ts";
+import { refuseDeletes } from "./changes.ts";
 import type { Connection, Dialect, Session } from "./dialect.ts";
 import { writeUnlessExcluded } from "./write/excluded_tables.ts";
-import { countKeptColumns } from "./write/kept_columns.ts";
 import { SqlLoadTable } from "./job/load_table.ts";
 import type { SqlOptions } from "./options.ts";
 import { RefusalSearch } from "./refusals/refusal_search.ts";
@@ -34,7 +34,6 @@ import type { Column, TableShape } from "./table_shape.ts";
 import { SqlTarget } from "./target.ts";
 import { withResults, writeTransactions } from "./write/transactions.ts";
 import { rehearse, runTrial, takesValues } from "./refusals/trials.ts";
-import { countIgnoredDeletes } from "./write/unapplied_changes.ts";
 import { Write } from "./write/write.ts";
 
 /** By which the size of writes recovers with each call, after the server was overloaded. */
@@ -89,6 +88,10 @@ export class SqlSink<C extends Column> implements Step {
       let found = await read();
       if (await names.learn(found, signal)) found = await read();
       known?.forEach((result, i) => found.results[i] = result ?? found.results[i]);
+      if (!options.deletes && !context.stage?.config?.has("deletes")) {
+        refuseDeletes(found.rows, context);
+      }
+      job?.checkKeys(found.rows);
       await job?.admit(tablesOf(found), signal);
       if (options.deletes) await source.skipReread(found, signal);
       this.#maxRows *= GROWTH;
@@ -102,10 +105,6 @@ export class SqlSink<C extends Column> implements Step {
         throw error;
       } finally {
         await this.#countKeys(found, results);
-        if (!options.deletes) countIgnoredDeletes(found, context.status);
-        if (options.key.length > 0 || options.deletes) {
-          countKeptColumns(found, (name) => this.#target.knownShape(name), context.status);
-        }
       }
     });
   }

@@ -11,6 +11,7 @@ export type TableOptions = {
   readonly key: readonly string[];
   readonly create: boolean;
   readonly deletes: boolean;
+  readonly keep?: "first" | "last" | undefined;
 };
 
 export type Column = {
@@ -72,6 +73,11 @@ export class TableShape<C extends Column> {
     const created = createdFields.map(dialect.normalize);
     this.#createdNames = new Set(created);
     this.#seenNames = new Set([...earlier, ...created, ...this.#positions.keys()]);
+  }
+
+  /** Whether a row whose key exists changes nothing. */
+  get keepsFirst(): boolean {
+    return this.options.keep === "first";
   }
 
   /** The column of that name, or else the only one that differs in its letter case. */

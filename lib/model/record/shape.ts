@@ -75,12 +75,15 @@ export type Shape = {
   readonly [NESTED_TIMES]?: ReadonlyMap<string, string>;
   /** The paths at or below which an expression has put a quotient or a double. Their notes are empty. */
   readonly [QUOTIENTS]?: ReadonlyMap<string, string>;
+  /** Set by `flatten`, with the top-level fields in which it has seen an object. */
+  readonly [FLATTENED]?: { readonly separator: string; readonly objects: ReadonlySet<string> };
 };
 
 /** A symbol keeps its field out of a stored shape. */
 export const NULL_ROWS: unique symbol = Symbol("null rows");
 export const NESTED_TIMES: unique symbol = Symbol("nested times");
 export const QUOTIENTS: unique symbol = Symbol("quotients");
+export const FLATTENED: unique symbol = Symbol("flattened");
 
 /** A quotient has no exact digits to keep, so a float column takes the nearest float. */
 export function isQuotient(shape: Shape | undefined, path: string): boolean {

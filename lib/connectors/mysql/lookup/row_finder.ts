@@ -26,7 +26,14 @@ import { unstatedSettings, withJobSettings } from "../../../steps/options/server
 import { applyServerSettings, findUnstatedSetting } from "../connection/session_settings.ts";
 import { avoidRepeatedHours } from "../read/repeated_hours.ts";
 import { columnOf } from "../read/row_reader.ts";
-import { type KeyLiterals, selectFound, selectRows, type Source, splitKeys, toLiterals } from "./statement.ts";
+import {
+  type KeyLiterals,
+  selectFound,
+  selectRows,
+  type Source,
+  splitKeys,
+  toLiterals,
+} from "./statement.ts";
 
 type Relation = Source & { readonly format: RowFormat; readonly type: FieldType };
 

@@ -19,6 +19,8 @@ import type { SqlOptions } from "../../../databases/sql/options.ts";
 import type { ReplaceProof } from "../../../databases/sql/job/replace_proof.ts";
 import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
+import { firingTriggers } from "../../../databases/sql/triggers.ts";
+import { adviceOf } from "../../../steps/advice.ts";
 import { type ServerSettings, unstatedSettings } from "../../../steps/options/server_settings.ts";
 import { type StepContext, StepUnavailableError, type TableRules } from "../../../steps/step.ts";
 import { alter, collationOf, keyType, statementOf } from "./alterations.ts";
@@ -195,16 +197,8 @@ class MysqlSession implements Session<MysqlColumn> {
       this.staging.nameOf(name),
       known as MysqlTable | undefined,
     );
-    const warning =
-      `triggers of table ${name} fire again, and can change rows; drop them, then disable and ` +
-      `enable the pipeline and run \`verify ${this.context.pipelineId} --repair\``;
     if (mayMute && table.hasTriggers) {
-      this.context.status.report({
-        kind: "warning",
-        code: "triggers_fire",
-        key: `triggers ${name}`,
-        text: warning,
-      });
+      throw firingTriggers(`triggers of table ${name}`, "drop them", adviceOf(this.context.mode));
     }
     const serverZone = this.client.server.zone?.name;
     if (table === known || serverZone === undefined) return table;

@@ -192,7 +192,7 @@ export class RowWriter {
       ? ""
       : lacksValues || isUnguarded
       ? undefined
-      : this.#onDuplicate(target, table, key, columns);
+      : this.#onDuplicate(target, table, key, shape.keepsFirst ? [] : columns);
     const literalsOf = rowLiterals(columns, row.names, cells);
     return { cells, target, columns, head, tail, literalsOf };
   }
@@ -204,7 +204,9 @@ export class RowWriter {
     await this.#zone?.enter(literals.join());
     const changes = columns.map(({ name }, i) => `${quoteName(name)} = ${literals[i]}`);
     const where = whereOf(key, [key.map((it) => this.#literalOf(row, shape, it))]);
-    const found = await this.#execute(`update ${target} set ${changes} where ${where}`);
+    const found = shape.keepsFirst
+      ? (await this.client.rows(`select 1 from ${target} where ${where} limit 1 for update`)).length
+      : await this.#execute(`update ${target} set ${changes} where ${where}`);
     if (found === 0 && !isPartial(row)) await this.#execute(`${head}(${literals})`);
   }
 

@@ -65,6 +65,19 @@ const LINKS = `${WITH_REPLACED}
   from pg_constraint k join own child on child.id = conrelid join own parent on parent.id = confrelid
   where ${IS_ENFORCED} group by 1, 2`;
 
+/** A foreign key without an action only checks. */
+const ACTING_TRIGGERS = `
+  select from pg_trigger t left join pg_constraint k on k.oid = tgconstraint
+  where (tgrelid = to_regclass($1) or tgrelid in (select relid from pg_partition_tree(to_regclass($1))))
+    and tgenabled = 'O' and (not tgisinternal or
+      (confrelid = tgrelid and (confdeltype not in ('a', 'r') or confupdtype not in ('a', 'r'))))
+  limit 1`;
+
+/** Whether a write to the table fires a trigger or a foreign key that can change rows. */
+export async function hasActingTriggers(query: Query, name: string): Promise<boolean> {
+  return (await query(ACTING_TRIGGERS, [quoteTable(name)])).length > 0;
+}
+
 /** Returns the keys between the tables, by their positions. */
 export function readLinks(
   query: Query,

@@ -16,6 +16,8 @@ import { quoteTable } from "../../../databases/sql/column_types.ts";
 import type { Row } from "../../../databases/sql/rows.ts";
 import type { Table, TableShape } from "../../../databases/sql/table_shape.ts";
 import { type ServerSettings, unstatedSettings } from "../../../steps/options/server_settings.ts";
+import { firingTriggers } from "../../../databases/sql/triggers.ts";
+import { adviceOf } from "../../../steps/advice.ts";
 import type { FiringKeys } from "../../../steps/capabilities/mirror_ports.ts";
 import { type StepContext, StepUnavailableError } from "../../../steps/step.ts";
 import { WriteError } from "../../../steps/write_records.ts";
@@ -24,7 +26,7 @@ import { typesOf } from "./column_types.ts";
 import type { Query } from "../connection/database.ts";
 import { tableError, toWriteError, unavailable } from "../connection/errors.ts";
 import { ENTER_SERVER_ZONE, LEAVE_SERVER_ZONE } from "../connection/server_zone.ts";
-import { readFiringKeys, refuseCascades } from "./foreign_keys.ts";
+import { hasActingTriggers, readFiringKeys, refuseCascades } from "./foreign_keys.ts";
 import type { Loads } from "./loads.ts";
 import { hasAnyRows } from "./hidden_rows.ts";
 import { AS_REPLICA } from "./replaced_tables.ts";
@@ -75,16 +77,12 @@ export class PostgresSession implements Session<PostgresColumn> {
     const mayMute = isMirror && !this.parts.options.triggers;
     const isMuted = mayMute && await this.#mute();
     const table = await readTable(this.query, name, known as PostgresTable | undefined, isMuted);
-    if (mayMute && !isMuted && table.hasTriggers) {
-      this.parts.context.status.report({
-        kind: "warning",
-        code: "triggers_fire",
-        key: `triggers ${name}`,
-        text:
-          `triggers or foreign keys of table ${name} fire again, and can change or delete rows; drop ` +
-          `them, or run \`grant set on parameter session_replication_role to ${table.role}\`, ` +
-          `then disable and enable the pipeline and run \`verify ${this.parts.context.pipelineId} --repair\``,
-      });
+    if (mayMute && !isMuted && table.hasTriggers && await hasActingTriggers(this.query, name)) {
+      throw firingTriggers(
+        `triggers or foreign keys of table ${name}`,
+        `run \`grant set on parameter session_replication_role to ${table.role}\``,
+        adviceOf(this.parts.context.mode),
+      );
     }
     return table;
   }

@@ -121,7 +121,13 @@ function planPart(
   const [{ op, table }, { key }] = [rows[0], shape];
   const { canTruncate, isOnly, hasSpecialKey, deferrableKeys } = shape.table as PostgresTable;
   const isDeferrable = deferrableKeys.some((it) => isSame(it.toSorted(), key.toSorted()));
-  const target = { table, key, isOnly, hasSpecialKey: hasSpecialKey || isDeferrable };
+  const target = {
+    table,
+    key,
+    isOnly,
+    hasSpecialKey: hasSpecialKey || isDeferrable,
+    keepsFirst: shape.keepsFirst,
+  };
   const checkOf = ({ columns, rows }: Run<PostgresColumn>, count: number): RowCheck | undefined => {
     if (key.length === 0) {
       return op === "upsert" ? { table, count, unapplied: undefined } : undefined;

@@ -3,7 +3,10 @@ import type { TableOptions } from "../../../databases/sql/table_shape.ts";
 import { quoteText } from "../connection/database.ts";
 import type { PostgresColumn, PostgresTable } from "./table.ts";
 
-type Target = Pick<TableOptions, "table" | "key"> & Pick<PostgresTable, "isOnly" | "hasSpecialKey">;
+type Target =
+  & Pick<TableOptions, "table" | "key">
+  & Pick<PostgresTable, "isOnly" | "hasSpecialKey">
+  & { readonly keepsFirst?: boolean };
 
 /** Types whose equality an index can use. */
 const INDEXED = /^(int[248]|numeric|text|varchar|bpchar|uuid|date|timestamp(tz)?|bytea)$/;
@@ -14,7 +17,7 @@ const INDEXED = /^(int[248]|numeric|text|varchar|bpchar|uuid|date|timestamp(tz)?
  * `onlyUpdates`, it inserts no row.
  */
 export function upsertStatement(
-  { table, key, isOnly, hasSpecialKey }: Target,
+  { table, key, isOnly, hasSpecialKey, keepsFirst }: Target,
   allColumns: readonly PostgresColumn[],
   columns: readonly PostgresColumn[],
   onlyUpdates: boolean,
@@ -23,7 +26,9 @@ export function upsertStatement(
   const own = `${isOnly ? "only " : ""}${target}`;
   const read = columns.filter(({ name, isGenerated }) => !isGenerated || key.includes(name));
   const inserted = read.filter(({ isGenerated }) => !isGenerated);
-  const updated = inserted.filter((it) => !key.includes(it.name) && !it.isAlwaysIdentity);
+  const updated = keepsFirst
+    ? []
+    : inserted.filter((it) => !key.includes(it.name) && !it.isAlwaysIdentity);
   const valueOf = (column: PostgresColumn) => valueAt(read, read.indexOf(column));
   const records = recordsOf(read);
   const insert = (from: string) =>
@@ -62,7 +67,7 @@ export function upsertStatement(
 
 /** A statement that counts the items of `$1` that a table with a key does not reflect after their write. */
 export function unappliedStatement(
-  { table, key, isOnly }: Target,
+  { table, key, isOnly, keepsFirst }: Target,
   columns: readonly PostgresColumn[],
   write: "upsert" | "update" | "delete",
 ): string {
@@ -74,7 +79,7 @@ export function unappliedStatement(
   const hasKey = pairs.filter(({ column }) => key.includes(column.name))
     .map(({ stored, value }) => `${stored} = ${value}`).join(" and ");
   // Not every type has an equality.
-  const isSame = pairs
+  const isSame = (keepsFirst ? [] : pairs)
     .filter(({ column: it }) => !key.includes(it.name) && !it.isGenerated && !it.isAlwaysIdentity)
     .map(({ stored, value }) => `${stored}::text is not distinct from (${value})::text`)
     .join(" and ") || "true";

@@ -135,8 +135,11 @@ function planAlterations<C extends Column>(
     if (!stored.includes(column.type)) alterations.push({ kind: "retype", name, type: types[0] });
   }
   // A step can add the field of a column that the shape lacks.
+  const mayHaveField = ({ name }: C): boolean =>
+    input.isTransformed === true &&
+    (input.untypedFields?.some((it) => it.toLowerCase() === name.toLowerCase()) ?? true);
   const isDropped = (column: C): boolean =>
-    syncs && !input.isTransformed && table.isCreated(column) && !key.includes(column.name) &&
+    syncs && !mayHaveField(column) && table.isCreated(column) && !key.includes(column.name) &&
     pairs.every((it) => it.column !== column);
   for (const column of table.columns) {
     const { name } = column;

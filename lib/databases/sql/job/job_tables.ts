@@ -1,9 +1,8 @@
 /** What a job does to the tables of a sink, before their first row and after their last. */
 import { type Advice, adviceOf } from "../../../steps/advice.ts";
 import { Semaphore } from "../../../base/concurrency.ts";
-import { messageOf } from "../../../base/mod.ts";
-import type { Shape } from "../../../model/record/mod.ts";
-import { shortValue } from "../../../steps/short_value.ts";
+import { lowerBound, messageOf } from "../../../base/mod.ts";
+import type { Shape, StepRecord } from "../../../model/record/mod.ts";
 import { inAnyCase } from "../../../steps/names.ts";
 import { isWhole, targetHasData } from "../../../steps/options/job_target.ts";
 import { messagesOf, shapeOfPlan } from "../../../steps/plan/plan.ts";
@@ -34,12 +33,21 @@ import type {
 } from "../dialect.ts";
 import type { SqlOptions } from "../options.ts";
 import { type DefinitionChange, newColumnsOf } from "./definition.ts";
-import { keyFormOf, RepeatedKeys } from "./repeated_keys.ts";
+import { cellHasher, hashOfRow, inputOf, KeyConflicts, refuseConflicts } from "./key_conflicts.ts";
+import { keyFormOf } from "./repeated_keys.ts";
 import { ReplaceProof } from "./replace_proof.ts";
 import type { Row } from "../rows.ts";
 import { type Column, TableShape } from "../table_shape.ts";
+import { firingTriggers } from "../triggers.ts";
 import { TargetReader } from "./target_facts.ts";
 import { narrowed } from "../widening.ts";
+
+type WrittenRows<C> = {
+  readonly count: number;
+  readonly recordAt: (index: number) => StepRecord;
+  readonly hashOf: (index: number) => number;
+  readonly valueOf: (index: number, column: C) => string;
+};
 
 /** It outlives the instances of its step. */
 export class JobTables<C extends Column> implements JobOutput {
@@ -49,8 +57,8 @@ export class JobTables<C extends Column> implements JobOutput {
   readonly otherNames: Map<string, string> = new Map();
   /** Whether a plan has chosen the tables of the source, and has checked their columns. */
   isPlanned = false;
-  repeatedKeys: NonNullable<JobOutput["repeatedKeys"]> = { count: 0 };
-  readonly #keys: RepeatedKeys | undefined;
+  repeatedKeyCount = 0;
+  readonly #keys: KeyConflicts | undefined;
   /** Counts the rows that are written. */
   readonly proof: ReplaceProof;
   /** Normalized names of the tables that were checked or emptied. */
@@ -71,7 +79,7 @@ export class JobTables<C extends Column> implements JobOutput {
     private readonly options: SqlOptions,
     private readonly status: StepStatus,
     private readonly advice: Advice,
-    keys: RepeatedKeys | undefined,
+    keys: KeyConflicts | undefined,
     readonly syncs: boolean,
   ) {
     this.#keys = keys;
@@ -159,14 +167,25 @@ export class JobTables<C extends Column> implements JobOutput {
     return this.#keys !== undefined;
   }
 
+  /** Call before the rows are written. Throws DecisionError. */
+  checkKeys(rows: readonly (Row | undefined)[]): void {
+    if (this.#keys === undefined || this.options.keep !== undefined) return;
+    refuseConflicts(rows, this.isPlanned, this.advice);
+  }
+
   /** Call with rows that are committed, all of one table. */
   async countKeys(rows: readonly Row[], table: TableShape<C> | undefined): Promise<void> {
     const [first] = rows;
     if (first === undefined || table === undefined) return;
-    await this.#addKeys(first.table, table, rows.length, (index, column) => {
-      const row = rows[index] as Row;
-      if (table.key.length === 1) return row.key ?? "";
-      return row.object.get(table.fieldsOf(row).get(column) ?? "") ?? "";
+    await this.#addKeys(first.table, table, {
+      count: rows.length,
+      recordAt: (index) => (rows[index] as Row).record,
+      hashOf: (index) => hashOfRow(rows[index] as Row),
+      valueOf(index, column) {
+        const row = rows[index] as Row;
+        if (table.key.length === 1) return row.key ?? "";
+        return row.object.get(table.fieldsOf(row).get(column) ?? "") ?? "";
+      },
     });
   }
 
@@ -177,25 +196,32 @@ export class JobTables<C extends Column> implements JobOutput {
     const { names } = rows.form;
     const fields = table.fieldsOf(bulk.first);
     const places = new Map(table.keyColumns().map((it) => [it, names.indexOf(fields.get(it)!)]));
-    const valueOf = (index: number, column: C): string =>
-      rows.jsonAt(index * names.length + (places.get(column) as number));
-    await this.#addKeys(bulk.first.table, table, rows.rowCount, valueOf);
+    await this.#addKeys(bulk.first.table, table, {
+      count: rows.rowCount,
+      recordAt: (index) => bulk.records.at(index),
+      hashOf: cellHasher(rows),
+      valueOf: (index, column) =>
+        rows.jsonAt(index * names.length + (places.get(column) as number)),
+    });
   }
 
-  async #addKeys(
-    name: string,
-    table: TableShape<C>,
-    count: number,
-    valueOf: (index: number, column: C) => string,
-  ): Promise<void> {
-    if (this.#keys === undefined) return;
+  async #addKeys(name: string, table: TableShape<C>, rows: WrittenRows<C>): Promise<void> {
     const forms = table.keyColumns().map((column) => {
       const form = keyFormOf(this.dialect.valuesOf(column));
-      return (index: number): string => form(valueOf(index, column));
+      return (index: number): string => form(rows.valueOf(index, column));
     });
     const keyAt = (index: number): string =>
       forms.length === 1 ? forms[0]!(index) : forms.map((form) => form(index)).join();
-    await this.#keys.add(name, Array.from({ length: count }, (_, index) => keyAt(index)));
+    const inputAt = (index: number): string | undefined =>
+      inputOf(rows.recordAt(index), this.isPlanned);
+    // The rows of a file follow each other, and reading the metadata of each would slow down a load.
+    for (let start = 0; start < rows.count;) {
+      const input = inputAt(start);
+      const first = start;
+      start = lowerBound(first + 1, rows.count, (index) => inputAt(index) === input);
+      const keys = Array.from({ length: start - first }, (_, i) => keyAt(first + i));
+      await this.#keys?.add({ table: name, input, keys, hashOf: (i) => rows.hashOf(first + i) });
+    }
   }
 
   /** Call before each write. */
@@ -208,15 +234,17 @@ export class JobTables<C extends Column> implements JobOutput {
     return this.replacement?.firesTriggers?.() === true;
   }
 
+  get acceptsTriggers(): boolean {
+    return this.options.triggers === true;
+  }
+
   get filledTargets(): string[] {
     return [...this.#written];
   }
 
   async prepare(): Promise<void> {
     const { signal } = new AbortController();
-    const count = await this.#keys?.count() ?? 0;
-    const example = this.#keys?.example;
-    this.repeatedKeys = { count, example: example && shortValue(example) };
+    this.repeatedKeyCount = await this.#keys?.finish(this.advice) ?? 0;
     for (const [name, { shape, route }] of this.#declared) {
       if (this.#written.has(name)) continue;
       await this.#run(signal, (session) => this.#create(session, route, shape));
@@ -313,7 +341,7 @@ export class JobTables<C extends Column> implements JobOutput {
       if (names.length === 0) return;
       try {
         if (this.replacement === undefined) await this.#requireEmpty(names, signal);
-        else this.#warnOfTriggers(await this.replacement.clear(names, patches), names);
+        else this.#checkTriggers(await this.replacement.clear(names, patches), names);
       } catch (error) {
         throw this.dialect.toTableError(error);
       }
@@ -321,18 +349,22 @@ export class JobTables<C extends Column> implements JobOutput {
     });
   }
 
-  #warnOfTriggers(triggered: readonly string[], names: readonly string[]): void {
+  /** A copy of several tables has what the triggers of its source have done. Throws DecisionError. */
+  #checkTriggers(triggered: readonly string[], names: readonly string[]): void {
+    if (this.options.triggers) return;
     for (const name of names.length > 1 || this.syncs ? triggered : []) {
-      const areMuted = this.replacement?.mutesTriggers?.();
-      const text = areMuted
-        ? `triggers of table ${name} do not fire, since ${
-          this.syncs ? "it is synced" : "several tables are replaced"
-        }; to let them fire, set triggers: true`
-        : `triggers of table ${name} fire, and can change the rows that are copied; ` +
-          "if the source has the same triggers, disable them in the target and run the job again";
-      const code = areMuted ? "database_setup" : "triggers_fire";
-      const options = areMuted ? [["triggers", "true"] as const] : [];
-      this.status.report({ kind: "warning", code, key: `triggers ${name}`, text, options });
+      if (!this.replacement?.mutesTriggers?.()) {
+        throw firingTriggers(`triggers of table ${name}`, "disable them", this.advice);
+      }
+      const cause = this.syncs ? "it is synced" : "several tables are replaced";
+      this.status.report({
+        kind: "warning",
+        code: "database_setup",
+        key: `triggers ${name}`,
+        text:
+          `triggers of table ${name} do not fire, since ${cause}; to let them fire, set triggers: true`,
+        options: [["triggers", "true"]],
+      });
     }
   }
 
@@ -405,7 +437,9 @@ export function openJob<C extends Column>(
   // Only a source that reads each row once shows which keys the input repeats.
   const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.countsKeys === true;
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
-  const keys = countsKeys ? new RepeatedKeys(context.spoolDir) : undefined;
+  const keys = countsKeys
+    ? new KeyConflicts(context.spoolDir, options.keep !== undefined)
+    : undefined;
   const syncs = options.replace && loadWritesOf(context)?.syncs === true;
   const { status } = context;
   const tables = new JobTables(dialect, connect(), options, status, adviceOf(mode), keys, syncs);

@@ -9,20 +9,15 @@ import type { ColumnValues } from "../dialect.ts";
 const RUN_HASHES = 1 << 18;
 /** The hashes of all runs are compared in so many parts, by their highest byte. */
 const PARTS = 256;
-/** Keys that are kept as text, to give an example. */
-const SAMPLED_KEYS = 10_000;
 const HASH_BYTES = 8;
 
 /** `starts[i]` is the place of part `i` in the file, and the last one is the end of the run. */
 type Run = { readonly starts: readonly number[] };
 
 export class RepeatedKeys {
-  /** The first key that was seen twice, if it is among the first keys. */
-  example: string | undefined;
   readonly #hashes: BigUint64Array;
   readonly #halves: Uint32Array;
   #length = 0;
-  #sample: Set<string> | undefined = new Set();
   readonly #runs: Run[] = [];
   #file: Deno.FsFile | undefined;
   #fileBytes = 0;
@@ -33,12 +28,13 @@ export class RepeatedKeys {
     this.#halves = new Uint32Array(this.#hashes.buffer);
   }
 
-  /** `keys`: of rows that were written to `table`, in a form in which equal keys have equal text. */
-  add(table: string, keys: readonly string[]): Promise<void> {
+  /** `keys`: of rows that were written to `table`, in a form in which equal keys have equal text. With `hashes`, a key repeats only together with its hash. */
+  add(table: string, keys: readonly string[], hashes?: readonly number[]): Promise<void> {
     return this.#turn.run(async () => {
-      const seed = mix(table, 0x811c9dc5, 0x01000193);
-      for (const key of keys) {
-        this.#noteExample(table, key);
+      const ofTable = mix(table, 0x811c9dc5, 0x01000193);
+      for (let i = 0; i < keys.length; i++) {
+        const key = keys[i] as string;
+        const seed = ofTable ^ (hashes?.[i] ?? 0);
         this.#halves[2 * this.#length] = mix(key, seed, 0x9e3779b1);
         this.#halves[2 * this.#length + 1] = mix(key, ~seed, 0x85ebca77);
         if (++this.#length === this.#hashes.length) await this.#writeRun();
@@ -60,14 +56,6 @@ export class RepeatedKeys {
   close(): void {
     this.#file?.close();
     this.#file = undefined;
-  }
-
-  #noteExample(table: string, key: string): void {
-    const sample = this.#sample;
-    if (sample === undefined) return;
-    if (sample.has(`${table} ${key}`)) [this.example, this.#sample] = [key, undefined];
-    else if (sample.size < SAMPLED_KEYS) sample.add(`${table} ${key}`);
-    else this.#sample = undefined;
   }
 
   async #writeRun(): Promise<void> {

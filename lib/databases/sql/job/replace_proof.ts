@@ -5,7 +5,7 @@ import type { SqlOptions } from "../options.ts";
 
 type Options = Pick<SqlOptions, "key" | "trustTriggers">;
 
-/** A database reports its findings here. Each method that takes one throws PermanentError, or warns with `trustTriggers`. */
+/** A database reports its findings here. Each method that takes one throws PermanentError, unless the sink has `trustTriggers`. */
 export class ReplaceProof {
   /** Records by the normalized name of their table. */
   readonly #writtenCounts = new Map<string, number>();
@@ -72,10 +72,7 @@ export class ReplaceProof {
   }
 
   #refuse(problem: string, remedy: string): void {
-    if (this.options.trustTriggers) {
-      this.status.report({ kind: "warning", code: "database_setup", key: problem, text: problem });
-      return;
-    }
+    if (this.options.trustTriggers) return;
     const message: Message = {
       text: `nothing is replaced: ${problem}; ${remedy}, or set trustTriggers: true to accept it`,
       options: [["trustTriggers", "true"]],

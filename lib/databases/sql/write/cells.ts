@@ -10,6 +10,7 @@ import type { Cell, Cells, ColumnValues, Dialect, RowCells } from "../dialect.ts
 import type { SqlOptions } from "../options.ts";
 import { invalidValue, isSame, type Row } from "../rows.ts";
 import type { Column, TableShape } from "../table_shape.ts";
+import { skippedRow } from "../triggers.ts";
 import type { Widening } from "../widening.ts";
 import {
   type Check,
@@ -43,8 +44,8 @@ const NO_CHECK = { check: undefined, isForOddStrings: false } as const;
 
 /** For one attempt to write rows. */
 export class CheckedCells<C extends Column> implements Cells<C> {
-  /** By table. */
-  readonly skipped: Map<string, number> = new Map();
+  /** The tables that have skipped rows. */
+  readonly skipped: Set<string> = new Set();
   readonly #last = new Map<TableShape<C>, { readonly row: Row; readonly cells: RowCells<C> }>();
 
   constructor(
@@ -85,7 +86,11 @@ export class CheckedCells<C extends Column> implements Cells<C> {
   }
 
   noteSkipped(table: string, count: number): void {
-    if (count > 0) this.skipped.set(table, (this.skipped.get(table) ?? 0) + count);
+    if (count === 0) return;
+    const { options: { trustTriggers, replace }, advice } = this.rules;
+    // `replace` counts the rows before its commit, and so finds those that a rule has moved to a child table.
+    if (!trustTriggers && !replace) throw skippedRow(table, advice);
+    this.skipped.add(table);
   }
 
   #checkOf(place: Place<C>): Checked {

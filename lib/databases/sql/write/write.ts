@@ -11,7 +11,7 @@ import type { Row } from "../rows.ts";
 import type { Column, TableShape } from "../table_shape.ts";
 import { RollBack, type SqlTarget } from "../target.ts";
 import { splitByDefinition } from "./transactions.ts";
-import { countSkippedRows } from "./unapplied_changes.ts";
+import { withClearedColumns } from "./cleared_columns.ts";
 import type { Widening } from "../widening.ts";
 import { type Outcome, runPlan, type Strategy, type WriteFacts } from "./write_plan.ts";
 
@@ -127,8 +127,11 @@ export class Write<C extends Column> {
       case "cells":
         return this.#writeCells(this.#bulk as Bulk);
       case "ahead":
-        return async (session, cells) =>
-          await session.writeIfUnchanged?.(this.#expected as Shapes<C>, this.#rows, cells) === true;
+        return async (session, cells) => {
+          const tables = this.#expected as Shapes<C>;
+          const rows = withClearedColumns(this.#rows, tables);
+          return await session.writeIfUnchanged?.(tables, rows, cells) === true;
+        };
       case "checked":
         return this.#writeChecked();
     }
@@ -165,7 +168,8 @@ export class Write<C extends Column> {
         const tables = await target.prepare(session, part, this.#prepared, signal, this.#widening);
         const fresh = await target.progress?.admit(session, part, lastWrite);
         if (fresh !== undefined) this.#admitted.push(fresh);
-        if (fresh?.rows.length !== 0) await session.write(tables, fresh?.rows ?? part, cells);
+        const rows = withClearedColumns(fresh?.rows ?? part, tables);
+        if (rows.length > 0) await session.write(tables, rows, cells);
       }
       await this.#requestLostRows();
       return true;
@@ -226,8 +230,7 @@ export class Write<C extends Column> {
     const { dialect, context, job, tables: { known } } = this.target;
     for (const { onCommitted } of this.#admitted) onCommitted();
     this.#onLoaded?.();
-    countSkippedRows(skipped, context.status);
-    for (const table of skipped.keys()) job?.proof.noteSkipped(table);
+    for (const table of skipped) job?.proof.noteSkipped(table);
     for (const [name, value] of this.#prepared) {
       known.get(name).value = value;
     }
