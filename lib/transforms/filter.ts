@@ -13,7 +13,7 @@ export const FILTER = transform({
     "`has(record.json.status) && …` for an optional field. Comparing a number with a " +
     'string such as `"5"` fails too: the values of a CSV file need [parse](parse.md) first.' + `
 
-With \`deletes\`, a [mirror](../mirror.md) has only the rows that pass. An \`update\` or \`read\` that does not pass becomes a
+A [mirror](../mirror.md) has only the rows that pass, unless \`deletes\` is false. An \`update\` or \`read\` that does not pass becomes a
 \`delete\` of its key. Deletes and truncates pass without a guard; in a table without a key, a delete is filtered as its
 row was. If an update lacks large values, the source reads its row again, which needs PostgreSQL 14;
 \`alter table TABLE replica identity full\` avoids that. After an edit of \`where\`, \`apply\` asks you to run \`reread\`. \`verify\` cannot compare a
@@ -24,15 +24,16 @@ table behind a filter.`,
     where: condition().meta({
       description: "CEL expression; records for which it is false are dropped",
     }),
-    deletes: z.boolean().default(false).meta({
-      description: "Whether a changed row that does not pass is deleted in the sink",
+    deletes: z.boolean().optional().meta({
+      description:
+        "Whether a changed row that does not pass is deleted in the sink; true by default if all sinks are mirrors",
     }),
   }),
   check: ({ where }) => checkExpression("where", where),
   rows: {
     keepsTables: (config) => !/metadata/.test([...config.values()].join()),
     filtersByPayload: (config) =>
-      config.get("deletes") !== "true" && /record\.json/.test([...config.values()].join()),
+      !config.has("deletes") && /record\.json/.test([...config.values()].join()),
   },
   create: ({ where, deletes }, context) =>
     deletes

@@ -35,7 +35,10 @@ export const KEEP = transform({
   shorthand: "fields",
   options: z.strictObject({ fields: fields().meta({ description: "Fields to keep" }) }),
   check: checkFields,
-  rows: { reshape: (shape, { fields }) => withOnlyFields(shape, fields.map(fieldPath)) },
+  rows: {
+    reshape: (shape, { fields }) => withOnlyFields(shape, fields.map(fieldPath)),
+    addedFields: () => [],
+  },
   create: ({ fields }, context) => {
     const paths = fields.map(fieldPath);
     const selection = new Selection(paths.map((path) => [path, path]));

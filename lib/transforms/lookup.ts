@@ -27,6 +27,8 @@ export function declareLookup(systems: readonly LookupSystem[]): TransformKind {
     callsOut: asksSystem,
     rows: {
       hasReshape: asksSystem,
+      addedFields: ({ into }) =>
+        typeof into === "string" ? [into, into.split(".")[0] as string] : undefined,
       reshape: (shape, { into }) =>
         typeof into === "string" ? withoutFields(shape, [fieldPath(into)]) : undefined,
     },

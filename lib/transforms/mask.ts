@@ -58,6 +58,7 @@ names are checked.`,
   hides: { namesOf, needsFields: true },
   rows: {
     reshape: (shape, options, metadata) => reshapeHidden(shape, namesOf(options), metadata),
+    addedFields: () => [],
     listsAllFields: ({ fields }) => fields === undefined,
     skips: ({ fields, columns = [] }, metadata) =>
       fields === undefined && columnsIn(columns, metadata).length === 0,

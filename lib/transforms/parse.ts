@@ -131,7 +131,10 @@ that does not fit the whole text is tried on the first line, and the trace stays
   ordered_at: { timestamp: "%d/%m/%Y" }`,
   options: RULES,
   check: checkRules,
-  rows: { reshape: (shape, rules) => parsedIn(shape, rules) },
+  rows: {
+    reshape: (shape, rules) => parsedIn(shape, rules),
+    addedFields: (rules) => PAYLOAD in rules ? undefined : [],
+  },
   create: (rules, context) => createParse(rules, context),
 });
 

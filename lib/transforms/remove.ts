@@ -22,6 +22,7 @@ letter if it has one with a [similar name](../masking.md#similar-names) in its p
   hides: { namesOf: hiddenNamesOf, needsFields: false },
   rows: {
     reshape: (shape, options, metadata) => reshapeHidden(shape, hiddenNamesOf(options), metadata),
+    addedFields: () => [],
   },
   create: (options, context) =>
     hideFields({

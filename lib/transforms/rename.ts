@@ -24,7 +24,7 @@ such as \`items.sku: id\` renames the field where it is; to move a field, use [s
   customer.id: number`,
   options: nonEmptyMap(field(), "must be a map from old to new names, such as { mail: email }"),
   check: (names) => Object.entries(names).flatMap(([key, name]) => checkRename(key, name)),
-  rows: { reshape: renameIn },
+  rows: { reshape: renameIn, addedFields: (names) => Object.values(names) },
   create: (names, context) => {
     const renames = Object.entries(names).map(([key, name]) => [fieldPath(key), name] as const);
     return reshapeEach(context, (shape) => renameIn(shape, names), (record, missing) => {

@@ -37,7 +37,11 @@ error; write \`zip: '"01067"'\`.`,
     "must be a map from fields to expressions, such as { gross: record.json.net * 1.19 }",
   ),
   check: (written) => checkAssignments(written),
-  rows: { reshape: (shape, members) => setIn(shape, members) },
+  rows: {
+    reshape: (shape, members) => setIn(shape, members),
+    addedFields: (members) =>
+      Object.keys(members).flatMap((key) => [key, key.split(".")[0] as string]),
+  },
   create: (members, context) => {
     const assignments = toAssignments(members);
     const { payload, fields } = assignments;

@@ -141,7 +141,7 @@ export class Job {
     errors.push(...vanished.flatMap(describeVanished), ...empty);
     const kind = outcome.kind === "finished" && errors.length > 0 ? "failed" : outcome.kind;
     const repeatedKeys = new Map(
-      node.specs.map(({ id }) => [id, outputs.reportRepeatedKeys(id, warn)]),
+      node.specs.map(({ id }) => [id, outputs.countRepeatedKeys(id)]),
     );
     const { plans } = this.#plans;
     const discarded = new Map(

@@ -103,17 +103,9 @@ export class JobOutputs {
   }
 
   /** Call it after `finish`. Returns the number of rows of a pipeline that had the key of an earlier row. */
-  reportRepeatedKeys(pipelineId: string, warn: Warn): number {
-    let most = 0;
-    for (const [stage, { repeatedKeys: { count = 0, example } = {} }] of this.#outputs) {
-      if (count === 0 || !stage.startsWith(`${pipelineId}/`)) continue;
-      const rows = count === 1 ? "1 row repeats" : `${count} rows repeat`;
-      const shown = example === undefined ? "" : `, such as ${example}`;
-      const text = `${rows} the key of an earlier row${shown}; the last row of each key is kept`;
-      warn(createStageProblem("keys_repeated", stage, text));
-      most = Math.max(most, count);
-    }
-    return most;
+  countRepeatedKeys(pipelineId: string): number {
+    const own = [...this.#outputs].filter(([stage]) => stage.startsWith(`${pipelineId}/`));
+    return Math.max(0, ...own.map(([, output]) => output.repeatedKeyCount ?? 0));
   }
 
   /** An input without even a header is more likely a failed download than an empty table. */

@@ -86,15 +86,17 @@ export function decodePosition(
         `change them back, or ${readAgainRemedy(advice)}`,
     );
   }
-  const { v, name, oid, files, hasServerSettings, seen } = JSON.parse(first.text.slice(first.valueAt)) ?? {};
+  const { v, name, oid, files, hasServerSettings, seen } =
+    JSON.parse(first.text.slice(first.valueAt)) ?? {};
   // Earlier releases stored a null, which sorts last.
   const firstNull = columns.findIndex((column) => stored.get(column) === null);
   return {
     cursor: columns.slice(0, firstNull < 0 ? undefined : firstNull).map((it) =>
       stored.get(it) ?? ""
     ),
-    origin: v === ORIGIN_VERSION 
-      ? { name, oid, files, ...hasServerSettings && { hasServerSettings } } : undefined,
+    origin: v === ORIGIN_VERSION
+      ? { name, oid, files, ...hasServerSettings && { hasServerSettings } }
+      : undefined,
     ...typeof seen?.columns === "string" && { seen },
   };
 }

@@ -77,7 +77,7 @@ export class TablesSync {
     const others = all.filter((it) => !failed.includes(it));
     for (const it of failed) this.#fail(it);
     if (!isCommitted) this.#retry(round, others);
-    else for (const it of others) await this.#succeed(it, round.hasFiredTriggers);
+    else for (const it of others) await this.#succeed(it, round);
     return true;
   }
 
@@ -145,12 +145,13 @@ export class TablesSync {
     return result;
   }
 
-  async #succeed(work: Work, hasFiredTriggers: boolean): Promise<void> {
+  async #succeed(work: Work, { firedTriggers }: SyncRound): Promise<void> {
     const { table, difference, write, synced: { target } } = work;
     const keys = write !== "whole" && difference.kind === "rows" ? difference.keys : undefined;
     // A sample finds what a created table changes, since its types are the same for all rows.
-    const checksAll = hasFiredTriggers || (write === "whole" && !target?.isCreated);
-    const isChecked = !this.#isDryRun && (checksAll || write !== undefined);
+    const checksAll = firedTriggers !== undefined || (write === "whole" && !target?.isCreated);
+    const isChecked = !this.#isDryRun && firedTriggers !== "accepted" &&
+      (checksAll || write !== undefined);
     const text = !isChecked ? undefined : await this.#withComparison(
       work,
       `the new rows of ${subjectOf(table)} cannot be compared`,

@@ -11,6 +11,7 @@ import {
   withShorthand,
   type Written,
 } from "../../steps/mod.ts";
+import { withFilterDefaults } from "./mirror_filters.ts";
 import { findStep } from "./steps.ts";
 import { checkSteps, sourceIdOf } from "./validate_steps.ts";
 import { aliasScopeOf, findOldNames, toStored } from "../../model/aliases/mod.ts";
@@ -71,5 +72,6 @@ export const MANIFEST_STEPS = {
     return schema.holds === "expression";
   },
   sourceIdOf,
+  complete: withFilterDefaults,
   check: checkSteps,
 };

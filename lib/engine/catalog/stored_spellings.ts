@@ -7,6 +7,7 @@ import { aliasScopeOf, toCurrent } from "../../model/aliases/mod.ts";
 import { type CompiledPipeline, keepStageIds } from "../../model/manifest/mod.ts";
 import type { PipelineSpec, Stage } from "../../model/pipeline/mod.ts";
 import { type Config, fromStageConfig, toStageConfig } from "../../steps/mod.ts";
+import { withoutFilterDefaults } from "./mirror_filters.ts";
 
 type StepUse = Pick<Stage, "stageType" | "builtin" | "config"> & { readonly id?: string };
 
@@ -42,7 +43,11 @@ export function toReplacement(
   pipeline: Pick<CompiledPipeline, "spec" | "unnamedIds">,
   stored: PipelineSpec | undefined,
 ): PipelineSpec {
-  return keepSpellings(keepStageIds(pipeline, stored && inCurrentSpelling(stored)), stored);
+  const spec = withoutFilterDefaults(pipeline.spec, stored);
+  return keepSpellings(
+    keepStageIds({ ...pipeline, spec }, stored && inCurrentSpelling(stored)),
+    stored,
+  );
 }
 
 function mapConfigs(spec: PipelineSpec, configOf: (step: StepUse) => Config): PipelineSpec {

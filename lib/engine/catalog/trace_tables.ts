@@ -58,10 +58,16 @@ function transform(
   const reshape = reshapeOf(stage);
   const kind = findStep("transform", stage.builtin);
   const isComplete = kind?.rows?.listsAllFields?.(optionsOf(kind, stage)) === true;
+  const added = kind?.rows?.addedFields?.(optionsOf(kind, stage));
   return tables.flatMap((table) => {
     if (skipsTable(stage, table.metadata)) return table;
     const shape = reshape?.(table.shape, table.metadata);
     const isTransformed = table.isTransformed === true || !isComplete;
-    return shape === undefined ? [] : { metadata: table.metadata, shape, isTransformed };
+    if (shape === undefined) return [];
+    const earlier = table.isTransformed ? table.untypedFields : [];
+    const untypedFields = earlier && added &&
+      [...earlier, ...added, ...table.shape.fields.map(({ name }) => name)]
+        .filter((name) => shape.fields.every((it) => it.name !== name));
+    return { metadata: table.metadata, shape, isTransformed, untypedFields };
   });
 }

@@ -11,6 +11,7 @@ import {
 } from "../../steps/mod.ts";
 import { findStep, STEPS } from "./steps.ts";
 import { sinksOf } from "./sinks.ts";
+import { isUnstatedFilter } from "./mirror_filters.ts";
 import { replicaOptionsOf } from "./target_tables.ts";
 import { validateServiceConfig } from "./service_config.ts";
 
@@ -34,6 +35,7 @@ export function checkSteps(spec: PipelineSpec): Finding[] {
     if (stage.stageType === "source") findings.push(...validateSourceId(id, stage).map(asError));
     if (stage.stageType === "source") findings.push(...checkLoop(spec, stage));
     if (stage.stageType === "sink") findings.push(...checkDeletes(spec, stage));
+    if (stage.stageType === "transform") findings.push(...checkFilter(spec, stage));
     const obstacle = isExactlyOnce(stage) &&
       whyNotExactlyOnce(spec, stage, (name) => findStep("source", name));
     if (obstacle) findings.push(refuseExactlyOnce(obstacle));
@@ -162,33 +164,26 @@ function checkDeletes({ stages }: PipelineSpec, stage: Stage): Finding[] {
   const options = replicaOptionsOf(stage);
   const hasChanges = stages.some((it) => findStep("source", it.builtin)?.changes);
   if (!hasChanges || options === undefined) return [];
-  const warn = (
-    message: string,
-  ): Finding[] => [{ severity: "warning", path: "config.deletes", message }];
-  if (options.hasKey && options.deletes === "unset") {
-    return warn(
-      "is missing, so deleted rows stay in the table; set it to true, or to false to keep them",
-    );
+  if (options.deletes === "unset") {
+    const message = "is missing, and the source has changes; set it to true to delete rows as " +
+      "the source does, or to false to keep them";
+    return [asError({ path: "config.deletes", message })];
   }
   if (options.deletes !== "yes") return [];
   const unordered = stages.find((it) =>
     it.ordering === "none" && (it === stage || it.stageType === "transform")
   );
-  const filter = stages.find((it) =>
-    findStep("transform", it.builtin)?.rows?.filtersByPayload?.(it.config)
-  );
-  return [
-    ...unordered
-      ? warn(
-        `stage ${unordered.id} has \`ordering: none\`, so older values can win; remove that option`,
-      )
-      : [],
-    ...filter
-      ? warn(
-        `a row that stops passing stage ${filter.id} stays in the table; give that stage \`deletes: true\``,
-      )
-      : [],
-  ];
+  if (unordered === undefined) return [];
+  const message =
+    `stage ${unordered.id} has \`ordering: none\`, so older values can win; remove that option`;
+  return [{ severity: "warning", path: "config.deletes", message }];
+}
+
+function checkFilter(spec: PipelineSpec, stage: Stage): Finding[] {
+  if (!isUnstatedFilter(spec, stage)) return [];
+  const message = "is missing, and the pipeline is a mirror; set it to true to delete a row that " +
+    "stops passing, or to false to keep its old values";
+  return [asError({ path: "config.deletes", message })];
 }
 
 /** Offsets and positions belong to a source id, so no two stages may share one. */

@@ -148,10 +148,11 @@ class PipelineCompiler {
     if (this.errors.length > 0 || this.#hasInvalidReference) return undefined;
     this.errors.push(...this.#locate(validatePipeline(pipeline)));
     if (this.errors.length > 0) return undefined;
-    const found = Object.groupBy(this.steps.check(pipeline), ({ severity }) => severity);
+    const completed = this.steps.complete?.(pipeline) ?? pipeline;
+    const found = Object.groupBy(this.steps.check(completed), ({ severity }) => severity);
     this.errors.push(...this.#locate(found.error ?? []));
     this.warnings.push(...this.#locate(found.warning ?? []));
-    return this.errors.length === 0 ? pipeline : undefined;
+    return this.errors.length === 0 ? completed : undefined;
   }
 
   /** Sources, transforms and sinks in this order. */

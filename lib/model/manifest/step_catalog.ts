@@ -24,6 +24,8 @@ export interface StepCatalog {
   holdsExpression(role: StageType, builtin: string, path: readonly PropertyKey[]): boolean;
   /** The source id of a built-in source. */
   sourceIdOf(pipelineId: string, stageId: string): string;
+  /** Adds the defaults that depend on other steps of the pipeline. */
+  complete?(spec: PipelineSpec): PipelineSpec;
   /** Errors and warnings of the built-in steps, with paths as those of `validatePipeline`. */
   check(
     pipeline: PipelineSpec,

@@ -29,13 +29,15 @@ export type Rows<Options> = {
     reshape?(shape: Shape, options: Options, metadata: Metadata): Shape | undefined;
     /** Whether the result of `reshape` has every field of the output, with its type. */
     listsAllFields?(options: Options): boolean;
+    /** Returns the top-level fields that the transform can add; undefined if only its records show them. */
+    addedFields?(options: Options): readonly string[] | undefined;
     /** Whether the rows of the table with this metadata pass unchanged. */
     skips?(options: Options, metadata: Metadata): boolean;
     /** Whether `reshape` applies with these options; by default it does. */
     readonly hasReshape?: (config: Config) => boolean;
     /** Whether the transform only drops records, by their values alone, so that every table passes it. */
     readonly keepsTables?: (config: Config) => boolean;
-    /** Whether the transform drops records by their payload, without sending a delete in their place. */
+    /** Whether the transform drops records by their payload, and its option `deletes` is not set. */
     readonly filtersByPayload?: (config: Config) => boolean;
   };
   context: MirrorContext;

@@ -45,8 +45,8 @@ export interface SyncRound {
   readonly links: readonly TableLink<SyncedTable>[];
   /** A failure that names no table. The round then takes no rows. */
   readonly error: Message | undefined;
-  /** After `end`: whether triggers or rules have fired, which can change any table. */
-  readonly hasFiredTriggers: boolean;
+  /** Set after `end` if triggers or rules have fired, which can change any table: whether the options allow that. */
+  readonly firedTriggers: "accepted" | "unexpected" | undefined;
   /** Removes the old rows of these tables. The others stay as they are. */
   start(writes: ReadonlyMap<SyncedTable, TablePatch | "whole">): Promise<void>;
   /** Resolves when the rows that `push` has pushed are finished. */

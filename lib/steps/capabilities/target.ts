@@ -90,8 +90,10 @@ export interface JobOutput {
   readonly filledTargets?: readonly string[];
   /** Whether triggers or rules of a replaced table have fired. */
   readonly hasFiredTriggers?: boolean;
-  /** After `prepare`: the rows that had the key of an earlier row of the job. */
-  readonly repeatedKeys?: { readonly count: number; readonly example?: string | undefined };
+  /** Whether the options allow them to change rows. */
+  readonly acceptsTriggers?: boolean;
+  /** After `prepare`: the rows that had the key of an earlier row of their file. */
+  readonly repeatedKeyCount?: number;
   /** Does all that can take long or fail, without changing the old output. */
   prepare(): Promise<void>;
   commit(): Promise<void>;

@@ -36,6 +36,8 @@ export type InputTable = {
   readonly lastId?: bigint | undefined;
   /** Whether the table has passed a transform, which can add fields that the shape lacks. */
   readonly isTransformed?: boolean;
+  /** After a transform: all fields that a record can have beyond its shape, if they are known. */
+  readonly untypedFields?: readonly string[] | undefined;
 };
 
 export type ColumnFindings = {

@@ -3,6 +3,7 @@
 import { type Message, messageOf } from "../../../base/mod.ts";
 import { skipsTable } from "../../../engine/catalog/mod.ts";
 import type { Stage } from "../../../model/pipeline/mod.ts";
+import { NO_SHAPE } from "../../../model/record/mod.ts";
 import {
   type ComparableTarget,
   findFailureKind,
@@ -15,7 +16,7 @@ import {
   type TablePlan,
 } from "../../../steps/mod.ts";
 import { type JobPlans, Refusal, type SinkPlan } from "../job_plans.ts";
-import type { ListedSource } from "./listed_source.ts";
+import { isDatabase, type ListedSource } from "./listed_source.ts";
 import { addError, type RunningTable } from "./running_table.ts";
 import { optionsFor } from "./sink_options.ts";
 import type { TableSink } from "./table_sink.ts";
@@ -37,7 +38,7 @@ export type RoundParts = {
 export class Round implements SyncRound {
   readonly links: TableLink<RunningTable>[] = [];
   error: Message | undefined;
-  hasFiredTriggers = false;
+  firedTriggers: SyncRound["firedTriggers"];
   #plans: readonly SinkPlan[] = [];
   #written: readonly RunningTable[] = [];
 
@@ -87,17 +88,26 @@ export class Round implements SyncRound {
     this.#checkFaults();
     const isClean = this.#written.every(({ errors, dead }) => errors.length + dead === 0);
     const commits = (): boolean => isComplete && isClean && this.error === undefined;
+    const filled = new Set<string>();
     for (const [{ id }, sink] of sinks) {
       try {
         const output = await sink.end(commits() && this.#written.length > 0);
         this.#claim(id, output?.filledTargets ?? []);
-        this.hasFiredTriggers ||= output?.hasFiredTriggers === true;
+        for (const name of output?.filledTargets ?? []) filled.add(name);
+        if (output?.hasFiredTriggers) {
+          this.firedTriggers = output.acceptsTriggers ? "accepted" : "unexpected";
+        }
       } catch (error) {
         const text = `${spec.id}/${id}: ${messageOf(error)}`;
         this.error ??= { text, failureKind: findFailureKind(error) };
       }
     }
     onEnded(commits());
+    for (const table of commits() ? this.#written : []) {
+      await this.#checkUnplanned(table, filled).catch((error) =>
+        addError(table, describeRefusal(error), "setup")
+      );
+    }
     return commits();
   }
 
@@ -105,6 +115,38 @@ export class Round implements SyncRound {
     const { plans, source: { spec } } = this.parts;
     const fault = this.#written.length > 0 ? plans.findFault(spec.id) : undefined;
     if (fault !== undefined) this.error ??= { text: `nothing is committed after ${fault.code}` };
+  }
+
+  /** Behind a route, only a row empties a target. Fails a table that has sent none, if its target keeps old rows. */
+  async #checkUnplanned(table: RunningTable, filled: ReadonlySet<string>): Promise<void> {
+    const { metadata } = table.input;
+    const isPlanned = this.#plans.some(({ tables }) =>
+      tables.some((it) => it.input?.metadata === metadata)
+    );
+    if (isPlanned || table.rows > 0) return;
+    const tables = [{ metadata, shape: NO_SHAPE, isTransformed: true }];
+    const stale: string[] = [];
+    for (const stage of this.parts.sinks.keys()) {
+      const plan = await this.#use(stage.id, (sink, signal) => sink.plan({ tables }, signal));
+      for (const { name } of plan.tables) {
+        if (filled.has(name)) return;
+        if (await this.#hasRows(stage, name)) stale.push(name);
+      }
+    }
+    if (stale.length === 0) return;
+    const text =
+      `it is not written, since no row has passed the steps, and ${stale[0]} keeps its ` +
+      "old rows; correct the `when` or filter that drops them, exclude the table, or remove its target";
+    addError(table, text, "setup");
+  }
+
+  async #hasRows(stage: Stage, name: string): Promise<boolean> {
+    if (!isDatabase(stage)) return this.parts.unclaimed.get(stage.id)?.has(name) === true;
+    const counts = await this.#use(
+      stage.id,
+      (sink, signal) => sink.withLoads((it) => it.countRows([name], 1), signal),
+    );
+    return counts?.[0] !== 0;
   }
 
   /** After a refusal, the tables are planned one by one to find its cause. */

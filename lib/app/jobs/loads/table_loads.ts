@@ -345,13 +345,6 @@ export class TableLoads extends SourceLoads implements TableIncrement {
       return targets.noteReplaced(replaced.load.id, output.filledTargets ?? []);
     }
     targets.addOutput(output);
-    const { count = 0, example = "" } = output.repeatedKeys ?? {};
-    if (count === 0) return;
-    this.kept.warn(
-      "target_lost_rows",
-      `${this.source.spec.id}/${stageId}: the steps give several rows the same key, such as ${example}, so ` +
-        `${count} of them are overwritten; keep keys distinct, as a mask with a hash does, or give the sink a key`,
-    );
   }
 
   #findRunning(record: StepRecord): RunningTable | undefined {
