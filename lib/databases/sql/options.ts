@@ -29,7 +29,7 @@ const OTHERS = {
       "Columns that identify a row; a record with the same key replaces its fields. They " +
       "need a primary key or unique index",
   }),
-  keep: z.enum(["first", "last"]).optional().meta({
+  keepRow: z.enum(["first", "last"]).optional().meta({
     description:
       "Which row of a key stays; `first` also keeps a row that the table has. By default the last, " +
       "but a job fails if such rows differ within one file",
@@ -70,18 +70,18 @@ export function checkTableOptions(written: Readonly<Record<string, unknown>>): F
   const conflicts = (written.replace === true ? others : []).map((path): Finding => {
     return { severity: "error", path, message: "cannot be combined with replace; remove one" };
   });
-  return [...checkWhole(written), ...conflicts, ...checkKeep(written)];
+  return [...checkWhole(written), ...conflicts, ...checkKeepRow(written)];
 }
 
-function checkKeep(
-  { keep, key, createKey, deletes }: Readonly<Record<string, unknown>>,
+function checkKeepRow(
+  { keepRow, key, createKey, deletes }: Readonly<Record<string, unknown>>,
 ): Finding[] {
-  const refuse = (message: string): Finding[] => [{ severity: "error", path: "keep", message }];
-  if (keep === "first" && deletes === true) {
+  const refuse = (message: string): Finding[] => [{ severity: "error", path: "keepRow", message }];
+  if (keepRow === "first" && deletes === true) {
     return refuse("cannot be combined with deletes; remove one");
   }
   const hasKey = key !== undefined || createKey === true || deletes === true;
-  return keep === undefined || hasKey ? [] : refuse("needs key; set that, or remove it");
+  return keepRow === undefined || hasKey ? [] : refuse("needs key; set that, or remove it");
 }
 
 /** The part of the declaration that all SQL sinks share. */

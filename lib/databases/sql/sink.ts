@@ -88,7 +88,7 @@ export class SqlSink<C extends Column> implements Step {
       let found = await read();
       if (await names.learn(found, signal)) found = await read();
       known?.forEach((result, i) => found.results[i] = result ?? found.results[i]);
-      if (!options.deletes && !context.stage?.config?.has("deletes")) {
+      if (context.stage?.config?.has("deletes") === false) {
         refuseDeletes(found.rows, context);
       }
       job?.checkKeys(found.rows);

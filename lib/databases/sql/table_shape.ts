@@ -11,7 +11,7 @@ export type TableOptions = {
   readonly key: readonly string[];
   readonly create: boolean;
   readonly deletes: boolean;
-  readonly keep?: "first" | "last" | undefined;
+  readonly keepRow?: "first" | "last" | undefined;
 };
 
 export type Column = {
@@ -77,7 +77,7 @@ export class TableShape<C extends Column> {
 
   /** Whether a row whose key exists changes nothing. */
   get keepsFirst(): boolean {
-    return this.options.keep === "first";
+    return this.options.keepRow === "first";
   }
 
   /** The column of that name, or else the only one that differs in its letter case. */

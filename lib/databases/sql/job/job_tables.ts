@@ -169,7 +169,7 @@ export class JobTables<C extends Column> implements JobOutput {
 
   /** Call before the rows are written. Throws DecisionError. */
   checkKeys(rows: readonly (Row | undefined)[]): void {
-    if (this.#keys === undefined || this.options.keep !== undefined) return;
+    if (this.#keys === undefined || this.options.keepRow !== undefined) return;
     refuseConflicts(rows, this.isPlanned, this.advice);
   }
 
@@ -438,7 +438,7 @@ export function openJob<C extends Column>(
   const readsOnce = startsAfresh(mode) || loadWritesOf(context)?.countsKeys === true;
   const countsKeys = readsOnce && options.key.length > 0 && !options.deletes;
   const keys = countsKeys
-    ? new KeyConflicts(context.spoolDir, options.keep !== undefined)
+    ? new KeyConflicts(context.spoolDir, options.keepRow !== undefined)
     : undefined;
   const syncs = options.replace && loadWritesOf(context)?.syncs === true;
   const { status } = context;

@@ -101,7 +101,7 @@ function rowsDiffer(example: Example | undefined, advice: Advice): DecisionError
       example?.input || "the input"
     } has different rows with ${key}, and the table keeps only one; ` +
       `add columns to the key, or ${
-        advice.setInSink("keep", "last")
+        advice.setInSink("keepRow", "last")
       } to keep the last (or first) row`,
   );
 }

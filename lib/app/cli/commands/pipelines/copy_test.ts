@@ -40,10 +40,8 @@ Deno.test("copy names a table after its file, and never takes that name for more
     {
       postgres: {
         url: URL,
-        serverSettings: true,
         table: "orders",
         create: true,
-        sequences: true,
         createKey: true,
         requireEmpty: true,
       },
@@ -55,10 +53,8 @@ Deno.test("copy names a table after its file, and never takes that name for more
       {
         postgres: {
           url: URL,
-          serverSettings: true,
           table: BY_NAME,
           create: true,
-          sequences: true,
           key: ["a", "b"],
         },
       },
@@ -69,11 +65,11 @@ Deno.test("copy names a table after its file, and never takes that name for more
 Deno.test("copy reads all tables, some, one or a query", async () => {
   const url = { env: "SHOP" };
   assert.deepEqual(await stepsOf("env:SHOP", "out/", "--exclude", "log*", "--replace"), [
-    { mysql: { url, serverSettings: true, tables: ["*"], exclude: ["log*"] } },
+    { mysql: { url, tables: ["*"], exclude: ["log*"] } },
     { file: { path: `out/${BY_NAME}.parquet`, replace: true } },
   ]);
   assert.deepEqual(await stepsOf("env:SHOP", "s3://lake/a.tsv.gz", "--table", "orders"), [
-    { mysql: { url, serverSettings: true, table: "orders" } },
+    { mysql: { url, table: "orders" } },
     {
       s3: {
         bucket: "lake",
