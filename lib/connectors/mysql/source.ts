@@ -22,7 +22,7 @@ On a node and with \`--data-dir\`, the cursor works as in the
 of the options. An \`auto_increment\` id finds new rows, and a column \`updated_at\` also changed ones. Deleted rows need
 [\`mysql_changes\`](mysql_changes.md) or [a sync](../sync.md).
 
-To see open transactions and a \`truncate\`, polling needs the privilege \`process\`; without it, \`describe\` warns.
+To see open transactions and a \`truncate\`, a cursor needs the privilege \`process\`.
 
 ${URL_DETAILS}`,
   example: `mysql:

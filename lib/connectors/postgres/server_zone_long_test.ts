@@ -3,9 +3,9 @@ import postgres from "postgres";
 import { writeInJob } from "../../../tests/support/job_writes.ts";
 import { createDatabase, uniqueName } from "../../../tests/support/shared_servers.ts";
 import { readInJob } from "../../databases/tables/fixtures_test.ts";
-import { systemClock } from "../../base/system.ts";
+import { openSource } from "../../engine/catalog/open_step.ts";
 import { call, readAll, record, testContext, withSink } from "../../steps/fixtures_test.ts";
-import { StageNotices } from "../../steps/stage_notices.ts";
+import type { SourceRecord } from "../../steps/step.ts";
 import { POSTGRES_SINK } from "./sink.ts";
 import { POSTGRES_SOURCE } from "./source.ts";
 
@@ -108,15 +108,28 @@ Deno.test("the SQL of a user runs in the time zone of the role", async (t) => {
     assert.match(polled[0] ?? "", /"day":"2026-03-01"/);
   });
 
-  await t.step("without the option it is UTC, with a warning", async () => {
-    const view = await readInJob(POSTGRES_SOURCE, { url, table: "days", cursor: ["id"] });
-    assert.match(view.payloads[0] ?? "", /"day":"2026-03-02"/);
-    assert.match(String(view.warnings), /days runs in UTC, but in America\/Los_Angeles/);
-    assert.deepEqual((await readInJob(POSTGRES_SOURCE, { url, table: "t" })).warnings, []);
-    const status = new StageNotices(systemClock);
-    await withSink(POSTGRES_SINK, { url, table: "t" }, testContext({ status }), async (sink) => {
-      await call(sink, [record({ id: 9 })]);
+  await t.step("without the option it is that zone, or blocks where it may have been UTC", async () => {
+    const view = { url, table: "days", cursor: ["id"] };
+    const { payloads, warnings } = await readInJob(POSTGRES_SOURCE, view);
+    assert.match(payloads[0] ?? "", /"day":"2026-03-01"/);
+    assert.deepEqual(warnings, []);
+    const poll = async (more: object, from?: SourceRecord): Promise<readonly SourceRecord[]> => {
+      const found: SourceRecord[] = [];
+      await openSource(POSTGRES_SOURCE, { ...view, follow: false, ...more }, testContext()).run({
+        partition: 0,
+        from,
+        push: (records) => Promise.resolve(void found.push(...records as SourceRecord[])),
+        signal: new AbortController().signal,
+      });
+      return found;
+    };
+    const [inZone] = await poll({});
+    assert.match(new TextDecoder().decode(inZone?.payload), /"day":"2026-03-01"/);
+    assert.equal((await poll({}, inZone)).length, TIMES.length - 1);
+    const [inUtc] = await poll({ serverSettings: false });
+    await assert.rejects(poll({}, inUtc), /America\/Los_Angeles, .* table days; set serverSettings/);
+    await withSink(POSTGRES_SINK, { url, table: "t" }, testContext(), async (sink) => {
+      await assert.rejects(call(sink, [record({ id: 9 })]), /"loaded" .* set serverSettings/);
     });
-    assert.match(String(status.warnings), /"loaded" .* runs in UTC/);
   });
 });

@@ -33,9 +33,10 @@ Both tables below are for a node. Jobs have [their own rules](../nightly-referen
 
 | Situation                                                                                  | Result                                                                                      |
 | ------------------------------------------------------------------------------------------ | ------------------------------------------------------------------------------------------- |
-| a cursor column is null                                                                    | the row is not read, and is counted as skipped                                              |
+| a cursor column is null                                                                    | blocked until it has a value, or a query leaves the row out                                              |
 | a time in the future                                                                       | with \`follow\`, the row is read at that time; a warning                                      |
-| a key without a sequence, a sequence with \`cache\`, a date as the cursor, a standby server  | a warning: rows can be missed                                                               |
+| a key of text or UUIDs without \`cursor\`, a sequence with \`cache\`, two times as the cursor | blocked, since rows would be missed |
+| a standby server | blocked, unless a time cursor has an \`overlap\` |
 | \`truncate … restart identity\`                                                              | the table is read from its start; if it has already regrown to the position, only a warning |
 | another \`table\`, other cursor columns                                                      | blocked until they are changed back or the offsets are deleted                              |
 | an edited query, a table of the same name that was created again or is in another database | reading continues at the position; a warning                                                |
@@ -45,7 +46,7 @@ A node also notices the following, usually within ten polls. It reads rows again
 | Change                                                                                    | With a key                                     | Without   |
 | ----------------------------------------------------------------------------------------- | ---------------------------------------------- | --------- |
 | a column is added, renamed or retyped                                                     | all rows again, also if the key is added later | a warning |
-| a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                               | a warning |
+| a new row gets the last cursor, and sorts before the position; up to 100,000 rows have it | those rows again                               | blocked |
 | a row with the last cursor changes; up to 200 rows have it                                | those rows again                               | a warning |
 | PostgreSQL's table is truncated, and ends before the position                             | all rows again                                 | a warning |
 | a row within \`overlap\` is new or changed                                                  | the whole overlap again; keep it short         | missed    |

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { CountingTimers } from "../../../tests/support/counting_timers.ts";
 import { DatabaseSync } from "node:sqlite";
 import { needs } from "../../../tests/support/needs/mod.ts";
-import { call, record, testContext, withFolder, withSink } from "../../steps/fixtures_test.ts";
+import { call, record, testContext, typedRecord, withFolder, withSink } from "../../steps/fixtures_test.ts";
 import { testChanges } from "../../databases/sql/changes_steps_test.ts";
 import { testRefusals } from "../../databases/sql/refusals/refusals_steps_test.ts";
 import { testValues } from "../../databases/sql/values_steps_test.ts";
@@ -300,31 +300,27 @@ Deno.test("the sqlite sink finds refused rows", (t) =>
     await testRefusals(t, { kind: SQLITE_SINK, options: { path }, folder, run });
   }));
 
-Deno.test("deletes that are not applied are counted, also with deletes: false", () =>
+Deno.test("a delete blocks a sink until `deletes` is set either way", () =>
   withFolder(async (folder) => {
-    for (const key of [["id"], undefined]) {
-      const stage = {
-        ordering: "partition",
-        parallelism: 0,
-        config: new Map([["deletes", "false"]]),
-      } as const;
-      const context = testContext({ folder, stage });
-      const table = key ? "keyed" : "plain";
-      const options = { path: `${folder}/a.db`, table, key, create: true, deletes: false };
-      const records = ["insert", "delete", "delete"].map((op) =>
-        record({ id: 1 }, { metadata: { op } })
-      );
-      await withSink(SQLITE_SINK, options, context, async (sink) => void await call(sink, records));
-      assert.match((context.status as StageNotices).warnings.join(), /^2 deletes were not applied/);
-    }
+    const write = (config: Record<string, string>): Promise<void> => {
+      const stage = { ordering: "partition", parallelism: 0, config: new Map(Object.entries(config)) } as const;
+      const options = { path: `${folder}/a.db`, table: "t", key: ["id"], create: true };
+      const records = ["insert", "delete"].map((op) => record({ id: 1 }, { metadata: { op } }));
+      return withSink(SQLITE_SINK, options, testContext({ folder, stage }), async (sink) => {
+        assert.deepEqual(await call(sink, records), ["done", "done"]);
+      });
+    };
+    await assert.rejects(write({}), /a record deletes a row of table t; .*`deletes: true`/);
+    await write({ deletes: "false" });
   }));
 
-Deno.test("a warning counts the rows that SQLite skips, but not those that need no change", async () => {
+Deno.test("a row that SQLite skips is a dead letter, unless it needs no change", async () => {
   const ignore = (event: string, when: string) =>
     `create trigger "${event}" before ${event} on t when ${when} begin select raise(ignore); end;`;
   const table = "create table t (id int primary key, n int);";
   const cases: [schema: string, options: object, skipped: number][] = [
     ["create table t (id int unique on conflict ignore, n int)", {}, 2],
+    ["create table t (id int unique on conflict ignore, n int)", { trustTriggers: true }, 0],
     [table + ignore("insert", "new.id = 2"), { key: ["id"] }, 1],
     [table + ignore("update", "true"), { key: ["id"] }, 1],
     [table + ignore("update", "new.n = old.n"), { key: ["id"] }, 0],
@@ -345,29 +341,27 @@ Deno.test("a warning counts the rows that SQLite skips, but not those that need 
       const payloads = [{ id: 1, n: 1 }, { id: 1, n: 1 }, { id: 1, n: 2 }, { id: 2, n: 1 }];
       await withSink(SQLITE_SINK, { path, table: "t", ...options }, context, async (sink) => {
         const results = await call(sink, payloads.map((it) => record(it)));
-        assert.deepEqual(results, payloads.map(() => "done"));
+        const refused = results.filter((it) => it !== "done");
+        assert.equal(refused.length, skipped, schema);
+        for (const reason of refused) assert.match(reason, /has skipped the row.*trustTriggers/);
       });
-      const counts = (context.status as StageNotices).warnings.map((it) => parseInt(it));
-      assert.deepEqual(counts, skipped === 0 ? [] : [skipped], schema);
+      assert.deepEqual((context.status as StageNotices).warnings, []);
     });
   }
 });
 
-Deno.test("a null in place of a flattened object is reported, since its columns keep their values", () =>
-  withFolder(async (folder) => {
-    const context = testContext({ folder });
-    const options = { path: `${folder}/orders.db`, table: "orders", key: ["id"], create: true };
-    await withSink(SQLITE_SINK, options, context, async (sink) => {
-      await call(sink, [
-        record({ id: 1, item_name: "a", note: "b" }),
-        record({ id: 2, note: null }),
-      ]);
-      await call(sink, [record({ id: 2, item: null, item_name: null })]);
-      assert.deepEqual((context.status as StageNotices).warnings, []);
-      await call(sink, [record({ id: 1, item: null })]);
-      assert.match(
-        `${(context.status as StageNotices).warnings}`,
-        /^1 record was written with null in "item" and no field "item_name"/,
-      );
+Deno.test("bytes are blobs, unless their column has them as text", async () => {
+  const row = typedRecord('{"b":"\\\\x00ff"}', { b: { kind: "bytes", encoding: "hex" } });
+  await withDatabase({ create: true }, async (sink, database) => {
+    await call(sink, [row]);
+    assert.deepEqual(select(database, "select quote(b) from orders"), [["X'00FF'"]]);
+  });
+  for (const options of [{}, { blobs: false }]) {
+    await withDatabase(options, async (sink, database) => {
+      database.exec("create table orders (b blob); insert into orders values ('\\x01')");
+      if ("blobs" in options) await call(sink, [row]);
+      else await assert.rejects(call(sink, [row]), /has bytes as text; set blobs: false/);
+      assert.deepEqual(select(database, "select distinct typeof(b) from orders"), [["text"]]);
     });
-  }));
+  }
+});

@@ -28,10 +28,10 @@ export const SQLITE_SOURCE = source({
   details:
     `It runs only with \`once\`, and opens the file read-only. Without \`--data-dir\` it [reads whole](../export.md).
 All rows are first read in one transaction into a temporary file, so a slow sink holds no lock, and a sink can write
-to the same database. A pattern selects neither views nor virtual tables, such as those of FTS5; a warning names the latter.
+to the same database. A pattern selects no views. If it matches a virtual table, such as one of FTS5, name that table too, or exclude it.
 
 With \`--data-dir\`, it continues by [its cursor](../nightly-reference.md#tables). Each run scans the whole table for its
-types, and delivers only the new rows. Times are compared as text, so a warning names a column with several notations.
+types, and delivers only the new rows. Times are compared as text, so a column with several notations is refused.
 To wait for an open transaction, the source takes the lock of writers for an instant. That needs the right to write to the file.
 
 A column of SQLite can hold any value. So it gets its declared type only if all its values fit:

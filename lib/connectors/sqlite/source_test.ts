@@ -147,11 +147,11 @@ test("a read leaves no files beside a database in WAL mode", async ({ folder, re
   assert.deepEqual(await Deno.readFile(path), before);
 });
 
-test("a virtual table that a pattern leaves out is named", async ({ database, read }) => {
+test("a virtual table that a pattern would leave out is refused", async ({ database, read }) => {
   database.exec(
     "create table t (a); create virtual table notes using fts5(body); insert into notes values ('x')",
   );
-  assert.match(String((await read({ tables: ["*"] })).warnings), /virtual table notes is not read/);
+  await assert.rejects(read({ tables: ["*"] }), /virtual table notes .* name it too, or exclude it/);
   const named = await read({ tables: ["*", "notes"] });
   assert.deepEqual([named.payloads, named.warnings], [['{"body":"x"}'], []]);
   assert.deepEqual((await read({ tables: ["*"], exclude: ["notes"] })).warnings, []);

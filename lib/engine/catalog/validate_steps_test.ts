@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import type { Stage } from "../../model/pipeline/mod.ts";
 import { pipelineOf } from "../../../tests/support/pipelines.ts";
+import { withFilterDefaults } from "./mirror_filters.ts";
+import { toReplacement } from "./stored_spellings.ts";
 import {
   stageWarnings,
   validateForNodes,
@@ -110,29 +112,32 @@ Deno.test("a source that would read its pipeline's output is refused, and blocks
   assert.deepEqual(check("d/*.jsonl", "out.csv"), [0]);
 });
 
-Deno.test("a sink with a key that would keep the deleted rows of postgres_changes gets a warning", () => {
+Deno.test("a stored sink of changes blocks until `deletes` is set either way", () => {
   const spec = pipelineOf("orders", [["source", "sink"]]);
   const [source, sink] = spec.stages as [Stage, Stage];
-  const warnings = (...more: [string, string][]) => {
+  const refusal = (...more: [string, string][]) => {
     const config = new Map([["path", "a.db"], ["table", "t"], ["key", '["id"]'], ...more]);
     const stage = { ...sink, builtin: "sqlite", config };
     const stages = [{ ...source, builtin: "postgres_changes" }, stage];
-    return stageWarnings({ ...spec, stages }, stage).join();
+    return whyRefused({ ...spec, stages }, stage.id) ?? "";
   };
-  assert.match(warnings(), /^deletes: is missing, so deleted rows stay/);
-  assert.equal(warnings(["deletes", "false"]), "");
+  assert.match(refusal(), /^deletes: is missing, and the source has changes/);
+  assert.equal(refusal(["deletes", "false"]), "");
 });
 
-Deno.test("a filter that would leave rows in a mirror gets a warning", () => {
+Deno.test("a new mirror deletes rows that stop passing its filter, and a stored one blocks", () => {
   const spec = pipelineOf("orders", [["source", "paid"], ["paid", "sink"]]);
-  const [source, filter, sink] = ["source", "paid", "sink"]
-    .map((id) => spec.stages.find((it) => it.id === id)) as [Stage, Stage, Stage];
-  const config = new Map([["path", "a.db"], ["table", "t"], ["deletes", "true"]]);
-  const stage = { ...sink, builtin: "sqlite", config };
-  const stages = [
-    { ...source, builtin: "postgres_changes" },
-    { ...filter, builtin: "filter", config: new Map([["where", "record.json.paid"]]) },
-    stage,
-  ];
-  assert.match(stageWarnings({ ...spec, stages }, stage).join(), /stops passing stage paid stays/);
+  const steps: Record<string, Partial<Stage>> = {
+    source: { builtin: "postgres_changes" },
+    paid: { builtin: "filter", config: new Map([["where", "record.json.paid"]]) },
+    sink: { builtin: "sqlite", config: new Map([["path", "a.db"], ["table", "t"], ["deletes", "true"]]) },
+  };
+  const stored = { ...spec, stages: spec.stages.map((it) => ({ ...it, ...steps[it.id] })) };
+  const blocks = /^deletes: is missing, and the pipeline is a mirror/;
+  assert.match(whyRefused(stored, "paid") ?? "", blocks);
+  const compiled = { spec: withFilterDefaults(stored), unnamedIds: new Set<string>() };
+  const created = toReplacement(compiled, undefined);
+  assert.equal(created.stages.find(({ id }) => id === "paid")?.config.get("deletes"), "true");
+  assert.equal(whyRefused(toReplacement(compiled, created), "paid"), undefined);
+  assert.match(whyRefused(toReplacement(compiled, stored), "paid") ?? "", blocks);
 });

@@ -11,7 +11,6 @@ Deno.test("repeated keys are counted in memory and across runs on disk", async (
     await keys.add("b", ids(5_000, 1));
     await keys.add("a", ids(1_000, 7));
     assert.equal(await keys.count(), Math.ceil(5_000 / 7));
-    assert.equal(keys.example, "0");
     keys.close();
   }
 });
