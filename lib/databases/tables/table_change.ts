@@ -152,6 +152,11 @@ function checkPosition(known: TableFacts, newest: Newest | undefined): boolean {
     reportReadAgain(status, name, { input: name, reason: "it was truncated", isHarmless });
     return false;
   }
+  if (change !== "none" && method.key.length > 0) {
+    const reason = change === "restarted" ? "it was truncated or rewritten" : "it or its database has changed";
+    reportReadAgain(status, name, { input: name, reason, isHarmless: true });
+    return false;
+  }
   const remedy = `rows before the position are not read; if they are new, ${readAgain}`;
   const cause = change === "restarted"
     ? "was truncated or rewritten, and its sequence set"

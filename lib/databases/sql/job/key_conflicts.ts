@@ -132,7 +132,8 @@ function hashOfCell(rows: CellRows, cell: number, seed: number): number {
   if (kind !== PLAIN_CELL && kind !== LITERAL_CELL) return hashOfJson(rows.jsonAt(cell), seed);
   const { bytes } = rows;
   let hash = kind === PLAIN_CELL ? step(seed, QUOTE) : seed;
-  for (let at = rows.startAt(cell), end = rows.endAt(cell); at < end; at++) {
+  const end = rows.endAt(cell);
+  for (let at = rows.startAt(cell); at < end; at++) {
     const byte = bytes[at] as number;
     if (byte >= 0x80) return hashOfJson(rows.jsonAt(cell), seed);
     hash = step(hash, byte);
